@@ -4,7 +4,7 @@ use std::io::Write;
 
 use faultscope_labs::export::mode_word;
 use faultscope_labs::lab::properties;
-use faultscope_labs::schema::{ArgumentKind, Taker};
+use faultscope_labs::schema::Taker;
 use faultscope_labs::{
     CommandSchema, LABS, Lab, Lang, Setting, Settings, Standing, Text, Unit, Variant, lab, words,
 };
@@ -175,12 +175,7 @@ fn command_value(command: &CommandSchema) -> Value {
         .arguments
         .iter()
         .map(|argument| {
-            let expected = match argument.kind {
-                ArgumentKind::Number { min, max, .. } => format!("{min}..{max}"),
-                ArgumentKind::Choice(options) => options.join(" | "),
-                ArgumentKind::Server | ArgumentKind::Role(_) => "n1, n2 …".to_owned(),
-            };
-            json!({"name": argument.name, "title": both(argument.title), "expected": expected})
+            json!({"name": argument.name, "title": both(argument.title), "expected": argument.kind.expected()})
         })
         .collect();
     json!({"name": command.name, "title": both(command.title), "taker": taker, "arguments": arguments})

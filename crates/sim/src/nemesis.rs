@@ -73,6 +73,13 @@ impl FaultKind {
         Self::SlowProcessor,
         Self::Clock,
     ];
+
+    /// The same where no client crashes, or there is none.
+    pub const WITHOUT_CLIENTS: [Self; 11] = {
+        let [crash, mut kinds @ ..] = Self::CRASH_RECOVERY;
+        kinds[0] = crash;
+        kinds
+    };
 }
 
 /// How to draw faults.

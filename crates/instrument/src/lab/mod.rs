@@ -423,6 +423,19 @@ impl Blueprint {
     }
 }
 
+/// The fields of these JSON objects, one after the other: for [`Variant::state`]. What is no object has none.
+pub fn fields<const N: usize>(objects: [Value; N]) -> Map<String, Value> {
+    let mut fields = Map::new();
+    for object in objects {
+        match object {
+            Value::Object(first) if fields.is_empty() => fields = first,
+            Value::Object(more) => fields.extend(more),
+            _ => {}
+        }
+    }
+    fields
+}
+
 /// A variant: machine, setup, picture and properties, behind one trait. Each variant of a lab may run another
 /// machine.
 pub trait Variant: Sync {

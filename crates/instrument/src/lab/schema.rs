@@ -699,77 +699,107 @@ pub struct CommandSchema {
     pub arguments: &'static [Argument],
 }
 
-/// Reads the arguments of a command, one after the other, with clear refusals.
-pub struct Words<'a> {
-    words: std::slice::Iter<'a, &'a str>,
+/// A command that fits its schema: names, bounds and refusals are the schema's, and a lab only says what it means.
+///
+/// An argument is asked for by its place, from 0. Asking for one that the schema does not have panics: a mistake in the
+/// lab, found by the generic tests.
+pub struct Given {
+    /// Its word in run texts.
+    pub name: &'static str,
+    values: Vec<ArgumentValue>,
 }
 
-impl<'a> Words<'a> {
-    /// The words of a command; the first is its name.
-    pub fn new(words: &'a [&'a str]) -> Self {
-        Self { words: words.iter() }
-    }
+#[derive(Clone, Copy)]
+enum ArgumentValue {
+    Number(u64),
+    Node(NodeId),
+}
 
-    /// The next word.
+impl Given {
+    /// Reads one of these commands from its words: its name, then its arguments.
     ///
     /// # Errors
-    /// If there is none.
-    pub fn word(&mut self, name: &str) -> Result<&'a str, BadCommand> {
-        self.words
-            .next()
-            .copied()
-            .ok_or_else(|| BadCommand::Argument { word: String::new(), expected: name.to_owned() })
+    /// [`BadCommand`] names the word that is unknown, missing, one too many or not of its kind.
+    pub fn read(commands: &[CommandSchema], words: &[&str]) -> Result<Self, BadCommand> {
+        Self::read_repeated(commands, words, 0)
     }
 
-    /// The next word as a number in `min..=max`.
+    /// As [`Given::read`], where the last argument may stand up to `repeats` times more.
     ///
     /// # Errors
-    /// If it is none.
-    pub fn number(&mut self, name: &str, min: u64, max: u64) -> Result<u64, BadCommand> {
-        let word = self.word(name)?;
-        word.parse().ok().filter(|number| (min..=max).contains(number) && !word.starts_with('+')).ok_or_else(
-            || BadCommand::Argument { word: word.to_owned(), expected: format!("{name}: {min}..{max}") },
-        )
-    }
-
-    /// The next word as one of `options`.
-    ///
-    /// # Errors
-    /// If it is none of them.
-    pub fn choice(&mut self, name: &str, options: &[&'static str]) -> Result<&'static str, BadCommand> {
-        let word = self.word(name)?;
-        options.iter().copied().find(|option| *option == word).ok_or_else(|| BadCommand::Argument {
+    /// As [`Given::read`].
+    pub fn read_repeated(
+        commands: &[CommandSchema],
+        words: &[&str],
+        repeats: usize,
+    ) -> Result<Self, BadCommand> {
+        let refused = |word: &str, expected: &str| BadCommand::Argument {
             word: word.to_owned(),
-            expected: format!("{name}: {}", options.join(" | ")),
-        })
-    }
-
-    /// The next word as a node.
-    ///
-    /// # Errors
-    /// If it names none.
-    pub fn node(&mut self, name: &str) -> Result<NodeId, BadCommand> {
-        let word = self.word(name)?;
-        word.parse().map_err(|_| BadCommand::Argument {
-            word: word.to_owned(),
-            expected: format!("{name}: n1, n2 …"),
-        })
-    }
-
-    /// Whether a word is left.
-    pub fn has_more(&self) -> bool {
-        !self.words.as_slice().is_empty()
-    }
-
-    /// Ends the reading.
-    ///
-    /// # Errors
-    /// If a word is left over.
-    pub fn end(mut self) -> Result<(), BadCommand> {
-        match self.words.next() {
-            None => Ok(()),
-            Some(word) => Err(BadCommand::Argument { word: (*word).to_owned(), expected: ".".to_owned() }),
+            expected: expected.to_owned(),
+        };
+        let (&name, words) = words.split_first().ok_or_else(|| refused("", "command"))?;
+        let Some(command) = commands.iter().find(|command| command.name == name) else {
+            let mut known: Vec<_> = commands.iter().map(|command| command.name).collect();
+            // A command stands once for each who takes it.
+            known.dedup();
+            return Err(BadCommand::Unknown { word: name.to_owned(), known });
+        };
+        let repeated = command.arguments.last().into_iter().cycle().take(repeats);
+        let mut arguments = command.arguments.iter().chain(repeated);
+        let mut values = Vec::new();
+        for word in words {
+            let Argument { name, kind, .. } = arguments.next().ok_or_else(|| refused(word, "."))?;
+            values
+                .push(kind.read(word).ok_or_else(|| refused(word, &format!("{name}: {}", kind.expected())))?);
         }
+        match command.arguments.get(values.len()) {
+            Some(missing) => Err(refused("", missing.name)),
+            None => Ok(Self { name: command.name, values }),
+        }
+    }
+
+    /// A number, or the place of a choice among its words.
+    pub fn number(&self, place: usize) -> u64 {
+        match self.values.get(place) {
+            Some(&ArgumentValue::Number(number)) => number,
+            _ => panic!("argument {place} of {} is no number", self.name),
+        }
+    }
+
+    /// A node.
+    pub fn node(&self, place: usize) -> NodeId {
+        match self.values.get(place) {
+            Some(&ArgumentValue::Node(node)) => node,
+            _ => panic!("argument {place} of {} is no node", self.name),
+        }
+    }
+
+    /// The nodes from a place to the end.
+    pub fn nodes_from(&self, place: usize) -> Vec<NodeId> {
+        (place..self.values.len()).map(|place| self.node(place)).collect()
+    }
+}
+
+impl ArgumentKind {
+    /// What is expected, in a form that reads in every language: `1..9`, `x | y`.
+    pub fn expected(self) -> String {
+        match self {
+            Self::Number { min, max, .. } => format!("{min}..{max}"),
+            Self::Choice(options) => options.join(" | "),
+            Self::Server | Self::Role(_) => "n1, n2 …".to_owned(),
+        }
+    }
+
+    fn read(self, word: &str) -> Option<ArgumentValue> {
+        Some(match self {
+            Self::Number { min, max, .. } => {
+                ArgumentValue::Number(whole(word).filter(|number| (min..=max).contains(number))?)
+            }
+            Self::Choice(options) => {
+                ArgumentValue::Number(options.iter().position(|option| *option == word)? as u64)
+            }
+            Self::Server | Self::Role(_) => ArgumentValue::Node(word.parse().ok()?),
+        })
     }
 }
 

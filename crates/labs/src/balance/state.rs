@@ -5,6 +5,8 @@ use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Client,
 use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
+use crate::lab::fields;
+
 /// The state of a node.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let value = match node.machine::<Balance>() {
@@ -14,11 +16,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         Some(Balance::Client(client)) => client_state(client),
         None => json!({}),
     };
-    let mut state = Map::from_iter([("role".to_owned(), json!(role_word(node)))]);
-    if let Value::Object(map) = value {
-        state.extend(map);
-    }
-    state
+    fields([json!({ "role": role_word(node) }), value])
 }
 
 fn role_word(node: &Node) -> &'static str {

@@ -15,7 +15,7 @@ use crate::answered::Cause;
 use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
 use crate::look::{Arrangement, Look};
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::Lang;
 
@@ -85,22 +85,16 @@ static COMMANDS: &[CommandSchema] = &[
 ];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let command = match words.word("command")? {
-        "get" => Command::Get { is_slow: words.choice("kind", KINDS)? == "slow" },
-        "users" => Command::Users { count: words.number("count", 0, LOAD_MAX)? as u32 },
-        "rate" => Command::Rate { per_second: words.number("count", 0, LOAD_MAX)? as u32 },
-        "answer" => match words.choice("way", WAYS)? {
+    let given = Given::read(COMMANDS, words)?;
+    Ok(match given.name {
+        "get" => Command::Get { is_slow: KINDS[given.number(0) as usize] == "slow" },
+        "users" => Command::Users { count: given.number(0) as u32 },
+        "rate" => Command::Rate { per_second: given.number(0) as u32 },
+        _ => match WAYS[given.number(0) as usize] {
             "never" => Command::Hang,
             way => Command::Answer { errors: way == "errors" },
         },
-        word => {
-            let known = COMMANDS.iter().map(|command| command.name).collect();
-            return Err(BadCommand::Unknown { word: word.to_owned(), known });
-        }
-    };
-    words.end()?;
-    Ok(command)
+    })
 }
 
 fn next_command(_: &Setup, _: NodeId, _: u64, _: &mut dyn Door) -> Command {

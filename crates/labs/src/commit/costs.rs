@@ -27,7 +27,6 @@ use faultscope_sim::{
 use serde::Serialize;
 
 use super::words::COSTS;
-use crate::schema::Words;
 use crate::tool::{Arguments, ReadFile, Tool, ToolError};
 
 /// The most participants, and the most faults, for which it counts.
@@ -344,9 +343,9 @@ fn begin(n: u16) -> Pinned {
 
 /// `5`: the first of five participants gives 1 to each of the others.
 fn everybody(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let n = words.number("participants", 2, u64::from(PARTICIPANTS_MAX))? as u16;
-    words.end()?;
+    let word = words.concat();
+    let n: u16 =
+        word.parse().map_err(|_| BadCommand::Argument { word, expected: "participants".to_owned() })?;
     let part = |number: u16, amount| Part { participant: NodeId::server(number), account: 1, amount };
     let takers = (3..=n + 1).map(|number| part(number, 1));
     let parts = std::iter::once(part(2, -i64::from(n - 1))).chain(takers).collect();

@@ -15,7 +15,7 @@ use crate::answered::Cause;
 use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
 use crate::look::{Arrangement, Look, Stage};
 use crate::schema::{
-    ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::Lang;
 
@@ -268,24 +268,13 @@ const AMOUNT_LIMIT: u64 = 1_000_000_000;
 
 /// `transfer.10.n2.n3.n4`: n2 gives 10 to each of the others, account 1 everywhere; `refuse`.
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    match words.word("command")? {
-        "transfer" => {
-            let amount = words.number("amount", 1, AMOUNT_LIMIT)? as i64;
-            let giver = words.node("from")?;
-            let mut takers = vec![words.node("to")?];
-            while words.has_more() && takers.len() < PARTICIPANTS_MAX as usize {
-                takers.push(words.node("to")?);
-            }
-            words.end()?;
-            Ok(Command::Transfer { parts: parts(giver, &takers, amount, |_| 1) })
-        }
-        "refuse" => words.end().map(|()| Command::RefuseNext),
-        other => {
-            let known = COMMANDS.iter().map(|command| command.name).collect();
-            Err(BadCommand::Unknown { word: other.to_owned(), known })
-        }
-    }
+    let given = Given::read_repeated(COMMANDS, words, PARTICIPANTS_MAX as usize - 1)?;
+    Ok(match given.name {
+        "refuse" => Command::RefuseNext,
+        _ => Command::Transfer {
+            parts: parts(given.node(1), &given.nodes_from(2), given.number(0) as i64, |_| 1),
+        },
+    })
 }
 
 /// `giver` pays `amount` to each of `takers`.

@@ -5,6 +5,8 @@ use faultscope_protocol::detector::{Member, Method, Peer, Setup, Stable, Standin
 use faultscope_sim::{Node, Status, World};
 use serde_json::{Map, Value, json};
 
+use crate::lab::fields;
+
 /// The state of a member.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let Some(member) = node.machine::<Member>() else {
@@ -35,11 +37,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
             "asks": member.swim.probe.map(|probe| probe.target),
         }),
     };
-    let maps = [value, beside].into_iter().filter_map(|value| match value {
-        Value::Object(map) => Some(map),
-        _ => None,
-    });
-    maps.flatten().collect()
+    fields([value, beside])
 }
 
 /// Of whom a member thinks so.

@@ -11,7 +11,7 @@ use super::words::{self, command, setting, variant};
 use super::{looks, monitor, properties, state};
 use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
 use crate::look::Look;
-use crate::schema::{CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without};
+use crate::schema::{CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without};
 use crate::words::Lang;
 
 /// A variant of the detector.
@@ -22,20 +22,8 @@ pub(super) struct Detector {
 }
 
 /// Made for every fault but lost disks; there are no clients.
-const FAULTS: &[FaultKind] = &[
-    FaultKind::Crash,
-    FaultKind::Pause,
-    FaultKind::Cut,
-    FaultKind::CutOneWay,
-    FaultKind::Loss,
-    FaultKind::Duplication,
-    FaultKind::Latency,
-    FaultKind::SlowDisk,
-    FaultKind::Reordering,
-    FaultKind::SlowProcessor,
-    FaultKind::Clock,
-];
-const ASSUMES: Assumptions = Assumptions { faults: FAULTS, most_down_percent: 100, words: &[words::IN_TIME] };
+const ASSUMES: Assumptions =
+    Assumptions { faults: &FaultKind::WITHOUT_CLIENTS, most_down_percent: 100, words: &[words::IN_TIME] };
 
 const COMPLETE: &str = "completeness";
 const ACCURATE: &str = "accuracy";
@@ -97,18 +85,12 @@ static COMMANDS: &[CommandSchema] = &[
 ];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let command = match words.word("command")? {
+    Ok(match Given::read(COMMANDS, words)?.name {
         "hang" => Command::Hang,
         "wake" => Command::Wake,
         "unplug" => Command::Unplug,
-        "plug" => Command::Plug,
-        word => {
-            let known = COMMANDS.iter().map(|command| command.name).collect();
-            return Err(BadCommand::Unknown { word: word.to_owned(), known });
-        }
-    };
-    words.end().map(|()| command)
+        _ => Command::Plug,
+    })
 }
 
 impl Variant for Detector {

@@ -14,7 +14,7 @@ use super::words::{self, command, setting, variant};
 use super::{looks, properties, state};
 use crate::lab::{About, Assumptions, Blueprint, Variant};
 use crate::look::Look;
-use crate::schema::{CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without};
+use crate::schema::{CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without};
 use crate::words::Lang;
 
 /// A variant of the election machine.
@@ -25,24 +25,12 @@ pub(super) struct ElectionVariant {
     preset: &'static str,
 }
 
-/// Every fault but those of clients, for there are none, and of disks.
-const ANY_FAULT: &[FaultKind] = &[
-    FaultKind::Crash,
-    FaultKind::Pause,
-    FaultKind::Cut,
-    FaultKind::CutOneWay,
-    FaultKind::Loss,
-    FaultKind::Duplication,
-    FaultKind::Latency,
-    FaultKind::SlowDisk,
-    FaultKind::Reordering,
-    FaultKind::SlowProcessor,
-    FaultKind::Clock,
-];
-
 /// What a tutorial forgets to say.
-const ASSUMES_NOTHING: Assumptions =
-    Assumptions { faults: ANY_FAULT, most_down_percent: 40, words: &[words::NO_ASSUMPTIONS] };
+const ASSUMES_NOTHING: Assumptions = Assumptions {
+    faults: &FaultKind::WITHOUT_CLIENTS,
+    most_down_percent: 40,
+    words: &[words::NO_ASSUMPTIONS],
+};
 
 /// Silence must mean death: a bully that is merely slow makes a second leader.
 const BULLY_ASSUMES: Assumptions = Assumptions {
@@ -66,7 +54,7 @@ const RING_ASSUMES: Assumptions = Assumptions {
 
 /// The service bears every fault.
 const SERVICE_ASSUMES: Assumptions = Assumptions {
-    faults: ANY_FAULT,
+    faults: &FaultKind::WITHOUT_CLIENTS,
     most_down_percent: 100,
     words: &[words::DISKS_KEEP, words::MAJORITY_TALKS, words::EPOCHS_CHECKED],
 };
@@ -145,11 +133,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
 static ELECT: &[CommandSchema] = &[command::ELECT.taken_by(Taker::Role(PARTICIPANT), &[])];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    match words.word("command")? {
-        "elect" => words.end().map(|()| Command::Elect),
-        word => Err(BadCommand::Unknown { word: word.to_owned(), known: vec!["elect"] }),
-    }
+    Given::read(ELECT, words).map(|_| Command::Elect)
 }
 
 impl Variant for ElectionVariant {

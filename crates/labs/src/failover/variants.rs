@@ -12,7 +12,7 @@ use super::{looks, properties, state};
 use crate::answered::Cause;
 use crate::lab::{About, Assumptions, Blueprint, SettingRule, Standing, Variant};
 use crate::look::{Look, Stage};
-use crate::schema::{CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without};
+use crate::schema::{CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without};
 use crate::words::Lang;
 
 /// A variant of the machine.
@@ -69,17 +69,10 @@ static COMMANDS: &[CommandSchema] =
     &[command::WRITE.taken_by(Taker::Client, &[]), command::ACTIVATE.taken_by(Taker::Role(SITE), &[])];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let command = match words.word("command")? {
+    Ok(match Given::read(COMMANDS, words)?.name {
         "write" => Command::Write,
-        "activate" => Command::Activate,
-        word => {
-            let known = COMMANDS.iter().map(|command| command.name).collect();
-            return Err(BadCommand::Unknown { word: word.to_owned(), known });
-        }
-    };
-    words.end()?;
-    Ok(command)
+        _ => Command::Activate,
+    })
 }
 
 fn next_command(_: &Setup, _: NodeId, _: u64, _: &mut dyn Door) -> Command {

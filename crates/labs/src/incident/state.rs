@@ -8,6 +8,8 @@ use faultscope_protocol::incident::{
 use faultscope_sim::{Node, Status, World};
 use serde_json::{Map, Value, json};
 
+use crate::lab::fields;
+
 /// The state of a node.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let value = match node.machine::<Shop>() {
@@ -34,10 +36,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
             _ => json!({ "role": role_word(node) }),
         },
     };
-    match value {
-        Value::Object(map) => map,
-        _ => Map::new(),
-    }
+    fields([value])
 }
 
 /// What a node is before it has started.

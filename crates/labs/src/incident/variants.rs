@@ -17,7 +17,7 @@ use crate::console::Console;
 use crate::lab::{About, Assumptions, Blueprint, SettingRule, Standing, Variant};
 use crate::look::{Arrangement, Look, Stage};
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::Lang;
 
@@ -91,26 +91,18 @@ static COMMANDS: &[CommandSchema] = &[
 ];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let command = match words.word("command")? {
+    let given = Given::read(COMMANDS, words)?;
+    Ok(match given.name {
         "buy" => Command::Buy,
         "hang" => Command::Hang,
         "deploy" => Command::Deploy,
-        "restart" => Command::Order(Order::Restart(words.node("host")?)),
-        "drain" => Command::Order(Order::Drain(words.node("host")?)),
+        "restart" => Command::Order(Order::Restart(given.node(0))),
+        "drain" => Command::Order(Order::Drain(given.node(0))),
         "rollback" => Command::Order(Order::Rollback),
-        "add" => Command::Order(Order::Add(match words.choice("service", SERVICES)? {
-            "stock" => Service::Stock,
-            _ => Service::Shop,
-        })),
-        "dismiss" => Command::Order(Order::Dismiss),
-        word => {
-            let known = COMMANDS.iter().map(|command| command.name).collect();
-            return Err(BadCommand::Unknown { word: word.to_owned(), known });
-        }
-    };
-    words.end()?;
-    Ok(command)
+        "add" if SERVICES[given.number(0) as usize] == "stock" => Command::Order(Order::Add(Service::Stock)),
+        "add" => Command::Order(Order::Add(Service::Shop)),
+        _ => Command::Order(Order::Dismiss),
+    })
 }
 
 /// Customers buy. Whoever is on call looks at his console.

@@ -15,6 +15,7 @@ use serde_json::{Map, Value, json};
 
 use super::words;
 use crate::answered::Cause;
+use crate::lab::fields;
 use crate::lock::coordination;
 
 /// The state of a node.
@@ -40,11 +41,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         (None, Some(Stable::Service(stable))) => json!({ "incarnation": stable.incarnation }),
         (None, _) => json!({}),
     };
-    let mut state = Map::from_iter([("role".to_owned(), json!(role_word(node)))]);
-    if let Value::Object(map) = value {
-        state.extend(map);
-    }
-    state
+    fields([json!({ "role": role_word(node) }), value])
 }
 
 /// What a node is in the lab's words of traces.

@@ -17,7 +17,7 @@ use crate::answered::Cause;
 use crate::lab::{About, Assumptions, Blueprint, Variant};
 use crate::look::{Look, Stage};
 use crate::schema::{
-    CommandSchema, Setting, SettingValue, SettingWords, Settings, Taker, Words, engine_settings, preset,
+    CommandSchema, Given, Setting, SettingValue, SettingWords, Settings, Taker, engine_settings, preset,
     without,
 };
 use crate::words::Lang;
@@ -158,28 +158,15 @@ pub(super) static ALL: &[&dyn Variant] = &[
 // Commands and load
 
 const INCREMENT: CommandSchema = command::INCREMENT.taken_by(Taker::Client, &[]);
-
-static COMMANDS: &[CommandSchema] = &[INCREMENT];
-
-static STORE_COMMANDS: &[CommandSchema] = &[INCREMENT, command::PROMOTE.taken_by(Taker::Role(STORE), &[])];
-
-static RELEASE_COMMANDS: &[CommandSchema] = &[INCREMENT, command::RELEASE.taken_by(Taker::Client, &[])];
+const PROMOTE: CommandSchema = command::PROMOTE.taken_by(Taker::Role(STORE), &[]);
+const RELEASE: CommandSchema = command::RELEASE.taken_by(Taker::Client, &[]);
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let command = match words.word("command")? {
+    Ok(match Given::read(&[INCREMENT, PROMOTE, RELEASE], words)?.name {
         "increment" => Command::Increment,
         "promote" => Command::Promote,
-        "release" => Command::Release,
-        word => {
-            return Err(BadCommand::Unknown {
-                word: word.to_owned(),
-                known: vec!["increment", "promote", "release"],
-            });
-        }
-    };
-    words.end()?;
-    Ok(command)
+        _ => Command::Release,
+    })
 }
 
 fn next_command(_: &Setup, _: NodeId, _: u64, _: &mut dyn Door) -> Command {
@@ -202,9 +189,9 @@ impl Variant for LockVariant {
 
     fn commands(&self) -> &'static [CommandSchema] {
         match self.giver {
-            Giver::ZnodePersistent => RELEASE_COMMANDS,
-            _ if self.has_replicas() => STORE_COMMANDS,
-            _ => COMMANDS,
+            Giver::ZnodePersistent => &[INCREMENT, RELEASE],
+            _ if self.has_replicas() => &[INCREMENT, PROMOTE],
+            _ => &[INCREMENT],
         }
     }
 

@@ -10,6 +10,8 @@ use faultscope_protocol::ordered::Map as OrderedMap;
 use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
+use crate::lab::fields;
+
 /// The state of a node.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let value = match node.machine::<MapReduce>() {
@@ -18,11 +20,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         None => node.durable::<Stable>().map_or_else(|| json!({}), |disk| disk_state(node, disk)),
     };
     let role = if node.id == MASTER { "master" } else { "worker" };
-    let mut state = Map::from_iter([("role".to_owned(), json!(role))]);
-    if let Value::Object(map) = value {
-        state.extend(map);
-    }
-    state
+    fields([json!({ "role": role }), value])
 }
 
 /// The master stands first.

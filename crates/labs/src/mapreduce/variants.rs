@@ -11,7 +11,7 @@ use super::words::{self, command, setting, variant};
 use super::{looks, program, properties, state};
 use crate::lab::{About, Assumptions, Blueprint, SettingRule, Standing, Variant};
 use crate::look::{Arrangement, Look, Stage};
-use crate::schema::{CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without};
+use crate::schema::{CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without};
 use crate::words::Lang;
 
 /// A variant of the machine.
@@ -23,19 +23,7 @@ pub(super) struct MapReduceVariant {
 
 /// There are no clients.
 const ASSUMES: Assumptions = Assumptions {
-    faults: &[
-        FaultKind::Crash,
-        FaultKind::Pause,
-        FaultKind::Cut,
-        FaultKind::CutOneWay,
-        FaultKind::Loss,
-        FaultKind::Duplication,
-        FaultKind::Latency,
-        FaultKind::SlowDisk,
-        FaultKind::Reordering,
-        FaultKind::SlowProcessor,
-        FaultKind::Clock,
-    ],
+    faults: &FaultKind::WITHOUT_CLIENTS,
     most_down_percent: 100,
     words: &[words::DISKS_KEEP, words::ONE_MASTER, words::SAME_WORDS],
 };
@@ -98,11 +86,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
 static COMMANDS: &[CommandSchema] = &[command::COUNT.taken_by(Taker::Role(MASTER), &[])];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    match words.word("command")? {
-        "count" => words.end().map(|()| Command::Count),
-        word => Err(BadCommand::Unknown { word: word.to_owned(), known: vec!["count"] }),
-    }
+    Given::read(COMMANDS, words).map(|_| Command::Count)
 }
 
 /// What is counted if nobody says otherwise: a song by Terry Sullivan, 1908.

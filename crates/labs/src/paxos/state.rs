@@ -10,6 +10,8 @@ use faultscope_protocol::paxos::{
 use faultscope_sim::Node;
 use serde_json::{Map, Value, json};
 
+use crate::lab::fields;
+
 /// The state of a node.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let value = match node.machine::<Paxos>() {
@@ -20,11 +22,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         None => node.durable::<Stable>().map_or_else(|| json!({}), disk_state),
     };
     // A node that has not booted yet has a role, and nothing else.
-    let mut state = Map::from_iter([("role".to_owned(), json!(role_word(node)))]);
-    if let Value::Object(map) = value {
-        state.extend(map);
-    }
-    state
+    fields([json!({ "role": role_word(node) }), value])
 }
 
 fn role_word(node: &Node) -> &'static str {

@@ -14,7 +14,7 @@ use crate::answered::Cause;
 use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
 use crate::look::Look;
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::Lang;
 
@@ -96,16 +96,8 @@ static COMMANDS: &[CommandSchema] =
     &[CommandSchema { title: words::PROPOSE_THROUGH_CLIENT, taker: Taker::Client, ..PROPOSE }, PROPOSE];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    match words.word("command")? {
-        "propose" => {
-            let instance = words.number("instance", 1, INSTANCE_MAX)?;
-            let value = words.number("value", 0, VALUE_MAX)? as u32;
-            words.end()?;
-            Ok(Command::Propose { instance, value })
-        }
-        word => Err(BadCommand::Unknown { word: word.to_owned(), known: vec!["propose"] }),
-    }
+    let given = Given::read(COMMANDS, words)?;
+    Ok(Command::Propose { instance: given.number(0), value: given.number(1) as u32 })
 }
 
 /// The clients go through the instances one after the other, each with values of its own.

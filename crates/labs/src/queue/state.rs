@@ -10,6 +10,7 @@ use serde_json::{Map, Value, json};
 
 use super::words;
 use crate::answered::Cause;
+use crate::lab::fields;
 
 /// The state of a node.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
@@ -27,7 +28,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         (None, Some(Stable::Consumer(built))) => json!({ "processed": built.count, "sum": built.sum }),
         (None, _) => json!({}),
     };
-    if let Value::Object(map) = value { map } else { Map::new() }
+    fields([value])
 }
 
 /// The fields of the only partition, or those of each by its name.

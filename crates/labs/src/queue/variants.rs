@@ -15,7 +15,7 @@ use crate::answered::Cause;
 use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
 use crate::look::{Look, each_two};
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::Lang;
 
@@ -182,23 +182,13 @@ static COMMANDS: &[CommandSchema] = &[
 ];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let word = words.word("command")?;
-    let command = match word {
-        "send" | "abort" => {
-            let value = words.number("value", 0, VALUE_MAX)? as u32;
-            let count = words.number("count", 1, COUNT_MAX)? as u32;
-            if word == "send" { Command::Send { value, count } } else { Command::Abort { value, count } }
-        }
+    let given = Given::read(COMMANDS, words)?;
+    Ok(match given.name {
+        "send" => Command::Send { value: given.number(0) as u32, count: given.number(1) as u32 },
+        "abort" => Command::Abort { value: given.number(0) as u32, count: given.number(1) as u32 },
         "poll" => Command::Poll,
-        "seek" => Command::Seek { offset: words.number("offset", 0, VALUE_MAX)? },
-        word => {
-            let known = vec!["send", "abort", "poll", "seek"];
-            return Err(BadCommand::Unknown { word: word.to_owned(), known });
-        }
-    };
-    words.end()?;
-    Ok(command)
+        _ => Command::Seek { offset: given.number(0) },
+    })
 }
 
 /// How many records a producer sends at once: several may be in flight.

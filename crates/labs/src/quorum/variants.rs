@@ -13,7 +13,7 @@ use super::{looks, properties, state, tree};
 use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
 use crate::look::{Look, Stage, each_two};
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::Lang;
 
@@ -105,7 +105,7 @@ pub(super) const STRICT: QuorumVariant = QuorumVariant {
     about: &variant::STRICT.right(ASSUMES, &["fresh", "converges"]),
     preset: "without=write-back",
     promise: Promise::Fresh,
-    commands: CARTS.split_at(3).0,
+    commands: REGISTERS,
 };
 
 /// Values that may be named.
@@ -122,33 +122,17 @@ const CARTS: &[CommandSchema] = &[
     command::DELETE.taken_by(Taker::Client, &[KEY]),
     command::ADD.taken_by(Taker::Client, &[KEY, VALUE]),
 ];
+const REGISTERS: &[CommandSchema] = CARTS.split_at(3).0;
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    match read_any(words)? {
-        Command::Add { .. } => Err(unknown("add", &["read", "write", "delete"])),
-        command => Ok(command),
-    }
-}
-
-fn read_any(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let word = words.word("command")?;
-    if !["read", "write", "delete", "add"].contains(&word) {
-        return Err(unknown(word, &["read", "write", "delete", "add"]));
-    }
-    let key = words.number("key", 1, u64::from(KEYS_MAX))? as u8;
-    let mut value = || words.number("value", 0, VALUE_MAX).map(|value| value as u32);
-    let command = match word {
-        "write" => Command::Write { key, value: value()? },
-        "add" => Command::Add { key, value: value()? },
+fn read_command(commands: &[CommandSchema], words: &[&str]) -> Result<Command, BadCommand> {
+    let given = Given::read(commands, words)?;
+    let key = given.number(0) as u8;
+    Ok(match given.name {
+        "write" => Command::Write { key, value: given.number(1) as u32 },
+        "add" => Command::Add { key, value: given.number(1) as u32 },
         "delete" => Command::Delete { key },
         _ => Command::Read { key },
-    };
-    words.end().map(|()| command)
-}
-
-fn unknown(word: &str, known: &[&'static str]) -> BadCommand {
-    BadCommand::Unknown { word: word.to_owned(), known: known.to_vec() }
+    })
 }
 
 /// Each client writes a key and reads it, then the next one; no value is written twice.
@@ -194,7 +178,11 @@ impl Variant for QuorumVariant {
         let machine = TypedFactory::<Quorum> {
             setup: Arc::new(setup(settings)),
             load: Some(settings.load(5_000..15_000, settings.number("commands"), next_command)),
-            command: if self.commands.len() == CARTS.len() { read_any } else { read_command },
+            command: if self.commands.len() == CARTS.len() {
+                |words| read_command(CARTS, words)
+            } else {
+                |words| read_command(REGISTERS, words)
+            },
         };
         Blueprint::of(&[(settings.number("servers") as u16, 0)], settings.number("clients") as u16, machine)
     }

@@ -8,6 +8,7 @@ use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
 use super::words::{self, asked, op_words};
+use crate::lab::fields;
 use crate::look::{CELLS_SHOWN, Cell, Edge, Look, Tone};
 use crate::words::Lang;
 
@@ -44,10 +45,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
             .durable::<Stable>()
             .map_or_else(|| json!({}), |stable| disk_state(stable, node.id.is_client())),
     };
-    match value {
-        Value::Object(map) => map,
-        _ => Map::new(),
-    }
+    fields([value])
 }
 
 fn log_value(log: &Log) -> Value {

@@ -13,7 +13,7 @@ use crate::answered::Cause;
 use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
 use crate::look::{Look, each_two};
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, SettingValue, Settings, Taker, Words, engine_settings,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, SettingValue, Settings, Taker, engine_settings,
     preset, without,
 };
 use crate::words::Lang;
@@ -217,43 +217,17 @@ const SINGLE_CHANGES: usize = 5;
 
 const KEY: Argument = argument::KEY.of(ArgumentKind::Choice(KEYS));
 
-fn read_plain(words: &[&str]) -> Result<Command, BadCommand> {
-    read_command(words, READS_AND_WRITES)
-}
-
-fn read_single_change(words: &[&str]) -> Result<Command, BadCommand> {
-    read_command(words, SINGLE_CHANGES)
-}
-
-fn read_any(words: &[&str]) -> Result<Command, BadCommand> {
-    read_command(words, COMMANDS.len())
-}
-
 /// Reads one of the first `known` commands.
-fn read_command(words: &[&str], known: usize) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let name = words.word("command")?;
-    let known: Vec<&'static str> = COMMANDS.iter().take(known).map(|command| command.name).collect();
-    if !known.contains(&name) {
-        return Err(BadCommand::Unknown { word: name.to_owned(), known });
-    }
-    let key = |words: &mut Words<'_>| -> Result<u8, BadCommand> {
-        let key = words.choice("key", KEYS)?;
-        Ok(KEYS.iter().position(|known| *known == key).unwrap_or(0) as u8)
-    };
-    let command = match name {
-        "write" => {
-            let key = key(&mut words)?;
-            Command::Write { key, value: words.number("value", 0, 999)? as u32 }
-        }
-        "add" => Command::Add { server: words.node("server")? },
-        "remove" => Command::Remove { server: words.node("server")? },
+fn read_command(known: usize, words: &[&str]) -> Result<Command, BadCommand> {
+    let given = Given::read(&COMMANDS[..known], words)?;
+    Ok(match given.name {
+        "write" => Command::Write { key: given.number(0) as u8, value: given.number(1) as u32 },
+        "add" => Command::Add { server: given.node(0) },
+        "remove" => Command::Remove { server: given.node(0) },
         "enter" => Command::Enter,
-        "replace" => Command::Replace { old: words.node("old")?, new: words.node("new")? },
-        _ => Command::Read { key: key(&mut words)? },
-    };
-    words.end()?;
-    Ok(command)
+        "replace" => Command::Replace { old: given.node(0), new: given.node(1) },
+        _ => Command::Read { key: given.number(0) as u8 },
+    })
 }
 
 /// Two writes to one read, over three keys; no two writes have the same value. The first client changes the cluster
@@ -365,9 +339,9 @@ impl Variant for RaftVariant {
             setup: Arc::new(setup),
             load: (clients > 0).then(|| settings.load(300_000..400_000, u64::MAX, next_command)),
             command: match self.base.changes {
-                Changes::Joint => read_any,
-                Changes::Single => read_single_change,
-                Changes::Never => read_plain,
+                Changes::Joint => |words| read_command(COMMANDS.len(), words),
+                Changes::Single => |words| read_command(SINGLE_CHANGES, words),
+                Changes::Never => |words| read_command(READS_AND_WRITES, words),
             },
         };
         let joiners = if self.base.changes_members() { JOINERS_MAX } else { 0 };

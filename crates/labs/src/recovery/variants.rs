@@ -12,7 +12,7 @@ use super::{looks, properties, state};
 use crate::lab::{About, Assumptions, Blueprint, Holding, SettingRule, Variant};
 use crate::look::{Look, each_two};
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::Lang;
 
@@ -72,14 +72,12 @@ const COMMANDS: &[CommandSchema] = &[
 ];
 
 fn read_command(words: &[&str]) -> Result<Order, BadCommand> {
-    let mut words = Words::new(words);
-    let word = words.choice("command", &["transfer", "withdraw"])?;
-    let from = words.node("from")?;
-    let to = if word == "transfer" { Some(words.node("to")?) } else { None };
-    let amount = words.number("amount", 1, AMOUNT_MAX)? as u32;
-    words.end().map(|()| match to {
-        Some(to) => Order::Transfer { from, to, amount },
-        None => Order::Withdraw { from, amount },
+    let given = Given::read(COMMANDS, words)?;
+    Ok(match given.name {
+        "transfer" => {
+            Order::Transfer { from: given.node(0), to: given.node(1), amount: given.number(2) as u32 }
+        }
+        _ => Order::Withdraw { from: given.node(0), amount: given.number(1) as u32 },
     })
 }
 

@@ -7,6 +7,7 @@ use faultscope_protocol::replication::{
 use faultscope_sim::{Node, Status, World};
 use serde_json::{Map, Value, json};
 
+use crate::lab::fields;
 use crate::look::CELLS_SHOWN;
 
 /// The state of a node.
@@ -18,11 +19,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         None => node.durable::<Stable>().map_or_else(|| json!({}), disk_state),
     };
     // A node that has not booted yet has a role, and nothing else.
-    let mut state = Map::from_iter([("role".to_owned(), json!(role_word(node)))]);
-    if let Value::Object(map) = value {
-        state.extend(map);
-    }
-    state
+    fields([json!({ "role": role_word(node) }), value])
 }
 
 fn role_word(node: &Node) -> &'static str {

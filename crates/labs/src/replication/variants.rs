@@ -15,7 +15,7 @@ use crate::answered::Cause;
 use crate::lab::{About, Assumptions, Blueprint, SettingRule, Standing, Variant};
 use crate::look::{Look, Stage};
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::Lang;
 
@@ -117,19 +117,13 @@ static COMMANDS: &[CommandSchema] = &[
 ];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let command = match words.word("command")? {
+    let given = Given::read(COMMANDS, words)?;
+    Ok(match given.name {
         "write" => Command::Write,
-        "read" => Command::Read { at: words.node("server")? },
+        "read" => Command::Read { at: given.node(0) },
         "cancel" => Command::Cancel,
-        "handover" => Command::Handover,
-        word => {
-            let known = COMMANDS.iter().map(|command| command.name).collect();
-            return Err(BadCommand::Unknown { word: word.to_owned(), known });
-        }
-    };
-    words.end()?;
-    Ok(command)
+        _ => Command::Handover,
+    })
 }
 
 /// Two writes, then a read at one of the servers, each in turn.

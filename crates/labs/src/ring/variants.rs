@@ -15,7 +15,7 @@ use crate::lab::{About, Assumptions, Blueprint, Variant};
 use crate::look::{Arrangement, Look, Stage};
 use crate::recipe::read_settings;
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::Lang;
 
@@ -140,20 +140,14 @@ const COMMANDS: &[CommandSchema] = &[
 
 /// Reads a command from its words.
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    const KNOWN: [&str; 5] = ["join", "leave", "remove", "get", "put"];
-    let key =
-        |words: &mut Words<'_>| words.number("key", 0, u64::from(Setup::KEYS_MAX) - 1).map(|key| key as u32);
-    let mut words = Words::new(words);
-    let command = match words.word("command")? {
+    let given = Given::read(COMMANDS, words)?;
+    Ok(match given.name {
         "join" => Command::Join,
         "leave" => Command::Leave,
-        "remove" => Command::Remove { node: words.node("node")? },
-        "get" => Command::Get { key: key(&mut words)? },
-        "put" => Command::Put { key: key(&mut words)?, value: words.number("value", 0, 999_999)? },
-        word => return Err(BadCommand::Unknown { word: word.to_owned(), known: KNOWN.to_vec() }),
-    };
-    words.end()?;
-    Ok(command)
+        "remove" => Command::Remove { node: given.node(0) },
+        "get" => Command::Get { key: given.number(0) as u32 },
+        _ => Command::Put { key: given.number(0) as u32, value: given.number(1) },
+    })
 }
 
 /// One in four is a write to one of a few keys; of the reads, one in three goes to the same keys.

@@ -15,7 +15,7 @@ use crate::answered::Cause;
 use crate::lab::{About, Assumptions, Blueprint, QUIET_US, SettingRule, Variant};
 use crate::look::{Arrangement, Look, Stage};
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::Lang;
 
@@ -100,20 +100,14 @@ static COMMANDS: &[CommandSchema] = &[
 ];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let command = match words.word("command")? {
+    let given = Given::read(COMMANDS, words)?;
+    Ok(match given.name {
         "book" => Command::Book,
         "return" => Command::Return,
         "read" => Command::Read,
-        "places" => Command::Places { count: words.number("count", 0, PLACES_MAX)? as u32 },
-        "fail" => Command::Fail { count: words.number("count", 0, PLACES_MAX)? as u32 },
-        word => {
-            let known = COMMANDS.iter().map(|command| command.name).collect();
-            return Err(BadCommand::Unknown { word: word.to_owned(), known });
-        }
-    };
-    words.end()?;
-    Ok(command)
+        "places" => Command::Places { count: given.number(0) as u32 },
+        _ => Command::Fail { count: given.number(0) as u32 },
+    })
 }
 
 /// Each trip is given back, so that the money never ends.

@@ -156,6 +156,7 @@ fn every_command_of_the_schema_is_read() {
             let words: Vec<&str> = words.iter().map(String::as_str).collect();
             blueprint.factory.command(&words)
         };
+        let mut meanings = std::collections::BTreeMap::new();
         for command in variant.commands() {
             check_text(command.title, command.name);
             let mut words = vec![command.name.to_owned()];
@@ -165,6 +166,8 @@ fn every_command_of_the_schema_is_read() {
             }
             let body = read(&words).unwrap_or_else(|error| panic!("{name} {words:?}: {error:?}"));
             assert!(!body.name().is_empty());
+            let first = *meanings.entry(body.value().to_string()).or_insert(command.name);
+            assert_eq!(first, command.name, "{name}: two commands mean the same");
             for (place, argument) in command.arguments.iter().enumerate() {
                 for example in examples_of(argument.kind) {
                     let mut words = words.clone();

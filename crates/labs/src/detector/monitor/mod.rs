@@ -17,10 +17,10 @@ use faultscope_sim::{BadCommand, FaultKind, Node, Property, TypedFactory, World}
 use serde_json::{Map, Value, json};
 
 use self::words::{argument, command, setting, variant};
-use crate::lab::{About, Assumptions, Blueprint, Variant};
+use crate::lab::{About, Assumptions, Blueprint, Variant, fields};
 use crate::look::{Cell, Edge, Look, Tone};
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::{Lang, Text};
 
@@ -31,22 +31,11 @@ pub(super) struct Watched {
     preset: &'static str,
 }
 
-const FAULTS: &[FaultKind] = &[
-    FaultKind::Crash,
-    FaultKind::CrashClient,
-    FaultKind::Pause,
-    FaultKind::Cut,
-    FaultKind::CutOneWay,
-    FaultKind::Loss,
-    FaultKind::Duplication,
-    FaultKind::Latency,
-    FaultKind::SlowDisk,
-    FaultKind::Reordering,
-    FaultKind::SlowProcessor,
-    FaultKind::Clock,
-];
-const ASSUMES: Assumptions =
-    Assumptions { faults: FAULTS, most_down_percent: 100, words: &[words::ONE_FAULT, words::NOTIFIER_RUNS] };
+const ASSUMES: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    most_down_percent: 100,
+    words: &[words::ONE_FAULT, words::NOTIFIER_RUNS],
+};
 
 /// Products wait for minutes where this lab waits for seconds.
 const MINUTES_US: RangeInclusive<u64> = 1_000..=600_000_000;
@@ -75,18 +64,13 @@ static COMMANDS: &[CommandSchema] = &[
 ];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let command = match words.word("command")? {
+    let given = Given::read(COMMANDS, words)?;
+    Ok(match given.name {
         "slow" => Command::Slow,
         "usual" => Command::Usual,
-        "remove" => Command::Remove(words.node("target")?),
-        "delete" => Command::Delete,
-        word => {
-            let known = COMMANDS.iter().map(|command| command.name).collect();
-            return Err(BadCommand::Unknown { word: word.to_owned(), known });
-        }
-    };
-    words.end().map(|()| command)
+        "remove" => Command::Remove(given.node(0)),
+        _ => Command::Delete,
+    })
 }
 
 impl Variant for Watched {
@@ -173,7 +157,7 @@ impl Variant for Watched {
             }),
             None => json!({}),
         };
-        if let Value::Object(map) = value { map } else { Map::new() }
+        fields([value])
     }
 
     crate::lab::say_by_words!();

@@ -24,7 +24,7 @@ use crate::answered::Cause;
 use crate::lab::{About, Blueprint, SettingRule, Variant};
 use crate::look::Look;
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, without,
 };
 use crate::words::Lang;
 
@@ -51,22 +51,11 @@ static COMMANDS: &[CommandSchema] = &[
 ];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    let name = words.word("command")?;
-    let key = |words: &mut Words<'_>| -> Result<u8, BadCommand> {
-        let key = words.choice("key", KEYS)?;
-        Ok(KEYS.iter().position(|known| *known == key).unwrap_or(0) as u8)
-    };
-    let command = match name {
-        "write" => {
-            let key = key(&mut words)?;
-            Command::Write { key, value: words.number("value", 0, 999)? as u32 }
-        }
-        "read" => Command::Read { key: key(&mut words)? },
-        _ => return Err(BadCommand::Unknown { word: name.to_owned(), known: vec!["write", "read"] }),
-    };
-    words.end()?;
-    Ok(command)
+    let given = Given::read(COMMANDS, words)?;
+    Ok(match given.name {
+        "write" => Command::Write { key: given.number(0) as u8, value: given.number(1) as u32 },
+        _ => Command::Read { key: given.number(0) as u8 },
+    })
 }
 
 /// Two writes to one read; no two writes have the same value.

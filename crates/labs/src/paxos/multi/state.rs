@@ -11,6 +11,7 @@ use faultscope_sim::Node;
 use serde_json::{Map, Value, json};
 
 use super::key_name;
+use crate::lab::fields;
 
 /// How many slots are listed.
 const LISTED: usize = 24;
@@ -24,11 +25,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         Some(Multi::Client(client)) => client_state(client),
         None => node.durable::<Stable>().map_or_else(|| json!({}), |stable| disk_state(node, stable)),
     };
-    let mut state = Map::from_iter([("role".to_owned(), json!(role_word(node)))]);
-    if let Value::Object(map) = value {
-        state.extend(map);
-    }
-    state
+    fields([json!({ "role": role_word(node) }), value])
 }
 
 fn role_word(node: &Node) -> &'static str {

@@ -14,10 +14,10 @@ use serde_json::{Map, Value, json};
 use self::words::{argument, command, setting, variant};
 use super::words::{DISKS_KEEP, setting as shared};
 use crate::answered::Cause;
-use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
+use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant, fields};
 use crate::look::{Arrangement, Cell, Edge, Look, Tone};
 use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Setting, Settings, Taker, Words, engine_settings, preset, without,
+    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
 };
 use crate::words::Lang;
 
@@ -75,17 +75,11 @@ const ARGUMENTS: &[Argument] = &[
     argument::VALUE.of(ArgumentKind::Number { min: 1, max: VALUE_MAX, default: 1 }),
     argument::COUNT.of(ArgumentKind::Number { min: 1, max: COUNT_MAX, default: 1 }),
 ];
+static COMMANDS: &[CommandSchema] = &[command::PUBLISH.taken_by(Taker::Client, ARGUMENTS)];
 
 fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let mut words = Words::new(words);
-    match words.word("command")? {
-        "publish" => {
-            let value = words.number("value", 1, VALUE_MAX)? as u32;
-            let count = words.number("count", 1, COUNT_MAX)? as u32;
-            words.end().map(|()| Command::Publish { value, count })
-        }
-        word => Err(BadCommand::Unknown { word: word.to_owned(), known: vec!["publish"] }),
-    }
+    let given = Given::read(COMMANDS, words)?;
+    Ok(Command::Publish { value: given.number(0) as u32, count: given.number(1) as u32 })
 }
 
 fn next_command(_: &Setup, _: NodeId, number: u64, _: &mut dyn Door) -> Command {
@@ -130,7 +124,7 @@ impl Variant for WorkQueue {
     }
 
     fn commands(&self) -> &'static [CommandSchema] {
-        const { &[command::PUBLISH.taken_by(Taker::Client, ARGUMENTS)] }
+        COMMANDS
     }
 
     fn blueprint(&self, settings: &Settings) -> Blueprint {
@@ -187,7 +181,7 @@ impl Variant for WorkQueue {
                 "dropped": if let Some(Work::Broker(broker)) = broker { broker.dropped } else { 0 },
             }),
         };
-        if let Value::Object(map) = value { map } else { Map::new() }
+        fields([value])
     }
 
     crate::lab::say_by_words!();
