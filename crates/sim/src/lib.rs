@@ -28,7 +28,7 @@ pub use action::{Action, Deed, First, MessageName, Pin, Pinned, sort_by_pin};
 pub use erased::{BadCommand, Factory, Load, Machine, MachineCore, MakeCommand, Payload, TypedFactory};
 pub use hash::{Draw, StableHasher, stable_hash};
 pub use index::{Entries, IndexEntry};
-pub use monitor::{Finding, Mode, Monitor, Property, Signal, Verdict, Watch};
+pub use monitor::{Finding, Gist, Mode, Monitor, Property, Signal, Verdict, Watch};
 pub use nemesis::{FaultKind, Nemesis};
 pub use network::{Cut, Fate, Flight, Latency, LinkPlan, Links, LostFlight, NetworkPlan, Shape};
 pub use node::{ArmedTimer, ClockSkew, DiskPlan, Node, PendingWrite, Status};

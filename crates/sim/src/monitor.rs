@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use crate::erased::RENAMES;
 use crate::hash::StableHasher;
+use crate::node::Node;
 use crate::world::{Step, World};
 
 /// When a property must hold.
@@ -146,6 +147,47 @@ impl Verdict {
     }
 }
 
+/// A digest of all that some properties read of one server, by [`crate::stable_hash`]. Most steps change nothing of that: a
+/// heartbeat comes, a timer is set anew.
+pub type Gist = fn(&Node) -> u64;
+
+/// One witness for all properties of a run that have a [`Gist`]: the digest of each server after its latest step, by number.
+#[derive(Clone, Default)]
+pub(crate) struct Witness(Vec<Option<u64>>);
+
+impl Witness {
+    /// Shows a step to each property that it may concern. Returns whether one broke.
+    pub(crate) fn tell(&mut self, properties: &mut [Property], world: &World, step: &Step) -> bool {
+        let (mut is_news, mut has_broken) = (None, false);
+        for property in properties {
+            if property
+                .gist
+                .is_none_or(|gist| *is_news.get_or_insert_with(|| self.is_news(gist, world, step)))
+            {
+                has_broken |= property.observe(world, step);
+            }
+        }
+        has_broken
+    }
+
+    fn is_news(&mut self, gist: Gist, world: &World, step: &Step) -> bool {
+        if step.action.is_some() {
+            // It may have changed any server.
+            self.0.clear();
+            return true;
+        }
+        let Some(node) = step.node.filter(|id| !id.is_client()).and_then(|id| world.node(id)) else {
+            return false;
+        };
+        let place = usize::from(node.id.number()) - 1;
+        if place >= self.0.len() {
+            self.0.resize(place + 1, None);
+        }
+        let digest = gist(node);
+        self.0[place].replace(digest) != Some(digest)
+    }
+}
+
 /// One property of a run: its monitor, and the verdict so far.
 pub struct Property {
     /// The id under which the lab words it.
@@ -158,6 +200,9 @@ pub struct Property {
     pub premises: u64,
     /// *Eventually*: whether it has been due. Some are from the start, others once somebody asks for it.
     pub was_due: bool,
+    /// Where there is one, a run shows the monitor only actions, and steps that change this of their server. All properties
+    /// of a run that have one have the same. It changes no verdict; premises are counted in these steps alone.
+    pub gist: Option<Gist>,
     monitor: Box<dyn Monitor>,
 }
 
@@ -169,6 +214,7 @@ impl Clone for Property {
             verdict: self.verdict.clone(),
             premises: self.premises,
             was_due: self.was_due,
+            gist: self.gist,
             monitor: self.monitor.clone_box(),
         }
     }
@@ -177,7 +223,13 @@ impl Clone for Property {
 impl Property {
     /// A property at the start of a run.
     pub fn new(id: &'static str, mode: Mode, monitor: Box<dyn Monitor>) -> Self {
-        Self { id, mode, verdict: Verdict::Open, premises: 0, was_due: true, monitor }
+        Self { id, mode, verdict: Verdict::Open, premises: 0, was_due: true, gist: None, monitor }
+    }
+
+    /// The same, where it reads no more of a server than this gist.
+    #[must_use]
+    pub fn of_gist(self, gist: Gist) -> Self {
+        Self { gist: Some(gist), ..self }
     }
 
     /// An *eventually* property of which nothing is due before somebody asks for it.

@@ -258,16 +258,21 @@ const PIECE: usize = 16;
 /// The links on which a node has ever sent, by receiver, in shared pieces: in a world of a thousand nodes a node has
 /// a thousand of them, and a step after a snapshot copies one piece.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct LinkEnds(Vec<Arc<Vec<LinkEnd>>>);
+pub(crate) struct LinkEnds {
+    /// All of them, as long as they fit into one piece: to share so few costs each message more than it saves a snapshot.
+    few: Vec<LinkEnd>,
+    pieces: Vec<Arc<Vec<LinkEnd>>>,
+}
 
 impl LinkEnds {
     pub(crate) fn iter(&self) -> impl Iterator<Item = &LinkEnd> {
-        self.0.iter().flat_map(|piece| piece.iter())
+        self.few.iter().chain(self.pieces.iter().flat_map(|piece| piece.iter()))
     }
 
     /// Takes away what is set for single links.
     pub(crate) fn clear_own(&mut self) {
-        for piece in self.0.iter_mut().filter(|piece| piece.iter().any(|link| link.own.is_some())) {
+        self.few.iter_mut().for_each(|link| link.own = None);
+        for piece in self.pieces.iter_mut().filter(|piece| piece.iter().any(|link| link.own.is_some())) {
             Arc::make_mut(piece).iter_mut().for_each(|link| link.own = None);
         }
     }
@@ -277,38 +282,46 @@ impl LinkEnds {
         let first = |piece: &Arc<Vec<LinkEnd>>| piece.first().map(|end| end.to);
         // Most often a piece stands where it stood; behind a piece that was split, it stands further on.
         let is_shared = |place: usize, piece: &Arc<Vec<LinkEnd>>, ends: &Self| {
-            let is_it = |place: usize| ends.0.get(place).is_some_and(|other| Arc::ptr_eq(other, piece));
-            is_it(place) || is_it(ends.0.partition_point(|other| first(other) < first(piece)))
+            let is_it = |place: usize| ends.pieces.get(place).is_some_and(|other| Arc::ptr_eq(other, piece));
+            is_it(place) || is_it(ends.pieces.partition_point(|other| first(other) < first(piece)))
         };
-        let pieces = self.0.iter().enumerate();
+        let pieces = self.pieces.iter().enumerate();
         let own = pieces.filter(|&(place, piece)| !earlier.is_some_and(|ends| is_shared(place, piece, ends)));
         let own: usize = own.map(|(_, piece)| piece.len()).sum();
-        self.0.len() * size_of::<Arc<Vec<LinkEnd>>>() + own * size_of::<LinkEnd>()
+        self.pieces.len() * size_of::<Arc<Vec<LinkEnd>>>() + (self.few.len() + own) * size_of::<LinkEnd>()
     }
 
     /// The link to a node, made if there is none yet.
     pub(crate) fn to(&mut self, to: NodeId) -> &mut LinkEnd {
-        if self.0.is_empty() {
-            self.0.push(Arc::default());
+        if self.pieces.is_empty() {
+            let place = self.few.iter().filter(|link| link.to < to).count();
+            let is_there = self.few.get(place).is_some_and(|link| link.to == to);
+            if is_there || self.few.len() < PIECE {
+                if !is_there {
+                    self.few.insert(place, LinkEnd::new(to));
+                }
+                return &mut self.few[place];
+            }
+            self.pieces.push(Arc::new(std::mem::take(&mut self.few)));
         }
         let mut piece =
-            self.0.partition_point(|piece| piece.first().is_some_and(|first| first.to <= to)).max(1) - 1;
-        let place = match self.0[piece].binary_search_by_key(&to, |link| link.to) {
+            self.pieces.partition_point(|piece| piece.first().is_some_and(|first| first.to <= to)).max(1) - 1;
+        let place = match self.pieces[piece].binary_search_by_key(&to, |link| link.to) {
             Ok(place) => place,
             Err(mut place) => {
-                if self.0[piece].len() == PIECE {
-                    let second = Arc::make_mut(&mut self.0[piece]).split_off(PIECE / 2);
-                    self.0.insert(piece + 1, Arc::new(second));
+                if self.pieces[piece].len() == PIECE {
+                    let second = Arc::make_mut(&mut self.pieces[piece]).split_off(PIECE / 2);
+                    self.pieces.insert(piece + 1, Arc::new(second));
                     if place > PIECE / 2 {
                         piece += 1;
                         place -= PIECE / 2;
                     }
                 }
-                Arc::make_mut(&mut self.0[piece]).insert(place, LinkEnd::new(to));
+                Arc::make_mut(&mut self.pieces[piece]).insert(place, LinkEnd::new(to));
                 place
             }
         };
-        &mut Arc::make_mut(&mut self.0[piece])[place]
+        &mut Arc::make_mut(&mut self.pieces[piece])[place]
     }
 }
 
@@ -443,7 +456,7 @@ mod tests {
             (1..=100).map(|number| (NodeId::server(number), u64::from(number))).collect();
         assert_eq!(found, wanted);
         assert_eq!(links.to(NodeId::server(41)).sent, 41);
-        assert!(links.0.iter().all(|piece| piece.len() <= PIECE));
+        assert!(links.pieces.iter().all(|piece| piece.len() <= PIECE));
     }
 
     #[test]

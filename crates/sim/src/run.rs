@@ -11,7 +11,7 @@ use faultscope_protocol::NodeId;
 use crate::action::{Action, Pin, Pinned, sort_by_pin};
 use crate::erased::Factory;
 use crate::index::{Entries, Index, IndexEntry};
-use crate::monitor::Property;
+use crate::monitor::{Property, Witness};
 use crate::network::NetworkPlan;
 use crate::node::{DiskPlan, EffectList};
 use crate::tally::Tally;
@@ -63,6 +63,7 @@ pub struct Moment {
     pub properties: Vec<Property>,
     /// What the run has cost so far.
     pub tally: Tally,
+    witness: Witness,
     next_action: usize,
     /// What is still to be done of an action that is about many things at once.
     parts: VecDeque<Action>,
@@ -102,6 +103,7 @@ impl Run {
             world: World::new(plan.clone()),
             properties: plan.properties.clone(),
             tally: Tally::default(),
+            witness: Witness::default(),
             next_action: 0,
             parts: VecDeque::new(),
         };
@@ -458,11 +460,7 @@ impl Moment {
             }
         }
         self.tally.observe(step);
-        let mut has_broken = false;
-        for property in &mut self.properties {
-            has_broken |= property.observe(&self.world, step);
-        }
-        Some(has_broken)
+        Some(self.witness.tell(&mut self.properties, &self.world, step))
     }
 
     fn comes_first(&self, pin: Pin, event_us: Option<u64>) -> bool {

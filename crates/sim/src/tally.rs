@@ -183,12 +183,13 @@ impl Tally {
     fn kind(&mut self, body: &Payload) -> &mut KindTally {
         let name = body.name();
         // There are a dozen at the most, and a name is nearly always the same piece of memory.
-        let is_it = |kind: &KindTally| std::ptr::eq(kind.name, name) || kind.name == name;
-        let place = self.kinds.iter().position(is_it).unwrap_or_else(|| {
-            let is_reply = body.is_reply();
-            self.kinds.push(KindTally { name, is_reply, sent: 0, arrived: 0, lost: 0, bytes: 0 });
-            self.kinds.len() - 1
-        });
+        let place = self.kinds.iter().position(|kind| std::ptr::eq(kind.name, name));
+        let place =
+            place.or_else(|| self.kinds.iter().position(|kind| kind.name == name)).unwrap_or_else(|| {
+                let is_reply = body.is_reply();
+                self.kinds.push(KindTally { name, is_reply, sent: 0, arrived: 0, lost: 0, bytes: 0 });
+                self.kinds.len() - 1
+            });
         &mut self.kinds[place]
     }
 

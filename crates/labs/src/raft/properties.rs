@@ -19,44 +19,36 @@ use super::looks::is_writing;
 use crate::linear::{self, Answer, Ask, Reading};
 
 pub(super) fn all() -> Vec<Property> {
+    let always = |id, monitor| Property::new(id, Mode::Always, monitor).of_gist(gist);
+    let two_claim = Watch::told(Claims::default(), two_claim_to_lead, |claims| claims.plain(hashed));
     vec![
-        Property::new(
-            "election-safety",
-            Mode::Always,
-            Watch::told(Leaders::default(), election_safety, Leaders::plain),
-        ),
-        Property::new(
+        always("election-safety", Watch::told(Leaders::default(), election_safety, Leaders::plain)),
+        always(
             "one-vote-a-term",
-            Mode::Always,
             Watch::told(Votes::default(), one_vote_a_term, |votes| votes.plain(|vote| json!(vote))),
         ),
-        Property::new(
+        always(
             "term-monotone",
-            Mode::Always,
             Watch::told(ByServer::default(), term_monotone, |terms| terms.plain(|term| json!(term))),
         ),
-        Property::new(
+        always(
             "leader-append-only",
-            Mode::Always,
             Watch::told(Leading::default(), leader_append_only, |leading| leading.plain(hashed)),
         ),
-        Property::new(
+        always(
             "log-matching",
-            Mode::Always,
             Watch::told(Matching::default(), log_matching, |memory| {
                 json!([hashed(&memory.entries), memory.seen.plain(hashed)])
             }),
         ),
-        Property::new(
+        always(
             "leader-completeness",
-            Mode::Always,
             Watch::told(Committed::default(), leader_completeness, |memory| {
                 json!([hashed(&memory.entries), memory.leads.plain(hashed)])
             }),
         ),
-        Property::new(
+        always(
             "state-machine-safety",
-            Mode::Always,
             Watch::told(Applied::default(), state_machine_safety, |memory| {
                 json!([hashed(&memory.entries), memory.reached.plain(hashed)])
             }),
@@ -64,12 +56,16 @@ pub(super) fn all() -> Vec<Property> {
         Property::new("leader-elected", Mode::Eventually, Watch::boxed(Elected::default(), leader_elected)),
         linear::property(READING),
         Property::new("split-vote", Mode::Sometimes, Watch::plain((), split_vote)),
-        Property::new(
-            "two-claim-to-lead",
-            Mode::Sometimes,
-            Watch::told(Claims::default(), two_claim_to_lead, |claims| claims.plain(hashed)),
-        ),
+        Property::new("two-claim-to-lead", Mode::Sometimes, two_claim).of_gist(gist),
     ]
+}
+
+/// What the properties of safety read of a server. Of a log that has not grown they read the last entry.
+fn gist(node: &Node) -> u64 {
+    let Some(server) = node.machine::<Raft>().and_then(Raft::as_server) else { return 0 };
+    let Server { role, current_term, voted_for, commit_index, last_applied, log, .. } = server;
+    let end = (log.last_index(), log.get(log.last_index()));
+    stable_hash(&(role, current_term, voted_for, is_writing(node), commit_index, last_applied, end))
 }
 
 /// Commands and replies as asks and answers of one register a key.
@@ -144,18 +140,9 @@ fn finding(facts: &[(&'static str, String)]) -> Signal {
 }
 
 /// Who led each term.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, Hash)]
 struct Leaders {
     by_term: SharedMap<u64, NodeId>,
-    /// The one that was looked at last: most steps of a leader are steps of the same one.
-    latest: Option<(u64, NodeId)>,
-}
-
-// The latest is only a short cut: it makes no two states of a search different.
-impl Hash for Leaders {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        self.by_term.hash(hasher);
-    }
 }
 
 impl Leaders {
@@ -168,10 +155,6 @@ fn election_safety(leaders: &mut Leaders, world: &World, step: &Step) -> Signal 
     let Some((id, server)) = server_of(world, step).filter(|(_, server)| server.role == Role::Leader) else {
         return Signal::Silent;
     };
-    if leaders.latest == Some((server.current_term, id)) {
-        return Signal::Held;
-    }
-    leaders.latest = Some((server.current_term, id));
     match leaders.by_term.get(&server.current_term) {
         Some(&other) if other != id => finding(&[
             ("first", other.to_string()),

@@ -17,21 +17,25 @@ use super::{disk, readers};
 /// The properties of a run, fresh: all that the algorithm can keep or pretends to.
 pub(super) fn of(algorithm: Algorithm) -> Vec<Property> {
     let mut properties = vec![
-        Property::new("one-owner", Mode::Always, Watch::boxed(Latest::default(), one_owner)),
-        Property::new("distinct-replicas", Mode::Always, Watch::boxed(Latest::default(), distinct_replicas)),
+        of_views("one-owner", Mode::Always, one_owner),
+        of_views("distinct-replicas", Mode::Always, distinct_replicas),
         Property::new("no-miss", Mode::Always, Watch::boxed(Reads::default(), no_miss)),
         Property::new("placed", Mode::Eventually, Watch::boxed(Placed::default(), placed)),
-        Property::new("overloaded", Mode::Sometimes, Watch::boxed(Latest::default(), overloaded)),
+        of_views("overloaded", Mode::Sometimes, overloaded),
     ];
     if matches!(algorithm, Algorithm::BoundedLoad | Algorithm::Unmixed) {
-        let watch = Watch::boxed(Latest::default(), within_bound);
-        properties.insert(1, Property::new("within-bound", Mode::Always, watch));
+        properties.insert(1, of_views("within-bound", Mode::Always, within_bound));
     }
     if algorithm != Algorithm::BoundedLoad {
-        let watch = Watch::boxed(Latest::default(), only_what_must);
-        properties.insert(1, Property::new("only-what-must", Mode::Always, watch));
+        properties.insert(1, of_views("only-what-must", Mode::Always, only_what_must));
     }
     properties
+}
+
+/// A property that is judged when another view comes onto a disk.
+fn of_views(id: &'static str, mode: Mode, look: fn(&mut Latest, &World, &Step) -> Signal) -> Property {
+    let version = |node: &Node| disk(node).map_or(0, |found| found.view.version());
+    Property::new(id, mode, Watch::boxed(Latest::default(), look)).of_gist(version)
 }
 
 /// The newest view on a disk.
@@ -137,13 +141,13 @@ struct Reads {
 const PRELOADED: Stamp = Stamp { serial: 0, writer: None };
 
 fn no_miss(reads: &mut Reads, world: &World, step: &Step) -> Signal {
-    let (Some(node), Some(setup)) = (step.node, setup(world)) else { return Signal::Silent };
+    let Some(node) = step.node else { return Signal::Silent };
     if step.kind == Kind::Crash {
         // Nobody is left to be answered.
         reads.asked.retain(|_, (client, _)| *client != node);
     }
     let (Some(op), Some(body)) = (step.op, &step.body) else { return Signal::Silent };
-    if let Some(&Command::Get { key }) = body.get::<Command>() {
+    if let (Some(&Command::Get { key }), Some(setup)) = (body.get::<Command>(), setup(world)) {
         let stored = reads.acknowledged.get(&key).copied();
         let floor = stored.or_else(|| (key < setup.key_count()).then_some(PRELOADED));
         reads.asked.insert(op, (node, floor));
@@ -201,10 +205,13 @@ fn placed(placed: &mut Placed, world: &World, step: &Step) -> Signal {
             return Signal::Struck(vec![("view", view.version().to_string())]);
         }
     }
+    if placed.is_met {
+        return Signal::Silent;
+    }
     let (Some(view), Some(setup)) = (&placed.latest.view, setup(world)) else { return Signal::Silent };
     let has_view = |node: &Node| disk(node).is_some_and(|found| found.view.version() == view.version());
     let are_all_there = || view.members().iter().all(|&id| world.node(id).is_some_and(has_view));
-    if placed.is_met || view.change().is_some() || !are_all_there() {
+    if view.change().is_some() || !are_all_there() {
         return Signal::Silent;
     }
     let Some(disks) = disks(world, view.members()) else { return Signal::Silent };

@@ -221,6 +221,7 @@ impl RingVariant {
             join_after_us: settings.number("join_after_us"),
             leave_after_us: settings.number("leave_after_us"),
             without: settings.without(),
+            ..Setup::default()
         }
     }
 }

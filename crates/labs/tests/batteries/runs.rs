@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use faultscope_labs::sim::{Kind, RunText};
-use faultscope_labs::{Lab, Session, Settings, Variant};
+use faultscope_labs::recipe::plan_of;
+use faultscope_labs::sim::{Kind, Run, RunText};
+use faultscope_labs::{Lab, Session, Settings, Standing, Variant};
 
 use super::words::examples_of;
 use super::{name_of, trial, variants};
@@ -28,6 +29,39 @@ fn the_same_run_twice() {
         let other = trial(lab, variant, 3, UNTIL_US).judge();
         let first = trial(lab, variant, 1, UNTIL_US).judge();
         assert_ne!(first.fingerprint, other.fingerprint, "{}: the seed matters", name_of(lab, variant));
+    }
+}
+
+/// A gist that leaves out something that a monitor reads would hide a break, or tell of it late.
+#[test]
+fn a_gist_changes_no_verdict() {
+    for (lab, variant) in variants() {
+        let properties = variant.properties(&Settings::defaults(&variant.settings()));
+        if properties.iter().all(|property| property.gist.is_none()) {
+            continue;
+        }
+        let mut texts: Vec<String> =
+            (1..=4).map(|seed| trial(lab, variant, seed, UNTIL_US).text().to_string()).collect();
+        if let Standing::Naive { broken_by, .. } = variant.about().standing {
+            texts.push(broken_by.to_owned());
+        }
+        let own = format!("{};", name_of(lab, variant));
+        texts.extend(lab.needs.split_whitespace().filter(|word| word.starts_with(&own)).map(str::to_owned));
+        for text in texts {
+            let session = faultscope_labs::open(&text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+            let verdicts = |has_gist: bool| {
+                let mut plan =
+                    plan_of(variant, session.settings(), session.seed(), session.run().plan().manual);
+                plan.properties
+                    .iter_mut()
+                    .for_each(|property| property.gist = property.gist.filter(|_| has_gist));
+                let mut run = Run::new(plan.into(), session.run().actions().to_vec());
+                run.play_until(5 * UNTIL_US, 20_000);
+                let properties = run.head().properties.iter();
+                properties.map(|it| (it.id, it.verdict.clone(), it.premises > 0)).collect::<Vec<_>>()
+            };
+            assert_eq!(verdicts(true), verdicts(false), "{text}");
+        }
     }
 }
 

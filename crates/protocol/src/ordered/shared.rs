@@ -170,7 +170,10 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
 
     /// Puts an entry in. Returns the value that its key had.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
-        match self.find(&key) {
+        // Logs and what is loaded in order only grow at the end.
+        let last = self.shelves.last().and_then(|shelf| shelf.last()?.last());
+        let found = if last.is_some_and(|(last, _)| *last < key) { Err(self.end()) } else { self.find(&key) };
+        match found {
             Ok(place) => Some(std::mem::replace(self.value_mut(place), value)),
             Err(place) => {
                 self.len += 1;

@@ -62,7 +62,7 @@ pub use message::{Command, Item, Message, Note, Refusal, Reply, Stamp, Timer};
 use placement::{Algorithm, Proxy, Scheme};
 pub use steward::Steward;
 pub use store::{Items, Outgoing, Store};
-pub use view::{Change, ChangeKind, Membership, Phase, SlotTable, Transferal, View};
+pub use view::{Change, ChangeKind, FirstView, Membership, Phase, SlotTable, Transferal, View};
 
 use crate::rules::rules;
 use crate::{Effects, Input, NodeId, Protocol, Seat, Without};
@@ -115,6 +115,9 @@ pub struct Setup {
     pub leave_after_us: u64,
     /// The rules that are left out.
     pub without: Without,
+    /// No knob: what all nodes of the run share.
+    #[serde(skip)]
+    pub first_view: FirstView,
 }
 
 impl Default for Setup {
@@ -134,6 +137,7 @@ impl Default for Setup {
             join_after_us: 0,
             leave_after_us: 0,
             without: Without(0),
+            first_view: FirstView::default(),
         }
     }
 }

@@ -560,7 +560,7 @@ fn first_state(seat: &Seat<Setup>) -> StableStore {
     let view = View::initial(seat);
     let mut items = Items::new();
     if view.members().contains(&seat.id) {
-        for key in (0..seat.setup.key_count()).filter(|&key| view.replicas(key).contains(&seat.id)) {
+        for key in (0..seat.setup.key_count()).filter(|&key| view.is_replica(seat.id, key)) {
             items.insert(key, Item::preloaded(key));
         }
     }

@@ -1,5 +1,6 @@
 //! The view of the ring: who is a member, what change is under way, and where that puts each key.
 
+use std::borrow::Cow;
 use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -59,6 +60,17 @@ pub struct View {
     membership: Membership,
     #[serde(skip)]
     tables: Memo<Tables>,
+}
+
+/// The first view of a run, once a node has worked it out: with its tables it takes longer than thousands of steps. It follows
+/// from the knobs beside it, and a copy, whose knobs may be changed, begins without.
+#[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct FirstView(Memo<OnceLock<Arc<View>>>);
+
+impl Clone for FirstView {
+    fn clone(&self) -> Self {
+        Self::default()
+    }
 }
 
 /// What the steward decides.
@@ -144,8 +156,11 @@ impl View {
     /// The first view of a run: the members of the beginning, and no change.
     pub fn initial(seat: &Seat<Setup>) -> Arc<Self> {
         let count = if seat.setup.members == 0 { seat.servers.len() } else { seat.setup.members as usize };
-        let members = seat.servers.iter().copied().take(count).collect();
-        Self::new(&seat.setup, 1, Membership { members, ..Membership::default() })
+        let members = &seat.servers[..count.min(seat.servers.len())];
+        let new =
+            || Self::new(&seat.setup, 1, Membership { members: members.to_vec(), ..Membership::default() });
+        let known = seat.setup.first_view.0.0.get_or_init(new);
+        if known.members() == members { known.clone() } else { new() }
     }
 
     /// A view with its tables.
@@ -239,13 +254,18 @@ impl View {
 
     /// The replicas of `key` before the change under way, the owner first.
     pub fn replicas(&self, key: u32) -> Vec<NodeId> {
-        self.known_replicas(0, (self.members(), &self.tables.0.now), key)
+        self.known_replicas(0, (self.members(), &self.tables.0.now), key).into_owned()
+    }
+
+    /// Whether `node` is one of the [`View::replicas`] of `key`.
+    pub(super) fn is_replica(&self, node: NodeId, key: u32) -> bool {
+        self.known_replicas(0, (self.members(), &self.tables.0.now), key).contains(&node)
     }
 
     /// The replicas of `key` after the change under way, the owner first.
     pub fn replicas_next(&self, key: u32) -> Vec<NodeId> {
         match &self.tables.0.next {
-            Some((members, placement)) => self.known_replicas(1, (members, placement), key),
+            Some((members, placement)) => self.known_replicas(1, (members, placement), key).into_owned(),
             None => self.replicas(key),
         }
     }
@@ -342,10 +362,10 @@ impl View {
         table: usize,
         (members, placement): (&[NodeId], &Placement),
         key: u32,
-    ) -> Vec<NodeId> {
+    ) -> Cow<'_, [NodeId]> {
         let of = |key| self.replicas_in(members, placement, key);
         let known = self.tables.0.replicas[table].get_or_init(|| (0..self.tables.0.keys).map(of).collect());
-        known.get(key as usize).cloned().unwrap_or_else(|| of(key))
+        known.get(key as usize).map_or_else(|| of(key).into(), Cow::from)
     }
 
     fn replicas_in(&self, members: &[NodeId], placement: &Placement, key: u32) -> Vec<NodeId> {
@@ -382,6 +402,7 @@ fn changed(members: &[NodeId], change: Change) -> Vec<NodeId> {
 }
 
 /// A value that follows from the fields beside it: it takes no part in comparing, ordering, hashing or printing.
+#[derive(Default)]
 struct Memo<T>(T);
 
 impl<T> fmt::Debug for Memo<T> {
