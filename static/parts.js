@@ -18,7 +18,7 @@ const loader = (part) => async (done, data) => {
 // What failed is forgotten, so that it can be asked for again.
 const bring = ([address, digest]) => {
   if (!arrived.has(address)) {
-    const coming = ask(address, digest).then(unpack);
+    const coming = ask(address, digest).then((module) => WebAssembly.instantiate(module, { __wasm_split: wasm }));
     arrived.set(address, coming);
     coming.catch(() => arrived.delete(address));
   }
@@ -46,20 +46,6 @@ const ask = async (address, digest) => {
     globalThis.faultscopeTrouble = answer ? 'changed' : 'line';
     throw reason;
   }
-};
-
-// How many pieces there are, how long each is, and the pieces.
-const unpack = async (all) => {
-  const numbers = new DataView(all);
-  const count = numbers.getUint32(0, true);
-  const pieces = [];
-  let at = 4 + 4 * count;
-  for (let index = 1; index <= count; index += 1) {
-    const size = numbers.getUint32(4 * index, true);
-    pieces.push(new Uint8Array(all, at, size));
-    at += size;
-  }
-  await Promise.all(pieces.map((piece) => WebAssembly.instantiate(piece, { __wasm_split: wasm })));
 };
 
 const parts = new Proxy({}, { get: (_, name) => loader(name.replace('__wasm_split_load_', '')) });

@@ -1,7 +1,7 @@
 //! The page's program in parts that come when they are needed: `static/parts.js` brings them.
 //!
 //! `xtask/splitter` cuts the linked program into a main part and many small pieces, one for each set of parts that need
-//! it. Here they are packed into few files, named by their content. Where the program stays whole, on the workshop's page
+//! it. Here they are joined into few modules, named by their content. Where the program stays whole, on the workshop's page
 //! and in the page that is one file, `static/whole.js` answers in their place.
 
 mod sections;
@@ -9,6 +9,7 @@ mod sections;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
 use data_encoding::{BASE64, HEXLOWER};
 use sha2::{Digest, Sha256};
@@ -41,19 +42,17 @@ const WORTH_BYTES: u64 = 20_000;
 /// Which pieces each part needs.
 type Needs = BTreeMap<String, Vec<String>>;
 
+/// The splitter, about to do this.
+fn splitter(verb: &str) -> Result<Command> {
+    let mut cargo = workspace::cargo();
+    cargo.args(["run", "--quiet", "--locked", "--manifest-path", "xtask/splitter/Cargo.toml"]);
+    cargo.arg("--target-dir").arg(tools::folder()?.join("splitter")).args(["--", verb]);
+    Ok(cargo)
+}
+
 /// Cuts a program into pieces: `main.wasm` and others, in a folder.
 pub(crate) fn split(program: &Path, pieces: &Path) -> Result<Needs> {
-    let mut splitter = workspace::cargo();
-    splitter.args([
-        "run",
-        "--quiet",
-        "--locked",
-        "--manifest-path",
-        "xtask/splitter/Cargo.toml",
-        "--target-dir",
-    ]);
-    splitter.arg(tools::folder()?.join("splitter")).arg("--").arg(program).arg(pieces);
-    let told = console::read(&mut splitter)?;
+    let told = console::read(splitter("split")?.arg(program).arg(pieces))?;
     let words = told.lines().map(|line| line.split(' ').map(str::to_owned));
     Ok(words.filter_map(|mut words| Some((words.next()?, words.collect()))).collect())
 }
@@ -78,7 +77,7 @@ pub(crate) fn pack(needs: &Needs, pieces: &Path, site: &Path) -> Result<()> {
     fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
     let mut addresses = BTreeMap::new();
     for (file, names) in &files {
-        let content = packed(pieces, names)?;
+        let content = joined(pieces, names)?;
         let digest = Sha256::digest(&content);
         let address = format!("{FOLDER}/{file}-{}.wasm", &HEXLOWER.encode(&digest)[..8]);
         fs::write(site.join(&address), content).map_err(|error| format!("{address}: {error}"))?;
@@ -185,20 +184,11 @@ fn file_for(parts: &BTreeSet<&str>, is_worth_one: bool) -> String {
     file.to_owned()
 }
 
-/// How many pieces there are, how long each is, and the pieces; all numbers have four bytes, the lowest first.
-fn packed(folder: &Path, names: &[&str]) -> Result<Vec<u8>> {
-    let number =
-        |length: usize| u32::try_from(length).map(u32::to_le_bytes).map_err(|error| error.to_string());
-    let (mut head, mut body) = (number(names.len())?.to_vec(), Vec::new());
-    for name in names {
-        let path = folder.join(format!("{name}.wasm"));
-        let piece = fs::read(&path).map_err(|error| format!("{}: {error}", path.display()))?;
-        let piece = sections::without_notes(&piece)?;
-        head.extend(number(piece.len())?);
-        body.extend(piece);
-    }
-    head.extend(body);
-    Ok(head)
+/// These pieces of a folder as one module.
+fn joined(folder: &Path, names: &[&str]) -> Result<Vec<u8>> {
+    let file = folder.join("joined");
+    console::run(splitter("join")?.arg(folder).arg(&file).args(names))?;
+    fs::read(&file).map_err(|error| format!("{}: {error}", file.display()))
 }
 
 /// A script of wasm-bindgen with `code`, which makes `parts`, in place of a module that it would import.

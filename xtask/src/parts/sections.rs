@@ -10,11 +10,6 @@ const EXPORTS: u8 = 7;
 /// Under this name the splitter's parts, and what brings them, look for the table of functions.
 const TABLE: &[u8] = b"__indirect_function_table";
 
-/// The program without notes.
-pub(super) fn without_notes(program: &[u8]) -> Result<Vec<u8>> {
-    rewritten(program, |_, content| Ok(content.to_vec()))
-}
-
 /// The program without notes, and with its table of functions among what it exports.
 pub(super) fn finished(program: &[u8]) -> Result<Vec<u8>> {
     rewritten(program, |section, content| {
@@ -91,12 +86,10 @@ mod tests {
     fn notes_go_and_the_table_comes() {
         let program =
             [b"\0asm\x01\0\0\0".as_slice(), &[0, 2, 1, b'n', EXPORTS, 5, 1, 1, b'f', 0, 0]].concat();
-        let bare = without_notes(&program).unwrap();
-        assert_eq!(bare[HEAD..], [EXPORTS, 5, 1, 1, b'f', 0, 0]);
         let whole = finished(&program).unwrap();
-        assert_eq!(whole[HEAD..HEAD + 3], [EXPORTS, 33, 2]);
+        assert_eq!(whole[HEAD..HEAD + 7], [EXPORTS, 33, 2, 1, b'f', 0, 0]);
         assert!(whole.ends_with(b"__indirect_function_table\x01\0"));
         assert_eq!(finished(&whole).unwrap(), whole);
-        assert!(without_notes(&program[..11]).is_err());
+        assert!(finished(&program[..11]).is_err());
     }
 }
