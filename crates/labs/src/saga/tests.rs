@@ -121,3 +121,14 @@ fn every_rule_of_the_machine_is_explained() {
     let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
     assert_eq!(explained, Rule::ALL.iter().copied().collect::<BTreeSet<_>>());
 }
+
+#[test]
+fn an_order_with_nothing_to_compensate_ends_wherever_its_orchestrator_crashes() {
+    for crash_us in (42_000..48_000).step_by(500) {
+        let text = format!(
+            "saga:orchestrated;r1;s1;money=0;clients=1;orders=0;latency_us=10000-10000;disk_us=1000-1000;\
+             @10000do.c1.book;@{crash_us}crash.n1;@100000restart.n1"
+        );
+        assert_eq!(broken_in(&text), BTreeSet::new(), "{text}");
+    }
+}

@@ -33,9 +33,14 @@ impl Orders {
         if !fx.setup().keeps(Rule::Resume) {
             return;
         }
-        for &order in self.open.keys() {
+        for (order, Progress { act, left }) in self.open.clone() {
             fx.note(Note::Resumed { order });
-            self.ask(order, fx);
+            if act == Act::Compensate && left.is_empty() {
+                // The first step was refused, and the crash came between the decision and its end: nobody is left to ask.
+                self.finish(order, false, fx);
+            } else {
+                self.ask(order, fx);
+            }
         }
     }
 
