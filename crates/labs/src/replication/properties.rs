@@ -6,6 +6,7 @@ use faultscope_protocol::replication::{Log, Message, Record, Reply, SERVER, Serv
 use faultscope_sim::{Finding, Kind, Mode, Node, Property, Signal, Step, Watch, World};
 
 use super::state::{self, record_words, server_of};
+use crate::linear::{Answer, Ask, End, Keys};
 use crate::schema::Settings;
 
 /// Every property of the lab.
@@ -20,6 +21,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         ),
         Property::new("log-prefix", Mode::Always, Watch::boxed(Map::new(), log_prefix)),
         Property::new("one-writer", Mode::Always, Watch::boxed(Map::new(), one_writer)),
+        Property::new("primary-reads", Mode::Always, Watch::boxed(Reads::default(), primary_reads)),
         Property::new("caught-up", Mode::Eventually, Watch::boxed(lag, caught_up)),
         Property::new("stale-read", Mode::Sometimes, Watch::boxed(Map::new(), stale_read)),
         Property::new("two-primaries", Mode::Sometimes, Watch::boxed((), two_primaries)),
@@ -133,6 +135,53 @@ fn one_writer(writers: &mut Map<u32, NodeId>, world: &World, step: &Step) -> Sig
     match *writers.entry(server.epoch).or_insert(node.id) {
         first if first == node.id => Signal::Held,
         first => finding(&[("epoch", &server.epoch), ("first", &first), ("second", &node.id)]),
+    }
+}
+
+/// The history of each client's row, and what is needed to tell which reads belong to it.
+#[derive(Clone, Default, Hash)]
+struct Reads {
+    rows: Keys,
+    /// The latest epoch that anybody has led.
+    epoch: u32,
+    /// For each client, the last read that the primary of that epoch served, and what it found.
+    served: Map<NodeId, (u64, Option<Write>)>,
+    /// Each client's last acknowledged write.
+    acknowledged: Map<NodeId, Write>,
+}
+
+/// Acknowledged writes, and reads at the latest primary, are linearizable. A read that finds a write which its client gave
+/// up is left out: a primary shows a write before any standby has it, and a failover may take it back.
+fn primary_reads(memory: &mut Reads, world: &World, step: &Step) -> Signal {
+    if let Some((_, server)) =
+        server_in(world, step).filter(|(_, it)| it.leading.is_some() && it.epoch >= memory.epoch)
+    {
+        memory.epoch = server.epoch;
+        let asked = step.body.as_ref().filter(|_| step.kind == Kind::Deliver).and_then(|body| body.get());
+        if let (Some(&Message::Read { op }), Some(client)) = (asked, step.from) {
+            memory.served.insert(client, (op, server.rows.get(&client).map(|row| row.write)));
+        }
+    }
+    let (Some((client, reply)), Some(op)) = (replied(step), step.op) else { return Signal::Silent };
+    let (ask, answer) = match reply {
+        Reply::Written { write } => {
+            memory.acknowledged.insert(client, write);
+            (Ask::Write(write.serial.into()), Answer::Written)
+        }
+        Reply::Found { write, .. }
+            if memory.served.get(&client) == Some(&(op, write))
+                && write <= memory.acknowledged.get(&client).copied() =>
+        {
+            (Ask::Read, Answer::Found(write.map(|write| write.serial.into())))
+        }
+        _ => return Signal::Silent,
+    };
+    // A row has one client, which does one thing at a time: it makes no difference when a command was given.
+    memory.rows.call(op, client, client.to_string(), ask);
+    match memory.rows.end(op, step.at_us, &End::Answered(answer)) {
+        Signal::Held if ask != Ask::Read => Signal::Silent,
+        Signal::Struck(_) => finding(&[("client", &client)]),
+        signal => signal,
     }
 }
 

@@ -5,6 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_protocol::NodeId;
 use faultscope_protocol::replication::{Message, Reply, Rule, Stable, Write};
 use faultscope_sim::{Kind, Step, World};
+use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
+use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
 use super::LAB;
 use super::experiments::REPLICA_LAG;
@@ -117,6 +119,71 @@ fn verdicts_are_those_of_the_disks() {
         }
     }
     assert_eq!(seen, BTreeSet::from(["acknowledged-survive", "one-writer"]));
+}
+
+/// What Stateright's checker says of the writes of a run, answered or not, and of all reads that the latest primary served;
+/// and how many such reads there were.
+fn linearizable(text: &str, until_us: u64) -> (bool, u32) {
+    let mut session = crate::open(text).expect("a run");
+    session.play_ahead(until_us, u64::MAX);
+    let mut rows = BTreeMap::new();
+    let (mut disks, mut begun, mut served, mut reads) =
+        (Disks::default(), BTreeSet::new(), BTreeSet::new(), 0);
+    session.run().replay(1, session.len(), |moment, step| {
+        disks.look(&moment.world, step);
+        let Some(node) = step.node else { return };
+        let row = rows.entry(node).or_insert_with(|| LinearizabilityTester::new(Register(None)));
+        // Each write has a thread of its own, for it may never return; reads have one together.
+        for message in step.sent.iter().filter_map(|sent| sent.body.get::<Message>()) {
+            match *message {
+                Message::Write { write } if begun.insert(write) => {
+                    row.on_invoke(write.serial, RegisterOp::Write(Some(write))).expect("a new thread");
+                }
+                Message::Row { op, write } if disks.latest.is_some_and(|(_, primary)| primary == node) => {
+                    served.insert((op, write));
+                }
+                _ => {}
+            }
+        }
+        match (step.op, step.body.as_ref().and_then(|body| body.get::<Reply>())) {
+            (_, Some(Reply::Written { write })) => {
+                row.on_return(write.serial, RegisterRet::WriteOk).expect("it was sent");
+            }
+            (Some(op), Some(&Reply::Found { write, .. })) if served.contains(&(op, write)) => {
+                reads += 1;
+                row.on_invret(0, RegisterOp::Read, RegisterRet::ReadOk(write)).expect("no read is open");
+            }
+            _ => {}
+        }
+    });
+    (rows.values().all(LinearizabilityTester::is_consistent), reads)
+}
+
+#[test]
+fn reads_at_the_primary_are_linearizable_for_both_judges() {
+    let variant = LAB.variant("sync").expect("a variant");
+    let mut all_reads = 0;
+    for seed in 0..12 {
+        let settings = Settings::defaults(&variant.settings());
+        let trial =
+            Trial { lab: &LAB, variant, settings, seed, faults: Faults::Random(seed), until_us: 6_000_000 };
+        let judgement = trial.judge();
+        let (is_linearizable, reads) = linearizable(&judgement.run.to_string(), trial.until_us);
+        assert!(is_linearizable && judgement.broken().next().is_none(), "{}", judgement.run);
+        all_reads += reads;
+    }
+    assert!(all_reads > 50, "{all_reads}");
+
+    let reads_later = ";@3000000do.c1.read.n2;@3100000do.c1.read.n3";
+    let lost = format!("{LOST}{reads_later}");
+    assert_eq!(linearizable(&lost, 4_000_000), (false, 1));
+    assert!(broken_in(&lost, 4).contains(&"primary-reads"));
+    // What the property says that it does not promise does happen: a cancelled write is read, and then gone.
+    let given_up = lost
+        .replace("async", "sync")
+        .replace(";@400000", ";@330000do.c1.cancel;@360000do.c1.read.n1;@400000");
+    assert_eq!(linearizable(&given_up, 4_000_000), (false, 2));
+    assert!(!broken_in(&given_up, 4).contains(&"primary-reads"));
 }
 
 #[test]

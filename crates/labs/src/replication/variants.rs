@@ -105,7 +105,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
     },
 ];
 
-const CLAIMS: &[&str] = &["acknowledged-survive", "log-prefix", "one-writer", "caught-up"];
+const CLAIMS: &[&str] = &["acknowledged-survive", "log-prefix", "one-writer", "primary-reads", "caught-up"];
 
 const READ_ARGUMENTS: &[Argument] = &[argument::SERVER.of(ArgumentKind::Server)];
 
