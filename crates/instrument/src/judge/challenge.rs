@@ -3,12 +3,12 @@
 
 use std::fmt::Write;
 
-use faultscope_sim::{Mode, Property, RunText, Verdict};
+use faultscope_sim::{Mode, RunText, Verdict};
 
 use crate::judge::verdict::judged;
 use crate::lab::words::{Lang, Text};
 use crate::lab::{Lab, PropertyWords, Standing, StorySource, Variant};
-use crate::run::session::{Session, Stop};
+use crate::run::session::Session;
 use crate::run::story::{UNTIL_US_MAX, is_free};
 
 /// *Watch it break*: the stored run.
@@ -38,7 +38,8 @@ pub fn sources(variant: &dyn Variant) -> &'static [&'static StorySource] {
 /// The text of one of them, as a story's file has it; none for any other story.
 pub fn text(lab: &'static Lab, variant: &dyn Variant, source: &StorySource) -> Option<String> {
     let run = stored(variant).filter(|_| sources(variant).iter().any(|known| known.id == source.id))?;
-    let broken = Broken::find(lab, &run)?;
+    // What breaks before anybody has done anything is no goal.
+    let broken = Broken::find(lab, &run, run.actions.first().map_or(0, |pinned| pinned.pin.at_us))?;
     let mut text =
         format!("story {}\ntitle\n{}", source.id, both("  ", |lang| source.title.get(lang).into()));
     if source.id == WATCH.id { broken.watch(&run, &mut text) } else { broken.yours(run, &mut text) }.ok()?;
@@ -49,7 +50,7 @@ pub fn text(lab: &'static Lab, variant: &dyn Variant, source: &StorySource) -> O
 /// finds how. None for a variant without such a run.
 pub fn brink(lab: &'static Lab, variant: &dyn Variant) -> Option<RunText> {
     let run = stored(variant)?;
-    let broken = Broken::find(lab, &run).filter(|broken| !broken.is_missed)?;
+    let broken = Broken::find(lab, &run, 0).filter(|broken| !broken.is_missed)?;
     // A search does not know what a person still had in mind.
     let done = run.actions.iter().rfind(|pinned| pinned.pin.at_us < broken.at_us);
     let session = Session::open(lab, &run).ok()?;
@@ -82,30 +83,24 @@ struct Broken {
 }
 
 impl Broken {
-    fn find(lab: &'static Lab, run: &RunText) -> Option<Self> {
+    /// The first break from a time on; else the first of all.
+    fn find(lab: &'static Lab, run: &RunText, from_us: u64) -> Option<Self> {
         let mut session = Session::open(lab, run).ok()?;
-        let claims = |session: &Session, id: &str| session.variant().claims(id);
-        while session.run_to(Stop::Broken, STEPS_MAX) {
-            let properties = session.run().moment(session.step()).properties;
-            let broken = properties.iter().find_map(|property| match (&property.mode, &property.verdict) {
-                (Mode::Always, Verdict::Struck { finding, .. }) if claims(&session, property.id) => {
-                    Some((property.id, finding))
-                }
-                _ => None,
-            });
-            if let Some((id, finding)) = broken {
-                let findings = Lang::ALL.map(|lang| lab.finding_words(id, finding, lang));
-                let words = lab.property(id)?;
-                let (step, at_us) = (session.step(), session.now_us());
-                return Some(Self { words, is_missed: false, step, at_us, findings });
-            }
-        }
-        // What must happen some day is missed at the end alone.
         let last_us = run.actions.last().map_or(0, |pinned| pinned.pin.at_us);
         session.advance(last_us.saturating_add(BEHIND_US), STEPS_MAX);
-        let is_missed =
-            |property: &&Property| claims(&session, property.id) && judged(&session, property).is_broken();
-        let id = session.properties().iter().find(is_missed)?.id;
+        let claimed = || session.properties().iter().filter(|property| session.variant().claims(property.id));
+        let broken = claimed().filter_map(|property| match (property.mode, &property.verdict) {
+            (Mode::Always, &Verdict::Struck { step, at_us, ref finding }) => {
+                let findings = Lang::ALL.map(|lang| lab.finding_words(property.id, finding, lang));
+                Some(Self { words: lab.property(property.id)?, is_missed: false, step, at_us, findings })
+            }
+            _ => None,
+        });
+        if let Some(first) = broken.min_by_key(|broken| (broken.at_us < from_us, broken.step)) {
+            return Some(first);
+        }
+        // What must happen some day is missed at the end alone.
+        let id = claimed().find(|property| judged(&session, property).is_broken())?.id;
         let words = lab.property(id)?;
         let findings = Lang::ALL.map(|lang| words.sentence.get(lang).into());
         Some(Self { words, is_missed: true, step: session.step(), at_us: session.now_us(), findings })
@@ -114,7 +109,7 @@ impl Broken {
     /// Where only the break leads, in the words of stories. What is missed shows when time is up: `joined` stands between.
     fn place(&self, joined: &str) -> String {
         match (self.is_missed, self.words.id, self.at_us) {
-            (true, id, at_us) => format!("time >= {at_us}us{joined} not met {id}"),
+            (true, id, at_us) => format!("time >= {at_us}us{joined} due {id}"),
             (false, id, _) => format!("broken {id}"),
         }
     }

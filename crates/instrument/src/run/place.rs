@@ -119,12 +119,13 @@ enum MessagePart {
 enum PropertyWord {
     Broken,
     Met,
+    Due,
     Seen,
 }
 
 const FORMS: &str = "WHO.FIELD = VALUE | count FIELD = VALUE >= N | time >= 500ms | note NAME | message TYPE | \
                      arrives TYPE | lost TYPE | event KIND | reply OUTCOME | broken PROPERTY | met PROPERTY | \
-                     seen PROPERTY";
+                     due PROPERTY | seen PROPERTY";
 
 const KINDS: [Kind; 12] = [
     Kind::Boot,
@@ -365,7 +366,8 @@ impl Scenery<'_> {
                 (PropertyWord::Broken, Mode::Always, Verdict::Struck { .. })
                     | (PropertyWord::Seen, Mode::Sometimes, Verdict::Struck { .. })
                     | (PropertyWord::Met, Mode::Eventually, Verdict::Met { .. })
-            )
+                    | (PropertyWord::Due, Mode::Eventually, Verdict::Open)
+            ) && (word != PropertyWord::Due || property.was_due)
         })
     }
 }
@@ -504,6 +506,7 @@ fn read_what(first: &Word, rest: &[Word]) -> Result<What, BadPlace> {
         "lost" => read_message(MessagePart::Lost, rest),
         "broken" => read_property(PropertyWord::Broken, rest),
         "met" => read_property(PropertyWord::Met, rest),
+        "due" => read_property(PropertyWord::Due, rest),
         "seen" => read_property(PropertyWord::Seen, rest),
         other => match other.split_once('.') {
             Some((who, path)) if !first.is_quoted => {

@@ -13,7 +13,7 @@ use faultscope_labs::schema::SettingValue;
 use faultscope_labs::shrink::Shrunk;
 use faultscope_labs::sim::{Bounds, FaultKind, Mode, Property, Run, Signal, Watch};
 use faultscope_labs::verdict::{self, End, Judged, Reason};
-use faultscope_labs::{Lab, Lang, Standing, Variant};
+use faultscope_labs::{Lab, Lang, Player, Standing, Story, Variant};
 
 use super::{gives_load, name_of, seeds, trial, variants};
 
@@ -241,4 +241,20 @@ fn the_search_finds_what_naive_variants_break() {
         count += 1;
     }
     assert!(count > 0);
+}
+
+/// *Watch it break* comes to its break; the goal of *Break it yourself* is reached by the stored run, and not by waiting.
+#[test]
+fn the_stories_of_naive_variants_hold() {
+    let mut faults = Vec::new();
+    for (lab, variant) in variants() {
+        for source in challenge::sources(variant) {
+            let name = format!("{}, {}", name_of(lab, variant), source.id);
+            let text =
+                challenge::text(lab, variant, source).unwrap_or_else(|| panic!("{name}: nothing breaks"));
+            let proved = Story::parse(&text).and_then(|story| Player::prove(lab, &story));
+            faults.extend(proved.err().map(|error| format!("{name}: {error}\n{text}")));
+        }
+    }
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
 }
