@@ -16,6 +16,9 @@ use crate::failure::{Failure, Verdict};
 use crate::run::read_file;
 use crate::story;
 
+/// How many seeds are tried in place of one under which the story does not hold.
+const SPARE_TRIES: usize = 100;
+
 /// What is said of one file, or of somebody of whom there is none.
 struct Line {
     name: String,
@@ -211,11 +214,31 @@ fn hand_out(
     seeds: Option<&BTreeMap<String, u64>>,
     out: &mut dyn Write,
 ) -> Result<Verdict, Failure> {
-    let everybody = BTreeMap::from([(String::new(), tasks.story.run.seed)]);
-    for (name, seed) in seeds.unwrap_or(&everybody) {
-        let task = tasks.of(*seed).as_ref().map_err(|error| Failure::Input(error.clone()))?;
-        let name = if name.is_empty() { String::new() } else { format!("{name}\t") };
-        writeln!(out, "{name}#{}", task.link())?;
+    let own = tasks.of(tasks.story.run.seed).as_ref().map_err(|error| Failure::Input(error.clone()))?;
+    let Some(seeds) = seeds else {
+        writeln!(out, "#{}", own.link())?;
+        return Ok(Verdict::Good);
+    };
+    // A story tells of its run, and under some seeds it would tell what does not happen.
+    let mut spare = (1..).filter(|seed| seeds.values().all(|taken| taken != seed));
+    let (mut unfit, mut has_spare) = (0, true);
+    for (name, seed) in seeds {
+        match tasks.of(*seed).as_ref().map(Task::link).map_err(String::clone) {
+            Ok(link) => writeln!(out, "{name}	#{link}")?,
+            Err(error) => {
+                let tries = if has_spare { SPARE_TRIES } else { 0 };
+                let fit = spare.by_ref().take(tries).find(|&seed| tasks.of(seed).is_ok());
+                let advice = fit.map(|seed| format!("; seed {seed} fits")).unwrap_or_default();
+                eprintln!("faultscope: {name}: {error}{advice}");
+                (unfit, has_spare) = (unfit + 1, fit.is_some());
+            }
+        }
+    }
+    if unfit > 0 {
+        let all = seeds.len();
+        return Err(Failure::Input(format!(
+            "{unfit} of {all} got no link: give them other seeds, or leave --seeds out"
+        )));
     }
     Ok(Verdict::Good)
 }

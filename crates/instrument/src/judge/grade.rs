@@ -13,6 +13,9 @@ use crate::run::link;
 use crate::run::session::Session;
 use crate::run::story::{Player, Story, StoryError, UNTIL_STEPS_MAX};
 
+/// For how long a hand-in is played at a time, in microseconds.
+const STRETCH_US: u64 = 2_000_000;
+
 /// The goal of a story under one seed, ready to judge runs by.
 pub struct Task {
     /// The run, where the goal begins.
@@ -106,8 +109,17 @@ impl Task {
 
     fn judge(&self, mut session: Session) -> Grade {
         let within_us = self.player.goal().map_or(0, |goal| goal.within_us);
-        session.advance(self.start.now_us().saturating_add(within_us), UNTIL_STEPS_MAX);
-        let Some(judgement) = self.player.judge(&session) else { return Grade::Missed };
+        let end_us = self.start.now_us().saturating_add(within_us);
+        // Most goals are reached long before their time is up.
+        let judgement = loop {
+            let (known, until_us) = (session.step(), session.now_us().saturating_add(STRETCH_US).min(end_us));
+            let most = UNTIL_STEPS_MAX.saturating_sub(known.saturating_sub(self.start.step()));
+            let is_over = !session.advance(until_us, most) || until_us == end_us;
+            let Some(judgement) = self.player.judge_from(&session, known) else { return Grade::Missed };
+            if is_over || judgement.reached.is_some() {
+                break judgement;
+            }
+        };
         if let Some((verb, done, allowed)) = judgement.spent.into_iter().find(|(_, done, may)| done > may) {
             return Grade::OverBudget(verb, done, allowed);
         }
