@@ -294,7 +294,10 @@ pub(crate) fn read_file(name: &str) -> Result<String, Failure> {
     if bytes.len() as u64 > FILE_BYTES_MAX {
         return Err(place(&format_args!("more than {} MB, the most that is read", FILE_BYTES_MAX >> 20)));
     }
-    String::from_utf8(bytes).map_err(|_| place(&"this is no text in UTF-8"))
+    String::from_utf8(bytes).map_err(|error| {
+        let line = error.as_bytes()[..error.utf8_error().valid_up_to()].split(|&byte| byte == b'\n').count();
+        Failure::Input(format!("{name}, line {line}: this is no text in UTF-8"))
+    })
 }
 
 /// The bytes of a file, or of the standard input. One more than the most tells that there is too much.

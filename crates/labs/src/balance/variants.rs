@@ -12,7 +12,7 @@ use serde_json::{Map, Value};
 use super::words::{self, argument, command, setting, variant};
 use super::{looks, properties, state};
 use crate::answered::Cause;
-use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
+use crate::lab::{About, Assumptions, Blueprint, SettingRule, Standing, Variant};
 use crate::look::{Arrangement, Look};
 use crate::schema::{
     Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
@@ -164,17 +164,25 @@ impl Variant for BalanceVariant {
     }
 
     fn assumes_of_settings(&self) -> &'static [SettingRule] {
-        &[SettingRule {
-            words: words::PATIENCE,
-            holds: |settings| {
-                let tries = settings.number("retries") + 1;
-                let server_us = settings.number("server_timeout_us");
-                settings.number("client_timeout_us") > tries * server_us
-                    && server_us > settings.number("service_us") + settings.round_us()
-                    && settings.number("check_timeout_us") > settings.round_us()
-                    && settings.number("lease_us") > 3 * settings.round_us()
+        const RULES: &[SettingRule] = &[
+            SettingRule {
+                words: words::PATIENCE,
+                holds: |settings| {
+                    let tries = settings.number("retries") + 1;
+                    let server_us = settings.number("server_timeout_us");
+                    settings.number("client_timeout_us") > tries * server_us
+                        && server_us > settings.number("service_us") + settings.round_us()
+                        && settings.number("check_timeout_us") > settings.round_us()
+                        && settings.number("lease_us") > 3 * settings.round_us()
+                },
             },
-        }]
+            SettingRule {
+                words: words::CHECKED,
+                holds: |settings| !matches!(settings.choice("checks"), "none" | "passive"),
+            },
+        ];
+        // That they do not check is what two naive variants are about.
+        if self.about.standing == Standing::Right { RULES } else { &RULES[..1] }
     }
 
     fn unanswered(&self, world: &World, _: &Settings) -> Option<Cause> {

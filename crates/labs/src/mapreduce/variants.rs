@@ -105,7 +105,7 @@ impl Variant for MapReduceVariant {
             setting::TEXT.passage(WORDS_MAX, SONG),
             setting::BLOCKS.number(1..=8, 4),
             setting::WORKERS.number(2..=8, 6),
-            setting::REPLICAS.number(1..=5, 3),
+            setting::REPLICAS.number(1..=5, 3).at_most("workers"),
             setting::REDUCERS.number(1..=4, 3),
             setting::OUTPUT.choice(),
             setting::MAX_FAILURES.number(0..=10, 0),
