@@ -244,7 +244,7 @@ words! {
     STANDING: "Faults right now", "当前存在的故障";
     NOTHING_STANDS: "None: all nodes are running, and all links are as set.", "没有：节点都在运行，链路都是设定的样子。";
     MEND: "Mend everything", "全部修复";
-    NODES_AND_ZONES: "Nodes and zones", "节点与分区";
+    NODES_AND_ZONES: "Nodes and zones", "节点与可用区";
     WHOM: "Where", "对象";
     WHAT: "What", "故障";
     SLOW_DISK: "Slow disk", "磁盘变慢";

@@ -261,7 +261,9 @@ fn asymmetry_text(why: Asymmetry) -> (Text, &'static str) {
             "the clients' load may name nodes; without it (--commands 0) there is symmetry",
             "客户端负载可能指定节点；不使用负载（--commands 0）即可启用",
         ),
-        Asymmetry::Seats => Text::new("the nodes have different roles or zones", "节点的角色或所在区域不同"),
+        Asymmetry::Seats => {
+            Text::new("the nodes have different roles or zones", "节点的角色或所在可用区不同")
+        }
         Asymmetry::TooMany => Text::new("there are too many interchangeable nodes", "可互换的节点太多"),
         Asymmetry::Property(_) => {
             Text::new("the monitor of {property} does not support it", "性质 {property} 的监视器不支持")

@@ -61,7 +61,7 @@ impl OpenError {
                 &[("action", action), ("node", &node.to_string())],
             ),
             Self::UnknownZone(action, zone) => say(
-                Text::new("{action}: this run has no zone z{zone}", "{action}：本次运行没有分区 z{zone}"),
+                Text::new("{action}: this run has no zone z{zone}", "{action}：本次运行没有可用区 z{zone}"),
                 &[("action", action), ("zone", &(zone + 1).to_string())],
             ),
             Self::Command(action, BadCommand::Unknown { word, known }) => {

@@ -601,7 +601,7 @@ pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting;
             preset: None,
             limit: None,
             key: "zones",
-            title: Text::new("Zones", "分区数"),
+            title: Text::new("Zones", "可用区数"),
             help: Text::new(
                 "Into how many racks or sites the nodes are divided; a fault can strike a whole one.",
                 "节点分布在几个机架或机房；故障可以整体打击其中一个。",

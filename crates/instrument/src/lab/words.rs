@@ -370,7 +370,7 @@ fn zone_deed(zone: u16, deed: Deed, lang: Lang) -> String {
         }
         other => action(&other.on(crate::NodeId::server(1)), lang),
     };
-    Text::new("zone {zone}: {what}", "分区 {zone}：{what}").fill(lang, &[("zone", &zone), ("what", &text)])
+    Text::new("zone {zone}: {what}", "可用区 {zone}：{what}").fill(lang, &[("zone", &zone), ("what", &text)])
 }
 
 /// A fault that stands, in a few words.
