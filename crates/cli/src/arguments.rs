@@ -62,7 +62,7 @@ pub(crate) struct LabsWanted {
 pub(crate) struct RulesWanted {
     /// The lab.
     pub(crate) lab: String,
-    /// Look for the runs anew, under random faults, in every right variant.
+    /// Look for the runs anew, without faults and under random ones, in every right variant.
     #[arg(long)]
     pub(crate) search: bool,
     /// How many seeds a search tries in each variant.

@@ -39,6 +39,11 @@ pub(crate) fn print(wanted: &RulesWanted, out: &mut dyn Write) -> Result<Verdict
             writeln!(out, "{}", format!("{rule} {property} {run}").trim_end())?;
         }
     }
+    if !wanted.json && rows.iter().any(|(_, found)| found.is_none()) {
+        eprintln!(
+            "faultscope: - means none within these bounds: default settings, and random faults that a variant assumes"
+        );
+    }
     Ok(Verdict::Good)
 }
 

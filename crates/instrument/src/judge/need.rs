@@ -12,8 +12,8 @@ use crate::lab::schema::{Settings, WITHOUT};
 use crate::lab::{Lab, Standing, Variant};
 use crate::run::session::Session;
 
-/// How long each run of a search is, in microseconds.
-pub const UNTIL_US: u64 = 10_000_000;
+/// How long each run of a search is, in microseconds: behind its faults there is time for what must happen some day.
+pub const UNTIL_US: u64 = 20_000_000;
 /// How many broken runs are shortened, those with the fewest actions first.
 const SHORTENED_MAX: usize = 3;
 
@@ -58,14 +58,15 @@ fn right(lab: &Lab) -> impl Iterator<Item = &'static dyn Variant> {
     lab.variants.iter().copied().filter(|variant| variant.about().standing == Standing::Right)
 }
 
-/// Trials of each right variant without the rule, for one seed.
+/// Trials of each right variant without the rule, for one seed: under random faults, but for seed 0, which has none.
 pub fn trials(lab: &'static Lab, rule: &str, seed: u64) -> Vec<Trial> {
     let trial = |variant: &'static dyn Variant| {
         let schema = variant.settings();
         let setting = schema.iter().find(|setting| setting.key == WITHOUT)?;
         let mut settings = Settings::defaults(&schema);
         settings.set(WITHOUT, setting.read(rule)?);
-        Some(Trial { lab, variant, settings, seed, faults: Faults::Random(seed), until_us: UNTIL_US })
+        let faults = if seed == 0 { Faults::None } else { Faults::Random(seed) };
+        Some(Trial { lab, variant, settings, seed, faults, until_us: UNTIL_US })
     };
     right(lab).filter_map(trial).collect()
 }
