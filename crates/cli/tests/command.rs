@@ -697,3 +697,22 @@ fn help_and_version_are_results() {
         is_refused(&[word(&tool["name"]), "--no-such-flag"], &["--no-such-flag"]);
     }
 }
+
+/// A story that counts errors holds under few seeds: that stops nobody else's link.
+#[test]
+fn a_seed_that_does_not_fit_its_story_is_named_with_one_that_does() {
+    let file = std::env::temp_dir().join(format!("faultscope-seeds-{}", std::process::id()));
+    let hand_out = |seeds: &[u8]| {
+        std::fs::write(&file, seeds).expect("a file");
+        let output = call(&["grade", "--goal", "balance/patient-client", "--seeds", &file.to_string_lossy()]);
+        (output.status.code(), text(&output.stdout).lines().count(), text(&output.stderr))
+    };
+    let class: String = (100..110).map(|seed| format!("s{seed}\t{seed}\n")).collect();
+    let (code, links, told) = hand_out(class.as_bytes());
+    let spare: Vec<&str> =
+        told.lines().filter_map(|line| line.strip_suffix(" fits")?.rsplit(' ').next()).collect();
+    assert_eq!((code, links + spare.len()), (Some(2), 10), "{told}");
+    assert_eq!(hand_out(format!("ada\t{}", spare[0]).as_bytes()), (Some(0), 1, String::new()));
+    assert!(hand_out(b"ada\t1\nb\xff").2.contains("line 2: this is no text in UTF-8"));
+    std::fs::remove_file(file).expect("it is there");
+}

@@ -17,6 +17,7 @@
 //! reply ok at c1                a command is answered: ok, fail or info
 //! broken election-safety        an *always* property is broken by now
 //! met leader-exists             an *eventually* property is met now
+//! due lock-granted              it was asked for, and is not met now
 //! seen split-vote               a *sometimes* property was seen by now
 //! ```
 //!
