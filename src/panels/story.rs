@@ -17,7 +17,7 @@ use crate::icons::{Icon, icon};
 use crate::intent::{Intent, Overlay, StoryDeed};
 use crate::progress;
 use crate::tale::Tale;
-use faultscope_labs::units::time_words;
+use faultscope_labs::units::seconds;
 
 /// What the panel is given.
 #[derive(Clone, PartialEq, Properties)]
@@ -251,7 +251,7 @@ fn ask(question: &Question, lesson: &Lesson, desk: &Desk) -> Html {
 fn goal(lesson: &Lesson, desk: &Desk) -> Html {
     let lang = desk.lang;
     let Some((goal, judgement)) = lesson.goal() else { return html! {} };
-    let within = time_words(goal.within_us);
+    let within = seconds(goal.within_us);
     let (sign, class, text) = match judgement {
         it if it.is_won() && lesson.is_shown() => (Icon::Seen, "due", words::GOAL_SHOWN),
         it if it.is_won() => (Icon::Check, "ok", words::GOAL_WON),
@@ -283,6 +283,10 @@ fn goal(lesson: &Lesson, desk: &Desk) -> Html {
                     </li>
                 }) }
             </ul>
+            // A small window has no tools for this in its bar.
+            if !is_done && ["crash", "pause"].into_iter().any(|verb| goal.allows(verb)) {
+                <p class="how">{ words::GOAL_HOW.get(lang) }</p>
+            }
             if !is_done && is_spent {
                 <div class="ends">
                     <button type="button" class="btn" onclick={desk.does(StoryDeed::Again)}>{ words::TRY_AGAIN.get(lang) }</button>

@@ -167,6 +167,7 @@ words! {
     GOAL_CHANGED: "What happened before your turn was changed. Begin this step again.",
         "轮到你之前的内容被改动过，请从这一步重新开始。";
     GOAL_OPEN: "Not done yet. You have {time} of the run's time.", "尚未达成，须在运行时间 {time} 内完成。";
+    GOAL_HOW: "Tap a node to crash or freeze it.", "点一下节点，即可让它崩溃或冻结。";
     GOAL_LATE: "The {time} are over. Begin this step again.", "{time} 已过，请从这一步重新开始。";
     GOAL_SHOWN: "This is one way. Now find one yourself.", "这是一种办法。现在自己试一试。";
     SHOW_A_WAY: "Show me a way", "演示一种办法";

@@ -14,6 +14,10 @@ pub(crate) const NEW: &str =
 const CONTROLS: &str = "[...document.querySelectorAll('main button, main a, main input, main select')]
     .filter(it => it.checkVisibility() && !it.closest('.stage-list')).length";
 
+/// The one button needs no scrolling.
+const BUTTON_IN_VIEW: &str =
+    "document.querySelector('.begin .pri').getBoundingClientRect().bottom <= innerHeight";
+
 #[test]
 fn a_lab_begins_with_a_problem_and_one_button() {
     for (place, lab) in LABS.iter().enumerate() {
@@ -26,6 +30,11 @@ fn a_lab_begins_with_a_problem_and_one_button() {
             assert_eq!(words(&mut page, ".begin .say"), lab.problem.get(lang));
             let controls = page.eval(CONTROLS).as_u64().unwrap();
             assert!(controls <= 3, "{} {lang:?}: {controls} controls", lab.id);
+            for (width, height) in [(844, 390), (360, 640), (view.width, view.height)] {
+                page.set_view(View { width, height, language, ..view });
+                page.settle();
+                page.wait_for(BUTTON_IN_VIEW);
+            }
             page.click(".begin .pri");
             page.wait_for("document.querySelector('.tale .steps')?.checkVisibility()");
             assert_eq!(page.eval("document.querySelector('.side')?.checkVisibility() ?? false"), false);
@@ -68,5 +77,19 @@ fn a_remote_control_goes_through_a_story_on_the_large_screen() {
     wait_until_told(&mut page);
     page.key("Escape");
     page.wait_for("!document.querySelector('main.large')");
+    page.finish();
+}
+
+#[test]
+fn the_first_question_shows_all_its_answers_on_the_smallest_phone() {
+    let view = View { width: 360, height: 640, reduced_motion: true, ..View::PHONE };
+    let mut page = Page::open_where(&format!("#{}", LABS[0].id), view, NEW);
+    page.tap(".begin .pri");
+    wait_until_told(&mut page);
+    page.tap(".steps .pri");
+    page.wait_for("document.querySelector('.opt')");
+    let hidden = "[...document.querySelectorAll('.opt span')].filter(answer =>
+        answer.getBoundingClientRect().bottom > document.querySelector('.steps').getBoundingClientRect().top).length";
+    assert_eq!(page.eval(hidden), 0);
     page.finish();
 }

@@ -2,7 +2,7 @@ story first-election
 title
   en: The first election
   zh: 第一次选举
-run raft:basic;r1;s7;servers=5;clients=1
+run raft:basic;r1;s1;servers=5;clients=1
 
 step
   until time >= 5ms
@@ -45,9 +45,9 @@ step
   until any.role = leader as L
   spot $L
   claim count role = leader = 1
-  en: {L} has a majority and is the leader. It sends heartbeats, which reset the timeouts of the others before they
-    run out.
-  zh: {L} 得到多数派的选票，成为领导者。它不断发出心跳，在其他服务器超时之前重置它们的定时器。
+  en: {L} has a majority and is the leader. It sends heartbeats (AppendEntries, or AE), which reset the timeouts of
+    the others before they run out.
+  zh: {L} 得到多数派的选票，成为领导者。它不断发出心跳（AppendEntries，简写 AE），在其他服务器超时之前重置它们的定时器。
 
 step
   until note "committed"
