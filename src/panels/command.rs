@@ -34,7 +34,7 @@ pub(super) struct CommandsProps {
 #[component]
 pub(super) fn Commands(props: &CommandsProps) -> Html {
     let CommandsProps { panel, at } = props;
-    let chosen = use_state(|| None::<&'static str>);
+    let chosen = use_state(|| 0);
     let commands: Vec<CommandSchema> = {
         let session = panel.handle.read();
         let is_taken = |schema: &&CommandSchema| {
@@ -43,21 +43,30 @@ pub(super) fn Commands(props: &CommandsProps) -> Html {
         };
         session.variant().commands().iter().filter(is_taken).copied().collect()
     };
-    let Some(open) = commands.iter().find(|schema| Some(schema.name) == *chosen).or(commands.first()) else {
-        return Html::default();
+    // By its place: a command with two takers has one name.
+    let open = if *chosen < commands.len() { *chosen } else { 0 };
+    let Some(&schema) = commands.get(open) else { return Html::default() };
+    let titles = || commands.iter().map(|schema| schema.title.get(panel.lang)).enumerate();
+    let name = |(place, title): (usize, &'static str)| {
+        let chosen = chosen.clone();
+        let onclick = Callback::from(move |_: MouseEvent| chosen.set(place));
+        html! { <button type="button" {onclick} aria-pressed={(place == open).to_string()}>{ title }</button> }
     };
-    let name = |schema: &CommandSchema| {
-        let (chosen, name) = (chosen.clone(), schema.name);
-        let onclick = Callback::from(move |_: MouseEvent| chosen.set(Some(name)));
-        html! {
-            <button type="button" {onclick} aria-pressed={(name == open.name).to_string()}>{ schema.title.get(panel.lang) }</button>
+    let choose = chosen.setter();
+    let onchange = Callback::from(move |event: Event| {
+        if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
+            choose.set(select.selected_index().max(0) as usize);
         }
-    };
+    });
     html! {
         <div class="commands">
             <h3 class="lab">{ words::ASK_A_NODE.get(panel.lang) }</h3>
-            <div class="nodes" role="group" aria-label={words::ASK_A_NODE.get(panel.lang)}>{ for commands.iter().map(name) }</div>
-            <CommandForm key={open.name} schema={*open} panel={panel.clone()} />
+            <div class="nodes" role="group" aria-label={words::ASK_A_NODE.get(panel.lang)}>{ for titles().map(name) }</div>
+            // The same in one line, for a small window.
+            <select class="field" {onchange} aria-label={words::ASK_A_NODE.get(panel.lang)}>
+                { for titles().map(|(place, title)| html! { <option selected={place == open}>{ title }</option> }) }
+            </select>
+            <CommandForm key={schema.name} {schema} panel={panel.clone()} />
         </div>
     }
 }
@@ -118,9 +127,8 @@ fn takers(session: &Session, taker: Taker) -> Vec<(NodeId, Status)> {
         Taker::Client if world.clients().next().is_none() => all(&mut world.servers()),
         Taker::Client => all(&mut world.clients()),
         Taker::Server => all(&mut world.servers()),
-        Taker::ClientRole(role) | Taker::Role(role) => {
-            all(&mut world.nodes().filter(|node| node.role() == role))
-        }
+        Taker::ClientRole(role) => all(&mut world.clients().filter(|node| node.role() == role)),
+        Taker::Role(role) => all(&mut world.servers().filter(|node| node.role() == role)),
         Taker::Newcomer => newcomer(session).map(|id| (id, Status::Absent)).into_iter().collect(),
     }
 }

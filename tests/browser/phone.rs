@@ -107,3 +107,19 @@ fn every_sheet_fits_a_phone() {
     assert_eq!(step(&mut page), at);
     page.finish();
 }
+
+/// Paxos has one command that a client takes, or a proposer itself.
+#[test]
+fn each_command_can_be_chosen_from_one_line_and_goes_to_who_takes_it() {
+    let mut page = Page::open("#paxos", View::PHONE);
+    page.wait_for("document.querySelector('.commands > select')?.checkVisibility()");
+    let takers =
+        "[...document.querySelectorAll('.command .at :is(option, b)')].map(it => it.textContent).join()";
+    page.wait_for(&format!("/^(c\\d,?)+$/.test({takers})"));
+    page.eval("document.querySelector('.commands > select').focus()");
+    page.eval(
+        "document.activeElement.selectedIndex = 1, document.activeElement.dispatchEvent(new Event('change'))",
+    );
+    page.wait_for(&format!("/^(n\\d,?)+$/.test({takers})"));
+    page.finish();
+}

@@ -23,9 +23,9 @@ step
   claim n2.flushed = 0
   claim n3.end = 0
   spot n2 n3
-  en: Now a1 has arrived on n2. Its cell is dashed: it is in memory, not on the disk. The table shows it as written.
+  en: Now a1 has arrived on n2. Its cell is dashed: it is in memory, not on the disk. That is called written.
     To n3 it has only been sent.
-  zh: a1 到达 n2。单元格是虚线：只在内存里，还没落盘，表中记为已写入。对 n3 来说，它还只是已发送。
+  zh: a1 到达 n2。单元格是虚线：只在内存里，还没落盘，这叫已写入。对 n3 来说，它还只是已发送。
 
 step
   until n2.applied = 1
