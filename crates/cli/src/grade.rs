@@ -236,9 +236,8 @@ fn hand_out(
     }
     if unfit > 0 {
         let all = seeds.len();
-        return Err(Failure::Input(format!(
-            "{unfit} of {all} got no link: give them other seeds, or leave --seeds out"
-        )));
+        eprintln!("faultscope: {unfit} of {all} got no link: give them other seeds, or leave --seeds out");
+        return Ok(Verdict::Broken);
     }
     Ok(Verdict::Good)
 }

@@ -711,7 +711,7 @@ fn a_seed_that_does_not_fit_its_story_is_named_with_one_that_does() {
     let (code, links, told) = hand_out(class.as_bytes());
     let spare: Vec<&str> =
         told.lines().filter_map(|line| line.strip_suffix(" fits")?.rsplit(' ').next()).collect();
-    assert_eq!((code, links + spare.len()), (Some(2), 10), "{told}");
+    assert_eq!((code, links + spare.len()), (Some(1), 10), "{told}");
     assert_eq!(hand_out(format!("ada\t{}", spare[0]).as_bytes()), (Some(0), 1, String::new()));
     assert!(hand_out(b"ada\t1\nb\xff").2.contains("line 2: this is no text in UTF-8"));
     std::fs::remove_file(file).expect("it is there");
