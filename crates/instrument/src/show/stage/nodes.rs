@@ -98,14 +98,18 @@ fn draw_name(stage: &mut Stage<'_>, place: NodePlace, node: &Node, look: &Look) 
     let subject = Subject::Node(place.id.code());
     let is_down = matches!(node.status, Status::Down | Status::Absent);
     let name = place.id.to_string();
+    // A small disc has room for a short epoch, close under a smaller name.
+    let is_tight = radius < 22.0;
+    let has_epoch = !look.epoch_words.is_empty() && !is_down && (!is_tight || look.epoch_words.len() <= 3);
     let size = match radius {
         radius if radius >= 33.0 => 17.0,
         radius if radius >= 24.0 => 15.0,
-        radius if radius >= 16.0 => 13.0,
-        _ => return,
+        radius if radius < 16.0 => return,
+        _ if is_tight && has_epoch => 11.0,
+        _ => 13.0,
     };
-    let has_epoch = !look.epoch_words.is_empty() && !is_down && radius >= 22.0;
-    let baseline = if has_epoch { -1.0 } else { f64::from(size) * 0.36 };
+    let (above, below) = if is_tight { (-2.0, 11.0) } else { (-1.0, 15.0) };
+    let baseline = if has_epoch { above } else { f64::from(size) * 0.36 };
     let lettering = Lettering::sans(size).bold().middle();
     let at = Point::new(center.x, center.y + baseline);
     let mut pen = stage.scene.pen(Layer::Nodes, subject);
@@ -119,7 +123,7 @@ fn draw_name(stage: &mut Stage<'_>, place: NodePlace, node: &Node, look: &Look) 
     if has_epoch {
         let small = Lettering::sans(if radius >= 28.0 { 12.0 } else { 11.0 }).bold().middle();
         let ink = if look.epoch == 0 { Ink::Quiet } else { Ink::EpochInk(look.epoch) };
-        pen.text(Point::new(center.x, center.y + 15.0), look.epoch_words.clone(), small, Style::fill(ink));
+        pen.text(Point::new(center.x, center.y + below), look.epoch_words.clone(), small, Style::fill(ink));
     }
 }
 
