@@ -42,7 +42,8 @@ fn root() -> Option<Element> {
 
 /// The text of the run that an address or a host means: a lab alone is its first variant.
 pub(crate) fn run_of(text: String) -> String {
-    let named = CARDS.iter().find(|lab| lab.id == text);
+    let word = text.trim_end_matches(|letter: char| !letter.is_ascii_alphanumeric() && letter != ':');
+    let named = CARDS.iter().find(|lab| lab.id.eq_ignore_ascii_case(word));
     named.map_or(text, |lab| format!("{}:{}", lab.id, lab.first))
 }
 

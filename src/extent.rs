@@ -1,7 +1,7 @@
 //! How much of the lab page is shown. Who has never been here meets a problem, a picture and a button; the instrument is
 //! one touch away, and stays once it was chosen. Before a class, stage, time and sentence stand alone, and large.
 
-use faultscope_labs::{Lang, Session, Text};
+use faultscope_labs::{Lang, Session, Text, lesson};
 use yew::prelude::*;
 
 use crate::intent::Intent;
@@ -23,13 +23,14 @@ pub(crate) enum Extent {
 }
 
 impl Extent {
-    /// How a run opens: only the untouched beginning of a lab, for who has not asked for more before, is a first meeting.
+    /// How a run opens: the untouched beginning of a lab, or a story, is a first meeting for who has not asked for more.
     pub(crate) fn of(session: &Session) -> Self {
         let is_untouched = session.run().actions().is_empty()
             && session.step() <= session.boots()
-            && session.panels().is_empty()
-            && session.versus().is_none();
-        if is_untouched && !embed::is_on() && kept::recall(KEY).is_none() { Self::First } else { Self::Whole }
+            && session.panels().is_empty();
+        let is_lesson = lesson::word_among(session.panels()).is_some();
+        let is_plain = (is_untouched || is_lesson) && session.versus().is_none();
+        if is_plain && !embed::is_on() && kept::recall(KEY).is_none() { Self::First } else { Self::Whole }
     }
 
     /// Remembers on this device that the whole instrument is wanted.

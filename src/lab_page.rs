@@ -112,6 +112,8 @@ pub(crate) struct LabPage {
     strip_width: f64,
     playback: Playback,
     speed: i32,
+    /// Whether the reader has set the speed: until then, a goal does.
+    is_speed_chosen: bool,
     clock: Clock,
     /// The next frame of the screen, while something moves.
     frame: Option<AnimationFrame>,
@@ -153,6 +155,7 @@ impl Component for LabPage {
             strip_width: 0.0,
             playback: Playback::default(),
             speed: play::USUAL,
+            is_speed_chosen: false,
             clock: Clock::default(),
             frame: None,
             panels_later: None,

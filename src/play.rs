@@ -27,6 +27,13 @@ pub(crate) fn rate(speed: i32) -> u64 {
     (factor(speed) * 1_000_000.0).round() as u64
 }
 
+/// The speed at which so many virtual microseconds are over before a reader's patience is; never below the usual one.
+pub(crate) fn speed_for(span_us: u64) -> i32 {
+    const PATIENCE_SECONDS: u64 = 15;
+    let mut speeds = [USUAL, -100, -70, -30, 0, 30].into_iter();
+    speeds.find(|&speed| rate(speed) * PATIENCE_SECONDS >= span_us).unwrap_or(FASTEST)
+}
+
 /// A speed within its bounds.
 pub(crate) fn clamp(speed: i32) -> i32 {
     speed.clamp(SLOWEST, FASTEST)

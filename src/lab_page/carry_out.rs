@@ -1,5 +1,6 @@
 //! What the lab page does with wishes, keys and gestures. Every function returns whether the page is to be drawn anew.
 
+use faultscope_labs::lesson::Lesson;
 use faultscope_labs::look::Class;
 use faultscope_labs::playback::{Film, Goal, Pace};
 use faultscope_labs::scene::Subject;
@@ -81,7 +82,7 @@ impl LabPage {
                 return self.after_change(ctx);
             }
             Intent::Branch(deed) => return self.do_with_branch(ctx, &deed),
-            Intent::Speed(speed) => self.speed = play::clamp(speed),
+            Intent::Speed(speed) => (self.speed, self.is_speed_chosen) = (play::clamp(speed), true),
             Intent::Act(action) => return self.act(ctx, action),
             Intent::Rewrite(actions) => return self.rewrite(ctx, actions),
             Intent::Undo => {
@@ -285,6 +286,11 @@ impl LabPage {
     fn act(&mut self, ctx: &Context<Self>, action: Action) -> bool {
         let lang = ctx.props().lang;
         self.spot.clear();
+        // On a phone the node's card lies over the goal, and over the button that lets time pass.
+        if self.overlay == Some(Overlay::Actions) && self.tale.lesson().is_some_and(Lesson::has_open_goal) {
+            self.overlay = None;
+            self.note_panels(ctx);
+        }
         let did = self.handle.write(|session| session.act(action.clone()));
         match did {
             Ok(()) => {
@@ -401,6 +407,14 @@ impl LabPage {
                 Intent::Show(if self.extent == Extent::Large { Extent::Whole } else { Extent::Large })
             }
             Key::StoryBack => return focus::press(".tale .steps .btn:not(.pri, .again)"),
+            // A class hears the answer before the story goes on.
+            Key::StoryOn
+                if self.tale.lesson().is_some_and(|it| {
+                    it.question().is_some() && !it.is_on_the_way() && !it.is_revealed()
+                }) =>
+            {
+                Intent::Story(StoryDeed::Reveal)
+            }
             Key::StoryOn => return focus::press(".tale .steps .pri") || focus::press(".tale .begin .pri"),
             Key::Help => self.open_or_close(Overlay::Keys),
             Key::Escape => self.way_out(),

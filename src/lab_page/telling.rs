@@ -5,7 +5,7 @@ use std::rc::Rc;
 use faultscope_labs::lesson::{self, Lesson};
 use faultscope_labs::playback::Film;
 use faultscope_labs::story::StoryError;
-use faultscope_labs::{Session, StorySource, challenge};
+use faultscope_labs::{News, Session, StorySource, challenge};
 use wasm_bindgen_futures::spawn_local;
 use yew::Context;
 
@@ -13,7 +13,7 @@ use super::{LabPage, Msg};
 use crate::intent::{Selection, StoryDeed};
 use crate::panels::words;
 use crate::tale::Tale;
-use crate::{embed, host, progress, route};
+use crate::{embed, host, play, progress, route};
 
 impl LabPage {
     /// Goes on in a story, or opens one.
@@ -59,6 +59,9 @@ impl LabPage {
         if let Some((source, step)) = lesson::asked(self.stories(), &panels) {
             return self.fetch(ctx, source, Some(step));
         }
+        if let Some(word) = lesson::word_among(&panels) {
+            self.notice = Some(News::LeftOut(vec![word.clone()]).message(ctx.props().lang).into());
+        }
         let asked = embed::take_asked_story();
         if let Some(source) = self.stories().find(|story| asked.as_deref() == Some(story.id)) {
             self.fetch(ctx, source, None);
@@ -101,6 +104,7 @@ impl LabPage {
                     self.tale = Tale::Open(Rc::new(lesson));
                     self.hide_future();
                     self.point_out();
+                    self.fit_speed();
                 })
             }
             (Ok(text), None) => Lesson::begin(lab, text).map(|(session, lesson, film)| {
@@ -167,6 +171,7 @@ impl LabPage {
         if let Some(lesson) = self.tale.lesson_mut().filter(|lesson| lesson.is_on_the_way()) {
             lesson.arrive();
             self.point_out();
+            self.fit_speed();
         }
     }
 
@@ -175,6 +180,17 @@ impl LabPage {
         self.spot = self.tale.lesson().map(Lesson::spotlight).unwrap_or_default();
         if let Some(&node) = self.spot.first() {
             (self.selection, self.is_at_hand) = (Selection::Node(node), false);
+        }
+    }
+
+    /// At the usual speed, a goal that takes five seconds would keep the reader waiting for a hundred. Who is on call needs
+    /// that time.
+    fn fit_speed(&mut self) {
+        if !self.is_speed_chosen {
+            let lesson = self.tale.lesson().filter(|lesson| !lesson.is_dark());
+            self.speed = lesson
+                .and_then(|it| it.solution_us(&self.handle.read()))
+                .map_or(play::USUAL, play::speed_for);
         }
     }
 

@@ -3,15 +3,15 @@
 
 use faultscope_labs::experiment::Experiment;
 use faultscope_labs::lesson::Lesson;
-use faultscope_labs::story::Question;
-use faultscope_labs::{Lab, Lang, StorySource, challenge};
+use faultscope_labs::story::{Judgement, Question};
+use faultscope_labs::{Lab, Lang, StorySource, Text, challenge};
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::about::{self, About};
 use super::command::Commands;
 use super::told::Told;
-use super::{PanelProps, pane_words, words};
+use super::{LogsPanel, PanelProps, pane_words, words};
 use crate::focus;
 use crate::icons::{Icon, icon};
 use crate::intent::{Intent, Overlay, StoryDeed};
@@ -48,21 +48,23 @@ pub(crate) fn StoryPanel(props: &StoryProps) -> Html {
         });
     }
     // So is what an answer brings: the button that reveals, then what is told of the choice.
-    let answer = tale.lesson().filter(|lesson| lesson.choice().is_some()).map(Lesson::is_revealed);
+    let answer =
+        tale.lesson().filter(|it| it.choice().is_some() || it.is_revealed()).map(Lesson::is_revealed);
     {
         let frame = frame.clone();
         use_effect_with(answer, move |answer| {
             let Some((is_revealed, frame)) = answer.zip(frame.cast::<Element>()) else { return };
             focus::show(&frame, if is_revealed { ".because" } else { ".reveal" });
+            focus::show(&frame, ".opt.on + .because");
         });
     }
-    let is_won = tale.lesson().and_then(Lesson::goal).is_some_and(|(_, judgement)| judgement.is_won());
+    // And what the run says of each deed.
+    let judged = tale.lesson().and_then(Lesson::goal).map(|(_, it)| (deeds(it), it.is_late, it.is_won()));
     {
         let frame = frame.clone();
-        use_effect_with(is_won, move |is_won| {
-            if let Some(frame) = frame.cast::<Element>().filter(|_| *is_won) {
-                focus::show(&frame, ".because");
-            }
+        use_effect_with(judged.filter(|judged| *judged != (0, false, false)), move |judged| {
+            let Some(((.., is_won), frame)) = judged.zip(frame.cast::<Element>()) else { return };
+            focus::show(&frame, if is_won { ".judged, .because" } else { ".judged" });
         });
     }
     {
@@ -158,6 +160,8 @@ fn page(lesson: &Lesson, panel: &PanelProps, desk: &Desk) -> Html {
             if is_there && lesson.goal().is_some_and(|(goal, _)| goal.allows("do")) {
                 <Commands panel={panel.clone()} at={if lesson.is_dark() { lesson.spotlight() } else { Vec::new() }} />
             }
+            // The style sheet shows it where the side is not.
+            if lesson.goal().is_none() && !lesson.is_dark() { <LogsPanel ..panel.clone() /> }
             { steps(lesson, desk) }
             // How a variant breaks is told beside what tutorials print of it.
             if [challenge::WATCH.id, challenge::YOURS.id].contains(&&*lesson.story().id) {
@@ -247,6 +251,24 @@ fn ask(question: &Question, lesson: &Lesson, desk: &Desk) -> Html {
     }
 }
 
+/// How much of its budget a goal has cost so far.
+fn deeds(judgement: &Judgement) -> u32 {
+    judgement.spent.iter().map(|(_, done, _)| done).sum()
+}
+
+/// How to do what a goal allows, by its verb.
+fn how(verb: &str) -> Option<Text> {
+    Some(match verb {
+        // Its form stands there.
+        "do" => return None,
+        "crash" => words::HOW_TO_CRASH,
+        "pause" => words::HOW_TO_FREEZE,
+        "cut" => words::HOW_TO_CUT,
+        "drop" | "duplicate" | "hold" => words::HOW_TO_MESSAGE,
+        _ => words::HOW_ELSE,
+    })
+}
+
 /// Something to do, and what the run says of it.
 fn goal(lesson: &Lesson, desk: &Desk) -> Html {
     let lang = desk.lang;
@@ -258,8 +280,11 @@ fn goal(lesson: &Lesson, desk: &Desk) -> Html {
         it if it.is_begun_otherwise => (Icon::Cross, "bad", words::GOAL_CHANGED),
         it if it.is_over_budget() => (Icon::Cross, "bad", words::GOAL_OVER),
         it if it.is_late => (Icon::Cross, "bad", words::GOAL_LATE),
+        it if deeds(it) > 0 => (Icon::Due, "due", words::GOAL_BEGUN),
         _ => (Icon::Due, "due", words::GOAL_OPEN),
     };
+    let hint =
+        judgement.spent.iter().filter(|(_, done, allowed)| done < allowed).find_map(|(verb, ..)| how(verb));
     let is_done = judgement.is_won() && !lesson.is_shown();
     let is_spent =
         judgement.is_late || judgement.is_begun_otherwise || judgement.is_over_budget() || lesson.is_shown();
@@ -283,10 +308,7 @@ fn goal(lesson: &Lesson, desk: &Desk) -> Html {
                     </li>
                 }) }
             </ul>
-            // A small window has no tools for this in its bar.
-            if !is_done && ["crash", "pause"].into_iter().any(|verb| goal.allows(verb)) {
-                <p class="how">{ words::GOAL_HOW.get(lang) }</p>
-            }
+            if let (Some(how), false) = (hint, is_done || is_spent) { <p class="how">{ how.get(lang) }</p> }
             if !is_done && is_spent {
                 <div class="ends">
                     <button type="button" class="btn" onclick={desk.does(StoryDeed::Again)}>{ words::TRY_AGAIN.get(lang) }</button>

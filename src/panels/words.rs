@@ -167,7 +167,12 @@ words! {
     GOAL_CHANGED: "What happened before your turn was changed. Begin this step again.",
         "轮到你之前的内容被改动过，请从这一步重新开始。";
     GOAL_OPEN: "Not done yet. You have {time} of the run's time.", "尚未达成，须在运行时间 {time} 内完成。";
-    GOAL_HOW: "Tap a node to crash or freeze it.", "点一下节点，即可让它崩溃或冻结。";
+    GOAL_BEGUN: "Not done yet. Press ▶︎ to let time pass, {time} at most.", "尚未达成。按 ▶︎ 让时间前进，最多 {time}。";
+    HOW_TO_CRASH: "Touch a node to crash or restart it.", "点一个节点，可让它崩溃或重启。";
+    HOW_TO_FREEZE: "Touch a node to freeze it, or to let it go on.", "点一个节点，可冻结它或让它继续。";
+    HOW_TO_CUT: "Choose Cut, then draw a line across links.", "先选“切断”，再在链路上划一道线。";
+    HOW_TO_MESSAGE: "Stop the run, and touch a message.", "先暂停，再点一条消息。";
+    HOW_ELSE: "Touch a node, or look under All faults.", "点一个节点，或打开“全部故障”。";
     GOAL_LATE: "The {time} are over. Begin this step again.", "{time} 已过，请从这一步重新开始。";
     GOAL_SHOWN: "This is one way. Now find one yourself.", "这是一种办法。现在自己试一试。";
     SHOW_A_WAY: "Show me a way", "演示一种办法";

@@ -158,6 +158,8 @@ fn keys(session: &Session, marks: &[Mark], on: &Callback<Intent>) -> Callback<Ke
             "ArrowRight" | "ArrowUp" if event.shift_key() => Intent::SeekTime(after_us.unwrap_or(now_us)),
             "ArrowLeft" | "ArrowDown" => Intent::StepBack,
             "ArrowRight" | "ArrowUp" => Intent::StepForward,
+            // Before a class these are the keys of the remote control.
+            "PageUp" | "PageDown" if is_before_a_class(&event) => return,
             "PageUp" => Intent::SeekTime(now_us.saturating_add(end_us / 10).min(end_us.max(now_us))),
             "PageDown" => Intent::SeekTime(now_us.saturating_sub(end_us / 10)),
             "Home" => Intent::SeekStep(0),
@@ -168,6 +170,10 @@ fn keys(session: &Session, marks: &[Mark], on: &Callback<Intent>) -> Callback<Ke
         event.prevent_default();
         on.emit(intent);
     })
+}
+
+fn is_before_a_class(event: &KeyboardEvent) -> bool {
+    event.target_dyn_into::<Element>().is_some_and(|target| matches!(target.closest(".large"), Ok(Some(_))))
 }
 
 /// Follows the pointer while it is pressed: the cursor, to a mark exactly and beyond what was played too, or the

@@ -4,7 +4,7 @@
 use faultscope_labs::{LABS, Lang};
 
 use super::harness::{Language, Page, View};
-use super::reader::{wait_until_told, words};
+use super::reader::{node_places, wait_until_told, words};
 
 /// Whoever has never been here.
 pub(crate) const NEW: &str =
@@ -71,6 +71,12 @@ fn a_remote_control_goes_through_a_story_on_the_large_screen() {
     page.key("PageDown");
     page.wait_for("document.querySelectorAll('.tale .dots .d').length === 1");
     wait_until_told(&mut page);
+    // The answer comes first, wherever the focus is.
+    page.eval("document.querySelector('.timeline').focus()");
+    page.key("PageDown");
+    page.wait_for(
+        "document.querySelector('.because') && document.querySelectorAll('.tale .dots .d').length === 1",
+    );
     page.key("PageUp");
     page.wait_for("document.querySelectorAll('.tale .dots .d').length === 0");
     // While the run is on its way, a key only stops it.
@@ -91,5 +97,31 @@ fn the_first_question_shows_all_its_answers_on_the_smallest_phone() {
     let hidden = "[...document.querySelectorAll('.opt span')].filter(answer =>
         answer.getBoundingClientRect().bottom > document.querySelector('.steps').getBoundingClientRect().top).length";
     assert_eq!(page.eval(hidden), 0);
+    page.finish();
+}
+
+/// From the link of a lesson to its end, by what the page says and shows.
+#[test]
+fn a_newcomer_is_led_through_a_goal_on_a_phone() {
+    let view = View { width: 360, height: 640, ..View::PHONE };
+    let mut page = Page::open_where("#raft:basic;r1;s1;clients=1;pstory_first-election_5", view, NEW);
+    page.wait_for("document.querySelector('main.first .how')?.textContent.includes('freeze')");
+    let freeze_or_wake = |page: &mut Page| {
+        page.settle();
+        let (_, (x, y)) = node_places(page).into_iter().find(|(node, _)| node.to_string() == "n1").unwrap();
+        page.tap_at(x, y);
+        page.tap(".sheet.actions .deeds [aria-keyshortcuts=P]");
+        page.wait_for("!document.querySelector('.sheet')");
+    };
+    freeze_or_wake(&mut page);
+    page.wait_for("document.querySelector('.judged').textContent.includes('▶')");
+    page.tap(".dock .play");
+    page.wait_for("document.querySelector('.app').dataset.nowUs > 620000");
+    freeze_or_wake(&mut page);
+    page.wait_for("document.querySelector('.judged.ok')");
+    page.tap(".steps .pri");
+    page.wait_for(
+        "['.ending', '.faults', '.dock'].every(it => document.querySelector(it)?.checkVisibility())",
+    );
     page.finish();
 }

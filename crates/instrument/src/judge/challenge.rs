@@ -136,7 +136,7 @@ impl Broken {
             )
             .fill(lang, &[("title", self.words.title.get(lang)), ("sentence", self.words.sentence.get(lang))])
         };
-        let within_us = self.at_us.saturating_add(BEHIND_US).min(UNTIL_US_MAX);
+        let within_us = self.at_us.saturating_add(BEHIND_US).min(UNTIL_US_MAX).next_multiple_of(1_000_000);
         write!(text, "run {run}\nstep\n  until time >= 1\n{}", both("  ", says))?;
         write!(text, "  goal\n    reach {}\n    within {within_us}\n", self.place(" and"))?;
         let mut verbs: Vec<&str> = actions.iter().map(|pinned| pinned.action.verb()).collect();

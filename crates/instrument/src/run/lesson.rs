@@ -125,6 +125,12 @@ impl Lesson {
         Ok(film)
     }
 
+    /// How long the stored way to the goal of this step takes, in microseconds; none without a goal, or where it does not
+    /// lead there under this seed.
+    pub fn solution_us(&self, session: &Session) -> Option<u64> {
+        self.player.solution_us(session)
+    }
+
     /// Whether the goal was reached for the reader, not by the reader.
     pub const fn is_shown(&self) -> bool {
         self.is_shown
@@ -269,6 +275,11 @@ impl Lesson {
     pub fn word_of(story: &str, step: usize) -> String {
         format!("{WORD}{story}_{step}")
     }
+}
+
+/// The word among the panels of a link that is meant to name a story, whether it does or not.
+pub fn word_among(panels: &[String]) -> Option<&String> {
+    panels.iter().find(|word| word.starts_with(WORD))
 }
 
 /// The story that a link names among its panels, and its step, from 1.

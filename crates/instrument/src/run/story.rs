@@ -1028,6 +1028,16 @@ impl Player {
         Ok(Some(film_back(session, from, &way, Pace::Slow)))
     }
 
+    /// See [`crate::run::lesson::Lesson::solution_us`].
+    pub(crate) fn solution_us(&self, session: &Session) -> Option<u64> {
+        let goal = self.goal()?;
+        let mut solved = session.fork();
+        self.restore(&mut solved).ok()?;
+        let from_us = solved.now_us();
+        self.play_solution(goal, &mut solved).ok()?;
+        Some(solved.now_us().saturating_sub(from_us))
+    }
+
     /// Plays a solution and on to where it reaches its goal. Returns the places on the way.
     fn play_solution(&self, goal: &Goal, session: &mut Session) -> Result<Vec<Stand>, StoryError> {
         let (mut names, mut way) = (self.names().to_vec(), Vec::new());
