@@ -210,7 +210,8 @@ fn mermaid_reads_the_diagrams_of_every_story() {
         ));
         told.as_str().unwrap().to_owned()
     };
-    let mut read_count = 0;
+    // Stories share runs.
+    let mut known = std::collections::BTreeSet::new();
     for lab in LABS {
         let stories = lab.stories.iter().map(|source| Story::parse(source.text).unwrap().run);
         let runs = stories.chain([text_at(lab, 0).parse().unwrap()]);
@@ -219,14 +220,16 @@ fn mermaid_reads_the_diagrams_of_every_story() {
             session.play_ahead(3_000_000, 20_000);
             for lang in Lang::ALL {
                 let text = written(|out| export::mermaid(&session, session.len(), lang, out).map(|_| ()));
+                if !known.insert(text.clone()) {
+                    continue;
+                }
                 assert_eq!(read(&mut page, &text), "sequence", "{run}");
-                read_count += 1;
                 let broken = text.replacen("->>", "-", 1);
                 assert!(text == broken || read(&mut page, &broken).starts_with("refused"), "{run}");
             }
         }
     }
-    assert!(read_count >= 2 * LABS.len());
+    assert!(known.len() >= 2 * LABS.len());
     page.finish();
 }
 

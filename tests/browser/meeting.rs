@@ -117,7 +117,9 @@ fn a_newcomer_is_led_through_a_goal_on_a_phone() {
     page.wait_for("document.querySelector('.judged').textContent.includes('▶')");
     page.tap(".dock .play");
     page.wait_for("document.querySelector('.app').dataset.nowUs > 620000");
+    page.tap(".dock .play");
     freeze_or_wake(&mut page);
+    page.tap(".dock .play");
     page.wait_for("document.querySelector('.judged.ok')");
     page.tap(".steps .pri");
     page.wait_for(

@@ -1,6 +1,7 @@
 //! One page in the browser, and a reader's hands and eyes on it.
 
 use std::fs;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::thread;
 use std::time::Duration;
@@ -452,6 +453,10 @@ impl Page {
 
 impl Drop for Page {
     fn drop(&mut self) {
+        if !self.is_closed {
+            // A page that plays on takes the processor from all tests behind it. This one has failed, whatever comes of it.
+            let _ = catch_unwind(AssertUnwindSafe(|| self.browser.close_page(&self.context)));
+        }
         let is_forgotten = !self.is_closed && !thread::panicking();
         assert!(!is_forgotten, "a browser test ends with Page::finish, which looks behind the page");
     }
