@@ -40,9 +40,9 @@ fn root() -> Option<Element> {
     web_sys::window()?.document()?.document_element()
 }
 
-/// The text of the run that an address or a host means: a lab alone is its first variant.
+/// The text of the run that an address or a host means: a lab alone is its first variant, however a sentence has it.
 pub(crate) fn run_of(text: String) -> String {
-    let word = text.trim_end_matches(|letter: char| !letter.is_ascii_alphanumeric() && letter != ':');
+    let word = text.trim_end_matches(['.', ')', '。', '）']);
     let named = CARDS.iter().find(|lab| lab.id.eq_ignore_ascii_case(word));
     named.map_or(text, |lab| format!("{}:{}", lab.id, lab.first))
 }
