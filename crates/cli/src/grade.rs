@@ -224,7 +224,7 @@ fn hand_out(
     let (mut unfit, mut has_spare) = (0, true);
     for (name, seed) in seeds {
         match tasks.of(*seed).as_ref().map(Task::link).map_err(String::clone) {
-            Ok(link) => writeln!(out, "{name}	#{link}")?,
+            Ok(link) => writeln!(out, "{name}\t#{link}")?,
             Err(error) => {
                 let tries = if has_spare { SPARE_TRIES } else { 0 };
                 let fit = spare.by_ref().take(tries).find(|&seed| tasks.of(seed).is_ok());
