@@ -36,7 +36,7 @@ pub(crate) fn build() -> Result<()> {
     tools::wasm_bindgen()?;
     let list =
         console::long_step("asking the command line for the labs", "1 min after a change", labs::list)?;
-    console::long_step("building dist/ with the profile of the page", "1 to 3 min after a change", || {
+    console::long_step("building dist/ with the profile of the page", "3 to 4 min after a change", || {
         put(&workspace::dist(), |site| {
             site::build(site, Purpose::Published, Some(&list))?;
             labs::write_posters(site, &list)

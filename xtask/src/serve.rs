@@ -58,7 +58,7 @@ pub(crate) fn run(options: &Options) -> Result<ExitCode> {
     let purpose = if options.release { Purpose::Published } else { Purpose::Workshop };
     let folder = workspace::root().join("target").join("site");
     let (_watcher, changes) = watch()?;
-    eprintln!("==> building the page (usually 1 to 2 min the first time, seconds after a change)");
+    eprintln!("==> building the page (usually 3 to 4 min the first time, seconds after a change)");
     build(&folder, purpose)?;
     let host = Host::of_workshop(folder.clone(), port).map_err(|error| format!("port {port}: {error}"))?;
     println!("\n    Faultscope is served at {} until Ctrl+C\n", host.url());

@@ -45,9 +45,9 @@ step
   spot n3 n5
   en: Two leaders, although nothing has failed. With five nodes and numbers up to 10, this happens in 23.3 % of all
     runs; with numbers up to 1000, still in one run out of 400. For n nodes and numbers up to M, the formula is 1 − Σ
-    (n/M)((m−1)/M)^(n−1), with m from 1 to M. The inspector shows the result for your settings.
+    (n/M)((m−1)/M)^(n−1), with m from 1 to M.
   zh: 出现了两个领导者，而没有任何故障。五个节点、数字最大为 10 时，23.3% 的运行都会如此；数字最大为 1000 时仍有四百分
-    之一。n 个节点、数字最大为 M 时，公式是 1 − Σ (n/M)((m−1)/M)^(n−1)，m 从 1 到 M。检查器会按你的设置算出结果。
+    之一。n 个节点、数字最大为 M 时，公式是 1 − Σ (n/M)((m−1)/M)^(n−1)，m 从 1 到 M。
 
 step
   until time >= 800ms
