@@ -38,7 +38,12 @@ fn digest(bytes: &[u8]) -> String {
 
 fn log_of(session: &Session, lang: Lang) -> String {
     let rows = session.rows(1, session.len(), lang);
-    rows.iter().map(|row| format!("{row:?}\n")).collect()
+    rows.iter()
+        .map(|row| {
+            let node = row.node.map(|node| node.to_string()).unwrap_or_default();
+            format!("{}\t{}\t{node}\t{}\t{}\n", row.step, row.at_us, row.kind.name(), row.words)
+        })
+        .collect()
 }
 
 fn states_of(session: &Session) -> Vec<u8> {
