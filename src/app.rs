@@ -1,100 +1,103 @@
-//! The whole page: home or a lab, in one language and one theme, and the address that goes with it.
+//! The root component, which routes between the home page and a lab and owns the language and theme.
 
 use std::rc::Rc;
 
-use faultscope_labs::scene::Theme;
-use faultscope_labs::{Lang, catalogue};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::catalogue;
+use faultscope_scene::Theme;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::DragEvent;
 use yew::prelude::*;
 
-use crate::home::HomeProps;
-use crate::intent::{Intent, ThemeChoice};
-use crate::late::{self, Around, Given, Opened, Refusal};
-use crate::problem::{Missing, missing_card};
-use crate::route::{AddressWriter, Route};
-use crate::{embed, panic_screen, preferences, words};
+use crate::components::error_card::{LoadFailure, load_failure_card};
+use crate::lazy::{self, ImportSource, PageContext, SharedRun, SharedRunError};
+use crate::pages::home::HomeProps;
+use crate::platform::route::{Route, UrlWriter};
+use crate::platform::{embed, panic_screen};
+use crate::state::intent::{Intent, ThemeChoice};
+use crate::state::preferences;
+use crate::strings;
 
-/// What stands behind `#` in the address of the page that measures the stage.
-const BENCH: &str = "bench:stage";
+/// The URL fragment of the diagram rendering benchmark.
+const BENCH_FRAGMENT: &str = "bench:stage";
 
-/// What is open.
-enum Place {
+/// The page being displayed.
+enum Page {
     Home,
-    Lab(Opened),
+    Lab(SharedRun),
     Bench,
 }
 
-/// What happens to the page as a whole.
+/// A message to the root component.
 pub(crate) enum Msg {
-    /// The address has changed: a link, the way back, or a text that someone put there.
-    Address,
-    /// A wish that reaches beyond the lab.
-    Do(Intent),
-    /// Another run is to be shown.
-    Show(Opened),
-    /// Files were dropped somewhere on the page.
-    Brought(Given),
-    /// There is no run in what was given.
-    Refused(Refusal),
-    /// The system has changed its colours.
-    SystemTheme,
-    /// The reader has seen the problem.
+    /// The URL fragment changed through a link, history navigation or a manual edit.
+    UrlChanged,
+    /// An intent that affects the whole application.
+    Intent(Intent),
+    /// A request to display another run.
+    ShowRun(SharedRun),
+    /// A file was dropped on the page.
+    Import(ImportSource),
+    /// The imported input contains no valid run.
+    ImportFailed(SharedRunError),
+    /// The system colour scheme changed.
+    SystemThemeChanged,
+    /// The user dismissed the error card.
     Dismiss,
-    /// A part that something needs did not come.
-    Missing(Missing, Box<Self>),
-    /// What needs the part that did not come is tried again.
-    Again,
-    /// The home page has come.
-    Home,
+    /// A chunk failed to load. Carries the message that needed it.
+    LoadFailed(LoadFailure, Box<Self>),
+    /// A request to retry the message whose chunk failed to load.
+    Retry,
+    /// The home page chunk has loaded.
+    HomeLoaded,
 }
 
-/// What the page starts with.
+/// Properties of [`App`].
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct AppProps {
-    /// What the address asked for, and its run, if there is one and it can be opened.
-    pub(crate) first: Option<(Route, Opened)>,
+    /// The initial route and its run, if the URL names one that could be opened.
+    pub(crate) initial_run: Option<(Route, SharedRun)>,
 }
 
-/// Brings what the address asks for, and opens its run. An address that asks for a wrong one is left to the page.
-pub(crate) async fn first_run() -> Option<(Route, Opened)> {
-    let route = Route::now();
-    if let Route::Run(text) = &route {
-        panic_screen::remember_run(text);
-        if text == BENCH {
+/// Loads the chunks for the initial URL and opens its run. Reporting an invalid URL is left to [`App`].
+pub(crate) async fn load_initial_run() -> Option<(Route, SharedRun)> {
+    let route = Route::current();
+    if let Route::Run(spec) = &route {
+        panic_screen::set_run_spec(spec);
+        if spec == BENCH_FRAGMENT {
             return None;
         }
-        if let Some(run) = open_first(embed::run_of(text.clone())).await {
+        if let Some(run) = open_initial(embed::expand_lab_id(spec.clone())).await {
             return Some((route, run));
         }
     }
-    // What does not come is asked for again by the page, which can tell.
-    let _ = late::bring_home().await;
+    // `App` retries a failed load and can report the error.
+    let _ = lazy::load_home().await;
     None
 }
 
-async fn open_first(text: String) -> Option<Opened> {
-    let runs = late::bring_runs().await.ok()?;
-    if let Some(lab) = runs.wanted(&text) {
-        catalogue::bring(&lab).await.ok()?;
+async fn open_initial(spec: String) -> Option<SharedRun> {
+    let loader = lazy::load_runs().await.ok()?;
+    if let Some(lab) = loader.unloaded_lab(&spec) {
+        catalogue::load_lab(&lab).await.ok()?;
     }
-    runs.open_first(text).await
+    loader.open_incrementally(spec).await
 }
 
-/// The page.
+/// The root component.
 pub(crate) struct App {
-    place: Place,
-    problem: Option<Refusal>,
-    /// Why a part did not come, and what needs it.
-    missing: Option<(Missing, Msg)>,
-    /// The title of the story that is open.
-    story: Option<String>,
+    page: Page,
+    open_error: Option<SharedRunError>,
+    /// The last chunk load failure, and the message to retry.
+    failed_load: Option<(LoadFailure, Msg)>,
+    /// The title of the open lesson.
+    lesson_title: Option<String>,
     lang: Lang,
     theme: ThemeChoice,
-    painted: Theme,
-    writer: Rc<AddressWriter>,
+    resolved_theme: Theme,
+    url_writer: Rc<UrlWriter>,
     _listeners: Vec<EventListener>,
 }
 
@@ -105,225 +108,235 @@ impl Component for App {
     fn create(ctx: &Context<Self>) -> Self {
         let theme = preferences::theme();
         let mut app = Self {
-            place: Place::Home,
-            problem: None,
-            missing: None,
-            story: None,
+            page: Page::Home,
+            open_error: None,
+            failed_load: None,
+            lesson_title: None,
             lang: preferences::language(),
             theme,
-            painted: preferences::painted_theme(theme),
-            writer: Rc::default(),
-            _listeners: listeners(ctx),
+            resolved_theme: preferences::resolve_theme(theme),
+            url_writer: Rc::default(),
+            _listeners: window_listeners(ctx),
         };
-        match &ctx.props().first {
-            Some((route, opened)) if Route::now() == *route => app.place = Place::Lab(opened.clone()),
-            _ if Route::now() == Route::Home && late::home().is_some() => {}
-            _ => ctx.link().send_message(Msg::Address),
+        match &ctx.props().initial_run {
+            Some((route, opened)) if Route::current() == *route => app.page = Page::Lab(opened.clone()),
+            _ if Route::current() == Route::Home && lazy::home_renderer().is_some() => {}
+            _ => ctx.link().send_message(Msg::UrlChanged),
         }
         app
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        if let Some(part) = self.wanted(&msg) {
-            if matches!(msg, Msg::Address) {
-                self.writer.hold();
+        if let Some(chunk) = self.missing_chunk(&msg) {
+            if matches!(msg, Msg::UrlChanged) {
+                self.url_writer.suspend();
             }
-            bring(ctx, part, msg);
+            load_chunk(ctx, chunk, msg);
             return false;
         }
         match msg {
-            Msg::Address => self.follow_address(),
-            Msg::Do(intent) => self.carry_out(intent),
-            Msg::Show(run) => self.show(run),
-            Msg::Brought(given) => read(ctx, given),
-            Msg::Refused(refusal) => self.problem = Some(refusal),
-            Msg::SystemTheme => self.painted = preferences::painted_theme(self.theme),
+            Msg::UrlChanged => self.navigate(),
+            Msg::Intent(intent) => self.handle_intent(intent),
+            Msg::ShowRun(run) => self.show_run(run),
+            Msg::Import(source) => import_run(ctx, source),
+            Msg::ImportFailed(error) => self.open_error = Some(error),
+            Msg::SystemThemeChanged => self.resolved_theme = preferences::resolve_theme(self.theme),
             Msg::Dismiss => {
-                (self.problem, self.missing) = (None, None);
-                self.writer.forget();
+                (self.open_error, self.failed_load) = (None, None);
+                self.url_writer.reset();
             }
-            Msg::Missing(missing, msg) => self.missing = Some((missing, *msg)),
-            Msg::Again => {
-                let Some((_, msg)) = self.missing.take() else { return false };
+            Msg::LoadFailed(failure, msg) => self.failed_load = Some((failure, *msg)),
+            Msg::Retry => {
+                let Some((_, msg)) = self.failed_load.take() else { return false };
                 ctx.link().send_message(msg);
             }
-            Msg::Home => {}
+            Msg::HomeLoaded => {}
         }
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let on = ctx.link().callback(Msg::Do);
-        let (lang, theme, painted) = (self.lang, self.theme, self.painted);
+        let on_intent = ctx.link().callback(Msg::Intent);
+        let (lang, theme, resolved_theme) = (self.lang, self.theme, self.resolved_theme);
         let dismiss = ctx.link().callback(|()| Msg::Dismiss);
-        let problem = match (&self.missing, &self.problem) {
-            (Some((missing, _)), _) => {
-                let again = ctx.link().callback(|()| Msg::Again);
-                missing_card(*missing, lang, &again, &dismiss)
+        let error_card = match (&self.failed_load, &self.open_error) {
+            (Some((failure, _)), _) => {
+                let retry = ctx.link().callback(|()| Msg::Retry);
+                load_failure_card(*failure, lang, &retry, &dismiss)
             }
-            (None, Some(problem)) => problem.card(lang, dismiss),
+            (None, Some(error_card)) => error_card.card(lang, dismiss),
             (None, None) => Html::default(),
         };
-        match &self.place {
-            Place::Home => match late::home() {
-                Some(home) => home(HomeProps { lang, theme, on, problem }),
-                None => problem,
+        match &self.page {
+            Page::Home => match lazy::home_renderer() {
+                Some(home) => home(HomeProps { lang, theme, on_intent, error_card }),
+                None => error_card,
             },
-            Place::Bench => late::runs().map(|runs| runs.bench(lang, painted)).unwrap_or_default(),
-            Place::Lab(run) => {
-                let (writer, show) = (self.writer.clone(), ctx.link().callback(Msg::Show));
-                run.0.page(Around { lang, theme, painted, writer, on, show, problem })
+            Page::Bench => {
+                lazy::runs().map(|loader| loader.bench_page(lang, resolved_theme)).unwrap_or_default()
+            }
+            Page::Lab(run) => {
+                let (url_writer, on_show_run) = (self.url_writer.clone(), ctx.link().callback(Msg::ShowRun));
+                run.0.page(PageContext {
+                    lang,
+                    theme,
+                    resolved_theme,
+                    url_writer,
+                    on_intent,
+                    on_show_run,
+                    error_card,
+                })
             }
         }
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
-        if matches!(self.place, Place::Home) && late::home().is_none() && self.missing.is_none() {
-            bring(ctx, Part::Home, Msg::Home);
+        if matches!(self.page, Page::Home) && lazy::home_renderer().is_none() && self.failed_load.is_none() {
+            load_chunk(ctx, Chunk::Home, Msg::HomeLoaded);
         }
-        let title = match &self.place {
-            Place::Home | Place::Bench => words::HOME_TITLE.get(self.lang).to_owned(),
-            Place::Lab(run) => run.0.title(self.story.as_deref(), self.lang),
+        let title = match &self.page {
+            Page::Home | Page::Bench => strings::HOME_TITLE.get(self.lang).to_owned(),
+            Page::Lab(run) => run.0.title(self.lesson_title.as_deref(), self.lang),
         };
-        preferences::tell_document(self.lang, self.theme, &title);
+        preferences::apply_to_document(self.lang, self.theme, &title);
     }
 }
 
 impl App {
-    /// Opens what the address asks for. Where it asks for nothing that is, all stays as it was, with a word.
-    fn follow_address(&mut self) {
-        self.writer.forget();
-        match Route::now() {
+    /// Navigates to the current URL. An invalid URL shows an error and leaves the page unchanged.
+    fn navigate(&mut self) {
+        self.url_writer.reset();
+        match Route::current() {
             Route::Home => {
-                self.problem = None;
-                self.place = Place::Home;
-                panic_screen::remember_run("");
+                self.open_error = None;
+                self.page = Page::Home;
+                panic_screen::set_run_spec("");
             }
-            Route::Run(text) if text == BENCH => self.place = Place::Bench,
-            Route::Run(text) => {
-                if let Some(run) = self.open(embed::run_of(text)) {
-                    run.0.bring_asides();
-                    self.place = Place::Lab(run);
+            Route::Run(spec) if spec == BENCH_FRAGMENT => self.page = Page::Bench,
+            Route::Run(spec) => {
+                if let Some(run) = self.open(embed::expand_lab_id(spec)) {
+                    run.0.restore_branches();
+                    self.page = Page::Lab(run);
                 }
             }
         }
     }
 
-    /// The run of a text; where there is none, the problem is shown.
-    fn open(&mut self, text: String) -> Option<Opened> {
-        panic_screen::remember_run(&text);
-        let opened = late::runs()?.open(text);
-        self.problem = opened.as_ref().err().cloned();
+    /// Opens a run spec, showing an error card on failure.
+    fn open(&mut self, spec: String) -> Option<SharedRun> {
+        panic_screen::set_run_spec(&spec);
+        let opened = lazy::runs()?.open(spec);
+        self.open_error = opened.as_ref().err().cloned();
         opened.ok()
     }
 
-    fn carry_out(&mut self, intent: Intent) {
+    fn handle_intent(&mut self, intent: Intent) {
         match intent {
-            Intent::Open(text) => {
-                if let Some(run) = self.open(text) {
-                    self.show(run);
+            Intent::Open(spec) => {
+                if let Some(run) = self.open(spec) {
+                    self.show_run(run);
                 }
             }
-            Intent::Title(story) => self.story = story,
+            Intent::Title(lesson) => self.lesson_title = lesson,
             Intent::Lang(lang) => {
                 self.lang = lang;
-                preferences::keep_language(lang);
+                preferences::save_language(lang);
             }
             Intent::Theme(theme) => {
                 self.theme = theme;
-                self.painted = preferences::painted_theme(theme);
-                preferences::keep_theme(theme);
+                self.resolved_theme = preferences::resolve_theme(theme);
+                preferences::save_theme(theme);
             }
-            // Everything else is about a run, and the lab page has carried it out.
+            // The lab page has already handled all other intents.
             _ => {}
         }
     }
 
-    /// Shows another run, to which the way back leads from the run before.
-    fn show(&mut self, run: Opened) {
-        self.writer.forget();
-        if let Place::Lab(before) = &self.place {
-            before.0.write_now(&self.writer);
+    /// Displays another run and pushes a history entry for it.
+    fn show_run(&mut self, run: SharedRun) {
+        self.url_writer.reset();
+        if let Page::Lab(previous) = &self.page {
+            previous.0.flush_url(&self.url_writer);
         }
-        run.0.push();
-        self.problem = None;
-        self.place = Place::Lab(run);
+        run.0.push_history();
+        self.open_error = None;
+        self.page = Page::Lab(run);
     }
 
-    /// The part without which a message cannot be carried out, if it is not here.
-    fn wanted(&self, msg: &Msg) -> Option<Part> {
-        let text = match msg {
-            Msg::Address => match Route::now() {
-                Route::Run(text) => embed::run_of(text),
-                Route::Home => return late::home().is_none().then_some(Part::Home),
+    /// Returns the chunk that must be loaded before `msg` can be handled, if any.
+    fn missing_chunk(&self, msg: &Msg) -> Option<Chunk> {
+        let spec = match msg {
+            Msg::UrlChanged => match Route::current() {
+                Route::Run(spec) => embed::expand_lab_id(spec),
+                Route::Home => return lazy::home_renderer().is_none().then_some(Chunk::Home),
             },
-            Msg::Do(Intent::Open(text)) => text.clone(),
+            Msg::Intent(Intent::Open(spec)) => spec.clone(),
             _ => return None,
         };
-        match late::runs() {
-            None => Some(Part::Runs),
-            Some(runs) => runs.wanted(&text).map(Part::Lab),
+        match lazy::runs() {
+            None => Some(Chunk::Runs),
+            Some(loader) => loader.unloaded_lab(&spec).map(Chunk::Lab),
         }
     }
 }
 
-/// What comes when it is needed.
-enum Part {
+/// A lazily loaded part of the application.
+enum Chunk {
     Home,
     Runs,
     Lab(String),
 }
 
-/// Brings a part, and then tells the page again what it is for. What is on screen stays as it is until then.
-fn bring(ctx: &Context<App>, part: Part, msg: Msg) {
+/// Loads a chunk, then sends `msg` again. The page does not change in the meantime.
+fn load_chunk(ctx: &Context<App>, chunk: Chunk, msg: Msg) {
     let link = ctx.link().clone();
     spawn_local(async move {
-        let came = match part {
-            Part::Home => late::bring_home().await,
-            Part::Runs => late::bring_runs().await.map(drop),
-            Part::Lab(lab) => catalogue::bring(&lab).await.map(drop),
+        let result = match chunk {
+            Chunk::Home => lazy::load_home().await,
+            Chunk::Runs => lazy::load_runs().await.map(drop),
+            Chunk::Lab(lab) => catalogue::load_lab(&lab).await.map(drop),
         };
-        link.send_message(match came {
+        link.send_message(match result {
             Ok(()) => msg,
-            Err(_) => Msg::Missing(Missing::now(), Box::new(msg)),
+            Err(_) => Msg::LoadFailed(LoadFailure::last(), Box::new(msg)),
         });
     });
 }
 
-/// Opens the run in what somebody brings.
-fn read(ctx: &Context<App>, given: Given) {
+/// Opens the run contained in an imported file or text.
+fn import_run(ctx: &Context<App>, source: ImportSource) {
     let link = ctx.link().clone();
     spawn_local(async move {
-        link.send_message(match late::bring_runs().await {
-            Err(_) => Msg::Missing(Missing::now(), Box::new(Msg::Brought(given))),
-            Ok(runs) => match runs.read(given).await {
-                Ok(text) => Msg::Do(Intent::Open(text)),
-                Err(refusal) => Msg::Refused(refusal),
+        link.send_message(match lazy::load_runs().await {
+            Err(_) => Msg::LoadFailed(LoadFailure::last(), Box::new(Msg::Import(source))),
+            Ok(loader) => match loader.read_spec(source).await {
+                Ok(spec) => Msg::Intent(Intent::Open(spec)),
+                Err(error) => Msg::ImportFailed(error),
             },
         });
     });
 }
 
-fn listeners(ctx: &Context<App>) -> Vec<EventListener> {
+fn window_listeners(ctx: &Context<App>) -> Vec<EventListener> {
     let mut listeners = Vec::new();
     let Some(window) = web_sys::window() else { return listeners };
-    let address = ctx.link().callback(|()| Msg::Address);
-    listeners.push(EventListener::new(&window, "hashchange", move |_| address.emit(())));
-    let again = ctx.link().callback(|()| Msg::Again);
-    listeners.push(EventListener::new(&window, "online", move |_| again.emit(())));
-    listeners.push(embed::listen(&window, ctx.link().callback(Msg::Do)));
-    listeners.extend(drops(&window, ctx.link().callback(Msg::Brought)));
-    for query in [preferences::DARK_QUERY, preferences::FORCED_QUERY] {
+    let on_url_change = ctx.link().callback(|()| Msg::UrlChanged);
+    listeners.push(EventListener::new(&window, "hashchange", move |_| on_url_change.emit(())));
+    let retry = ctx.link().callback(|()| Msg::Retry);
+    listeners.push(EventListener::new(&window, "online", move |_| retry.emit(())));
+    listeners.push(embed::listen(&window, ctx.link().callback(Msg::Intent)));
+    listeners.extend(file_drop_listeners(&window, ctx.link().callback(Msg::Import)));
+    for query in [preferences::DARK_QUERY, preferences::FORCED_COLORS_QUERY] {
         if let Ok(Some(query)) = window.match_media(query) {
-            let changed = ctx.link().callback(|()| Msg::SystemTheme);
+            let changed = ctx.link().callback(|()| Msg::SystemThemeChanged);
             listeners.push(EventListener::new(&query, "change", move |_| changed.emit(())));
         }
     }
     listeners
 }
 
-/// A file may be dropped anywhere on the page. Without these, the browser would leave the page for the file.
-fn drops(window: &web_sys::Window, brought: Callback<Given>) -> [EventListener; 2] {
+/// Accepts files dropped anywhere on the page, which the browser would otherwise navigate to.
+fn file_drop_listeners(window: &web_sys::Window, on_import: Callback<ImportSource>) -> [EventListener; 2] {
     let options = EventListenerOptions::enable_prevent_default();
     let over = EventListener::new_with_options(window, "dragover", options, |event| {
         if carries_files(event) {
@@ -331,20 +344,20 @@ fn drops(window: &web_sys::Window, brought: Callback<Given>) -> [EventListener; 
         }
     });
     let drop = EventListener::new_with_options(window, "drop", options, move |event| {
-        // What was dropped on a box for files is in its hands already.
+        // A drop zone may already have handled the event.
         if event.default_prevented() || !carries_files(event) {
             return;
         }
         event.prevent_default();
-        let carried = event.dyn_ref::<DragEvent>().and_then(DragEvent::data_transfer);
-        let files = carried.and_then(|carried| carried.files());
-        Given::first(files).into_iter().for_each(|given| brought.emit(given));
+        let transfer = event.dyn_ref::<DragEvent>().and_then(DragEvent::data_transfer);
+        let files = transfer.and_then(|transfer| transfer.files());
+        ImportSource::first_file(files).into_iter().for_each(|source| on_import.emit(source));
     });
     [over, drop]
 }
 
-/// Whether what is dragged holds files; a text that is dragged into a field is none of our business.
+/// Returns whether a drag carries files, so that text can still be dragged into fields.
 fn carries_files(event: &Event) -> bool {
-    let carried = event.dyn_ref::<DragEvent>().and_then(DragEvent::data_transfer);
-    carried.is_some_and(|carried| carried.types().includes(&"Files".into(), 0))
+    let transfer = event.dyn_ref::<DragEvent>().and_then(DragEvent::data_transfer);
+    transfer.is_some_and(|transfer| transfer.types().includes(&"Files".into(), 0))
 }

@@ -1,12 +1,15 @@
-//! The web worker beside the page: it shares the page's compiled program, takes a text, and gives a text.
+//! The client for the web worker, which shares the page's compiled module and exchanges text requests and
+//! responses.
 //!
-//! The page starts it with the first question, as its host allows (`static/host.js`). The other end is
-//! `static/worker.js`, which calls [`faultscope_answer`]; what can be asked, `ask.rs` says.
+//! The first request spawns the worker through `static/host.js`. In the worker, `static/worker.js` passes
+//! each request to [`faultscope_answer`].
 
-use faultscope_labs::ordered::Map;
+pub(crate) mod handlers;
+
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use faultscope_core::collections::VecMap;
 use gloo::timers::future::TimeoutFuture;
 use js_sys::{Function, Object, Promise, Reflect};
 use serde_json::Value;
@@ -14,153 +17,155 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Event, MessageEvent, Worker};
 
-use crate::late;
+use crate::lazy;
 
-/// Answers one question. `static/worker.js` calls it in the worker.
+/// Handles one request. Called by `static/worker.js` in the worker.
 #[wasm_bindgen]
-#[allow(unreachable_pub)] // wasm-bindgen asks for it
+#[allow(unreachable_pub)] // Required by wasm-bindgen.
 pub async fn faultscope_answer(text: String) -> String {
-    late::answer(text).await
+    lazy::handle_request(text).await
 }
 
-/// The worker and the questions that it has not answered.
-struct Desk {
+/// A worker and its pending requests.
+struct WorkerClient {
     worker: Worker,
-    next: Cell<f64>,
-    waiting: Waiting,
+    next_id: Cell<f64>,
+    pending: PendingRequests,
     /// Kept alive as long as the worker.
-    _listener: Closure<dyn FnMut(MessageEvent)>,
+    _on_message: Closure<dyn FnMut(MessageEvent)>,
     _on_error: Closure<dyn FnMut(Event)>,
 }
 
-/// The open questions by their numbers.
-type Waiting = Rc<RefCell<Map<u64, Open>>>;
+/// Pending requests by id.
+type PendingRequests = Rc<RefCell<VecMap<u64, PendingRequest>>>;
 
-/// A question that is not answered yet.
-struct Open {
+/// A request awaiting its response.
+struct PendingRequest {
     text: String,
     resolve: Function,
     reject: Function,
 }
 
 thread_local! {
-    static DESK: RefCell<Option<Rc<Desk>>> = const { RefCell::new(None) };
-    /// Whether the browser refuses a worker to this page: then the page answers by itself, between two frames.
-    static IS_REFUSED: Cell<bool> = const { Cell::new(false) };
+    static CLIENT: RefCell<Option<Rc<WorkerClient>>> = const { RefCell::new(None) };
+    /// Whether the worker could not be started, in which case requests run on the main thread between frames.
+    static IS_UNAVAILABLE: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Puts `window.faultscope_ask(text) -> Promise<string>` on the page.
-pub(crate) fn offer_to_page() {
-    let ask = Closure::<dyn FnMut(String) -> Promise>::new(|text: String| ask_worker(&text));
-    crate::stage::hooks::offer("faultscope_ask", ask.into_js_value());
+/// Exposes `window.faultscope_ask(text) -> Promise<string>`.
+pub(crate) fn expose_api() {
+    let callback = Closure::<dyn FnMut(String) -> Promise>::new(|text: String| dispatch(&text));
+    crate::components::diagram::test_api::expose("faultscope_ask", callback.into_js_value());
 }
 
-/// Asks the worker; the promise is the answer.
-fn ask_worker(text: &str) -> Promise {
-    match desk() {
-        Some(desk) => desk.ask(text),
-        None => Promise::new(&mut |resolve, _| answer_here(text.to_owned(), resolve)),
+/// Sends a request and returns a promise of the response.
+fn dispatch(text: &str) -> Promise {
+    match client() {
+        Some(client) => client.send(text),
+        None => Promise::new(&mut |resolve, _| handle_on_main_thread(text.to_owned(), resolve)),
     }
 }
 
-/// Answers on the page itself, once it has had time to paint. Long work comes as many short questions.
-fn answer_here(text: String, resolve: Function) {
+/// Handles a request on the main thread after yielding to the browser. Callers split long jobs into short
+/// requests.
+fn handle_on_main_thread(text: String, resolve: Function) {
     spawn_local(async move {
         TimeoutFuture::new(0).await;
-        end(&resolve, &late::answer(text).await.into());
+        settle(&resolve, &lazy::handle_request(text).await.into());
     });
 }
 
-/// The worker's answer as JSON; what it refuses is an error.
-pub(crate) async fn ask(question: &str) -> Result<Value, String> {
-    let answer = JsFuture::from(ask_worker(question)).await.map_err(|failure| format!("{failure:?}"))?;
-    let answer = answer.as_string().unwrap_or_default();
-    match answer.strip_prefix("error ") {
+/// Sends a request and parses the JSON response. An error response becomes `Err`.
+pub(crate) async fn send_request(request: &str) -> Result<Value, String> {
+    let response = JsFuture::from(dispatch(request)).await.map_err(|failure| format!("{failure:?}"))?;
+    let response = response.as_string().unwrap_or_default();
+    match response.strip_prefix("error ") {
         Some(reason) => Err(reason.to_owned()),
-        None => serde_json::from_str(&answer).map_err(|error| error.to_string()),
+        None => serde_json::from_str(&response).map_err(|error| error.to_string()),
     }
 }
 
-/// What the clock on the wall says, in milliseconds.
+/// Returns the wall-clock time, in milliseconds.
 pub(crate) fn now_ms() -> f64 {
     js_sys::Date::now()
 }
 
-/// The worker of this page, which the first question starts; none where the browser refuses it.
-fn desk() -> Option<Rc<Desk>> {
-    if IS_REFUSED.get() {
+/// Returns the client, spawning the worker on first use, or `None` if workers are unavailable.
+fn client() -> Option<Rc<WorkerClient>> {
+    if IS_UNAVAILABLE.get() {
         return None;
     }
-    DESK.with_borrow_mut(|kept| {
-        if kept.is_none() {
-            *kept = Desk::open().map_err(|reason| refuse(&reason)).ok().map(Rc::new);
+    CLIENT.with_borrow_mut(|cached| {
+        if cached.is_none() {
+            *cached = WorkerClient::spawn().map_err(|reason| mark_unavailable(&reason)).ok().map(Rc::new);
         }
-        kept.clone()
+        cached.clone()
     })
 }
 
-fn refuse(reason: &JsValue) {
-    IS_REFUSED.set(true);
-    web_sys::console::warn_2(&"no worker, so the page answers by itself:".into(), reason);
+fn mark_unavailable(reason: &JsValue) {
+    IS_UNAVAILABLE.set(true);
+    web_sys::console::warn_2(&"worker unavailable, using the main thread:".into(), reason);
 }
 
-impl Desk {
-    fn open() -> Result<Self, JsValue> {
-        let worker = crate::host::worker(&wasm_bindgen::module())?;
-        let waiting = Waiting::default();
-        let listener = listener(waiting.clone());
+impl WorkerClient {
+    fn spawn() -> Result<Self, JsValue> {
+        let worker = crate::platform::host::worker(&wasm_bindgen::module())?;
+        let pending = PendingRequests::default();
+        let listener = message_listener(pending.clone());
         worker.set_onmessage(Some(listener.as_ref().unchecked_ref()));
-        let on_error = on_error(waiting.clone());
+        let on_error = error_listener(pending.clone());
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-        Ok(Self { worker, next: Cell::new(1.0), waiting, _listener: listener, _on_error: on_error })
+        Ok(Self { worker, next_id: Cell::new(1.0), pending, _on_message: listener, _on_error: on_error })
     }
 
-    fn ask(&self, text: &str) -> Promise {
-        let id = self.next.replace(self.next.get() + 1.0);
+    fn send(&self, text: &str) -> Promise {
+        let id = self.next_id.replace(self.next_id.get() + 1.0);
         Promise::new(&mut |resolve, reject| {
-            let question = Object::new();
-            let sent = Reflect::set(&question, &"id".into(), &id.into())
-                .and_then(|_| Reflect::set(&question, &"text".into(), &text.into()))
-                .and_then(|_| self.worker.post_message(&question));
+            let request = Object::new();
+            let sent = Reflect::set(&request, &"id".into(), &id.into())
+                .and_then(|_| Reflect::set(&request, &"text".into(), &text.into()))
+                .and_then(|_| self.worker.post_message(&request));
             match sent {
                 Ok(()) => {
-                    self.waiting
+                    self.pending
                         .borrow_mut()
-                        .insert(id as u64, Open { text: text.to_owned(), resolve, reject });
+                        .insert(id as u64, PendingRequest { text: text.to_owned(), resolve, reject });
                 }
-                Err(reason) => end(&reject, &reason),
+                Err(reason) => settle(&reject, &reason),
             }
         })
     }
 }
 
-/// Hears the answers and ends the promises.
-fn listener(waiting: Waiting) -> Closure<dyn FnMut(MessageEvent)> {
+/// Returns the listener that settles each request's promise with its response.
+fn message_listener(pending: PendingRequests) -> Closure<dyn FnMut(MessageEvent)> {
     Closure::new(move |event: MessageEvent| {
-        let part = |name: &str| Reflect::get(&event.data(), &name.into()).unwrap_or(JsValue::UNDEFINED);
-        let id = part("id").as_f64().unwrap_or_default() as u64;
-        let question = waiting.borrow_mut().remove(&id);
-        if let Some(Open { resolve, reject, .. }) = question {
-            match part("failure") {
-                failure if failure.is_undefined() => end(&resolve, &part("text")),
-                failure => end(&reject, &failure),
+        let field = |name: &str| Reflect::get(&event.data(), &name.into()).unwrap_or(JsValue::UNDEFINED);
+        let id = field("id").as_f64().unwrap_or_default() as u64;
+        let request = pending.borrow_mut().remove(&id);
+        if let Some(PendingRequest { resolve, reject, .. }) = request {
+            match field("failure") {
+                failure if failure.is_undefined() => settle(&resolve, &field("text")),
+                failure => settle(&reject, &failure),
             }
         }
     })
 }
 
-/// A worker that cannot be loaded says so only here. Whoever waits for it is answered by the page.
-fn on_error(waiting: Waiting) -> Closure<dyn FnMut(Event)> {
+/// Returns the error listener, the only signal that a worker failed to load. It reruns pending requests on
+/// the main thread.
+fn error_listener(pending: PendingRequests) -> Closure<dyn FnMut(Event)> {
     Closure::new(move |event: Event| {
         event.prevent_default();
-        refuse(&"it cannot be loaded, or has ended".into());
-        for (_, open) in waiting.take() {
-            answer_here(open.text, open.resolve);
+        mark_unavailable(&"the worker failed to load or has stopped".into());
+        for (_, request) in pending.take() {
+            handle_on_main_thread(request.text, request.resolve);
         }
     })
 }
 
-/// Ends a promise. The functions of a promise never throw.
-fn end(function: &Function, value: &JsValue) {
+/// Calls a promise's resolve or reject function, neither of which throws.
+fn settle(function: &Function, value: &JsValue) {
     let _ = function.call1(&JsValue::UNDEFINED, value);
 }

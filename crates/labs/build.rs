@@ -1,5 +1,5 @@
-//! Makes Rust of the labs' words.
+//! Generates Rust code from the labs' localised string files.
 
 fn main() {
-    faultscope_words::made::build();
+    faultscope_i18n::codegen::build();
 }

@@ -1,6 +1,7 @@
-//! axe reads every page in every state: no rule of WCAG 2.2 A and AA, and none of axe's own good practice, is broken.
+//! Accessibility audits with axe-core: no page state may violate WCAG 2.2 A, AA or axe's best-practice rules.
 //!
-//! `FAULTSCOPE_AXE` names the folder with axe; `cargo xtask test axe browser` fetches it and sets this.
+//! `FAULTSCOPE_AXE` must name the directory that contains axe. `cargo xtask test axe browser` downloads it
+//! and sets the variable.
 
 use std::fs;
 use std::path::PathBuf;
@@ -10,13 +11,15 @@ use faultscope_labs::LABS;
 use serde_json::Value;
 
 use super::harness::{Language, Page, Theme, View};
-use super::reader::{a_free_message, text_at, wait_for_lab, wait_for_step, wait_until_told};
+use super::lab_page::{
+    spec_at_step, step_to_clickable_message, wait_for_lab, wait_for_lesson_text, wait_for_step,
+};
 
-/// The widths of a desk, a tablet and a phone.
+/// Desktop, tablet and phone widths, in CSS pixels.
 const WIDTHS: [u32; 3] = [1440, 1000, 390];
 
-/// Keys that open what lies over a lab.
-const SHEETS: [(&str, &str); 6] = [
+/// The keyboard shortcut and name of each sheet.
+const SHEET_SHORTCUTS: [(&str, &str); 6] = [
     ("?", "keys"),
     ("f", "faults"),
     ("g", "branches"),
@@ -25,62 +28,62 @@ const SHEETS: [(&str, &str); 6] = [
     ("e", "experiments"),
 ];
 
-/// A page with axe in it, and what was found so far.
-struct Reading {
+/// A page with axe injected, and the violations found so far.
+struct Audit {
     page: Page,
-    look: String,
-    found: Vec<String>,
+    view_label: String,
+    violations: Vec<String>,
 }
 
-impl Reading {
-    /// Opens a page and puts axe into it.
-    fn of(rest: &str, view: View) -> Self {
-        let mut page = Page::open(rest, view);
-        page.eval(&format!("{}; true", script()));
-        let look = format!("{} {} {}", view.width, view.theme.word(), view.language.tag());
-        Self { page, look, found: Vec::new() }
+impl Audit {
+    /// Opens a page and injects axe.
+    fn open(url_suffix: &str, view: View) -> Self {
+        let mut page = Page::open(url_suffix, view);
+        page.eval(&format!("{}; true", axe_source()));
+        let view_label = format!("{} {} {}", view.width, view.theme.css_value(), view.language.tag());
+        Self { page, view_label, violations: Vec::new() }
     }
 
-    /// Lets axe read the page as it is.
-    fn read(&mut self, state: &str) {
-        // What is still fading in is paler than it will be. What moves with a scrolled panel never ends.
+    /// Audits the page and records violations under the label `state`.
+    fn check(&mut self, state: &str) {
+        // Wait for fade-ins, which would fail the contrast check. Skip scroll-driven animations, which never
+        // finish.
         self.page.eval(
             "Promise.all(document.getAnimations().filter(it => it.timeline === document.timeline)
                 .map(it => it.finished)).then(() => true)",
         );
         self.page.settle();
-        for broken in violations(&mut self.page) {
-            self.found.push(format!("{} / {state}: {broken}", self.look));
+        for violation in run_axe(&mut self.page) {
+            self.violations.push(format!("{} / {state}: {violation}", self.view_label));
         }
     }
 
-    /// Opens another place of the site in the same page.
-    fn go(&mut self, hash: &str) {
+    /// Navigates by URL fragment, so that axe stays loaded.
+    fn navigate(&mut self, hash: &str) {
         self.page.eval(&format!("location.hash = {}, true", Value::from(hash)));
     }
 
     #[track_caller]
-    fn end(self) -> Vec<String> {
+    fn finish(self) -> Vec<String> {
         self.page.finish();
-        self.found
+        self.violations
     }
 }
 
-/// The text of axe.
-fn script() -> &'static str {
+fn axe_source() -> &'static str {
     static SCRIPT: OnceLock<String> = OnceLock::new();
     SCRIPT.get_or_init(|| {
         let folder = std::env::var_os("FAULTSCOPE_AXE").map(PathBuf::from);
         let folder =
-            folder.expect("FAULTSCOPE_AXE names the folder with axe; `cargo xtask test axe` fetches it");
+            folder.expect("FAULTSCOPE_AXE should name the axe directory; run `cargo xtask test axe browser`");
         let file = folder.join("axe.min.js");
         fs::read_to_string(&file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
     })
 }
 
-/// Each broken rule, and where.
-fn violations(page: &mut Page) -> Vec<String> {
-    let told = page.eval(
+/// Runs axe and returns one line per violated rule and element.
+fn run_axe(page: &mut Page) -> Vec<String> {
+    let result = page.eval(
         "axe.run(document, {
             runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
             resultTypes: ['violations'],
@@ -90,91 +93,94 @@ fn violations(page: &mut Page) -> Vec<String> {
         )).map(node =>
             `${id}: ${node.target.join(' ')} ${node.html.slice(0, 160)} ${node.failureSummary.replace(/\\s+/g, ' ')}`)))",
     );
-    serde_json::from_value(told).unwrap()
+    serde_json::from_value(result).unwrap()
 }
 
-/// The looks of one width: each theme and each language. What one of them breaks does not hang on the other.
-fn looks(width: u32) -> impl Iterator<Item = View> {
+/// Returns views that cover each theme and language once. The two are independent, so not every combination
+/// is needed.
+fn views_at_width(width: u32) -> impl Iterator<Item = View> {
     let window = if width < 760 { View::PHONE } else { View { width, height: 900, ..View::DESKTOP } };
     let pairs = Theme::ALL.into_iter().zip(Language::ALL);
     pairs.map(move |(theme, language)| View { theme, language, ..window })
 }
 
 #[track_caller]
-fn assert_nothing(found: &[String]) {
-    assert!(found.is_empty(), "\n{}\n", found.join("\n"));
+fn assert_no_violations(violations: &[String]) {
+    assert!(violations.is_empty(), "\n{}\n", violations.join("\n"));
 }
 
 #[test]
-fn the_home_page_breaks_no_rule() {
-    let mut found = Vec::new();
-    for view in WIDTHS.into_iter().flat_map(looks) {
-        let mut reading = Reading::of("", view);
-        reading.read("home");
-        reading.page.click("#find");
-        reading.page.type_text("zzz");
-        reading.page.wait_for("document.querySelector('.none')");
-        reading.read("home, nothing found");
-        reading.go("#nowhere:x;r1");
-        reading.page.wait_for("document.querySelector('.problem')");
-        reading.read("home, a bad link");
-        found.extend(reading.end());
+fn home_page_has_no_violations() {
+    let mut violations = Vec::new();
+    for view in WIDTHS.into_iter().flat_map(views_at_width) {
+        let mut audit = Audit::open("", view);
+        audit.check("home");
+        audit.page.click("#find");
+        audit.page.type_text("zzz");
+        audit.page.wait_for("document.querySelector('.none')");
+        audit.check("home, no search results");
+        audit.navigate("#nowhere:x;r1");
+        audit.page.wait_for("document.querySelector('.problem')");
+        audit.check("home, invalid link");
+        violations.extend(audit.finish());
     }
-    assert_nothing(&found);
+    assert_no_violations(&violations);
 }
 
 #[test]
-fn every_lab_breaks_no_rule() {
-    let mut found = Vec::new();
-    for (at, view) in WIDTHS.into_iter().flat_map(looks).enumerate() {
-        let mut reading = Reading::of("", view);
-        // Every lab in every width, themes and languages by turns.
-        for (place, lab) in LABS.iter().enumerate().filter(|(place, _)| (place + at) % 2 == 0) {
-            let step = 40 + place as u64;
-            reading.go(&format!("#{}", text_at(lab, step)));
-            wait_for_lab(&mut reading.page, lab.id);
-            wait_for_step(&mut reading.page, step);
-            reading.read(lab.id);
+fn labs_have_no_violations() {
+    let mut violations = Vec::new();
+    for (view_index, view) in WIDTHS.into_iter().flat_map(views_at_width).enumerate() {
+        let mut audit = Audit::open("", view);
+        // Cover every lab at every width, alternating theme and language.
+        for (lab_index, lab) in
+            LABS.iter().enumerate().filter(|(lab_index, _)| (lab_index + view_index) % 2 == 0)
+        {
+            let step = 40 + lab_index as u64;
+            audit.navigate(&format!("#{}", spec_at_step(lab, step)));
+            wait_for_lab(&mut audit.page, lab.id);
+            wait_for_step(&mut audit.page, step);
+            audit.check(lab.id);
         }
-        found.extend(reading.end());
+        violations.extend(audit.finish());
     }
-    assert_nothing(&found);
+    assert_no_violations(&violations);
 }
 
 #[test]
-fn no_sheet_breaks_a_rule() {
-    let mut found = Vec::new();
-    for (at, view) in WIDTHS.into_iter().flat_map(looks).enumerate() {
-        let lab = LABS[at % LABS.len()];
-        let mut reading = Reading::of(&format!("#{}", text_at(lab, 40)), view);
-        wait_for_lab(&mut reading.page, lab.id);
-        for (key, sheet) in SHEETS {
+fn sheets_have_no_violations() {
+    let mut violations = Vec::new();
+    for (view_index, view) in WIDTHS.into_iter().flat_map(views_at_width).enumerate() {
+        let lab = LABS[view_index % LABS.len()];
+        let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 40)), view);
+        wait_for_lab(&mut audit.page, lab.id);
+        for (key, sheet) in SHEET_SHORTCUTS {
             if sheet == "experiments" && lab.experiments.is_empty() {
                 continue;
             }
-            reading.page.key(key);
-            reading.page.wait_for("document.querySelector('.sheet')");
-            reading.read(sheet);
-            reading.page.key("Escape");
-            reading.page.wait_for("!document.querySelector('.sheet')");
+            audit.page.key(key);
+            audit.page.wait_for("document.querySelector('.sheet')");
+            audit.check(sheet);
+            audit.page.key("Escape");
+            audit.page.wait_for("!document.querySelector('.sheet')");
         }
-        for (buttons, sheet) in buttons(view) {
+        for (buttons, sheet) in click_sequences(view) {
             for button in buttons {
-                reading.page.click(button);
+                audit.page.click(button);
             }
-            reading.page.wait_for("document.querySelector('.sheet, .menu .list')");
-            reading.read(sheet);
-            reading.page.key("Escape");
-            reading.page.wait_for("!document.querySelector('.sheet, .menu .list')");
+            audit.page.wait_for("document.querySelector('.sheet, .menu .list')");
+            audit.check(sheet);
+            audit.page.key("Escape");
+            audit.page.wait_for("!document.querySelector('.sheet, .menu .list')");
         }
-        read_hands(&mut reading);
-        found.extend(reading.end());
+        audit_actions_and_error_card(&mut audit);
+        violations.extend(audit.finish());
     }
-    assert_nothing(&found);
+    assert_no_violations(&violations);
 }
 
-/// What is clicked to open what has no key of its own.
-fn buttons(view: View) -> Vec<(&'static [&'static str], &'static str)> {
+/// Returns the click sequence and name of each sheet or menu that has no keyboard shortcut.
+fn click_sequences(view: View) -> Vec<(&'static [&'static str], &'static str)> {
     match view.width {
         0..=760 => vec![
             (&[".share"], "share"),
@@ -187,103 +193,106 @@ fn buttons(view: View) -> Vec<(&'static [&'static str], &'static str)> {
     }
 }
 
-/// A node and a message picked up, their actions, a notice, and a link that is none.
-fn read_hands(reading: &mut Reading) {
-    let (message, _) = a_free_message(&mut reading.page);
+/// Audits the action sheets of a node and a message, and the error card for an invalid link.
+fn audit_actions_and_error_card(audit: &mut Audit) {
+    let (message, _) = step_to_clickable_message(&mut audit.page);
     for item in ["n1".to_owned(), format!("message-{message}")] {
-        reading.page.eval(&format!("document.querySelector('[data-item={item}]').click(), true"));
-        reading.page.wait_for("document.querySelector('.sheet.actions')");
-        reading.read(&format!("actions of {item}"));
-        reading.page.key("Escape");
-        reading.page.wait_for("!document.querySelector('.sheet')");
+        audit.page.eval(&format!("document.querySelector('[data-item={item}]').click(), true"));
+        audit.page.wait_for("document.querySelector('.sheet.actions')");
+        audit.check(&format!("actions of {item}"));
+        audit.page.key("Escape");
+        audit.page.wait_for("!document.querySelector('.sheet')");
     }
-    reading.go("#nowhere:x;r1");
-    reading.page.wait_for("document.querySelector('.problem')");
-    reading.read("a bad link over a lab");
+    audit.navigate("#nowhere:x;r1");
+    audit.page.wait_for("document.querySelector('.problem')");
+    audit.check("lab, invalid link");
 }
 
 #[test]
-fn no_tab_of_a_phone_breaks_a_rule() {
-    let mut found = Vec::new();
-    for (at, view) in looks(390).enumerate() {
-        let lab = LABS[at % LABS.len()];
-        let mut reading = Reading::of(&format!("#{}", text_at(lab, 60)), view);
-        wait_for_lab(&mut reading.page, lab.id);
+fn phone_tabs_have_no_violations() {
+    let mut violations = Vec::new();
+    for (view_index, view) in views_at_width(390).enumerate() {
+        let lab = LABS[view_index % LABS.len()];
+        let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 60)), view);
+        wait_for_lab(&mut audit.page, lab.id);
         for tab in ["inspect", "verdicts", "log", "time", "story"] {
-            reading.page.tap(&format!("#tab-{tab}"));
-            reading.page.wait_for(&format!("document.querySelector('#tab-{tab}[aria-selected=true]')"));
-            reading.read(tab);
+            audit.page.tap(&format!("#tab-{tab}"));
+            audit.page.wait_for(&format!("document.querySelector('#tab-{tab}[aria-selected=true]')"));
+            audit.check(tab);
         }
-        found.extend(reading.end());
+        violations.extend(audit.finish());
     }
-    assert_nothing(&found);
+    assert_no_violations(&violations);
 }
 
 #[test]
-fn no_story_breaks_a_rule() {
-    let mut found = Vec::new();
-    for (at, view) in WIDTHS.into_iter().flat_map(looks).enumerate() {
-        let labs: Vec<_> = LABS.iter().filter(|lab| !lab.stories.is_empty()).collect();
-        let lab = labs[at % labs.len()];
-        let mut reading = Reading::of(&format!("#{}", text_at(lab, 10)), view);
-        wait_for_lab(&mut reading.page, lab.id);
-        reading.page.click(".stories ul button");
-        wait_until_told(&mut reading.page);
-        reading.read("a story");
-        if turn_to(&mut reading.page, ".ask .opt") {
-            reading.read("a question");
-            reading.page.click(".ask .opt");
-            reading.page.click(".ask .reveal");
-            reading.page.wait_for("document.querySelector('.because')");
-            reading.read("an answer");
+fn lessons_have_no_violations() {
+    let mut violations = Vec::new();
+    for (view_index, view) in WIDTHS.into_iter().flat_map(views_at_width).enumerate() {
+        let labs: Vec<_> = LABS.iter().filter(|lab| !lab.lessons.is_empty()).collect();
+        let lab = labs[view_index % labs.len()];
+        let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 10)), view);
+        wait_for_lab(&mut audit.page, lab.id);
+        audit.page.click(".stories ul button");
+        wait_for_lesson_text(&mut audit.page);
+        audit.check("a lesson");
+        if advance_lesson_until(&mut audit.page, ".ask .opt") {
+            audit.check("a question");
+            audit.page.click(".ask .opt");
+            audit.page.click(".ask .reveal");
+            audit.page.wait_for("document.querySelector('.because')");
+            audit.check("an answer");
         }
-        if turn_to(&mut reading.page, ".ask .judged") {
-            reading.read("a goal");
+        if advance_lesson_until(&mut audit.page, ".ask .judged") {
+            audit.check("a goal");
         }
-        found.extend(reading.end());
+        violations.extend(audit.finish());
     }
-    assert_nothing(&found);
+    assert_no_violations(&violations);
 }
 
-/// Turns the pages of the open story until something is there; says whether it came before the end.
-fn turn_to(page: &mut Page, selector: &str) -> bool {
+/// Advances the open lesson until `selector` matches. Returns false if the lesson ends first.
+fn advance_lesson_until(page: &mut Page, selector: &str) -> bool {
     loop {
         page.settle();
         if page.eval(&format!("document.querySelector({selector:?}) !== null")) == true {
             return true;
         }
-        let place = "document.querySelector('.tale .lab').textContent";
-        let before = page.eval(place);
-        let (now, all) = numbers(before.as_str().unwrap());
-        if now == all {
+        let progress_js = "document.querySelector('.tale .lab').textContent";
+        let before = page.eval(progress_js);
+        let (current, total) = parse_progress(before.as_str().unwrap());
+        if current == total {
             return false;
         }
         page.click(".steps .pri");
-        page.wait_for(&format!("{place} !== {before}"));
-        wait_until_told(page);
+        page.wait_for(&format!("{progress_js} !== {before}"));
+        wait_for_lesson_text(page);
     }
 }
 
-/// The two numbers in `step 3 of 9`.
-fn numbers(text: &str) -> (u32, u32) {
-    let mut numbers =
-        text.split(|letter: char| !letter.is_ascii_digit()).filter_map(|word| word.parse().ok());
+/// Parses the two numbers in a label such as "step 3 of 9".
+fn parse_progress(text: &str) -> (u32, u32) {
+    let mut numbers = text.split(|ch: char| !ch.is_ascii_digit()).filter_map(|word| word.parse().ok());
     (numbers.next().unwrap(), numbers.next().unwrap())
 }
 
 #[test]
-fn a_broken_rule_is_found() {
-    let mut reading = Reading::of("", View::DESKTOP);
-    reading.read("home");
-    assert_nothing(&reading.found);
-    reading.page.eval(
+fn audit_detects_injected_violations() {
+    let mut audit = Audit::open("", View::DESKTOP);
+    audit.check("home");
+    assert_no_violations(&audit.violations);
+    audit.page.eval(
         "document.querySelector('main').insertAdjacentHTML('beforeend',
             '<button></button><p class=pale>pale</p><div role=slider>x</div>'),
          document.querySelector('.pale').style.setProperty('color', '#ddd'), true",
     );
-    reading.read("broken");
+    audit.check("broken");
     for rule in ["button-name", "color-contrast", "aria-required-attr"] {
-        assert!(reading.found.iter().any(|found| found.contains(rule)), "{rule}: {:?}", reading.found);
+        assert!(
+            audit.violations.iter().any(|violations| violations.contains(rule)),
+            "{rule}: {:?}",
+            audit.violations
+        );
     }
-    reading.page.finish();
+    audit.page.finish();
 }

@@ -1,35 +1,35 @@
-//! Runs in other people's pages: the examples of `examples/embed/`, opened in the browser beside the built site.
+//! Embedding runs in third-party pages, using the examples in `examples/embed/`.
 
 use std::fs;
 use std::path::Path;
 
 use serde_json::json;
 
-use super::copies::{self, Folder};
 use super::harness::{Page, Site, Theme, View};
+use super::site_fixtures::{self, TempDir};
 
-/// The examples and the site, served from one host without any header that would allow others to load from it.
-struct Pages {
-    folder: Folder,
+/// The examples and the site, served from one origin without CORS headers.
+struct EmbedFixture {
+    folder: TempDir,
     site: Site,
 }
 
-/// The step at which the run in an element stands.
-fn step_in(page: &mut Page, element: &str) -> u64 {
+/// Returns the current step of the run embedded in `element`.
+fn embedded_step(page: &mut Page, element: &str) -> u64 {
     let step = page.eval(&format!("Number(inside('{element}').querySelector('.app').dataset.step)"));
     step.as_u64().unwrap()
 }
 
-fn wait_for_step_in(page: &mut Page, element: &str, step: u64) {
+fn wait_for_embedded_step(page: &mut Page, element: &str, step: u64) {
     page.wait_for(&format!("inside('{element}').querySelector('.app').dataset.step === '{step}'"));
 }
 
-impl Pages {
+impl EmbedFixture {
     fn new() -> Self {
-        let folder = Folder::new();
-        copies::copy(Path::new("examples/embed"), folder.path());
-        copies::copy(&copies::built(), &folder.path().join("faultscope"));
-        let site = Site::of(folder.path().to_owned());
+        let folder = TempDir::new();
+        site_fixtures::copy_dir(Path::new("examples/embed"), folder.path());
+        site_fixtures::copy_dir(&site_fixtures::dist_dir(), &folder.path().join("faultscope"));
+        let site = Site::serve(folder.path().to_owned());
         Self { folder, site }
     }
 
@@ -38,7 +38,7 @@ impl Pages {
         page.wait_for(
             "customElements.get('fault-scope') && document.querySelector('fault-scope').shadowRoot",
         );
-        // A reader's eyes: the frame of an element, and what is in it.
+        // Define accessors for an element's iframe, its document and its centre.
         page.eval(
             "window.frameOf = selector => document.querySelector(selector).shadowRoot.querySelector('iframe');
              window.inside = selector => frameOf(selector)?.contentDocument;
@@ -53,15 +53,15 @@ impl Pages {
     }
 }
 
-/// Presses the picture of an element, as a reader does.
-fn press(page: &mut Page, selector: &str) {
-    let place = page.eval(&format!("placeOf('{selector}')"));
-    page.click_at(place[0].as_f64().unwrap(), place[1].as_f64().unwrap());
+/// Clicks an element's poster image and waits for its iframe.
+fn click_poster(page: &mut Page, selector: &str) {
+    let center = page.eval(&format!("placeOf('{selector}')"));
+    page.click_at(center[0].as_f64().unwrap(), center[1].as_f64().unwrap());
     page.wait_for(&format!("frameOf('{selector}')"));
 }
 
-/// Waits until the run that was pressed plays, and lets it stand.
-fn wait_for_play(page: &mut Page, selector: &str) {
+/// Waits for the embedded run to start playing, then pauses it.
+fn pause_after_autoplay(page: &mut Page, selector: &str) {
     wait_for_run(page, selector);
     let playing = format!("inside('{selector}').querySelector('.app').dataset.playing");
     page.wait_for(&format!("{playing} === 'true'"));
@@ -69,75 +69,80 @@ fn wait_for_play(page: &mut Page, selector: &str) {
     page.wait_for(&format!("{playing} === 'false'"));
 }
 
-/// Waits until the run in the frame of an element is painted.
+/// Waits until the embedded run is rendered.
 fn wait_for_run(page: &mut Page, selector: &str) {
     page.wait_for(&format!(
         "inside('{selector}')?.querySelector('.app')?.dataset.lab && frameOf('{selector}').contentWindow.faultscope_scene_svg?.().length > 500"
     ));
 }
 
-fn count(page: &mut Page, part: &str) -> usize {
-    page.requests().iter().filter(|url| url.contains(part)).count()
+fn count_requests(page: &mut Page, needle: &str) -> usize {
+    page.requests().iter().filter(|url| url.contains(needle)).count()
 }
 
 #[test]
-fn a_picture_comes_first_and_the_program_on_a_click() {
-    let pages = Pages::new();
-    let mut page = pages.open("plain/index.html", View::DESKTOP);
+fn poster_defers_loading_until_clicked() {
+    let fixture = EmbedFixture::new();
+    let mut page = fixture.open("plain/index.html", View::DESKTOP);
     page.wait_for("[...document.querySelectorAll('fault-scope')].every(it => it.shadowRoot.querySelector('img').naturalWidth > 0)");
-    assert_eq!((count(&mut page, ".wasm"), count(&mut page, "posters/raft.svg")), (0, 1));
+    assert_eq!((count_requests(&mut page, ".wasm"), count_requests(&mut page, "posters/raft.svg")), (0, 1));
     let name = page.eval(
         "document.querySelector('#first').shadowRoot.querySelector('button').getAttribute('aria-label')",
     );
     assert_eq!(name, "Play this run: Five servers elect a leader");
 
-    press(&mut page, "#first");
-    wait_for_play(&mut page, "#first");
-    assert_eq!(count(&mut page, "_bg.wasm"), 1);
+    click_poster(&mut page, "#first");
+    pause_after_autoplay(&mut page, "#first");
+    assert_eq!(count_requests(&mut page, "_bg.wasm"), 1);
     let shown = page.eval("['.stage-canvas', '.keys .play', '.story', '.top', '.side', 'a.way-out'].map(it => Boolean(inside('#first').querySelector(it)))");
-    assert_eq!(shown, json!([true, true, false, false, false, true]), "stage and playback alone");
-    // The frame is as high as what is in it, so nothing in it scrolls.
+    assert_eq!(
+        shown,
+        json!([true, true, false, false, false, true]),
+        "only diagram and playback should be shown"
+    );
+    // The iframe fits its content, so it has no scrollbar.
     page.wait_for("frameOf('#first').clientHeight === Math.ceil(inside('#first').getElementById('app').getBoundingClientRect().height)");
     page.wait_for("inside('#first').documentElement.scrollHeight <= frameOf('#first').clientHeight");
 
-    // The way out leads to the whole page, with the run as it is.
-    let next = step_in(&mut page, "#first") + 1;
+    // The link to the full page preserves the current run and step.
+    let next = embedded_step(&mut page, "#first") + 1;
     page.eval("inside('#first').querySelector('.keys .forward').click(), true");
-    wait_for_step_in(&mut page, "#first", next);
+    wait_for_embedded_step(&mut page, "#first", next);
     page.eval("inside('#first').querySelector('.way-out').focus(), true");
-    let out = page.eval("inside('#first').querySelector('.way-out').href").as_str().unwrap().to_owned();
+    let full_page_link =
+        page.eval("inside('#first').querySelector('.way-out').href").as_str().unwrap().to_owned();
     assert!(
-        out.starts_with(&format!("{}faultscope/#raft:basic;r1;s42", pages.site.url()))
-            && out.contains(&format!(";t{next};")),
-        "{out}"
+        full_page_link.starts_with(&format!("{}faultscope/#raft:basic;r1;s42", fixture.site.url()))
+            && full_page_link.contains(&format!(";t{next};")),
+        "{full_page_link}"
     );
     page.finish();
 }
 
 #[test]
-fn a_story_of_an_element_is_open_at_once() {
-    let pages = Pages::new();
-    let mut page = pages.open("plain/index.html", View::DESKTOP);
-    press(&mut page, "#story");
+fn embedded_lesson_opens_immediately() {
+    let fixture = EmbedFixture::new();
+    let mut page = fixture.open("plain/index.html", View::DESKTOP);
+    click_poster(&mut page, "#story");
     wait_for_run(&mut page, "#story");
     page.wait_for("inside('#story').querySelector('.tale .steps .pri')");
     let before = page.eval("history.length");
     page.wait_for("inside('#story').querySelector('.tale .say:not(.past)')");
     page.eval("inside('#story').querySelector('.tale .steps .pri').click(), true");
     page.wait_for("inside('#story').querySelector('.tale .dots .d')");
-    assert_eq!(page.eval("history.length"), before, "the way back stays the host's");
+    assert_eq!(page.eval("history.length"), before, "the host's history should be unchanged");
     page.finish();
 }
 
 #[test]
-fn the_wheel_over_a_run_scrolls_the_page_around_it() {
-    let pages = Pages::new();
-    let mut page = pages.open("plain/index.html", View::DESKTOP);
-    press(&mut page, "#first");
-    wait_for_play(&mut page, "#first");
+fn wheel_over_embed_scrolls_host_page() {
+    let fixture = EmbedFixture::new();
+    let mut page = fixture.open("plain/index.html", View::DESKTOP);
+    click_poster(&mut page, "#first");
+    pause_after_autoplay(&mut page, "#first");
     page.settle();
-    let place = page.eval("placeOf('#first')");
-    let at = (place[0].as_f64().unwrap(), 200.0);
+    let center = page.eval("placeOf('#first')");
+    let at = (center[0].as_f64().unwrap(), 200.0);
     let before = page.eval("scrollY").as_f64().unwrap();
     page.wheel(at, 300.0);
     page.wait_for(&format!("scrollY > {before} + 250"));
@@ -145,22 +150,22 @@ fn the_wheel_over_a_run_scrolls_the_page_around_it() {
 }
 
 #[test]
-fn a_book_keeps_its_keys_until_the_run_has_the_focus() {
-    let pages = Pages::new();
-    let mut page = pages.open("mdbook/book/elections.html", View::DESKTOP);
+fn host_keeps_shortcuts_until_embed_is_focused() {
+    let fixture = EmbedFixture::new();
+    let mut page = fixture.open("mdbook/book/elections.html", View::DESKTOP);
     page.key("ArrowRight");
     page.wait_for("location.hash === '#logs'");
     page.key("ArrowLeft");
     page.wait_for("location.hash === '#elections'");
 
-    press(&mut page, "fault-scope");
-    wait_for_play(&mut page, "fault-scope");
+    click_poster(&mut page, "fault-scope");
+    pause_after_autoplay(&mut page, "fault-scope");
     page.wait_for("document.activeElement.matches('fault-scope')");
-    let next = step_in(&mut page, "fault-scope") + 1;
+    let next = embedded_step(&mut page, "fault-scope") + 1;
     page.key("ArrowRight");
-    wait_for_step_in(&mut page, "fault-scope", next);
+    wait_for_embedded_step(&mut page, "fault-scope", next);
     page.key("s");
-    assert_eq!(page.eval("location.hash"), "#elections", "the run has the keys now");
+    assert_eq!(page.eval("location.hash"), "#elections", "the embed should capture keys");
     assert_eq!(page.eval("document.getElementById('search-wrapper').className"), "searchbar hidden");
 
     page.click(".menu-title");
@@ -168,9 +173,9 @@ fn a_book_keeps_its_keys_until_the_run_has_the_focus() {
     page.wait_for("location.hash === '#logs'");
     page.key("s");
     page.wait_for("document.getElementById('search-wrapper').className === 'searchbar'");
-    assert_eq!(step_in(&mut page, "fault-scope"), next, "the book has them again");
+    assert_eq!(embedded_step(&mut page, "fault-scope"), next, "keys should go to the book again");
 
-    // Its colours are classes, of which nobody told us.
+    // mdBook switches themes through class names that the element does not know.
     page.click("#theme-navy");
     page.wait_for("inside('fault-scope').documentElement.dataset.theme === 'dark'");
     page.click("#theme-light");
@@ -179,26 +184,30 @@ fn a_book_keeps_its_keys_until_the_run_has_the_focus() {
 }
 
 #[test]
-fn what_comes_late_takes_no_focus_from_who_went_on_reading() {
-    let pages = Pages::new();
-    let mut page = pages.open("mdbook/book/elections.html", View::DESKTOP);
-    press(&mut page, "fault-scope");
+fn late_loading_does_not_steal_focus() {
+    let fixture = EmbedFixture::new();
+    let mut page = fixture.open("mdbook/book/elections.html", View::DESKTOP);
+    click_poster(&mut page, "fault-scope");
     page.click(".menu-title");
-    wait_for_play(&mut page, "fault-scope");
+    pause_after_autoplay(&mut page, "fault-scope");
     page.wait_for("inside('fault-scope').readyState === 'complete'");
     page.settle();
     page.key("ArrowRight");
     page.wait_for("location.hash === '#logs'");
 
-    // A sheet is asked for by its key, and its part of the program is slow.
+    // Open a sheet by its shortcut while its chunk loads slowly.
     page.eval("frameOf('fault-scope').contentWindow.focus(), true");
     page.wait_for("inside('fault-scope').hasFocus()");
-    let speed = |latency_ms: u32| json!({ "offline": false, "latency": latency_ms, "downloadThroughput": -1, "uploadThroughput": -1 });
-    page.call("Network.emulateNetworkConditions", speed(1_000));
+    let network_conditions = |latency_ms: u32| json!({ "offline": false, "latency": latency_ms, "downloadThroughput": -1, "uploadThroughput": -1 });
+    page.call("Network.emulateNetworkConditions", network_conditions(1_000));
     page.key("s");
     page.click(".menu-title");
-    assert_eq!(page.eval("inside('fault-scope').querySelector('.sheet')"), json!(null), "it came too early");
-    page.call("Network.emulateNetworkConditions", speed(0));
+    assert_eq!(
+        page.eval("inside('fault-scope').querySelector('.sheet')"),
+        json!(null),
+        "the chunk loaded too early"
+    );
+    page.call("Network.emulateNetworkConditions", network_conditions(0));
     page.wait_for("inside('fault-scope').querySelector('.sheet')");
     page.settle();
     page.key("ArrowLeft");
@@ -207,17 +216,17 @@ fn what_comes_late_takes_no_focus_from_who_went_on_reading() {
 }
 
 #[test]
-fn colours_and_language_are_those_of_the_page_around() {
-    let pages = Pages::new();
-    // The reader's system wants the other colours: the page around decides.
-    let mut page = pages.open("docusaurus/index.html", View { theme: Theme::Dark, ..View::DESKTOP });
+fn theme_and_language_follow_host_page() {
+    let fixture = EmbedFixture::new();
+    // The host page's theme takes precedence over the system preference.
+    let mut page = fixture.open("docusaurus/index.html", View { theme: Theme::Dark, ..View::DESKTOP });
     let poster = "document.querySelector('fault-scope').shadowRoot.querySelector('img').src.split('/').pop()";
     assert_eq!(page.eval(poster), "raft.svg");
     page.click("#colours");
     page.wait_for(&format!("{poster} === 'raft.dark.svg'"));
 
-    press(&mut page, "fault-scope");
-    wait_for_play(&mut page, "fault-scope");
+    click_poster(&mut page, "fault-scope");
+    pause_after_autoplay(&mut page, "fault-scope");
     page.wait_for("inside('fault-scope').documentElement.dataset.theme === 'dark'");
     let svg = "frameOf('fault-scope').contentWindow.faultscope_scene_svg()";
     page.eval(&format!("window.dark = {svg}, true"));
@@ -226,118 +235,121 @@ fn colours_and_language_are_those_of_the_page_around() {
     page.wait_for(&format!("{svg} !== window.dark"));
     page.click("#language");
     page.wait_for("inside('fault-scope').documentElement.lang === 'zh-CN'");
-    let out = page.eval("inside('fault-scope').querySelector('.way-out').textContent");
-    assert!(out.as_str().unwrap().contains("打开"), "{out}");
+    let full_page_link = page.eval("inside('fault-scope').querySelector('.way-out').textContent");
+    assert!(full_page_link.as_str().unwrap().contains("打开"), "{full_page_link}");
     assert_eq!(
-        // But for what the harness keeps there.
+        // Ignore the key that the harness sets.
         page.eval("Object.keys(inside('fault-scope').defaultView.localStorage).filter(key => key !== 'faultscope.whole')"),
         json!([]),
-        "nothing is kept"
+        "an embed should store nothing"
     );
     page.finish();
 }
 
 #[test]
-fn a_frame_without_origin_storage_and_modules_still_plays() {
-    let pages = Pages::new();
-    let mut page = pages.open("plain/index.html", View::DESKTOP);
+fn sandboxed_iframe_plays() {
+    let fixture = EmbedFixture::new();
+    let mut page = fixture.open("plain/index.html", View::DESKTOP);
     let before = page
         .eval("placeOf('#sandboxed'), document.querySelector('#sandboxed').clientHeight")
         .as_u64()
         .unwrap();
-    press(&mut page, "#sandboxed");
-    let address = "faultscope.html";
+    click_poster(&mut page, "#sandboxed");
+    let frame_url = "faultscope.html";
     page.wait_for_frame(
-        address,
+        frame_url,
         "document.querySelector('.app')?.dataset.lab && faultscope_scene_svg().length > 500",
     );
-    assert_eq!(page.eval_in_frame(address, "self.origin").unwrap(), "null");
+    assert_eq!(page.eval_in_frame(frame_url, "self.origin").unwrap(), "null");
     let denied = "(() => { try { return String(localStorage) } catch (refusal) { return refusal.name } })()";
-    assert_eq!(page.eval_in_frame(address, denied).unwrap(), "SecurityError");
-    let answer = page.eval_in_frame(address, "faultscope_ask('fingerprint commit:2pc 50')").unwrap();
-    assert!(answer.as_str().is_some_and(|answer| answer.starts_with("50 ")), "its worker works: {answer}");
+    assert_eq!(page.eval_in_frame(frame_url, denied).unwrap(), "SecurityError");
+    let response = page.eval_in_frame(frame_url, "faultscope_ask('fingerprint commit:2pc 50')").unwrap();
+    assert!(
+        response.as_str().is_some_and(|response| response.starts_with("50 ")),
+        "the worker should respond: {response}"
+    );
     assert_eq!(
         page.eval("document.querySelector('#sandboxed').clientHeight"),
         before,
-        "nothing on the page moves"
+        "the layout should not shift"
     );
-    assert_eq!(page.eval("document.activeElement.id"), "sandboxed", "the focus is in the frame");
-    page.wait_for_frame(address, "document.querySelector('.app').dataset.playing === 'true'");
-    page.eval_in_frame(address, "document.querySelector('.keys .play').click()");
-    page.wait_for_frame(address, "document.querySelector('.app').dataset.playing === 'false'");
-    // A press on the key for a step, where it stands in the frame.
+    assert_eq!(page.eval("document.activeElement.id"), "sandboxed", "the iframe should have focus");
+    page.wait_for_frame(frame_url, "document.querySelector('.app').dataset.playing === 'true'");
+    page.eval_in_frame(frame_url, "document.querySelector('.keys .play').click()");
+    page.wait_for_frame(frame_url, "document.querySelector('.app').dataset.playing === 'false'");
+    // Click the step button at its position inside the iframe.
     let key = "(() => { const box = document.querySelector('.keys .forward').getBoundingClientRect();
         return [box.x + box.width / 2, box.y + box.height / 2] })()";
-    let key = page.eval_in_frame(address, key).unwrap();
+    let key = page.eval_in_frame(frame_url, key).unwrap();
     let corner = page.eval("(() => { const box = frameOf('#sandboxed').getBoundingClientRect(); return [box.x + 1, box.y + 1] })()");
-    let place = |axis: usize| key[axis].as_f64().unwrap() + corner[axis].as_f64().unwrap();
+    let center = |axis: usize| key[axis].as_f64().unwrap() + corner[axis].as_f64().unwrap();
     let step = "Number(document.querySelector('.app').dataset.step)";
-    let next = page.eval_in_frame(address, step).unwrap().as_u64().unwrap() + 1;
-    page.click_at(place(0), place(1));
-    page.wait_for_frame(address, &format!("{step} === {next}"));
-    assert_eq!(page.eval_in_frame(address, "document.documentElement.dataset.theme").unwrap(), "light");
+    let next = page.eval_in_frame(frame_url, step).unwrap().as_u64().unwrap() + 1;
+    page.click_at(center(0), center(1));
+    page.wait_for_frame(frame_url, &format!("{step} === {next}"));
+    assert_eq!(page.eval_in_frame(frame_url, "document.documentElement.dataset.theme").unwrap(), "light");
     page.eval("document.documentElement.lang = 'zh', document.documentElement.style.color = '#fff', true");
     page.wait_for_frame(
-        address,
+        frame_url,
         "document.documentElement.lang === 'zh-CN' && document.documentElement.dataset.theme === 'dark'",
     );
     let requests = page.requests();
     assert!(
         !requests.iter().any(|url| url.contains("faultscope-page")),
-        "no module is asked for: {requests:?}"
+        "no module should be requested: {requests:?}"
     );
     page.finish();
 }
 
 #[test]
-fn a_plain_frame_that_may_load_no_modules_finds_the_one_file_by_itself() {
-    let pages = Pages::new();
+fn iframe_without_modules_falls_back_to_single_file() {
+    let fixture = EmbedFixture::new();
     let frame =
         "<!doctype html><link rel=icon href=data:,><iframe sandbox='allow-scripts' width=700 height=600
         src='faultscope/?embed&theme=dark&lang=zh#raft:basic;r1;s7'></iframe>";
-    fs::write(pages.folder.path().join("frame.html"), frame).unwrap();
+    fs::write(fixture.folder.path().join("frame.html"), frame).unwrap();
     let mut page =
-        Page::open_url(&pages.site.origin(), &format!("{}frame.html", pages.site.url()), View::DESKTOP);
-    let address = "faultscope.html";
+        Page::open_url(&fixture.site.origin(), &format!("{}frame.html", fixture.site.url()), View::DESKTOP);
+    let frame_url = "faultscope.html";
     page.wait_for_frame(
-        address,
+        frame_url,
         "document.querySelector('.app')?.dataset.lab === 'raft' && faultscope_scene_svg().length > 500",
     );
-    let looks =
-        page.eval_in_frame(address, "document.documentElement.lang + document.documentElement.dataset.theme");
-    assert_eq!(looks.unwrap(), "zh-CNdark");
-    drop(page.close()); // The refusal of the module is told on the console.
+    let language_and_theme = page
+        .eval_in_frame(frame_url, "document.documentElement.lang + document.documentElement.dataset.theme");
+    assert_eq!(language_and_theme.unwrap(), "zh-CNdark");
+    drop(page.close()); // The blocked module causes an expected console error.
 }
 
 #[test]
-fn an_element_loads_in_view_when_it_is_told_to() {
-    let pages = Pages::new();
+fn lazy_element_loads_when_scrolled_into_view() {
+    let fixture = EmbedFixture::new();
     let html = "<!doctype html><link rel=icon href=data:,><script src='faultscope/fault-scope.js'></script>
         <p style='height:3000px'>tall</p><fault-scope lab='raft' load='view' height='500'></fault-scope>";
-    fs::write(pages.folder.path().join("view.html"), html).unwrap();
-    let mut page = pages.open("view.html", View::DESKTOP);
+    fs::write(fixture.folder.path().join("view.html"), html).unwrap();
+    let mut page = fixture.open("view.html", View::DESKTOP);
     page.settle();
     assert_eq!(page.eval("frameOf('fault-scope') === null"), true);
     page.eval("scrollTo(0, 4000), true");
     page.wait_for("frameOf('fault-scope')");
     wait_for_run(&mut page, "fault-scope");
-    assert_eq!(page.eval("frameOf('fault-scope').offsetHeight"), 500, "the height that was given stays");
-    assert_eq!(page.eval("document.activeElement.tagName"), "BODY", "the focus stays where it was");
+    assert_eq!(page.eval("frameOf('fault-scope').offsetHeight"), 500, "an explicit height should be kept");
+    assert_eq!(page.eval("document.activeElement.tagName"), "BODY", "focus should not move");
     page.finish();
 }
 
-/// A page with some elements, which follow its colours.
-fn page_with(pages: &Pages, html: &str) -> Page {
+/// Opens a light-themed host page that contains `html`.
+fn open_host_page(fixture: &EmbedFixture, html: &str) -> Page {
     let head =
         "<!doctype html><html lang=en><meta name=color-scheme content=light><link rel=icon href=data:,>
         <script src='faultscope/fault-scope.js'></script>";
-    fs::write(pages.folder.path().join("colours.html"), format!("{head}{html}")).unwrap();
-    pages.open("colours.html", View::DESKTOP)
+    fs::write(fixture.folder.path().join("colours.html"), format!("{head}{html}")).unwrap();
+    fixture.open("colours.html", View::DESKTOP)
 }
 
 #[test]
-fn colours_are_understood_however_the_page_writes_them() {
-    let pages = Pages::new();
+fn theme_is_detected_from_any_css_color_syntax() {
+    let fixture = EmbedFixture::new();
     let light = [
         "rgb(226,232,240)",
         "oklch(0.929 0.013 255.508)",
@@ -352,35 +364,35 @@ fn colours_are_understood_however_the_page_writes_them() {
     ];
     let dark = ["oklch(0.2 0.01 255)", "color(display-p3 0.1 0.1 0.1)", "navy", "#999"];
     let element =
-        |colour: &&str| format!("<div style='color:{colour}'><fault-scope lab=raft></fault-scope></div>");
+        |color: &&str| format!("<div style='color:{color}'><fault-scope lab=raft></fault-scope></div>");
     let html = format!(
         "<body style='--text:#eee'><section style='background:#111'>{}</section><section>{}</section>",
         light.iter().map(element).collect::<String>(),
         dark.iter().map(element).collect::<String>()
     );
-    let mut page = page_with(&pages, &html);
+    let mut page = open_host_page(&fixture, &html);
     let posters = page.eval(
         "[...document.querySelectorAll('fault-scope')].map(it => it.shadowRoot.querySelector('img').src.split('/').pop())",
     );
-    for (place, colour) in light.iter().chain(&dark).enumerate() {
-        let expected = if place < light.len() { "raft.dark.svg" } else { "raft.svg" };
-        assert_eq!(posters[place], expected, "{colour}");
+    for (index, color) in light.iter().chain(&dark).enumerate() {
+        let expected = if index < light.len() { "raft.dark.svg" } else { "raft.svg" };
+        assert_eq!(posters[index], expected, "{color}");
     }
     page.finish();
 }
 
 #[test]
-fn every_way_to_switch_a_theme_is_followed() {
-    let pages = Pages::new();
+fn embed_follows_every_theme_switch_mechanism() {
+    let fixture = EmbedFixture::new();
     let dark = "{ color: rgb(226,228,233); background: #1e2129 }";
     let html = format!(
         "<style>html.dark body, body.dark, .dark, [data-theme=dark] body, [data-bs-theme=dark] body, \
          [data-mode=dark] body, body[data-md-color-scheme=slate], body:has(:checked) {dark}</style><style id=own></style>
          <body><input type=checkbox id=dark_mode><main><fault-scope lab=raft></fault-scope></main>"
     );
-    let mut page = page_with(&pages, &html);
+    let mut page = open_host_page(&fixture, &html);
     page.eval(&format!("window.dark = `{dark}`, window.root = document.documentElement, true"));
-    let ways = [
+    let toggles = [
         ("root.className = 'dark'", "root.className = ''"),
         ("document.body.className = 'dark'", "document.body.className = ''"),
         (
@@ -406,14 +418,14 @@ fn every_way_to_switch_a_theme_is_followed() {
     let poster = "document.querySelector('fault-scope').shadowRoot.querySelector('img').src";
     let frame = "inside('fault-scope').documentElement.dataset.theme";
     for shown in [format!("{poster}.endsWith('raft.dark.svg')"), format!("({frame} === 'dark')")] {
-        for (on, off) in ways {
+        for (on, off) in toggles {
             assert_eq!(page.eval(&shown), false, "before {on}");
             page.eval(&format!("{on}, true"));
             page.wait_for(&shown);
             page.eval(&format!("{off}, true"));
             page.wait_for(&format!("!{shown}"));
         }
-        // The second time it is the run that follows, no longer its picture.
+        // The second iteration tests the loaded run instead of its poster.
         page.eval("document.querySelector('fault-scope').load(), true");
         wait_for_run(&mut page, "fault-scope");
     }
@@ -421,28 +433,28 @@ fn every_way_to_switch_a_theme_is_followed() {
 }
 
 #[test]
-fn the_snippet_of_share_plays_in_a_narrow_column_and_keeps_its_height() {
+fn share_snippet_keeps_height_in_narrow_column() {
     let mut page = Page::open("#raft:basic;r1;s42;t60", View::DESKTOP);
     page.click(".share");
     page.wait_for("document.querySelector('#share-element')?.value");
     let snippet = page.eval("document.querySelector('#share-element').value").as_str().unwrap().to_owned();
     page.finish();
-    let pages = Pages::new();
-    let (_, rest) = snippet.split_once("fault-scope.js").unwrap();
+    let fixture = EmbedFixture::new();
+    let (_, snippet_tail) = snippet.split_once("fault-scope.js").unwrap();
     let html = format!(
         "<!doctype html><link rel=icon href=data:,><meta name=color-scheme content=dark>
-         <div style='width:300px'><script src=\"faultscope/fault-scope.js{rest}</div><p id=below>below"
+         <div style='width:300px'><script src=\"faultscope/fault-scope.js{snippet_tail}</div><p id=below>below"
     );
-    fs::write(pages.folder.path().join("narrow.html"), html).unwrap();
-    let mut page = pages.open("narrow.html", View::DESKTOP);
+    fs::write(fixture.folder.path().join("narrow.html"), html).unwrap();
+    let mut page = fixture.open("narrow.html", View::DESKTOP);
     page.wait_for("document.querySelector('fault-scope').shadowRoot.querySelector('img').naturalWidth > 0");
     let poster = "document.querySelector('fault-scope').shadowRoot.querySelector('img').src.split('/').pop()";
-    assert_eq!(page.eval(poster), "raft.dark.svg", "in the page's colours before the first touch");
+    assert_eq!(page.eval(poster), "raft.dark.svg", "the poster should match the host's theme");
     let below = page.eval("document.querySelector('#below').getBoundingClientRect().top");
-    press(&mut page, "fault-scope");
-    wait_for_play(&mut page, "fault-scope");
+    click_poster(&mut page, "fault-scope");
+    pause_after_autoplay(&mut page, "fault-scope");
     assert_eq!(page.eval("document.querySelector('#below').getBoundingClientRect().top"), below);
-    let stage = page.eval("inside('fault-scope').querySelector('.stage-canvas').clientHeight");
-    assert!(stage.as_u64().unwrap() >= 240, "the stage is {stage} high");
+    let diagram_height = page.eval("inside('fault-scope').querySelector('.stage-canvas').clientHeight");
+    assert!(diagram_height.as_u64().unwrap() >= 240, "the diagram is only {diagram_height} px high");
     page.finish();
 }

@@ -1,14 +1,18 @@
-//! Files that leave the page, opened by what they are made for; and runs that are brought to it.
+//! Exported files, checked with the programs that consume them, and importing runs from files.
 
-use faultscope_labs::spacetime::Window;
-use faultscope_labs::{LABS, Lab, Lang, Story, export};
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::render::export;
+use faultscope_framework::render::spacetime::Window;
+use faultscope_framework::run::lesson::Lesson;
+use faultscope_labs::LABS;
 use serde_json::{Value, json};
 
 use super::harness::{Page, Site, View};
-use super::reader::{open_at, step, text_at, wait_for_lab};
+use super::lab_page::{current_step, open_at, spec_at_step, wait_for_lab};
 
-/// Keeps what the page wants to save instead of saving it.
-const CATCH: &str = "(() => {
+/// A script that captures downloads instead of saving them.
+const CAPTURE_DOWNLOADS_JS: &str = "(() => {
     window.caught = [];
     const create = URL.createObjectURL.bind(URL);
     URL.createObjectURL = blob => { window.caught.push(blob); return create(blob); };
@@ -16,54 +20,57 @@ const CATCH: &str = "(() => {
     return true;
 })()";
 
-/// Saves an export by its button; its name and its text.
-fn saved(page: &mut Page, export: &str) -> (String, String) {
+/// Clicks an export button and returns the file's name and contents.
+fn download(page: &mut Page, export: &str) -> (String, String) {
     page.eval("window.caught.length = 0, true");
     page.click(&format!("[data-export={export}]"));
     page.wait_for("window.caught.length === 1");
-    let text = page.eval("window.caught[0].text()").as_str().expect("a text").to_owned();
-    (page.eval("window.caughtName").as_str().expect("a name").to_owned(), text)
+    let text = page.eval("window.caught[0].text()").as_str().expect("the download should be text").to_owned();
+    (page.eval("window.caughtName").as_str().expect("the download should have a name").to_owned(), text)
 }
 
-fn open_share(lab: &Lab, at: u64) -> Page {
-    let mut page = open_at(lab, at, View::DESKTOP);
-    page.eval(CATCH);
+fn open_share(lab: &Lab, cursor: u64) -> Page {
+    let mut page = open_at(lab, cursor, View::DESKTOP);
+    page.eval(CAPTURE_DOWNLOADS_JS);
     page.click(".top .share");
     page.wait_for("document.querySelector('.downloads')");
     page
 }
 
-fn written(write: impl FnOnce(&mut dyn std::io::Write) -> std::io::Result<()>) -> String {
+fn capture_output(write: impl FnOnce(&mut dyn std::io::Write) -> std::io::Result<()>) -> String {
     let mut bytes = Vec::new();
     write(&mut bytes).unwrap();
     String::from_utf8(bytes).unwrap()
 }
 
 #[test]
-fn files_that_are_saved_are_those_of_the_command_line() {
+fn downloads_match_cli_exports() {
     for lab in LABS {
         let mut page = open_share(lab, 60);
-        let session = faultscope_labs::open(&text_at(lab, 60)).unwrap();
-        let all = session.len();
-        let (name, run) = saved(&mut page, "run");
-        assert_eq!(name, format!("{}-{}-s7-run.run", lab.id, lab.variants[0].about().id));
+        let session = faultscope_labs::open(&spec_at_step(lab, 60)).unwrap();
+        let step_count = session.len();
+        let (name, run) = download(&mut page, "run");
+        assert_eq!(name, format!("{}-{}-s7-run.run", lab.id, lab.variants[0].info().id));
         assert_eq!(run, export::run_file(&session));
         assert_eq!(
-            saved(&mut page, "events").1,
-            written(|out| export::events(&session, all, out)),
+            download(&mut page, "events").1,
+            capture_output(|out| export::events(&session, step_count, out)),
             "{}",
             lab.id
         );
         assert_eq!(
-            saved(&mut page, "states").1,
-            written(|out| export::states(&session, all, out)),
+            download(&mut page, "states").1,
+            capture_output(|out| export::states(&session, step_count, out)),
             "{}",
             lab.id
         );
-        assert_eq!(saved(&mut page, "history").1, written(|out| export::history(&session, all, out)));
         assert_eq!(
-            saved(&mut page, "shiviz").1,
-            written(|out| export::shiviz(&session, all, Lang::En, out)),
+            download(&mut page, "history").1,
+            capture_output(|out| export::history(&session, step_count, out))
+        );
+        assert_eq!(
+            download(&mut page, "shiviz").1,
+            capture_output(|out| export::shiviz(&session, step_count, Lang::En, out)),
             "{}",
             lab.id
         );
@@ -72,13 +79,13 @@ fn files_that_are_saved_are_those_of_the_command_line() {
 }
 
 #[test]
-fn a_picture_in_pixels_is_the_picture_twice_as_fine() {
+fn png_export_has_double_resolution() {
     let mut page = open_share(LABS[0], 60);
     page.click("[data-export=picture-2x]");
     page.wait_for("window.caught.some(it => it.type === 'image/png') && window.caughtName");
     let name = page.eval("window.caughtName");
-    assert_eq!(name, format!("{}-{}-s7-picture-2x.png", LABS[0].id, LABS[0].variants[0].about().id));
-    let seen = page.eval(
+    assert_eq!(name, format!("{}-{}-s7-picture-2x.png", LABS[0].id, LABS[0].variants[0].info().id));
+    let png_info = page.eval(
         "createImageBitmap(window.caught.find(it => it.type === 'image/png')).then(picture => {
             const canvas = new OffscreenCanvas(picture.width, picture.height);
             const context = canvas.getContext('2d');
@@ -87,15 +94,15 @@ fn a_picture_in_pixels_is_the_picture_twice_as_fine() {
             return [picture.width, picture.height, new Set(new Uint32Array(data.buffer)).size > 20];
         })",
     );
-    assert_eq!(seen, json!([1520, 1040, true]), "its size, and more than a blank sheet");
+    assert_eq!(png_info, json!([1520, 1040, true]), "the PNG should be double size and not blank");
     page.finish();
 }
 
 #[test]
-fn a_run_is_opened_from_a_file_beside_what_is_shared() {
+fn share_sheet_imports_run_file() {
     let last = LABS[LABS.len() - 1];
     let mut page = open_share(LABS[0], 20);
-    let choose = |page: &mut Page, text: &str| {
+    let choose_file = |page: &mut Page, text: &str| {
         page.eval(&format!(
             "(() => {{
                 const files = new DataTransfer();
@@ -107,41 +114,41 @@ fn a_run_is_opened_from_a_file_beside_what_is_shared() {
             Value::from(text)
         ))
     };
-    choose(&mut page, "nowhere:x");
+    choose_file(&mut page, "nowhere:x");
     page.wait_for("document.querySelector('.bring .trouble').textContent.includes('nowhere')");
-    assert_eq!(step(&mut page), 20, "what is no run changes nothing");
-    choose(&mut page, &text_at(last, 21));
+    assert_eq!(current_step(&mut page), 20, "an invalid file should leave the run unchanged");
+    choose_file(&mut page, &spec_at_step(last, 21));
     wait_for_lab(&mut page, last.id);
     page.wait_for("document.querySelector('.app').dataset.step === '21'");
     page.finish();
 }
 
-/// The kind of the first element that is no XML, or nothing; and how many elements there are.
-fn parsed(page: &mut Page, text: &str) -> (Value, u64) {
+/// Parses SVG in the browser. Returns the parse error (null if none) and the element count.
+fn parse_svg(page: &mut Page, text: &str) -> (Value, u64) {
     let quoted = Value::from(text);
-    let told = page.eval(&format!(
+    let result = page.eval(&format!(
         "(() => {{
             const parsed = new DOMParser().parseFromString({quoted}, 'image/svg+xml');
             const broken = parsed.querySelector('parsererror');
             return [broken && broken.textContent, parsed.querySelectorAll('*').length];
         }})()"
     ));
-    (told[0].clone(), told[1].as_u64().unwrap())
+    (result[0].clone(), result[1].as_u64().unwrap())
 }
 
 #[test]
-fn pictures_that_are_saved_open_by_themselves() {
+fn svg_exports_are_valid_standalone_images() {
     for lab in LABS {
         let mut page = open_share(lab, 120);
-        let files = ["picture", "spacetime", "animation"].map(|export| (export, saved(&mut page, export)));
+        let files = ["picture", "spacetime", "animation"].map(|export| (export, download(&mut page, export)));
         page.finish();
-        // Saved pictures stand under no policy of ours, which would read their style sheets.
+        // Use a blank page: the site's Content Security Policy would apply to the images' style sheets.
         let mut page =
             Page::open_url("data:", "data:text/html,<link rel=icon href=data:,><p>a slide", View::DESKTOP);
         for (export, (name, text)) in files {
             assert!(name.ends_with(&format!("-{export}.svg")), "{name}");
-            let (trouble, elements) = parsed(&mut page, &text);
-            assert_eq!(trouble, Value::Null, "{}: {export}", lab.id);
+            let (parse_error, elements) = parse_svg(&mut page, &text);
+            assert_eq!(parse_error, Value::Null, "{}: {export}", lab.id);
             assert!(elements > 20, "{}: {export} has {elements} elements", lab.id);
             let width = page.eval(&format!(
                 "new Promise((shown, broken) => {{
@@ -154,25 +161,26 @@ fn pictures_that_are_saved_open_by_themselves() {
             ));
             assert!(width.as_u64().is_some_and(|width| width >= 700), "{}: {export}: {width}", lab.id);
         }
-        let broken = parsed(&mut page, "<svg xmlns='http://www.w3.org/2000/svg'><g></svg>").0;
-        assert!(broken.is_string(), "what is no XML is refused");
+        let malformed = parse_svg(&mut page, "<svg xmlns='http://www.w3.org/2000/svg'><g></svg>").0;
+        assert!(malformed.is_string(), "malformed XML should be rejected");
         page.finish();
     }
 }
 
 #[test]
-fn an_animation_moves_and_stands_still_where_that_is_wished() {
+fn animation_respects_reduced_motion() {
     let lab = LABS[0];
-    let session = faultscope_labs::open(&text_at(lab, 120)).unwrap();
+    let session = faultscope_labs::open(&spec_at_step(lab, 120)).unwrap();
     let mut page = open_share(lab, 120);
-    let (_, film) = saved(&mut page, "animation");
+    let (_, animation) = download(&mut page, "animation");
     assert!(Window::around_cursor(&session).from_us < Window::around_cursor(&session).until_us);
     page.finish();
-    // Shown as part of a page, its style sheet can be asked; ours has a policy against the style sheets of others.
+    // Inline the SVG to inspect its computed styles, in a blank page because the site's CSP blocks foreign
+    // style sheets.
     let mut page =
         Page::open_url("data:", "data:text/html,<link rel=icon href=data:,><p>a slide", View::DESKTOP);
-    let frames = |page: &mut Page| {
-        let told = page.eval(&format!(
+    let count_animations = |page: &mut Page| {
+        let result = page.eval(&format!(
             "(() => {{
                 document.querySelector('#film')?.remove();
                 const holder = document.createElement('div');
@@ -183,57 +191,61 @@ fn an_animation_moves_and_stands_still_where_that_is_wished() {
                 const running = moving.filter(it => getComputedStyle(it).animationName !== 'none').length;
                 return [moving.length, running];
             }})()",
-            Value::from(film.as_str())
+            Value::from(animation.as_str())
         ));
-        (told[0].as_u64().unwrap(), told[1].as_u64().unwrap())
+        (result[0].as_u64().unwrap(), result[1].as_u64().unwrap())
     };
-    let (moving, running) = frames(&mut page);
-    assert!(moving > 50 && running == moving, "{running} of {moving} groups move");
+    let (groups, running) = count_animations(&mut page);
+    assert!(groups > 50 && running == groups, "{running} of {groups} groups move");
     page.set_view(View { reduced_motion: true, ..View::DESKTOP });
-    let (moving, running) = frames(&mut page);
-    assert!(moving > 50 && running == 0, "{running} of {moving} groups move though no motion is wished");
+    let (groups, running) = count_animations(&mut page);
+    assert!(groups > 50 && running == 0, "{running} of {groups} groups animate despite reduced motion");
     page.finish();
 }
 
 #[test]
-fn mermaid_reads_the_diagrams_of_every_story() {
+fn mermaid_parses_export_of_every_lesson() {
     let folder = std::env::var_os("FAULTSCOPE_MERMAID").expect(
-        "FAULTSCOPE_MERMAID names the folder with Mermaid; `cargo xtask test mermaid browser` sets it",
+        "FAULTSCOPE_MERMAID should name the Mermaid directory; run `cargo xtask test mermaid browser`",
     );
-    let site = Site::of(folder.into());
+    let site = Site::serve(folder.into());
     let mut page = Page::open_url(&site.origin(), &site.url(), View::DESKTOP);
     page.wait_for("typeof mermaid === 'object'");
-    let read = |page: &mut Page, text: &str| {
-        let told = page.eval(&format!(
+    let diagram_type = |page: &mut Page, text: &str| {
+        let result = page.eval(&format!(
             "mermaid.parse({}).then(found => found.diagramType, trouble => 'refused: ' + trouble)",
             Value::from(text)
         ));
-        told.as_str().unwrap().to_owned()
+        result.as_str().unwrap().to_owned()
     };
-    // Stories share runs.
-    let mut known = std::collections::BTreeSet::new();
+    // Lessons share runs, so skip duplicates.
+    let mut seen = std::collections::BTreeSet::new();
     for lab in LABS {
-        let stories = lab.stories.iter().map(|source| Story::parse(source.text).unwrap().run);
-        let runs = stories.chain([text_at(lab, 0).parse().unwrap()]);
+        let lessons = lab.lessons.iter().map(|source| Lesson::parse(source.text).unwrap().run);
+        let runs = lessons.chain([spec_at_step(lab, 0).parse().unwrap()]);
         for run in runs {
-            let mut session = faultscope_labs::open_text(&run).unwrap();
+            let mut session = faultscope_labs::open_spec(&run).unwrap();
             session.play_ahead(3_000_000, 20_000);
             for lang in Lang::ALL {
-                let text = written(|out| export::mermaid(&session, session.len(), lang, out).map(|_| ()));
-                if !known.insert(text.clone()) {
+                let text =
+                    capture_output(|out| export::mermaid(&session, session.len(), lang, out).map(|_| ()));
+                if !seen.insert(text.clone()) {
                     continue;
                 }
-                assert_eq!(read(&mut page, &text), "sequence", "{run}");
-                let broken = text.replacen("->>", "-", 1);
-                assert!(text == broken || read(&mut page, &broken).starts_with("refused"), "{run}");
+                assert_eq!(diagram_type(&mut page, &text), "sequence", "{run}");
+                let malformed = text.replacen("->>", "-", 1);
+                assert!(
+                    text == malformed || diagram_type(&mut page, &malformed).starts_with("refused"),
+                    "{run}"
+                );
             }
         }
     }
-    assert!(known.len() >= 2 * LABS.len());
+    assert!(seen.len() >= 2 * LABS.len());
     page.finish();
 }
 
-/// Drops a file with these bytes somewhere on the page.
+/// Drops a file on the page. `bytes` is a JavaScript expression for its contents.
 fn drop_file(page: &mut Page, bytes: &str) {
     page.eval(&format!(
         "(() => {{
@@ -247,22 +259,22 @@ fn drop_file(page: &mut Page, bytes: &str) {
 }
 
 #[test]
-fn a_run_is_dropped_anywhere() {
+fn dropped_run_file_opens_on_any_page() {
     let (first, last) = (LABS[0], LABS[LABS.len() - 1]);
     let mut page = Page::open("", View::DESKTOP);
-    drop_file(&mut page, &Value::from(format!("\u{feff}#{}\r\n", text_at(first, 33))).to_string());
+    drop_file(&mut page, &Value::from(format!("\u{feff}#{}\r\n", spec_at_step(first, 33))).to_string());
     wait_for_lab(&mut page, first.id);
-    assert_eq!(step(&mut page), 33);
-    drop_file(&mut page, &Value::from(text_at(last, 21)).to_string());
+    assert_eq!(current_step(&mut page), 33);
+    drop_file(&mut page, &Value::from(spec_at_step(last, 21)).to_string());
     wait_for_lab(&mut page, last.id);
     page.wait_for("document.querySelector('.app').dataset.step === '21'");
-    // What is no run changes nothing, and says why.
+    // An invalid file shows an error and leaves the run unchanged.
     drop_file(&mut page, "new Uint8Array([137, 80, 78, 71, 0, 255])");
     page.wait_for("document.querySelector('.problem')?.innerText.includes('UTF-8')");
     drop_file(&mut page, "new Uint8Array(300 * 1024)");
     page.wait_for("document.querySelector('.problem')?.innerText.includes('256 KB')");
     drop_file(&mut page, "'nowhere:x'");
     page.wait_for("document.querySelector('.problem')?.innerText.includes('nowhere')");
-    assert_eq!(step(&mut page), 21);
+    assert_eq!(current_step(&mut page), 21);
     page.finish();
 }

@@ -1,20 +1,22 @@
-//! Faults by hand on the stage: crash, restart, cut, heal, drop, and taking them back. The picture shows them, the
-//! address tells them, and whoever opens that address sees the same picture.
+//! Manual fault injection in the diagram: crash, restart, partition, heal, drop and undo. Each fault must
+//! appear in the diagram and be reproducible from the URL.
 
-use faultscope_labs::{LABS, Lang, NodeId};
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::LABS;
 
 use super::harness::{Page, View};
-use super::reader::{
-    Place, a_free_message, a_server, native_run, node_places, open_at, picture, reload, step, targets,
-    wait_for_address, wait_until_hatched, words,
+use super::lab_page::{
+    Point, click_targets, current_step, diagram_svg, first_server, native_session, node_positions, open_at,
+    reload, step_to_clickable_message, text_content, wait_for_url, wait_until_hatched,
 };
 
-/// The inspector's button that crashes or restarts.
-const CRASH: &str = ".ins .deeds button.fault[aria-keyshortcuts=C]";
-const RESTART: &str = ".ins .deeds button:not(.fault)[aria-keyshortcuts=C]";
+/// Selector of the inspector's crash button.
+const CRASH_BUTTON: &str = ".ins .deeds button.fault[aria-keyshortcuts=C]";
+const RESTART_BUTTON: &str = ".ins .deeds button:not(.fault)[aria-keyshortcuts=C]";
 
-/// Clicks a node on the stage and waits until the inspector shows it.
-fn pick(page: &mut Page, (node, at): (NodeId, Place)) {
+/// Clicks a node and waits until the inspector shows it.
+fn select_node(page: &mut Page, (node, at): (NodeId, Point)) {
     page.click_at(at.0, at.1);
     page.wait_for(&format!(
         "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'
@@ -23,74 +25,74 @@ fn pick(page: &mut Page, (node, at): (NodeId, Place)) {
 }
 
 #[test]
-fn a_node_crashes_comes_back_and_the_address_tells_it() {
+fn crash_and_restart_are_recorded_in_url() {
     for lab in LABS {
         let mut page = open_at(lab, 60, View::DESKTOP);
-        let whole = picture(&mut page);
-        let server = a_server(&mut page);
-        pick(&mut page, server);
+        let initial = diagram_svg(&mut page);
+        let server = first_server(&mut page);
+        select_node(&mut page, server);
         let node = server.0;
-        page.click(CRASH);
+        page.click(CRASH_BUTTON);
         wait_until_hatched(&mut page, node, true);
-        wait_for_address(&mut page, &format!("crash.{node}"), true);
+        wait_for_url(&mut page, &format!("crash.{node}"), true);
 
         page.key("Escape");
         page.wait_for("!document.querySelector('.stage-list [aria-pressed=true]')");
-        let crashed = picture(&mut page);
-        let at = step(&mut page);
+        let crashed = diagram_svg(&mut page);
+        let at = current_step(&mut page);
         reload(&mut page, lab.id);
-        assert_eq!(step(&mut page), at, "{}", lab.id);
-        assert_eq!(picture(&mut page), crashed, "{}: the address gives the same picture", lab.id);
-        assert_eq!(native_run(&mut page).step(), at);
+        assert_eq!(current_step(&mut page), at, "{}", lab.id);
+        assert_eq!(diagram_svg(&mut page), crashed, "{}: the URL should reproduce the diagram", lab.id);
+        assert_eq!(native_session(&mut page).step(), at);
 
-        // What was loaded cannot be undone; what is done from here on can.
-        pick(&mut page, server);
-        page.click(RESTART);
+        // Actions loaded from the URL cannot be undone, but new ones can.
+        select_node(&mut page, server);
+        page.click(RESTART_BUTTON);
         wait_until_hatched(&mut page, node, false);
-        wait_for_address(&mut page, &format!("restart.{node}"), true);
+        wait_for_url(&mut page, &format!("restart.{node}"), true);
         page.key("c");
         wait_until_hatched(&mut page, node, true);
         page.click(".faults [aria-keyshortcuts=U]");
         wait_until_hatched(&mut page, node, false);
         page.key("u");
         wait_until_hatched(&mut page, node, true);
-        wait_for_address(&mut page, "restart.", false);
+        wait_for_url(&mut page, "restart.", false);
         page.key("Shift+U");
         wait_until_hatched(&mut page, node, false);
-        assert_ne!(picture(&mut page), whole);
+        assert_ne!(diagram_svg(&mut page), initial);
         page.finish();
     }
 }
 
 #[test]
-fn an_undone_fault_leaves_no_trace() {
+fn undo_restores_diagram_and_url() {
     for lab in LABS {
         let mut page = open_at(lab, 60, View::DESKTOP);
-        let before = picture(&mut page);
-        let server = a_server(&mut page);
-        pick(&mut page, server);
+        let before = diagram_svg(&mut page);
+        let server = first_server(&mut page);
+        select_node(&mut page, server);
         page.key("c");
         wait_until_hatched(&mut page, server.0, true);
         page.key("Control+z");
         wait_until_hatched(&mut page, server.0, false);
-        wait_for_address(&mut page, "crash.", false);
+        wait_for_url(&mut page, "crash.", false);
         page.key("Escape");
         page.wait_for("!document.querySelector('.stage-list [aria-pressed=true]')");
-        assert_eq!(step(&mut page), 60, "{}", lab.id);
-        assert_eq!(picture(&mut page), before, "{}", lab.id);
+        assert_eq!(current_step(&mut page), 60, "{}", lab.id);
+        assert_eq!(diagram_svg(&mut page), before, "{}", lab.id);
         page.finish();
     }
 }
 
 #[test]
-fn a_tool_does_its_work_on_what_is_touched_next() {
+fn fault_tool_applies_to_next_click() {
     let lab = LABS[0];
     let mut page = open_at(lab, 60, View::DESKTOP);
-    let (node, at) = a_server(&mut page);
+    let (node, at) = first_server(&mut page);
     page.click(".faults [data-key=P]");
     page.wait_for("document.querySelector('.stage').dataset.tool === 'freeze'");
     page.click_at(at.0, at.1);
-    wait_for_address(&mut page, &format!("pause.{node}"), true);
+    wait_for_url(&mut page, &format!("pause.{node}"), true);
     page.wait_for("!document.querySelector('.stage').dataset.tool");
     page.key("d");
     page.wait_for("document.querySelector('.stage').dataset.tool === 'drop'");
@@ -100,50 +102,55 @@ fn a_tool_does_its_work_on_what_is_touched_next() {
 }
 
 #[test]
-fn a_line_across_the_stage_cuts_and_healing_mends() {
+fn dragged_line_partitions_until_healed() {
     for lab in LABS {
         let mut page = open_at(lab, 60, View::DESKTOP);
-        let (from, to, left) = line_between(&mut page);
+        let (from, to, left) = partition_line(&mut page);
         page.key("x");
         page.wait_for("document.querySelector('.stage').dataset.tool === 'cut'");
         page.drag(from, to);
-        wait_for_address(&mut page, "cut.", true);
+        wait_for_url(&mut page, "cut.", true);
         page.wait_for("!document.querySelector('.stage').dataset.tool");
-        let cut = native_run(&mut page);
-        let all: Vec<NodeId> = cut.world().nodes().map(|node| node.id).collect();
+        let partitioned = native_session(&mut page);
+        let all: Vec<NodeId> = partitioned.world().nodes().map(|node| node.id).collect();
         for &a in &all {
             for &b in &all {
-                let wanted = left.contains(&a) != left.contains(&b);
-                assert_eq!(cut.world().is_cut(a, b), wanted, "{}: {a} to {b}, left are {left:?}", lab.id);
+                let expected = left.contains(&a) != left.contains(&b);
+                assert_eq!(
+                    partitioned.world().is_partitioned(a, b),
+                    expected,
+                    "{}: link {a} to {b}, left side {left:?}",
+                    lab.id
+                );
             }
         }
         page.click(".faults [aria-keyshortcuts=H]");
-        wait_for_address(&mut page, "heal", true);
+        wait_for_url(&mut page, "heal", true);
         page.wait_for("document.querySelector('.faults [aria-keyshortcuts=H]').disabled");
-        assert!(native_run(&mut page).world().cuts().is_empty());
+        assert!(native_session(&mut page).world().partitions().is_empty());
         page.finish();
     }
 }
 
-/// A line from above to below through the widest gap between nodes, and the nodes left of it.
-fn line_between(page: &mut Page) -> (Place, Place, Vec<NodeId>) {
-    let mut nodes = node_places(page);
+/// Returns the endpoints of a vertical line through the widest gap between nodes, and the nodes to its left.
+fn partition_line(page: &mut Page) -> (Point, Point, Vec<NodeId>) {
+    let mut nodes = node_positions(page);
     nodes.sort_by(|a, b| a.1.0.total_cmp(&b.1.0));
-    let width = |pair: &[(NodeId, Place)]| pair[1].1.0 - pair[0].1.0;
+    let width = |pair: &[(NodeId, Point)]| pair[1].1.0 - pair[0].1.0;
     let widest = nodes.windows(2).max_by(|a, b| width(a).total_cmp(&width(b))).unwrap();
-    assert!(width(widest) > 4.0, "all nodes stand above each other: {nodes:?}");
+    assert!(width(widest) > 4.0, "no horizontal gap between nodes: {nodes:?}");
     let x = (widest[0].1.0 + widest[1].1.0) / 2.0;
     let span = page.eval(
         "(() => { const box = document.querySelector('.stage-canvas').getBoundingClientRect();
             return [box.y + box.height * 0.3, box.y + box.height * 0.7]; })()",
     );
-    let end = |place: usize| (x, span[place].as_f64().unwrap());
+    let end = |index: usize| (x, span[index].as_f64().unwrap());
     let left = nodes.iter().filter(|(_, at)| at.0 < x).map(|(node, _)| *node).collect();
     (end(0), end(1), left)
 }
 
 #[test]
-fn a_line_beside_all_nodes_cuts_nothing_and_says_so() {
+fn line_that_separates_no_nodes_shows_notice() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("x");
     page.wait_for("document.querySelector('.stage').dataset.tool === 'cut'");
@@ -154,35 +161,47 @@ fn a_line_beside_all_nodes_cuts_nothing_and_says_so() {
     let (x, y) = (corner[0].as_f64().unwrap(), corner[1].as_f64().unwrap());
     page.drag((x + 4.0, y - 60.0), (x + 4.0, y + 60.0));
     page.wait_for("document.querySelector('.notice')");
-    assert!(!words(&mut page, ".notice span").is_empty());
+    assert!(!text_content(&mut page, ".notice span").is_empty());
     page.click(".notice button");
     page.wait_for("!document.querySelector('.notice')");
     page.finish();
 }
 
 #[test]
-fn a_message_in_flight_is_looked_at_and_dropped() {
+fn in_flight_message_can_be_inspected_and_dropped() {
     for lab in LABS {
         let mut page = open_at(lab, 20, View::DESKTOP);
-        let (number, at) = a_free_message(&mut page);
+        let (message_id, at) = step_to_clickable_message(&mut page);
         page.click_at(at.0, at.1);
         page.wait_for(&format!(
-            "document.querySelector('[data-item=message-{number}]').getAttribute('aria-pressed') === 'true'"
+            "document.querySelector('[data-item=message-{message_id}]').getAttribute('aria-pressed') === 'true'"
         ));
-        assert!(words(&mut page, ".ins .who span").contains(" → "), "{}: from where to where", lab.id);
-        assert!(!words(&mut page, ".ins .who b").is_empty(), "{}: the message has a name", lab.id);
+        assert!(
+            text_content(&mut page, ".ins .who span").contains(" → "),
+            "{}: sender and receiver missing",
+            lab.id
+        );
+        assert!(!text_content(&mut page, ".ins .who b").is_empty(), "{}: message name missing", lab.id);
 
         page.click(".ins .deeds button.fault[aria-keyshortcuts=D]");
-        wait_for_address(&mut page, "drop.", true);
+        wait_for_url(&mut page, "drop.", true);
         page.wait_for("document.querySelector('.log li.hurt.now')");
-        let run = native_run(&mut page);
+        let run = native_session(&mut page);
         let row = run.rows(run.step(), run.step(), Lang::En).pop().unwrap();
-        assert_eq!(words(&mut page, ".log li.hurt.now .m"), row.words, "{}", lab.id);
-        assert!(!targets(&mut page).contains_key(&format!("message-{number}")), "{}: it is gone", lab.id);
+        assert_eq!(text_content(&mut page, ".log li.hurt.now .m"), row.description, "{}", lab.id);
+        assert!(
+            !click_targets(&mut page).contains_key(&format!("message-{message_id}")),
+            "{}: the message should be gone",
+            lab.id
+        );
 
         page.key("u");
-        wait_for_address(&mut page, "drop.", false);
-        assert!(targets(&mut page).contains_key(&format!("message-{number}")), "{}: it is back", lab.id);
+        wait_for_url(&mut page, "drop.", false);
+        assert!(
+            click_targets(&mut page).contains_key(&format!("message-{message_id}")),
+            "{}: undo should restore the message",
+            lab.id
+        );
         page.finish();
     }
 }

@@ -1,16 +1,17 @@
-//! The home page: finding a lab, opening one, and bringing a run along.
+//! The home page: searching for labs, opening them and importing a run.
 
-use faultscope_labs::{LABS, Lang};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::LABS;
 
 use super::harness::{Page, View};
-use super::reader::{fact, step, text_at, wait_for_lab, words};
+use super::lab_page::{app_data, current_step, spec_at_step, text_content, wait_for_lab};
 
 #[test]
-fn the_search_leaves_what_was_looked_for() {
+fn search_filters_labs() {
     let mut page = Page::open("", View::DESKTOP);
-    let all = LABS.len();
-    page.wait_for(&format!("document.querySelectorAll('a.plate').length === {all}"));
-    let mut found = Vec::new();
+    let lab_count = LABS.len();
+    page.wait_for(&format!("document.querySelectorAll('a.plate').length === {lab_count}"));
+    let mut match_counts = Vec::new();
     for lab in LABS {
         let title = lab.title.get(Lang::En);
         search(&mut page, title);
@@ -20,13 +21,16 @@ fn the_search_leaves_what_was_looked_for() {
             page.eval("[...document.querySelectorAll('a.plate')].map(it => it.hash.slice(1).split(':')[0])");
         let ids: Vec<String> = serde_json::from_value(ids).unwrap();
         assert!(ids.iter().any(|id| id == lab.id), "{title} finds {ids:?}");
-        found.push(ids.len());
+        match_counts.push(ids.len());
     }
-    assert!(found.iter().any(|&count| count < all), "a title leaves fewer labs: {found:?}");
+    assert!(
+        match_counts.iter().any(|&count| count < lab_count),
+        "some title should filter out labs: {match_counts:?}"
+    );
     search(&mut page, "no lab is called like this");
     page.wait_for("document.querySelectorAll('a.plate').length === 0");
     page.click(".none button");
-    page.wait_for(&format!("document.querySelectorAll('a.plate').length === {all}"));
+    page.wait_for(&format!("document.querySelectorAll('a.plate').length === {lab_count}"));
     assert_eq!(page.eval("document.querySelector('#find').value"), "");
     page.finish();
 }
@@ -38,13 +42,13 @@ fn search(page: &mut Page, text: &str) {
 }
 
 #[test]
-fn a_card_opens_its_lab_and_the_way_back_leads_home() {
+fn card_opens_lab_and_logo_returns_home() {
     let mut page = Page::open("", View::DESKTOP);
     for lab in LABS {
         page.click(&format!("a.plate[href^='#{}:']", lab.id));
         wait_for_lab(&mut page, lab.id);
-        assert_eq!(fact(&mut page, "variant"), lab.variants[0].about().id);
-        assert_eq!(words(&mut page, ".top h1"), lab.title.get(Lang::En));
+        assert_eq!(app_data(&mut page, "variant"), lab.variants[0].info().id);
+        assert_eq!(text_content(&mut page, ".top h1"), lab.title.get(Lang::En));
         page.click(".brand");
         page.wait_for("document.querySelector('.app.at-home a.plate')");
     }
@@ -54,23 +58,23 @@ fn a_card_opens_its_lab_and_the_way_back_leads_home() {
 }
 
 #[test]
-fn a_run_is_opened_from_its_text_and_from_its_link() {
+fn run_opens_from_spec_or_link() {
     for lab in LABS {
-        let text = text_at(lab, 33);
-        for given in [text.clone(), format!("https://example.org/course/#{text}")] {
+        let text = spec_at_step(lab, 33);
+        for input in [text.clone(), format!("https://example.org/course/#{text}")] {
             let mut page = Page::open("", View::DESKTOP);
             page.click("#open-run");
-            page.type_text(&given);
+            page.type_text(&input);
             page.click(".open-run button[type=submit]");
             wait_for_lab(&mut page, lab.id);
-            assert_eq!(step(&mut page), 33, "{given}");
+            assert_eq!(current_step(&mut page), 33, "{input}");
             page.finish();
         }
     }
 }
 
 #[test]
-fn a_text_that_is_no_run_is_refused_in_its_place() {
+fn invalid_run_spec_shows_inline_error() {
     let mut page = Page::open("", View::DESKTOP);
     page.click("#open-run");
     page.key("Enter");

@@ -1,26 +1,26 @@
-//! The keyboard alone: from the home page into a lab, through a run, to a node and what can be done to it.
+//! Keyboard-only use: opening a lab, playing a run and acting on a node.
 
 use faultscope_labs::LABS;
 
 use super::harness::{Page, View};
-use super::reader::{picture, wait_for_focus, wait_for_lab, wait_until_hatched};
+use super::lab_page::{diagram_svg, wait_for_focus, wait_for_lab, wait_until_hatched};
 
-/// The most presses of the tab key to reach anything on a page.
-const TABS_MAX: usize = 150;
+/// Upper bound on the Tab presses needed to reach any element.
+const MAX_TAB_PRESSES: usize = 150;
 
-/// Presses the tab key until the element with the focus fits.
+/// Presses Tab until the focused element matches `selector`.
 fn tab_to(page: &mut Page, selector: &str) {
-    for _ in 0..TABS_MAX {
+    for _ in 0..MAX_TAB_PRESSES {
         page.key("Tab");
         if page.eval(&format!("document.activeElement?.matches({selector:?}) ?? false")) == true {
             return;
         }
     }
-    panic!("{selector} takes no focus within {TABS_MAX} presses of the tab key")
+    panic!("{selector} was not focused after {MAX_TAB_PRESSES} Tab presses")
 }
 
 #[test]
-fn a_lab_is_used_without_a_mouse() {
+fn lab_is_usable_without_mouse() {
     for lab in LABS {
         let mut page = Page::open("", View::DESKTOP);
         tab_to(&mut page, &format!("a.plate[href^='#{}:']", lab.id));
@@ -34,8 +34,8 @@ fn a_lab_is_used_without_a_mouse() {
         page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
 
         tab_to(&mut page, "[data-item=n1]");
-        let ring = page.eval("getComputedStyle(document.activeElement).outlineStyle");
-        assert_ne!(ring, "none", "{}: the focus can be seen", lab.id);
+        let outline = page.eval("getComputedStyle(document.activeElement).outlineStyle");
+        assert_ne!(outline, "none", "{}: focus should be visible", lab.id);
         page.key("Enter");
         page.wait_for("document.querySelector('.sheet.actions')?.contains(document.activeElement)");
         let crash = ".sheet.actions .deeds button.fault[aria-keyshortcuts=C]";
@@ -50,11 +50,11 @@ fn a_lab_is_used_without_a_mouse() {
 }
 
 #[test]
-fn nodes_are_picked_and_tools_taken_by_key() {
+fn keys_select_and_deselect_nodes() {
     let lab = LABS[0];
-    let mut page = Page::open(&format!("#{}", super::reader::text_at(lab, 40)), View::DESKTOP);
+    let mut page = Page::open(&format!("#{}", super::lab_page::spec_at_step(lab, 40)), View::DESKTOP);
     wait_for_lab(&mut page, lab.id);
-    let before = picture(&mut page);
+    let before = diagram_svg(&mut page);
     page.key("n");
     page.wait_for("document.querySelector('.stage-list [aria-pressed=true]')?.dataset.item === 'n1'");
     page.key("n");
@@ -63,6 +63,6 @@ fn nodes_are_picked_and_tools_taken_by_key() {
     page.wait_for("document.querySelector('.stage-list [aria-pressed=true]')?.dataset.item === 'n1'");
     page.key("Escape");
     page.wait_for("!document.querySelector('.stage-list [aria-pressed=true]')");
-    assert_eq!(picture(&mut page), before, "what was picked up is put down");
+    assert_eq!(diagram_svg(&mut page), before, "Escape should clear the selection");
     page.finish();
 }

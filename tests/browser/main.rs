@@ -1,44 +1,44 @@
 //! End-to-end tests of the built site in a real browser: `cargo xtask test dist chromium browser`.
 //!
-//! Each test opens a [`harness::Page`], acts on it as a reader would, and ends with [`harness::Page::finish`], which
-//! fails on any console error, failed request, or request to another host. No test is skipped: where there is no
-//! browser or no `dist/`, the tests fail and say what is missing.
-#![allow(clippy::unwrap_used, reason = "a test fails where it finds nothing")]
+//! Each test opens a [`harness::Page`], simulates user input and ends with [`harness::Page::finish`], which
+//! fails on any console error, failed request or cross-origin request. Tests are never skipped: without a
+//! browser or `dist/` they fail and name what is missing.
+#![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
 
+mod accessibility;
 mod axe;
 mod compare;
-mod copies;
+mod diagram;
 mod embed;
 mod experiments;
+mod explain;
 mod exports;
 mod faults;
 mod fingerprints;
 mod harness;
-mod hearing;
 mod home;
-mod hostile;
 mod keyboard;
-mod looks;
-mod machine;
-mod meeting;
+mod lab_page;
+mod lazy_loading;
+mod legend;
+mod lessons;
+mod malformed_links;
 mod memory;
+mod missing_browser_features;
 mod offline;
+mod onboarding;
 mod panels;
-mod parts;
 mod phone;
-mod reach;
-mod reader;
-mod refused;
+mod playback;
 mod requests;
-mod room;
+mod responsive;
+mod screen_reader;
 mod selftest;
 mod sheets;
 mod shell;
-mod signs;
 mod single_file;
+mod site_fixtures;
+mod smoke;
 mod spacetime;
 mod speed;
-mod stage;
-mod stories;
-mod time;
-mod whys;
+mod time_travel;

@@ -1,4 +1,4 @@
-//! After the first visit the page works without a network, and a reader never has files of two versions.
+//! The service worker: the site works offline after the first visit, and never mixes files from two versions.
 
 use std::fs;
 use std::path::Path;
@@ -6,31 +6,33 @@ use std::path::Path;
 use faultscope_labs::LABS;
 use serde_json::json;
 
-use super::copies::Folder;
 use super::harness::{Page, Site, View};
-use super::reader::wait_for_lab;
+use super::lab_page::wait_for_lab;
+use super::site_fixtures::TempDir;
 
-/// True once a service worker has kept everything and serves this page's files.
-const KEPT: &str = "navigator.serviceWorker.getRegistration().then(it => it?.active?.state === 'activated' && !it.installing)";
+/// An expression that resolves to true once the service worker has cached the site and is active.
+const IS_CACHED_JS: &str = "navigator.serviceWorker.getRegistration().then(it => it?.active?.state === 'activated' && !it.installing)";
 
 #[track_caller]
-fn wait_until_kept(page: &mut Page) {
-    page.wait_for(&format!("(window.kept ||= false, {KEPT}.then(it => window.kept = it), window.kept)"));
+fn wait_until_cached(page: &mut Page) {
+    page.wait_for(&format!(
+        "(window.kept ||= false, {IS_CACHED_JS}.then(it => window.kept = it), window.kept)"
+    ));
 }
 
 fn reload(page: &mut Page) {
     page.eval("window.isBefore = true, setTimeout(() => location.reload()), true");
     page.wait_for("window.isBefore === undefined");
-    page.wait_for_program();
+    page.wait_for_app();
 }
 
 #[test]
-fn home_a_lab_and_a_story_work_without_a_network() {
-    let lab = LABS.iter().find(|lab| !lab.stories.is_empty()).unwrap();
-    let folder = Folder::of_site();
-    let site = Site::of(folder.path().to_owned());
-    let mut page = Page::open_kept(&site, "", View::DESKTOP);
-    wait_until_kept(&mut page);
+fn home_lab_and_lesson_work_offline() {
+    let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
+    let folder = TempDir::with_site_copy();
+    let site = Site::serve(folder.path().to_owned());
+    let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);
+    wait_until_cached(&mut page);
     let url = site.url();
     drop(site);
     page.wait_for("fetch('./icon.svg', { cache: 'reload' }).then(() => { window.isThere = true }, () => { window.isThere = false }), window.isThere !== undefined");
@@ -38,41 +40,42 @@ fn home_a_lab_and_a_story_work_without_a_network() {
     reload(&mut page);
     page.wait_for("document.querySelectorAll('.home .plate[data-lab]').length > 2");
     assert!(page.eval("navigator.serviceWorker.controller !== null").as_bool().unwrap());
-    page.go_to(&format!("{url}?again#{}:{}", lab.id, lab.variants[0].about().id));
-    page.wait_for_program();
+    page.navigate(&format!("{url}?again#{}:{}", lab.id, lab.variants[0].info().id));
+    page.wait_for_app();
     wait_for_lab(&mut page, lab.id);
     page.click(".stories button");
     page.wait_for("document.querySelector('.tale .steps')");
-    let answer =
-        page.eval(&format!("faultscope_ask('fingerprint {}:{} 50')", lab.id, lab.variants[0].about().id));
+    let response =
+        page.eval(&format!("faultscope_ask('fingerprint {}:{} 50')", lab.id, lab.variants[0].info().id));
     assert!(
-        answer.as_str().is_some_and(|answer| answer.starts_with("50 ")),
-        "the worker starts as well: {answer}"
+        response.as_str().is_some_and(|response| response.starts_with("50 ")),
+        "the worker should start offline: {response}"
     );
-    drop(page.close()); // What cannot be reached is told on the console, and so it should be.
+    drop(page.close()); // Network errors are expected while offline.
 }
 
-/// Makes another version of a site, as a build would: one story says more, and the list of files tells it.
-fn publish(folder: &Path, page: &mut Page) -> String {
-    let story = "stories/raft.json";
-    let text = fs::read_to_string(folder.join(story)).unwrap().replacen("  en: ", "  en: Newer. ", 1);
-    fs::write(folder.join(story), &text).unwrap();
+/// Simulates a new release: edits a lesson and the home page, and updates the cache manifest. Returns the new
+/// lesson file.
+fn publish_update(folder: &Path, page: &mut Page) -> String {
+    let lesson = "lessons/raft.json";
+    let text = fs::read_to_string(folder.join(lesson)).unwrap().replacen("  en: ", "  en: Newer. ", 1);
+    fs::write(folder.join(lesson), &text).unwrap();
     let index = fs::read_to_string(folder.join("index.html")).unwrap();
     let index = index.replace(
         "<meta name=\"description\"",
         "<meta name=\"newer\" content=\"yes\">\n<meta name=\"description\"",
     );
     fs::write(folder.join("index.html"), &index).unwrap();
-    let mut list = fs::read_to_string(folder.join("offline.js")).unwrap();
-    for (name, text) in [(format!("./{story}"), &text), ("./".to_owned(), &index)] {
+    let mut manifest = fs::read_to_string(folder.join("offline.js")).unwrap();
+    for (name, text) in [(format!("./{lesson}"), &text), ("./".to_owned(), &index)] {
         let digest = digest(page, text);
-        let start = list.find(&format!("[\"{name}\",\"")).unwrap() + name.len() + 5;
-        let end = start + list[start..].find('"').unwrap();
-        list.replace_range(start..end, &digest);
+        let start = manifest.find(&format!("[\"{name}\",\"")).unwrap() + name.len() + 5;
+        let end = start + manifest[start..].find('"').unwrap();
+        manifest.replace_range(start..end, &digest);
     }
-    let start = list.find("\"version\":\"").unwrap() + "\"version\":\"".len();
-    list.replace_range(start..start + 16, "AnotherVersion..");
-    fs::write(folder.join("offline.js"), list).unwrap();
+    let start = manifest.find("\"version\":\"").unwrap() + "\"version\":\"".len();
+    manifest.replace_range(start..start + 16, "AnotherVersion..");
+    fs::write(folder.join("offline.js"), manifest).unwrap();
     text
 }
 
@@ -85,67 +88,63 @@ fn digest(page: &mut Page, text: &str) -> String {
     digest.as_str().unwrap().to_owned()
 }
 
-/// Whether the page and a story that it is given are of the newer version.
-fn versions(page: &mut Page) -> (bool, bool) {
+/// Returns whether the page and a fetched lesson, respectively, come from the new version.
+fn is_updated(page: &mut Page) -> (bool, bool) {
     let newer = page.eval("Boolean(document.querySelector('meta[name=newer]'))").as_bool().unwrap();
-    let story = page.eval("fetch('stories/raft.json').then(it => it.text())");
-    (newer, story.as_str().unwrap().contains("Newer. "))
+    let lesson = page.eval("fetch('lessons/raft.json').then(it => it.text())");
+    (newer, lesson.as_str().unwrap().contains("Newer. "))
 }
 
 #[test]
-fn a_newer_version_comes_as_a_whole_and_when_nobody_uses_the_older_one() {
-    let folder = Folder::of_site();
-    let site = Site::of(folder.path().to_owned());
-    let mut page = Page::open_kept(&site, "", View::DESKTOP);
-    // A service worker that somebody looks into stays busy, and nothing takes over from it.
+fn update_applies_atomically_after_old_tabs_close() {
+    let folder = TempDir::with_site_copy();
+    let site = Site::serve(folder.path().to_owned());
+    let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);
+    // A service worker with DevTools attached stays busy and cannot be replaced.
     page.call("Target.setAutoAttach", json!({ "autoAttach": false, "waitForDebuggerOnStart": false }));
-    wait_until_kept(&mut page);
+    wait_until_cached(&mut page);
     reload(&mut page);
-    assert_eq!(versions(&mut page), (false, false));
+    assert_eq!(is_updated(&mut page), (false, false));
 
-    publish(folder.path(), &mut page);
+    publish_update(folder.path(), &mut page);
     assert_eq!(
-        versions(&mut page),
+        is_updated(&mut page),
         (false, false),
-        "the host has a newer story, and this page does not see it"
+        "the open page should not see the server's newer lesson"
     );
     page.eval("navigator.serviceWorker.getRegistration().then(it => it.update()).then(() => true)");
     page.wait_for("(navigator.serviceWorker.getRegistration().then(it => { window.waits = Boolean(it.waiting) }), window.waits)");
-    assert_eq!(versions(&mut page), (false, false), "it is fetched aside");
+    assert_eq!(is_updated(&mut page), (false, false), "the update should wait in the background");
 
-    // Another page of the older version is open: all stay with it.
+    // While another tab uses the old version, every tab stays on it.
     page.eval("window.other = open('./', 'other'), true");
     page.wait_for("other.document.querySelector('.home .plate[data-lab]')");
     reload(&mut page);
     page.eval("window.other = open('', 'other'), true");
-    assert_eq!(
-        versions(&mut page),
-        (false, false),
-        "an open page keeps its version, and so does one beside it"
-    );
+    assert_eq!(is_updated(&mut page), (false, false), "both tabs should stay on the old version");
     page.eval("window.other.close(), true");
     page.wait_for("window.other.closed");
 
     reload(&mut page);
     page.wait_for("(navigator.serviceWorker.getRegistration().then(it => { window.waits = Boolean(it.waiting) }), window.waits === false)");
     page.wait_for("document.querySelector('meta[name=newer]')");
-    page.wait_for_program();
-    assert_eq!(versions(&mut page), (true, true), "the newer version, and nothing of the older one");
-    let kept = page.eval("caches.keys().then(names => names.length)");
-    assert_eq!(kept, 1, "the older version is gone");
-    // The browser tells the end of the older service worker in these words.
-    let faults = page.close();
-    assert!(faults.iter().all(|fault| fault == "the page crashed"), "{faults:?}");
+    page.wait_for_app();
+    assert_eq!(is_updated(&mut page), (true, true), "all files should come from the new version");
+    let cache_count = page.eval("caches.keys().then(names => names.length)");
+    assert_eq!(cache_count, 1, "the old cache should be deleted");
+    // Chromium reports the old service worker's termination as a crash.
+    let errors = page.close();
+    assert!(errors.iter().all(|error| error == "the page crashed"), "{errors:?}");
 }
 
 #[test]
-fn a_host_in_the_middle_of_an_update_is_not_kept() {
-    let folder = Folder::of_site();
-    let site = Site::of(folder.path().to_owned());
-    // The list is of one version, a story of another.
-    fs::write(folder.path().join("stories/raft.json"), "another").unwrap();
-    let mut page = Page::open_kept(&site, "", View::DESKTOP);
-    let end = page.eval(
+fn partially_deployed_site_is_not_cached() {
+    let folder = TempDir::with_site_copy();
+    let site = Site::serve(folder.path().to_owned());
+    // Make one file disagree with its digest in the manifest.
+    fs::write(folder.path().join("lessons/raft.json"), "another").unwrap();
+    let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);
+    let final_state = page.eval(
         "navigator.serviceWorker.register('./offline.js').then(it => new Promise(ended => {
             const worker = it.installing ?? it.waiting ?? it.active;
             if (!worker) return ended('redundant');
@@ -154,7 +153,7 @@ fn a_host_in_the_middle_of_an_update_is_not_kept() {
             look();
         }))",
     );
-    assert_eq!(end, "redundant", "half a version is none");
+    assert_eq!(final_state, "redundant", "installation should fail");
     assert_eq!(page.eval("caches.keys().then(names => names.length)"), 0);
-    drop(page.close()); // The refusal is told on the console.
+    drop(page.close()); // The failed installation causes an expected console error.
 }

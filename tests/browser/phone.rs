@@ -1,11 +1,11 @@
-//! A lab in the hand: tabs, fingers, the card of actions; and the page is never wider than the window.
+//! The phone layout: tabs, touch input, the action sheet and horizontal overflow.
 
 use faultscope_labs::LABS;
 
 use super::harness::{Page, View};
-use super::reader::{
-    a_server, fact, now_us, open_at, overhang, step, wait_for_address, wait_for_step, wait_until_hatched,
-    words,
+use super::lab_page::{
+    app_data, current_step, first_server, horizontal_overflow, now_us, open_at, text_content, wait_for_step,
+    wait_for_url, wait_until_hatched,
 };
 
 #[test]
@@ -23,15 +23,15 @@ fn every_tab_opens_its_panel_and_fits() {
             page.wait_for(&format!(
                 "document.querySelector('#panel').getAttribute('aria-labelledby') === '{tab}'"
             ));
-            assert!(!words(&mut page, "#panel").is_empty(), "{}: {tab} is empty", lab.id);
-            assert!(overhang(&mut page) <= 0, "{}: {tab} is wider than the phone", lab.id);
+            assert!(!text_content(&mut page, "#panel").is_empty(), "{}: {tab} is empty", lab.id);
+            assert!(horizontal_overflow(&mut page) <= 0, "{}: {tab} is wider than the phone", lab.id);
         }
         page.finish();
     }
 }
 
 #[test]
-fn a_finger_steps_plays_and_scrubs() {
+fn touch_steps_plays_and_scrubs() {
     let lab = LABS[0];
     let mut page = open_at(lab, 60, View::PHONE);
     page.tap(".dock .forward");
@@ -44,37 +44,37 @@ fn a_finger_steps_plays_and_scrubs() {
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
 
     let before = now_us(&mut page);
-    let strip = page.eval(
+    let timeline = page.eval(
         "(() => { const box = document.querySelector('.timeline').getBoundingClientRect();
             return [box.x + box.width * 0.1, box.x + box.width * 0.6, box.y + box.height / 2]; })()",
     );
-    let at = |place: usize| strip[place].as_f64().unwrap();
+    let at = |index: usize| timeline[index].as_f64().unwrap();
     page.swipe((at(0), at(2)), (at(1), at(2)));
     page.wait_for(&format!("Number(document.querySelector('.app').dataset.nowUs) > {before}"));
     page.finish();
 }
 
 #[test]
-fn a_tapped_node_offers_its_actions() {
+fn tapping_node_opens_its_actions() {
     for lab in LABS {
         let mut page = open_at(lab, 60, View::PHONE);
-        let (node, at) = a_server(&mut page);
+        let (node, at) = first_server(&mut page);
         open_actions(&mut page, node, at);
-        assert!(overhang(&mut page) <= 0, "{}: the actions are wider than the phone", lab.id);
-        let title = words(&mut page, ".sheet.actions h2");
+        assert!(horizontal_overflow(&mut page) <= 0, "{}: the actions are wider than the phone", lab.id);
+        let title = text_content(&mut page, ".sheet.actions h2");
         assert!(title.contains(&node.to_string()), "{}: {title}", lab.id);
         page.tap(".sheet.actions .deeds button.fault[aria-keyshortcuts=C]");
         wait_until_hatched(&mut page, node, true);
-        wait_for_address(&mut page, &format!("crash.{node}"), true);
+        wait_for_url(&mut page, &format!("crash.{node}"), true);
         page.tap(".sheet.actions .close");
         page.wait_for("!document.querySelector('.sheet')");
-        assert_eq!(fact(&mut page, "playing"), "false");
+        assert_eq!(app_data(&mut page, "playing"), "false");
         page.finish();
     }
 }
 
-/// Taps a node: what can be done to it stands below the stage, and the node stays in view.
-fn open_actions(page: &mut Page, node: faultscope_labs::NodeId, at: (f64, f64)) {
+/// Taps a node and asserts that its action sheet opens without covering it.
+fn open_actions(page: &mut Page, node: faultscope_core::NodeId, at: (f64, f64)) {
     page.tap_at(at.0, at.1);
     page.wait_for(&format!(
         "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'"
@@ -82,44 +82,47 @@ fn open_actions(page: &mut Page, node: faultscope_labs::NodeId, at: (f64, f64)) 
     page.wait_for("document.querySelector('.sheet.actions')");
     page.settle();
     let top = page.eval("document.querySelector('.sheet.actions').getBoundingClientRect().top");
-    assert!(top.as_f64().unwrap() > at.1 + 20.0, "{node} lies under its own card");
+    assert!(top.as_f64().unwrap() > at.1 + 20.0, "{node} is covered by its action sheet");
 }
 
 #[test]
 fn every_sheet_fits_a_phone() {
     let lab = LABS[0];
     let mut page = open_at(lab, 60, View::PHONE);
-    let at = step(&mut page);
-    for (open, sheet) in [
+    let at = current_step(&mut page);
+    for (buttons, sheet) in [
         (&[".vchip"][..], ".variants-sheet"),
         (&[".share"][..], ".sheet"),
         (&[".narrow-acts .face", ".narrow-acts .list .act"][..], ".sheet.settings"),
         (&[".narrow-acts .face", ".narrow-acts .list [aria-keyshortcuts='?']"][..], ".sheet"),
     ] {
-        for button in open {
+        for button in buttons {
             page.tap(button);
         }
         page.wait_for(&format!("document.querySelector({sheet:?})"));
-        assert!(overhang(&mut page) <= 0, "{sheet} behind {open:?} is wider than the phone");
+        assert!(
+            horizontal_overflow(&mut page) <= 0,
+            "{sheet}, opened by {buttons:?}, is wider than the phone"
+        );
         page.tap(".sheet .close");
         page.wait_for("!document.querySelector('.sheet')");
     }
-    assert_eq!(step(&mut page), at);
+    assert_eq!(current_step(&mut page), at);
     page.finish();
 }
 
-/// Paxos has one command that a client takes, or a proposer itself.
+/// Paxos has a command that can be sent either to a client or directly to a proposer.
 #[test]
-fn each_command_can_be_chosen_from_one_line_and_goes_to_who_takes_it() {
+fn command_form_lists_only_eligible_nodes() {
     let mut page = Page::open("#paxos", View::PHONE);
     page.wait_for("document.querySelector('.commands > select')?.checkVisibility()");
-    let takers =
+    let recipients_js =
         "[...document.querySelectorAll('.command .at :is(option, b)')].map(it => it.textContent).join()";
-    page.wait_for(&format!("/^(c\\d,?)+$/.test({takers})"));
+    page.wait_for(&format!("/^(c\\d,?)+$/.test({recipients_js})"));
     page.eval("document.querySelector('.commands > select').focus()");
     page.eval(
         "document.activeElement.selectedIndex = 1, document.activeElement.dispatchEvent(new Event('change'))",
     );
-    page.wait_for(&format!("/^(n\\d,?)+$/.test({takers})"));
+    page.wait_for(&format!("/^(n\\d,?)+$/.test({recipients_js})"));
     page.finish();
 }

@@ -1,37 +1,39 @@
-//! What the site loads, and what it may: every request goes to its own origin, and nothing that it does runs against
-//! its Content-Security-Policy.
+//! Network behaviour: the site makes only same-origin requests and never violates its Content Security
+//! Policy.
 
 use faultscope_labs::LABS;
 
 use super::harness::{Page, Site, View};
-use super::reader::{open_at, wait_for_lab};
+use super::lab_page::{open_at, wait_for_lab};
 
-/// Notes what the policy refuses from now on.
-const NOTE_REFUSALS: &str = "(() => {
+/// A script that records subsequent CSP violations.
+const RECORD_CSP_VIOLATIONS_JS: &str = "(() => {
     window.refused = [];
     addEventListener('securitypolicyviolation', event => refused.push([event.violatedDirective, event.blockedURI, event.sample].join(' ')));
     return true;
 })()";
 
-/// Closes the page: nothing was refused, and every request went home.
+/// Closes the page, asserting that there were no CSP violations or external requests.
 #[track_caller]
-fn assert_at_home(mut page: Page) {
+fn assert_self_contained(mut page: Page) {
     assert_eq!(page.eval("refused"), serde_json::json!([]));
-    let home = Site::built().url();
-    let away: Vec<String> = page
+    let site_url = Site::built().url();
+    let external: Vec<String> = page
         .requests()
         .into_iter()
-        .filter(|url| !["data:", "blob:"].iter().any(|made| url.starts_with(made)) && !url.starts_with(&home))
+        .filter(|url| {
+            !["data:", "blob:"].iter().any(|scheme| url.starts_with(scheme)) && !url.starts_with(&site_url)
+        })
         .collect();
-    assert_eq!(away, [""; 0]);
-    assert!(page.requests().len() >= 4, "the requests are recorded: {:?}", page.requests());
+    assert_eq!(external, [""; 0]);
+    assert!(page.requests().len() >= 4, "requests should be recorded: {:?}", page.requests());
     page.finish();
 }
 
 #[test]
-fn the_page_has_its_policy_and_the_policy_holds() {
+fn csp_is_present_and_enforced() {
     let mut page = Page::open("", View::DESKTOP);
-    page.eval(NOTE_REFUSALS);
+    page.eval(RECORD_CSP_VIOLATIONS_JS);
     let policy = "document.querySelector('meta[http-equiv=Content-Security-Policy]').content";
     let policy = page.eval(policy).as_str().unwrap().to_owned();
     assert!(
@@ -39,7 +41,7 @@ fn the_page_has_its_policy_and_the_policy_holds() {
         "{policy}"
     );
     assert!(!policy.contains("unsafe-inline") && !policy.contains("unsafe-eval'; "), "{policy}");
-    // The check can fail: each of these is refused, and seen.
+    // Confirm that the policy is enforced: both of these must be blocked and reported.
     page.eval(
         "(() => {
             const script = document.createElement('script');
@@ -51,34 +53,34 @@ fn the_page_has_its_policy_and_the_policy_holds() {
     );
     page.wait_for("refused.length === 2");
     assert_eq!(page.eval("window.ran ?? false"), false);
-    let faults = page.close();
-    assert!(faults.iter().any(|fault| fault.contains("Content Security Policy")), "{faults:?}");
+    let errors = page.close();
+    assert!(errors.iter().any(|error| error.contains("Content Security Policy")), "{errors:?}");
 }
 
 #[test]
-fn home_asks_for_one_sheet_one_script_and_its_own_parts_of_the_program() {
-    let mut page = Page::open_where("", View::DESKTOP, "globalThis.requestIdleCallback = () => 0");
-    page.eval(NOTE_REFUSALS);
+fn home_loads_only_its_own_assets() {
+    let mut page = Page::open_with_script("", View::DESKTOP, "globalThis.requestIdleCallback = () => 0");
+    page.eval(RECORD_CSP_VIOLATIONS_JS);
     let requests = page.requests();
-    let of = |end: &str| {
-        let files = requests.iter().filter_map(|url| url.split('?').next()?.strip_suffix(end));
+    let requested_names = |extension: &str| {
+        let files = requests.iter().filter_map(|url| url.split('?').next()?.strip_suffix(extension));
         let mut names: Vec<&str> =
             files.filter_map(|file| file.rsplit('/').next()?.split('-').next()).collect();
         names.sort_unstable();
         names
     };
-    assert_eq!((of(".css").len(), of(".js").len()), (1, 1), "{requests:?}");
-    assert_eq!(of(".wasm"), ["common", "faultscope", "home"], "{requests:?}");
+    assert_eq!((requested_names(".css").len(), requested_names(".js").len()), (1, 1), "{requests:?}");
+    assert_eq!(requested_names(".wasm"), ["common", "faultscope", "home"], "{requests:?}");
     page.eval("scrollTo(0, document.body.scrollHeight), true");
     page.settle();
-    assert_at_home(page);
+    assert_self_contained(page);
 }
 
 #[test]
-fn a_lab_with_everything_that_lies_over_it_stays_at_home() {
+fn labs_and_sheets_make_no_external_requests() {
     for lab in LABS {
         let mut page = open_at(lab, 20, View::DESKTOP);
-        page.eval(NOTE_REFUSALS);
+        page.eval(RECORD_CSP_VIOLATIONS_JS);
         for key in ["?", "f", "g", "r", "s", "e"] {
             page.key(key);
             page.settle();
@@ -94,15 +96,15 @@ fn a_lab_with_everything_that_lies_over_it_stays_at_home() {
             page.wait_for("window.saved");
         }
         page.key("Escape");
-        // The worker: a question, as the search and the experiments ask it.
-        let answer =
-            page.eval(&format!("faultscope_ask('fingerprint {}:{} 50')", lab.id, lab.variants[0].about().id));
-        assert!(answer.is_string(), "{}: {answer}", lab.id);
-        if !lab.stories.is_empty() {
+        // Exercise the worker, as search and experiments do.
+        let response =
+            page.eval(&format!("faultscope_ask('fingerprint {}:{} 50')", lab.id, lab.variants[0].info().id));
+        assert!(response.is_string(), "{}: {response}", lab.id);
+        if !lab.lessons.is_empty() {
             page.click(".stories button");
             page.wait_for("document.querySelector('.tale .steps')");
             wait_for_lab(&mut page, lab.id);
         }
-        assert_at_home(page);
+        assert_self_contained(page);
     }
 }

@@ -1,40 +1,47 @@
-//! What lies over and above the lab page: settings, variants, language, colours, the keys, sharing.
+//! The lab page's sheets and top bar: settings, variants, language, theme, shortcut help and sharing.
 
-use faultscope_labs::{LABS, Lang, Standing};
+use faultscope_framework::lab::Correctness;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::LABS;
 
 use super::harness::{Page, View};
-use super::reader::{
-    native_run, open_at, picture, step, text_at, wait_for_address, wait_for_focus, wait_for_lab, words,
-    write_over,
+use super::lab_page::{
+    current_step, diagram_svg, fill_and_submit, native_session, open_at, spec_at_step, text_content,
+    wait_for_focus, wait_for_lab, wait_for_url,
 };
 
 #[test]
-fn a_setting_that_does_not_fit_says_so_and_one_that_does_is_in_the_address() {
+fn settings_are_validated_and_stored_in_url() {
     for lab in LABS {
         let mut page = open_at(lab, 20, View::DESKTOP);
         page.click(".wide-acts .act:not(.small)");
         page.wait_for("document.querySelector('.sheet.settings')");
-        wait_for_address(&mut page, "psettings", true);
-        let asked: String = page.eval("location.hash").as_str().unwrap().to_owned();
+        wait_for_url(&mut page, "psettings", true);
+        let initial_hash: String = page.eval("location.hash").as_str().unwrap().to_owned();
 
-        write_over(&mut page, "#set-loss_ppm", "much");
+        fill_and_submit(&mut page, "#set-loss_ppm", "much");
         page.wait_for("document.querySelector('.setting.wrong [role=alert]')");
-        let told = words(&mut page, ".setting.wrong [role=alert]");
-        assert!(told.contains("from 0 to 100 %"), "{}: {told}", lab.id);
-        assert_eq!(page.eval("location.hash"), asked.as_str(), "{}: a wrong value changes nothing", lab.id);
-        write_over(&mut page, "#set-loss_ppm", "250");
+        let actual = text_content(&mut page, ".setting.wrong [role=alert]");
+        assert!(actual.contains("from 0 to 100 %"), "{}: {actual}", lab.id);
+        assert_eq!(
+            page.eval("location.hash"),
+            initial_hash.as_str(),
+            "{}: an invalid value should not change the URL",
+            lab.id
+        );
+        fill_and_submit(&mut page, "#set-loss_ppm", "250");
         page.wait_for("document.querySelector('#set-loss_ppm').getAttribute('aria-invalid') === 'true'");
 
-        write_over(&mut page, "#set-loss_ppm", "2.5");
-        wait_for_address(&mut page, "loss_ppm=25000", true);
+        fill_and_submit(&mut page, "#set-loss_ppm", "2.5");
+        wait_for_url(&mut page, "loss_ppm=25000", true);
         page.wait_for("!document.querySelector('.setting.wrong')");
-        assert_eq!(native_run(&mut page).settings().number("loss_ppm"), 25_000, "{}", lab.id);
+        assert_eq!(native_session(&mut page).settings().number("loss_ppm"), 25_000, "{}", lab.id);
 
-        write_over(&mut page, "#set-seed", "x");
+        fill_and_submit(&mut page, "#set-seed", "x");
         page.wait_for("document.querySelector('#set-seed-help[role=alert]')");
-        write_over(&mut page, "#set-seed", "99");
-        wait_for_address(&mut page, ";s99", true);
-        assert_eq!(native_run(&mut page).seed(), 99, "{}", lab.id);
+        fill_and_submit(&mut page, "#set-seed", "99");
+        wait_for_url(&mut page, ";s99", true);
+        assert_eq!(native_session(&mut page).seed(), 99, "{}", lab.id);
         page.click(".sheet .close");
         page.wait_for("!document.querySelector('.sheet')");
         page.finish();
@@ -42,30 +49,30 @@ fn a_setting_that_does_not_fit_says_so_and_one_that_does_is_in_the_address() {
 }
 
 #[test]
-fn the_way_back_leads_to_the_run_before_a_setting() {
+fn browser_back_reverts_setting() {
     let lab = LABS[0];
     let mut page = open_at(lab, 20, View::DESKTOP);
     page.click(".wide-acts .act:not(.small)");
-    write_over(&mut page, "#set-seed", "99");
-    wait_for_address(&mut page, ";s99", true);
+    fill_and_submit(&mut page, "#set-seed", "99");
+    wait_for_url(&mut page, ";s99", true);
     page.eval("history.back(), true");
-    wait_for_address(&mut page, ";s7", true);
+    wait_for_url(&mut page, ";s7", true);
     page.wait_for("document.querySelector('#set-seed').value === '7'");
-    assert_eq!(step(&mut page), 20);
+    assert_eq!(current_step(&mut page), 20);
     page.finish();
 }
 
-/// A real product's name leads to a run with its settings, and what stands below it to the experiment that has its figure.
+/// A product's name links to a run with its settings, and the button below opens the related experiment.
 #[test]
-fn a_product_is_a_run_and_an_experiment() {
-    let lab = LABS.iter().find(|lab| !lab.products.is_empty()).expect("a lab with products");
+fn product_links_to_run_and_experiment() {
+    let lab = LABS.iter().find(|lab| !lab.products.is_empty()).expect("some lab should list products");
     let product = &lab.products[0];
     let mut page = open_at(lab, 20, View::DESKTOP);
     page.click(".products summary");
-    click_by_words(&mut page, ".products a", product.name);
-    let (key, value) = product.settings().next().expect("a setting");
-    wait_for_address(&mut page, &format!("{key}={value}"), true);
-    let settings = native_run(&mut page).settings().clone();
+    click_by_label(&mut page, ".products a", product.name);
+    let (key, value) = product.settings().next().expect("the product should have a setting");
+    wait_for_url(&mut page, &format!("{key}={value}"), true);
+    let settings = native_session(&mut page).settings().clone();
     for (key, value) in product.settings() {
         assert_eq!(settings.get(key).map(|set| set.to_string()).as_deref(), Some(value), "{key}");
     }
@@ -78,22 +85,22 @@ fn a_product_is_a_run_and_an_experiment() {
 fn every_variant_can_be_chosen() {
     for lab in LABS {
         let mut page = open_at(lab, 20, View::DESKTOP);
-        // The last ones first: the one on screen is chosen again at the end.
-        for about in lab.variants.iter().rev().map(|variant| variant.about()) {
+        // Iterate in reverse so that selecting the initial variant is also a change.
+        for about in lab.variants.iter().rev().map(|variant| variant.info()) {
             let title = about.title.get(Lang::En);
-            if about.standing == Standing::Right {
+            if about.correctness == Correctness::Correct {
                 let is_menu = page.eval("!!document.querySelector('.top .of-right')").as_bool() == Some(true);
                 if is_menu {
                     page.click(".menu.of-right .face");
-                    click_by_words(&mut page, ".menu.of-right .choices button", title);
+                    click_by_label(&mut page, ".menu.of-right .choices button", title);
                 } else {
-                    // Beside the lab's name, a variant that is called like its lab goes by its id.
+                    // A variant with the same title as its lab is labelled by its ID.
                     let name = if title == lab.title.get(Lang::En) { about.id } else { title };
-                    click_by_words(&mut page, ".top .variants button", name);
+                    click_by_label(&mut page, ".top .variants button", name);
                 }
             } else {
                 page.click(".menu.break-it .face");
-                click_by_words(&mut page, ".menu.break-it .choices button", title);
+                click_by_label(&mut page, ".menu.break-it .choices button", title);
             }
             assert_variant(&mut page, lab.id, about.id);
         }
@@ -101,8 +108,8 @@ fn every_variant_can_be_chosen() {
     }
 }
 
-/// Clicks the element whose name is this.
-fn click_by_words(page: &mut Page, selector: &str, title: &str) {
+/// Clicks the element that matches `selector` and is labelled `title`.
+fn click_by_label(page: &mut Page, selector: &str, title: &str) {
     page.wait_for(&format!("document.querySelector({selector:?})"));
     let was_marked = page.eval(&format!(
         "(() => {{
@@ -113,7 +120,7 @@ fn click_by_words(page: &mut Page, selector: &str, title: &str) {
             return Boolean(wanted);
         }})()"
     ));
-    assert_eq!(was_marked, true, "nothing at {selector} is called {title}");
+    assert_eq!(was_marked, true, "no {selector} is labelled {title}");
     page.click("[data-wanted]");
 }
 
@@ -125,30 +132,35 @@ fn assert_variant(page: &mut Page, lab: &str, variant: &str) {
 }
 
 #[test]
-fn language_and_colours_change_at_once_and_stay() {
+fn language_and_theme_apply_and_persist() {
     for lab in LABS {
         let mut page = open_at(lab, 20, View::DESKTOP);
         assert_eq!(page.eval("document.documentElement.lang"), "en");
-        assert_eq!(words(&mut page, ".top h1"), lab.title.get(Lang::En));
+        assert_eq!(text_content(&mut page, ".top h1"), lab.title.get(Lang::En));
         page.click(".wide-acts .either [lang=zh-CN]");
         page.wait_for("document.documentElement.lang === 'zh-CN'");
-        assert_eq!(words(&mut page, ".top h1"), lab.title.get(Lang::Zh));
-        assert!(picture(&mut page).contains("zh"), "{}: the picture speaks Chinese", lab.id);
+        assert_eq!(text_content(&mut page, ".top h1"), lab.title.get(Lang::Zh));
+        assert!(diagram_svg(&mut page).contains("zh"), "{}: the diagram should be in Chinese", lab.id);
 
-        let light = picture(&mut page);
-        let colours = ".wide-acts .act.small:not([aria-keyshortcuts])";
-        page.click(colours);
+        let light = diagram_svg(&mut page);
+        let theme_button = ".wide-acts .act.small:not([aria-keyshortcuts])";
+        page.click(theme_button);
         page.wait_for("document.documentElement.dataset.theme === 'light'");
-        assert_eq!(picture(&mut page), light, "{}: the system was light already", lab.id);
-        page.click(colours);
+        assert_eq!(diagram_svg(&mut page), light, "{}: the system theme is already light", lab.id);
+        page.click(theme_button);
         page.wait_for("document.documentElement.dataset.theme === 'dark'");
-        assert_ne!(picture(&mut page), light, "{}", lab.id);
-        let paper = page.eval("getComputedStyle(document.body).backgroundColor");
+        assert_ne!(diagram_svg(&mut page), light, "{}", lab.id);
+        let background = page.eval("getComputedStyle(document.body).backgroundColor");
 
-        super::reader::reload(&mut page, lab.id);
-        assert_eq!(page.eval("document.documentElement.lang"), "zh-CN", "{}: the choice is kept", lab.id);
+        super::lab_page::reload(&mut page, lab.id);
+        assert_eq!(
+            page.eval("document.documentElement.lang"),
+            "zh-CN",
+            "{}: the language should persist",
+            lab.id
+        );
         assert_eq!(page.eval("document.documentElement.dataset.theme"), "dark");
-        assert_eq!(page.eval("getComputedStyle(document.body).backgroundColor"), paper);
+        assert_eq!(page.eval("getComputedStyle(document.body).backgroundColor"), background);
         page.click(".wide-acts .either [lang=en]");
         page.wait_for("document.documentElement.lang === 'en'");
         page.finish();
@@ -156,15 +168,15 @@ fn language_and_colours_change_at_once_and_stay() {
 }
 
 #[test]
-fn the_keys_are_listed_and_focus_comes_back() {
+fn shortcut_help_opens_and_restores_focus() {
     let mut page = open_at(LABS[0], 20, View::DESKTOP);
     page.eval("document.querySelector('.trans .forward').focus()");
     page.key("?");
     page.wait_for("document.querySelector('.sheet[role=dialog]')");
     page.wait_for("document.querySelector('.sheet').contains(document.activeElement)");
-    let told = words(&mut page, ".sheet");
+    let actual = text_content(&mut page, ".sheet");
     for key in ["Space", "Home", "Esc"] {
-        assert!(told.contains(key), "{key} is not in {told}");
+        assert!(actual.contains(key), "{key} is not in {actual}");
     }
     page.key("Escape");
     page.wait_for("!document.querySelector('.sheet')");
@@ -173,10 +185,10 @@ fn the_keys_are_listed_and_focus_comes_back() {
 }
 
 #[test]
-fn a_shared_link_opens_the_same_run() {
+fn shared_link_opens_same_run() {
     for lab in LABS {
         let mut page = open_at(lab, 20, View::DESKTOP);
-        let before = picture(&mut page);
+        let before = diagram_svg(&mut page);
         page.click(".top .share");
         page.wait_for("document.querySelector('.sheet[role=dialog]')");
         let fields =
@@ -184,13 +196,13 @@ fn a_shared_link_opens_the_same_run() {
         let fields: Vec<String> = serde_json::from_value(fields).unwrap();
         let link =
             fields.iter().find(|it| it.starts_with("http")).unwrap_or_else(|| panic!("no link: {fields:?}"));
-        let text = faultscope_labs::open(&text_at(lab, 20)).unwrap().text().to_string();
-        assert!(fields.contains(&text), "{}: {text} is in {fields:?}", lab.id);
-        let (_, rest) = link.split_once('#').unwrap();
-        let mut other = Page::open(&format!("#{rest}"), View::DESKTOP);
+        let spec = faultscope_labs::open(&spec_at_step(lab, 20)).unwrap().spec().to_string();
+        assert!(fields.contains(&spec), "{}: {spec} is not in {fields:?}", lab.id);
+        let (_, fragment) = link.split_once('#').unwrap();
+        let mut other = Page::open(&format!("#{fragment}"), View::DESKTOP);
         wait_for_lab(&mut other, lab.id);
-        assert_eq!(step(&mut other), 20);
-        assert_eq!(picture(&mut other), before, "{}", lab.id);
+        assert_eq!(current_step(&mut other), 20);
+        assert_eq!(diagram_svg(&mut other), before, "{}", lab.id);
         other.finish();
         page.finish();
     }

@@ -1,33 +1,35 @@
-//! What a reader sees before the program arrives, and where it never does.
+//! The static HTML shell, shown until the app loads or if it fails to load.
 
 use std::fs;
 
-use faultscope_labs::{LABS, Lang};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::LABS;
 
-use super::copies::Folder;
 use super::harness::{Language, Page, Site, View};
+use super::site_fixtures::TempDir;
 
-/// The site without its program: the shell stays.
-fn without_program() -> (Folder, Site) {
-    let folder = Folder::of_site();
+/// Serves a copy of the site without its WebAssembly module, so that the shell stays visible.
+fn site_without_wasm() -> (TempDir, Site) {
+    let folder = TempDir::with_site_copy();
     fs::remove_file(folder.path().join("faultscope-page_bg.wasm")).unwrap();
-    let site = Site::of(folder.path().to_owned());
+    let site = Site::serve(folder.path().to_owned());
     (folder, site)
 }
 
-fn open(site: &Site, rest: &str, view: View) -> Page {
-    Page::open_url(&site.origin(), &format!("{}{rest}", site.url()), view)
+fn open(site: &Site, url_suffix: &str, view: View) -> Page {
+    Page::open_url(&site.origin(), &format!("{}{url_suffix}", site.url()), view)
 }
 
 const VIEWS: [View; 3] = [View::DESKTOP, View { width: 1000, ..View::DESKTOP }, View::PHONE];
 
-/// What of the page must not move when the program takes over: the top edges of what a reader looks at.
-const EDGES: &str = "['.hero h1', '.hero h1 + p', '.find', '.plates', '.plates .fam', '.plates .plate h3']
+/// An expression for the top edges of the elements that must not shift when the app starts.
+const TOP_EDGES_JS: &str =
+    "['.hero h1', '.hero h1 + p', '.find', '.plates', '.plates .fam', '.plates .plate h3']
     .map(it => Math.round(document.querySelector(it).getBoundingClientRect().top))";
 
 #[test]
-fn the_labs_are_there_before_the_program_in_the_readers_language() {
-    let (_folder, site) = without_program();
+fn shell_lists_labs_in_preferred_language() {
+    let (_folder, site) = site_without_wasm();
     for (language, lang) in [(Language::English, Lang::En), (Language::Chinese, Lang::Zh)] {
         let mut page = open(&site, "", View { language, ..View::DESKTOP });
         let text = page.eval("document.querySelector('.plates').innerText");
@@ -37,19 +39,19 @@ fn the_labs_are_there_before_the_program_in_the_readers_language() {
             let link = format!(
                 "document.querySelector('.plates a[href=\"#{}:{}\"]') !== null",
                 lab.id,
-                lab.variants[0].about().id
+                lab.variants[0].info().id
             );
             assert_eq!(page.eval(&link), true, "{}", lab.id);
         }
         let other = if lang == Lang::En { Lang::Zh } else { Lang::En };
-        assert!(!text.contains(LABS[0].sentence.get(other)), "one language at a time");
-        drop(page.close()); // The program is missing, and the console says so.
+        assert!(!text.contains(LABS[0].sentence.get(other)), "only one language should be visible");
+        drop(page.close()); // The missing module causes an expected console error.
     }
 }
 
 #[test]
-fn a_link_to_a_run_shows_its_lab_alone_before_the_program() {
-    let (_folder, site) = without_program();
+fn shell_shows_only_linked_lab() {
+    let (_folder, site) = site_without_wasm();
     for (language, lang) in [(Language::English, Lang::En), (Language::Chinese, Lang::Zh)] {
         for lab in LABS {
             let view = View { language, ..View::PHONE };
@@ -68,52 +70,55 @@ fn a_link_to_a_run_shows_its_lab_alone_before_the_program() {
 }
 
 #[test]
-fn nothing_moves_when_the_program_takes_over() {
-    let (_folder, site) = without_program();
+fn app_start_causes_no_layout_shift() {
+    let (_folder, site) = site_without_wasm();
     for view in VIEWS {
         let mut shell = open(&site, "", view);
-        let before = shell.eval(EDGES);
+        let before = shell.eval(TOP_EDGES_JS);
         drop(shell.close());
         let mut page = Page::open("", view);
         page.wait_for("!document.querySelector('.shell') && document.querySelector('.home .lanes')");
         page.settle();
-        assert_eq!(page.eval(EDGES), before, "{} px", view.width);
+        assert_eq!(page.eval(TOP_EDGES_JS), before, "{} px", view.width);
         page.finish();
     }
 }
 
 #[test]
-fn a_program_that_cannot_be_loaded_is_told_in_both_languages() {
-    let (_folder, site) = without_program();
-    for rest in ["", "#raft:basic"] {
-        let mut page = open(&site, rest, View::DESKTOP);
+fn load_failure_is_reported_in_both_languages() {
+    let (_folder, site) = site_without_wasm();
+    for url_suffix in ["", "#raft:basic"] {
+        let mut page = open(&site, url_suffix, View::DESKTOP);
         page.wait_for("document.querySelector('#loading[data-failed]')");
-        let told = page.eval("document.querySelector('#loading').textContent");
-        let told = told.as_str().unwrap();
-        assert!(told.contains("Faultscope cannot start") && told.contains("Faultscope 无法启动"), "{told}");
+        let message = page.eval("document.querySelector('#loading').textContent");
+        let message = message.as_str().unwrap();
+        assert!(
+            message.contains("Faultscope cannot start") && message.contains("Faultscope 无法启动"),
+            "{message}"
+        );
         drop(page.close());
     }
 }
 
 #[test]
-fn a_browser_without_webassembly_is_told_what_it_lacks() {
-    let folder = Folder::of_site();
+fn missing_webassembly_is_named_in_error() {
+    let folder = TempDir::with_site_copy();
     for name in ["index.html", "faultscope.html"] {
-        // The policy would not let us take it away.
+        // Remove the CSP, which would block the injected script.
         let page = fs::read_to_string(folder.path().join(name)).unwrap();
         let (before, after) = page.split_once("<meta http-equiv=").unwrap();
         let (_, after) = after.split_once('>').unwrap();
         let page = format!("{before}<script>delete globalThis.WebAssembly</script>{after}");
         fs::write(folder.path().join(name), page).unwrap();
     }
-    let site = Site::of(folder.path().to_owned());
-    for rest in ["", "faultscope.html"] {
-        let mut page = open(&site, rest, View::DESKTOP);
+    let site = Site::serve(folder.path().to_owned());
+    for url_suffix in ["", "faultscope.html"] {
+        let mut page = open(&site, url_suffix, View::DESKTOP);
         page.wait_for("document.querySelector('#loading[data-failed]')");
-        let told = page.eval("document.querySelector('#loading').textContent");
-        let told = told.as_str().unwrap();
-        assert!(told.contains("this browser has no WebAssembly"), "{rest}: {told}");
-        assert!(told.contains("浏览器不支持 WebAssembly"), "{rest}: {told}");
+        let message = page.eval("document.querySelector('#loading').textContent");
+        let message = message.as_str().unwrap();
+        assert!(message.contains("this browser has no WebAssembly"), "{url_suffix}: {message}");
+        assert!(message.contains("浏览器不支持 WebAssembly"), "{url_suffix}: {message}");
         drop(page.close());
     }
 }

@@ -1,25 +1,25 @@
-//! The page as one file, opened from a disk as by double click.
+//! The single-file build, opened from a `file://` URL.
 
-use faultscope_labs::{LABS, Lang};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::LABS;
 
-use super::copies;
 use super::harness::{Page, View};
-use super::reader::{step, text_at, wait_for_address, wait_for_lab, words};
+use super::lab_page::{current_step, spec_at_step, text_content, wait_for_lab, wait_for_url};
+use super::site_fixtures;
 
-/// Opens the one file from the disk.
-fn open(rest: &str) -> Page {
-    let file = std::path::absolute(copies::built().join("faultscope.html")).unwrap();
+fn open_single_file(url_suffix: &str) -> Page {
+    let file = std::path::absolute(site_fixtures::dist_dir().join("faultscope.html")).unwrap();
     assert!(file.is_file(), "{}: missing; build it with `cargo xtask dist`", file.display());
-    let url = format!("file://{}{rest}", file.display());
+    let url = format!("file://{}{url_suffix}", file.display());
     let mut page = Page::open_url("file://", &url, View::DESKTOP);
-    page.wait_for_program();
+    page.wait_for_app();
     page
 }
 
 #[test]
-fn the_file_alone_is_the_whole_page() {
-    let lab = LABS.iter().find(|lab| !lab.stories.is_empty()).unwrap();
-    let mut page = open("");
+fn single_file_is_self_contained() {
+    let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
+    let mut page = open_single_file("");
     assert_eq!(page.eval("location.protocol"), "file:");
     page.wait_for("document.querySelectorAll('.home .plate[data-lab]').length > 2");
     assert_eq!(page.eval("document.querySelectorAll('.home .plate[data-lab]').length"), LABS.len());
@@ -33,12 +33,12 @@ fn the_file_alone_is_the_whole_page() {
 
     page.click(".wide-acts .either [lang=zh-CN]");
     page.wait_for("document.documentElement.lang === 'zh-CN'");
-    assert_eq!(words(&mut page, ".top h1"), lab.title.get(Lang::Zh));
+    assert_eq!(text_content(&mut page, ".top h1"), lab.title.get(Lang::Zh));
     page.click(".wide-acts .either [lang=en]");
 
     page.click(".stories button");
     page.wait_for("document.querySelector('.tale .steps')");
-    wait_for_address(&mut page, lab.id, true);
+    wait_for_url(&mut page, lab.id, true);
 
     page.click(".top .share");
     page.wait_for("document.querySelector('#share-link')");
@@ -47,21 +47,21 @@ fn the_file_alone_is_the_whole_page() {
     page.key("Escape");
 
     let requests = page.requests();
-    let outside: Vec<_> =
+    let fetched: Vec<_> =
         requests.iter().filter(|url| !url.starts_with("blob:") && !url.starts_with("data:")).collect();
-    assert_eq!(outside.len(), 1, "one file is asked for, and nothing else: {outside:?}");
+    assert_eq!(fetched.len(), 1, "only the file itself should be requested: {fetched:?}");
     page.finish();
 }
 
 #[test]
-fn the_worker_of_the_file_searches_and_answers_as_the_native_program() {
+fn single_file_worker_responds_and_searches() {
     let lab = LABS[0];
-    let mut page = open(&format!("#{}", text_at(lab, 20)));
+    let mut page = open_single_file(&format!("#{}", spec_at_step(lab, 20)));
     wait_for_lab(&mut page, lab.id);
-    assert_eq!(step(&mut page), 20);
-    let place = format!("{}:{}", lab.id, lab.variants[0].about().id);
-    let answer = page.eval(&format!("faultscope_ask('fingerprint {place} 50')"));
-    assert!(answer.as_str().is_some_and(|answer| answer.starts_with("50 ")), "{answer}");
+    assert_eq!(current_step(&mut page), 20);
+    let spec = format!("{}:{}", lab.id, lab.variants[0].info().id);
+    let response = page.eval(&format!("faultscope_ask('fingerprint {spec} 50')"));
+    assert!(response.as_str().is_some_and(|response| response.starts_with("50 ")), "{response}");
     page.key("s");
     page.click(".sheet .ends .btn");
     page.wait_for("document.querySelector('.sheet .found').textContent.length > 20");

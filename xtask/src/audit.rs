@@ -1,9 +1,9 @@
-//! `cargo xtask audit`: Lighthouse on the site in `dist/`, served as a good static host serves it, on a phone with a
-//! slow network.
+//! `cargo xtask audit`: runs Lighthouse on `dist/`, served with compression and caching, as a phone on a slow
+//! network.
 //!
-//! Accessibility, Best Practices and SEO must be 100. Performance is measured several times and printed: it depends on
-//! the machine, so nothing is asserted of it. Lighthouse needs Node and npm; nothing else of the project does.
-#![expect(clippy::disallowed_types, reason = "an object of tinyjson is such a map")]
+//! Accessibility, Best Practices and SEO must score 100. Performance depends on the machine, so it is
+//! measured several times and only printed. This is the only task that needs Node and npm.
+#![expect(clippy::disallowed_types, reason = "tinyjson represents objects as HashMap")]
 
 use std::collections::HashMap;
 use std::fs;
@@ -13,16 +13,16 @@ use std::process::{Command, ExitCode};
 use tinyjson::JsonValue;
 
 use crate::console::{self, Result};
-use crate::host::Host;
-use crate::json::{member, text};
+use crate::json::{member, string_member};
 use crate::path_search::program;
+use crate::server::Server;
 use crate::{chromium, tools, workspace};
 
-/// How many times the pace of a page is measured; the median counts.
+/// Lighthouse runs per page. The median performance is reported.
 const RUNS: usize = 5;
-/// The categories that must be perfect.
-const PERFECT: [&str; 3] = ["accessibility", "best-practices", "seo"];
-/// What is printed of the pace: the id and the name of a metric.
+/// The categories that must score 100.
+const REQUIRED_CATEGORIES: [&str; 3] = ["accessibility", "best-practices", "seo"];
+/// The audit ID and label of each printed performance metric.
 const METRICS: [(&str, &str); 5] = [
     ("first-contentful-paint", "first paint"),
     ("largest-contentful-paint", "largest paint"),
@@ -30,8 +30,8 @@ const METRICS: [(&str, &str); 5] = [
     ("cumulative-layout-shift", "shift"),
     ("speed-index", "speed index"),
 ];
-/// What Chromium is told: as in the browser tests, a container's root has no sandbox.
-const FLAGS: &str = "--headless=new --no-sandbox --disable-gpu --disable-dev-shm-usage --disable-quic --no-first-run \
+/// Chromium's flags. The sandbox is unavailable to root in a container.
+const CHROMIUM_FLAGS: &str = "--headless=new --no-sandbox --disable-gpu --disable-dev-shm-usage --disable-quic --no-first-run \
                      --disable-background-networking --disable-component-update --disable-sync \
                      --disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,AiModeOmniboxEntryPoint";
 
@@ -42,112 +42,123 @@ pub(crate) fn run() -> Result<ExitCode> {
     if !index.is_file() {
         return Err("dist/index.html is missing: run `cargo xtask dist` first".into());
     }
-    let lab = first_lab(&workspace::read_text(&index)?)?;
-    let chromium = chromium::ready()?;
-    let lighthouse = lighthouse()?;
-    let host = Host::of(dist).map_err(|error| format!("the site cannot be served: {error}"))?;
-    let mut faults = Vec::new();
-    for place in ["".to_owned(), lab] {
-        let url = format!("{}{place}", host.url());
+    let lab = first_lab_link(&workspace::read_text(&index)?)?;
+    let chromium = chromium::ensure_installed()?;
+    let lighthouse = ensure_lighthouse()?;
+    let server = Server::production(dist).map_err(|error| format!("cannot serve the site: {error}"))?;
+    let mut failures = Vec::new();
+    for fragment in ["".to_owned(), lab] {
+        let url = format!("{}{fragment}", server.url());
         let mut reports = Vec::new();
         for round in 1..=RUNS {
-            let what = format!("reading {} ({round} of {RUNS})", shown(&place));
-            reports.push(console::long_step(&what, "20 s", || report(&lighthouse, &chromium, &url))?);
+            let description = format!("auditing {} ({round} of {RUNS})", page_label(&fragment));
+            reports.push(console::with_progress(&description, "20 s", || {
+                lighthouse_report(&lighthouse, &chromium, &url)
+            })?);
         }
-        print!("{}", told(&place, &reports)?);
-        faults.extend(reports.iter().flat_map(|report| imperfect(report, &place)));
+        print!("{}", format_summary(&fragment, &reports)?);
+        failures.extend(reports.iter().flat_map(|report| find_failures(report, &fragment)));
     }
-    faults.sort();
-    faults.dedup();
-    for fault in &faults {
-        println!("{fault}");
+    failures.sort();
+    failures.dedup();
+    for failure in &failures {
+        println!("{failure}");
     }
-    Ok(if faults.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(if failures.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-fn shown(place: &str) -> &str {
-    if place.is_empty() { "the home page" } else { place }
+fn page_label(fragment: &str) -> &str {
+    if fragment.is_empty() { "the home page" } else { fragment }
 }
 
-/// The first lab to which the static page leads.
-fn first_lab(page: &str) -> Result<String> {
+/// Returns the URL fragment of the first lab that the static page links to.
+fn first_lab_link(page: &str) -> Result<String> {
     let mut links =
-        page.split("href=\"#").skip(1).filter_map(|behind| behind.split_once('"')).map(|(link, _)| link);
+        page.split("href=\"#").skip(1).filter_map(|rest| rest.split_once('"')).map(|(link, _)| link);
     links
         .find(|link| link.contains(':'))
         .map(|lab| format!("#{lab}"))
-        .ok_or_else(|| "dist/index.html: it leads to no lab".to_owned())
+        .ok_or_else(|| "dist/index.html has no link to a lab".to_owned())
 }
 
-/// Lighthouse at the pinned versions of `xtask/audit/package-lock.json`, installed where it is missing.
-fn lighthouse() -> Result<PathBuf> {
-    let pins = workspace::root().join("xtask").join("audit");
-    let home = tools::folder()?.join("audit");
-    let entry = home.join("node_modules").join("lighthouse").join("cli").join("index.js");
+/// Installs the Lighthouse version pinned in `xtask/audit/package-lock.json` if needed, and returns its entry
+/// script.
+fn ensure_lighthouse() -> Result<PathBuf> {
+    let manifest_dir = workspace::root().join("xtask").join("audit");
+    let install_dir = tools::tools_dir()?.join("audit");
+    let entry = install_dir.join("node_modules").join("lighthouse").join("cli").join("index.js");
     let lock = "package-lock.json";
-    let is_pinned = fs::read(home.join(lock)).ok() == fs::read(pins.join(lock)).ok();
+    let is_pinned = fs::read(install_dir.join(lock)).ok() == fs::read(manifest_dir.join(lock)).ok();
     if is_pinned && entry.is_file() {
         return Ok(entry);
     }
     if program(Path::new("npm")).is_none() || program(Path::new("node")).is_none() {
         return Err("Lighthouse needs Node and npm in PATH".into());
     }
-    let at = |error: std::io::Error| format!("{}: {error}", home.display());
-    console::long_step(&format!("installing Lighthouse into {}", home.display()), "1 min, once", || {
-        fs::create_dir_all(&home).map_err(at)?;
-        for file in ["package.json", lock] {
-            fs::copy(pins.join(file), home.join(file)).map_err(at)?;
-        }
-        console::run(
-            Command::new("npm")
-                .args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"])
-                .current_dir(&home),
-        )
-    })?;
+    let with_path = |error: std::io::Error| format!("{}: {error}", install_dir.display());
+    console::with_progress(
+        &format!("installing Lighthouse into {}", install_dir.display()),
+        "1 min, once",
+        || {
+            fs::create_dir_all(&install_dir).map_err(with_path)?;
+            for file in ["package.json", lock] {
+                fs::copy(manifest_dir.join(file), install_dir.join(file)).map_err(with_path)?;
+            }
+            console::run(
+                Command::new("npm")
+                    .args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"])
+                    .current_dir(&install_dir),
+            )
+        },
+    )?;
     Ok(entry)
 }
 
-/// One report of a page.
-fn report(lighthouse: &Path, chromium: &Path, url: &str) -> Result<JsonValue> {
+/// Runs Lighthouse once and returns its JSON report.
+fn lighthouse_report(lighthouse: &Path, chromium: &Path, url: &str) -> Result<JsonValue> {
     let mut command = Command::new("node");
     command
         .arg(lighthouse)
         .arg(url)
         .args(["--output=json", "--quiet", "--form-factor=mobile"])
         .args(["--only-categories=performance,accessibility,best-practices,seo"])
-        .arg(format!("--chrome-flags={FLAGS}"))
+        .arg(format!("--chrome-flags={CHROMIUM_FLAGS}"))
         .env("CHROME_PATH", chromium);
-    let told = console::read(&mut command)?;
-    let report: JsonValue = told.parse().map_err(|error| format!("Lighthouse wrote no JSON: {error}"))?;
-    match text(&report, "runtimeError").or_else(|| text(member(&report, "runtimeError")?, "message")) {
-        Some(trouble) => Err(format!("{url}: {trouble}")),
+    let output = console::read_stdout(&mut command)?;
+    let report: JsonValue =
+        output.parse().map_err(|error| format!("invalid JSON from Lighthouse: {error}"))?;
+    match string_member(&report, "runtimeError")
+        .or_else(|| string_member(member(&report, "runtimeError")?, "message"))
+    {
+        Some(error) => Err(format!("{url}: {error}")),
         None => Ok(report),
     }
 }
 
-/// A category's score, 0 to 100.
+/// Returns a category's score, from 0 to 100.
 fn score(report: &JsonValue, category: &str) -> Result<f64> {
     member(report, "categories")
         .and_then(|categories| member(member(categories, category)?, "score")?.get::<f64>())
         .map(|score| (score * 100.0).round())
-        .ok_or_else(|| format!("Lighthouse gives no score for {category}"))
+        .ok_or_else(|| format!("the Lighthouse report has no score for {category}"))
 }
 
-/// The scores, and the pace of the run in the middle.
-fn told(place: &str, reports: &[JsonValue]) -> Result<String> {
-    let mut by_pace = Vec::new();
+/// Formats the scores and the metrics of the median run.
+fn format_summary(fragment: &str, reports: &[JsonValue]) -> Result<String> {
+    let mut by_performance = Vec::new();
     for report in reports {
-        by_pace.push((score(report, "performance")?, report));
+        by_performance.push((score(report, "performance")?, report));
     }
-    by_pace.sort_by(|one, other| one.0.total_cmp(&other.0));
-    let (median, middle) = by_pace[by_pace.len() / 2];
-    let all: Vec<String> = by_pace.iter().map(|(score, _)| score.to_string()).collect();
-    let mut lines = format!("\n{}\n  performance {median} (median of {})\n", shown(place), all.join(", "));
+    by_performance.sort_by(|one, other| one.0.total_cmp(&other.0));
+    let (median, median_report) = by_performance[by_performance.len() / 2];
+    let all: Vec<String> = by_performance.iter().map(|(score, _)| score.to_string()).collect();
+    let mut lines =
+        format!("\n{}\n  performance {median} (median of {})\n", page_label(fragment), all.join(", "));
     for (id, name) in METRICS {
-        let value = audits(middle).get(id).and_then(|audit| text(audit, "displayValue"));
+        let value = audits(median_report).get(id).and_then(|audit| string_member(audit, "displayValue"));
         lines += &format!("    {name:<14} {}\n", value.as_deref().unwrap_or("-"));
     }
-    for category in PERFECT {
+    for category in REQUIRED_CATEGORIES {
         lines += &format!("  {category} {}\n", score(&reports[0], category)?);
     }
     Ok(lines)
@@ -157,34 +168,36 @@ fn audits(report: &JsonValue) -> HashMap<String, JsonValue> {
     member(report, "audits").and_then(|audits| audits.get()).cloned().unwrap_or_default()
 }
 
-/// What keeps a category that must be perfect from being so.
-fn imperfect(report: &JsonValue, place: &str) -> Vec<String> {
-    let mut faults = Vec::new();
+/// Lists the required categories that score below 100, and their failing audits.
+fn find_failures(report: &JsonValue, fragment: &str) -> Vec<String> {
+    let mut failures = Vec::new();
     let audits = audits(report);
-    for category in PERFECT {
+    for category in REQUIRED_CATEGORIES {
         match score(report, category) {
             Ok(100.0) => continue,
-            Ok(score) => faults.push(format!("{}: {category} is {score} instead of 100", shown(place))),
-            Err(trouble) => faults.push(trouble),
+            Ok(score) => {
+                failures.push(format!("{}: {category} is {score} instead of 100", page_label(fragment)))
+            }
+            Err(error) => failures.push(error),
         }
         let refs = member(report, "categories").and_then(|all| member(all, category));
         let refs = refs.and_then(|category| member(category, "auditRefs")?.get::<Vec<JsonValue>>());
-        for id in refs.into_iter().flatten().filter_map(|audit| text(audit, "id")) {
+        for id in refs.into_iter().flatten().filter_map(|audit| string_member(audit, "id")) {
             let Some(audit) = audits.get(&id) else { continue };
             if member(audit, "score").and_then(|score| score.get::<f64>()).is_some_and(|score| *score < 1.0) {
-                let title = text(audit, "title").unwrap_or_default();
-                faults.push(format!("{}: {category}: {id}: {title}", shown(place)));
+                let title = string_member(audit, "title").unwrap_or_default();
+                failures.push(format!("{}: {category}: {id}: {title}", page_label(fragment)));
             }
         }
     }
-    faults
+    failures
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn report(performance: f64, seo: f64) -> JsonValue {
+    fn lighthouse_report(performance: f64, seo: f64) -> JsonValue {
         format!(
             r#"{{ "categories": {{
                 "performance": {{ "score": {performance}, "auditRefs": [] }},
@@ -201,26 +214,28 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_perfect_is_named() {
-        assert_eq!(imperfect(&report(0.5, 1.0), ""), [""; 0]);
-        let faults = imperfect(&report(1.0, 0.92), "");
-        let wanted =
+    fn failing_audits_are_listed() {
+        assert_eq!(find_failures(&lighthouse_report(0.5, 1.0), ""), [""; 0]);
+        let failures = find_failures(&lighthouse_report(1.0, 0.92), "");
+        let expected =
             ["the home page: seo is 92 instead of 100", "the home page: seo: title: There is no title"];
-        assert_eq!(faults, wanted);
+        assert_eq!(failures, expected);
     }
 
     #[test]
-    fn the_run_in_the_middle_is_told() {
-        let text = told("#a:b", &[0.9, 0.3, 0.7].map(|pace| report(pace, 1.0))).unwrap();
+    fn summary_uses_median_run() {
+        let text =
+            format_summary("#a:b", &[0.9, 0.3, 0.7].map(|performance| lighthouse_report(performance, 1.0)))
+                .unwrap();
         assert!(text.starts_with("\n#a:b\n  performance 70 (median of 30, 70, 90)\n"), "{text}");
         assert!(text.contains("speed index    0.7 s\n"), "{text}");
         assert!(text.ends_with("  seo 100\n"), "{text}");
     }
 
     #[test]
-    fn the_first_lab_is_found() {
-        assert_eq!(first_lab(r##"<a href="#">home</a>"##).ok(), None);
+    fn finds_first_lab_link() {
+        assert_eq!(first_lab_link(r##"<a href="#">home</a>"##).ok(), None);
         let page = r##"<a href="#">home</a><a href="#a:b;r1">lab</a><a href="#c:d">other</a>"##;
-        assert_eq!(first_lab(page).unwrap(), "#a:b;r1");
+        assert_eq!(first_lab_link(page).unwrap(), "#a:b;r1");
     }
 }

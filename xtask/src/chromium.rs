@@ -1,4 +1,4 @@
-//! The browser of the browser tests: found, or installed where this machine can.
+//! Locates or installs Chromium for the browser tests.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -6,16 +6,16 @@ use std::process::Command;
 use crate::console::{self, Result};
 use crate::path_search::{CHROMIUM_NAMES, chromium, program};
 
-/// The Chromium of this machine; on a Debian machine where we are root, installs it when missing.
-pub(crate) fn ready() -> Result<PathBuf> {
+/// Returns the path of Chromium. If it is missing, installs it with apt when running as root.
+pub(crate) fn ensure_installed() -> Result<PathBuf> {
     if let Some(path) = chromium() {
         return Ok(path);
     }
     if std::env::var_os("CHROME").is_some_and(|path| !path.is_empty()) {
-        return Err("the environment variable CHROME names no program".into());
+        return Err("CHROME does not point to an executable".into());
     }
     if program(Path::new("apt-get")).is_some() && is_root() {
-        console::long_step("installing Chromium and a Chinese font", "1 min", install)?;
+        console::with_progress("installing Chromium and a Chinese font", "1 min", install)?;
     }
     chromium().ok_or_else(|| {
         format!(
@@ -38,5 +38,5 @@ fn apt_get() -> Command {
 }
 
 fn is_root() -> bool {
-    console::read(Command::new("id").arg("-u")).is_ok_and(|id| id == "0")
+    console::read_stdout(Command::new("id").arg("-u")).is_ok_and(|id| id == "0")
 }

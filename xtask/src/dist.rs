@@ -1,69 +1,69 @@
-//! `cargo xtask dist`: the page as a static folder that works under any path of any static host, and as one file.
+//! `cargo xtask dist`: builds a static site that works under any path of any static host.
 //!
-//! `dist/faultscope.html` is the whole page in one file. It stands in the folder, because frames that may not load the
-//! folder's modules load it instead. `dist/posters/` has a picture of each lab for other people's pages.
+//! `dist/faultscope.html` is the single-file build. It is part of the site because iframes that cannot load
+//! modules fall back to it. `dist/posters/` holds a preview image of each lab for embedding.
 
 mod labs;
-pub(crate) mod single;
+pub(crate) mod single_file;
 
-use std::fs;
-use std::io;
 use std::path::Path;
 use std::process::ExitCode;
+use std::{fs, io};
 
 use crate::console::{self, Result};
-use crate::site::{self, Purpose};
+use crate::site::{self, BuildMode};
 use crate::{tools, workspace};
 
-/// Builds the folder and says where it is, or where the one file in it is.
+/// Builds the site and prints its location, or that of the single-file build.
 pub(crate) fn run(arguments: &[String]) -> Result<ExitCode> {
-    let is_single = match arguments {
+    let is_single_file = match arguments {
         [] => false,
         [flag] if flag == "--single-file" => true,
         _ => return Err("dist: the only argument is `--single-file`".into()),
     };
     build()?;
-    if is_single {
-        println!("dist/{}: ready; it is the whole page, and opens from a disk", single::NAME);
+    if is_single_file {
+        println!("built dist/{}: a self-contained page that opens without a server", single_file::FILE_NAME);
     } else {
-        println!("dist/: ready; every path in it is relative, so it works in any folder of any static host");
+        println!("built dist/: all paths are relative, so it can be served from any directory");
     }
     Ok(ExitCode::SUCCESS)
 }
 
-/// Builds the folder aside and then puts it in place, so that `dist/` is never half a site.
+/// Builds the release site, replacing `dist/` only once the build is complete.
 pub(crate) fn build() -> Result<()> {
-    tools::wasm_bindgen()?;
-    let list =
-        console::long_step("asking the command line for the labs", "1 min after a change", labs::list)?;
-    console::long_step("building dist/ with the profile of the page", "3 to 4 min after a change", || {
-        put(&workspace::dist(), |site| {
-            site::build(site, Purpose::Published, Some(&list))?;
-            labs::write_posters(site, &list)
+    tools::ensure_wasm_bindgen()?;
+    let labs_json =
+        console::with_progress("listing the labs with the CLI", "1 min after a change", labs::list_json)?;
+    console::with_progress("building dist/ with the page profile", "3 to 4 min after a change", || {
+        build_and_replace(&workspace::dist(), |site| {
+            site::build(site, BuildMode::Release, Some(&labs_json))?;
+            labs::write_posters(site, &labs_json)
         })
     })
 }
 
-/// Builds a folder aside, and puts it in a place where another one may stand once it is whole.
-pub(crate) fn put(place: &Path, build: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
-    let aside = workspace::root().join("target").join(format!("site-{}", std::process::id()));
-    let built = build(&aside)
-        .and_then(|()| replace(place, &aside).map_err(|error| format!("{}: {error}", place.display())));
-    if built.is_err() && aside.exists() {
-        fs::remove_dir_all(&aside).map_err(|error| format!("{}: {error}", aside.display()))?;
+/// Runs `build` in a temporary directory and moves the result to `destination` on success.
+pub(crate) fn build_and_replace(destination: &Path, build: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
+    let temp_dir = workspace::root().join("target").join(format!("site-{}", std::process::id()));
+    let result = build(&temp_dir).and_then(|()| {
+        replace_dir(destination, &temp_dir).map_err(|error| format!("{}: {error}", destination.display()))
+    });
+    if result.is_err() && temp_dir.exists() {
+        fs::remove_dir_all(&temp_dir).map_err(|error| format!("{}: {error}", temp_dir.display()))?;
     }
-    built
+    result
 }
 
-/// Moves a folder to a place where another one may stand.
-fn replace(place: &Path, new: &Path) -> io::Result<()> {
+/// Moves `new` to `destination`, replacing any existing directory.
+fn replace_dir(destination: &Path, new: &Path) -> io::Result<()> {
     let old = new.with_extension("old");
-    match fs::rename(place, &old) {
+    match fs::rename(destination, &old) {
         Ok(()) => {
-            fs::rename(new, place)?;
+            fs::rename(new, destination)?;
             fs::remove_dir_all(&old)
         }
-        Err(error) if error.kind() == io::ErrorKind::NotFound => fs::rename(new, place),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => fs::rename(new, destination),
         Err(error) => Err(error),
     }
 }
@@ -73,15 +73,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_new_site_takes_the_place_of_the_old_one() {
+    fn new_site_replaces_old_site() {
         let folder = std::env::temp_dir().join(format!("faultscope-dist-{}", std::process::id()));
-        let (place, new) = (folder.join("dist"), folder.join("new"));
+        let (destination, new) = (folder.join("dist"), folder.join("new"));
         for (round, name) in ["first.html", "second.html"].into_iter().enumerate() {
             fs::create_dir_all(&new).unwrap();
             fs::write(new.join(name), "").unwrap();
-            replace(&place, &new).unwrap();
-            assert!(place.join(name).is_file(), "{name}");
-            assert_eq!(fs::read_dir(&place).unwrap().count(), 1, "nothing of the old site is left");
+            replace_dir(&destination, &new).unwrap();
+            assert!(destination.join(name).is_file(), "{name}");
+            assert_eq!(fs::read_dir(&destination).unwrap().count(), 1, "the old site should be removed");
             assert_eq!(fs::read_dir(&folder).unwrap().count(), 1, "round {round}");
         }
         fs::remove_dir_all(&folder).unwrap();

@@ -1,22 +1,22 @@
-//! Every chore of the project is one command: `cargo xtask NAME`.
+//! Development tasks, run as `cargo xtask COMMAND`.
 //!
-//! What this crate never does: it holds no part of the product. It starts cargo, wasm-bindgen and Chromium, and reads
-//! the tree; what they build knows nothing of it.
+//! This crate contains no product code, and no product code depends on it. It only runs cargo, wasm-bindgen
+//! and Chromium, and reads the source tree.
 
 mod audit;
 mod chromium;
+mod chunks;
 mod console;
 mod dist;
-mod host;
 mod json;
 mod npm;
-mod parts;
 mod path_search;
+mod postprocess;
+mod screenshots;
 mod serve;
-mod shots;
+mod server;
 mod site;
 mod sizes;
-mod stage;
 mod test;
 mod tidy;
 mod tools;
@@ -29,16 +29,16 @@ use console::Result;
 const USAGE: &str = "\
 Usage: cargo xtask COMMAND
 
-  serve [--open] [--port N] [--release]  build the page and serve it on this machine, again after every change
-  dist [--single-file]                   build the page as a static folder, dist/, and in it as one file
-  test [STEP]...                         run every test there is, or the named steps alone
-  sizes                                  raw, gzip and brotli size of every file of dist/
-  shots [--only SUBSTRING]               photograph every page in every look into shots/
-  audit                                  Lighthouse on dist/, as a phone on a slow network sees it (needs Node)
-  tidy                                   check the rules of the tree that no compiler knows
-  stage                                  (for `trunk serve`, which calls it) complete a freshly built site
+  serve [--open] [--port N] [--release]  serve the site locally and rebuild on changes
+  dist [--single-file]                   build the static site and single-file page into dist/
+  test [STEP]...                         run all checks, or only the named steps
+  sizes                                  print raw, gzip and Brotli sizes of dist/
+  screenshots [--only SUBSTRING]         save screenshots of every page to shots/
+  audit                                  run Lighthouse on dist/ (needs Node)
+  tidy                                   check project-specific source rules
+  postprocess                            finish a site built by Trunk (called by Trunk)
 
-Set FAULTSCOPE_TOOLS to choose the folder where wasm-bindgen is installed.";
+Set FAULTSCOPE_TOOLS to choose where wasm-bindgen is installed.";
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -60,11 +60,11 @@ fn run(arguments: &[String]) -> Result<ExitCode> {
         "serve" => serve::run(&serve::Options::parse(rest)?),
         "dist" => dist::run(rest),
         "test" => test::run(rest),
-        "sizes" => console::no_arguments("sizes", rest).and_then(|()| sizes::run()),
-        "shots" => shots::run(&shots::Options::parse(rest)?),
-        "audit" => console::no_arguments("audit", rest).and_then(|()| audit::run()),
-        "tidy" => console::no_arguments("tidy", rest).and_then(|()| tidy::run()),
-        "stage" => console::no_arguments("stage", rest).and_then(|()| stage::run()),
+        "sizes" => console::reject_arguments("sizes", rest).and_then(|()| sizes::run()),
+        "screenshots" => screenshots::run(&screenshots::Options::parse(rest)?),
+        "audit" => console::reject_arguments("audit", rest).and_then(|()| audit::run()),
+        "tidy" => console::reject_arguments("tidy", rest).and_then(|()| tidy::run()),
+        "postprocess" => console::reject_arguments("postprocess", rest).and_then(|()| postprocess::run()),
         "help" | "--help" | "-h" => {
             println!("{USAGE}");
             Ok(ExitCode::SUCCESS)

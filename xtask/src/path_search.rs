@@ -1,12 +1,12 @@
-//! Finds programs on this machine. The browser tests include this file too, so both look in the same places.
+//! Locates executables. The browser tests also include this file, so both use the same search.
 
 use std::path::{Path, PathBuf};
 
-/// Names under which Chromium is installed, the one we would take first in front.
+/// Executable names of Chromium, in order of preference.
 pub(crate) const CHROMIUM_NAMES: [&str; 4] = ["chromium", "chromium-browser", "google-chrome", "chrome"];
 
-/// The Chromium of this machine: the environment variable `CHROME`, or else the first of [`CHROMIUM_NAMES`]
-/// in `PATH`.
+/// Returns the executable named by `CHROME` if that is set, or else the first of [`CHROMIUM_NAMES`] in
+/// `PATH`.
 pub(crate) fn chromium() -> Option<PathBuf> {
     match std::env::var_os("CHROME") {
         Some(path) if !path.is_empty() => program(Path::new(&path)),
@@ -14,7 +14,7 @@ pub(crate) fn chromium() -> Option<PathBuf> {
     }
 }
 
-/// The file of a program, given by its path or by a name to look for in `PATH`.
+/// Resolves an executable given as a path, or as a name to look up in `PATH`.
 pub(crate) fn program(name: &Path) -> Option<PathBuf> {
     let file_name = name.with_extension(std::env::consts::EXE_EXTENSION);
     if name.components().count() > 1 {

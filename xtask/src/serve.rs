@@ -1,4 +1,4 @@
-//! `cargo xtask serve`: the page on this machine, built again after every change.
+//! `cargo xtask serve`: a development server that rebuilds the site when sources change.
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::Path;
@@ -9,37 +9,36 @@ use std::time::Duration;
 use notify::{Event, RecommendedWatcher, RecursiveMode, Watcher};
 
 use crate::console::{Result, Stopwatch};
-use crate::host::Host;
-use crate::site::{self, Purpose};
+use crate::server::Server;
+use crate::site::{self, BuildMode};
 use crate::{dist, tools, workspace};
 
-/// The port where people look first.
-const USUAL_PORT: u16 = 8080;
+const DEFAULT_PORT: u16 = 8080;
 
-/// So long nothing more must have changed before the page is built again.
-const QUIET: Duration = Duration::from_millis(200);
+/// Time without further changes before a rebuild starts.
+const DEBOUNCE: Duration = Duration::from_millis(200);
 
-/// How the page is served.
+/// Command-line options.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Options {
     /// Open the page in the user's browser.
     open: bool,
-    /// Serve on this port, or fail; without it, on the first free one from [`USUAL_PORT`] on.
+    /// The exact port to use. Defaults to the first free port from [`DEFAULT_PORT`].
     port: Option<u16>,
-    /// Build what would be published, instead of what builds fast.
+    /// Use the release build instead of the faster development build.
     release: bool,
 }
 
 impl Options {
-    /// Reads the arguments behind `serve`.
+    /// Parses the arguments after the subcommand.
     pub(crate) fn parse(arguments: &[String]) -> Result<Self> {
         let mut options = Self { open: false, port: None, release: false };
-        let mut words = arguments.iter();
-        while let Some(word) = words.next() {
-            match word.as_str() {
+        let mut args = arguments.iter();
+        while let Some(arg) = args.next() {
+            match arg.as_str() {
                 "--open" => options.open = true,
                 "--release" => options.release = true,
-                "--port" => options.port = Some(parse_port(words.next())?),
+                "--port" => options.port = Some(parse_port(args.next())?),
                 unknown => return Err(format!("serve: unknown argument `{unknown}`")),
             }
         }
@@ -47,79 +46,79 @@ impl Options {
     }
 }
 
-/// Builds the page, serves it until the program is stopped, and builds it again whenever its sources have changed.
+/// Builds and serves the site, rebuilding on changes until interrupted.
 pub(crate) fn run(options: &Options) -> Result<ExitCode> {
     let port = match options.port {
         Some(port) if is_free(port) => port,
-        Some(port) => return Err(format!("serve: port {port} is taken; choose another with --port")),
+        Some(port) => return Err(format!("serve: port {port} is in use; choose another with --port")),
         None => first_free_port(is_free)?,
     };
-    tools::wasm_bindgen()?;
-    let purpose = if options.release { Purpose::Published } else { Purpose::Workshop };
+    tools::ensure_wasm_bindgen()?;
+    let mode = if options.release { BuildMode::Release } else { BuildMode::Development };
     let folder = workspace::root().join("target").join("site");
-    let (_watcher, changes) = watch()?;
+    let (_watcher, changes) = watch_sources()?;
     eprintln!("==> building the page (usually 3 to 4 min the first time, seconds after a change)");
-    build(&folder, purpose)?;
-    let host = Host::of_workshop(folder.clone(), port).map_err(|error| format!("port {port}: {error}"))?;
-    println!("\n    Faultscope is served at {} until Ctrl+C\n", host.url());
+    build(&folder, mode)?;
+    let server =
+        Server::development(folder.clone(), port).map_err(|error| format!("port {port}: {error}"))?;
+    println!("\n    Serving Faultscope at {} (Ctrl+C to stop)\n", server.url());
     if options.open {
-        open(&host.url());
+        open_in_browser(&server.url());
     }
     while changes.recv().is_ok() {
-        // Whoever saves one file often saves some more.
-        while changes.recv_timeout(QUIET).is_ok() {}
-        match build(&folder, purpose) {
-            Ok(()) => host.tell_news(),
-            // The page that was built last stays where it is until the next change.
+        // Debounce: files are often saved in bursts.
+        while changes.recv_timeout(DEBOUNCE).is_ok() {}
+        match build(&folder, mode) {
+            Ok(()) => server.notify_rebuilt(),
+            // Keep serving the last successful build.
             Err(error) => eprintln!("error: {error}"),
         }
     }
-    Err("serve: nobody tells any more when a file changes".into())
+    Err("serve: the file watcher stopped".into())
 }
 
-fn build(folder: &Path, purpose: Purpose) -> Result<()> {
+fn build(folder: &Path, mode: BuildMode) -> Result<()> {
     let stopwatch = Stopwatch::start();
-    dist::put(folder, |site| site::build(site, purpose, None))?;
-    eprintln!("    built in {}", stopwatch.reading());
+    dist::build_and_replace(folder, |site| site::build(site, mode, None))?;
+    eprintln!("    built in {}", stopwatch.format_elapsed());
     Ok(())
 }
 
-/// Tells whenever a source of the page has changed, as long as the watcher lives.
-fn watch() -> Result<(RecommendedWatcher, Receiver<()>)> {
-    let failed = |error: notify::Error| format!("the sources cannot be watched: {error}");
-    let (changed, changes) = channel();
+/// Watches the sources. The channel receives a message per change until the watcher is dropped.
+fn watch_sources() -> Result<(RecommendedWatcher, Receiver<()>)> {
+    let describe_error = |error: notify::Error| format!("cannot watch the sources: {error}");
+    let (sender, changes) = channel();
     let mut watcher = notify::recommended_watcher(move |event: notify::Result<Event>| {
-        // The build itself reads every file.
+        // Ignore reads, or the build would trigger itself.
         if event.is_ok_and(|event| !event.kind.is_access()) {
-            // Nobody listens any more only when the program ends.
-            let _ = changed.send(());
+            // Sending fails only during shutdown.
+            let _ = sender.send(());
         }
     })
-    .map_err(failed)?;
+    .map_err(describe_error)?;
     for source in ["index.html", "src", "static", "crates", "Cargo.toml"] {
-        watcher.watch(&workspace::root().join(source), RecursiveMode::Recursive).map_err(failed)?;
+        watcher.watch(&workspace::root().join(source), RecursiveMode::Recursive).map_err(describe_error)?;
     }
     Ok((watcher, changes))
 }
 
-/// Shows the address in the user's browser.
-fn open(address: &str) {
+fn open_in_browser(url: &str) {
     let mut opener = match std::env::consts::OS {
         "macos" => Command::new("open"),
         "windows" => Command::new("explorer"),
         _ => Command::new("xdg-open"),
     };
-    let opened = opener.arg(address).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
+    let opened = opener.arg(url).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
     if opened.is_err() {
-        eprintln!("    there is no {} here: open the address yourself", opener.get_program().display());
+        eprintln!("    cannot run {}; open the URL manually", opener.get_program().display());
     }
 }
 
-fn parse_port(word: Option<&String>) -> Result<u16> {
-    let word = word.ok_or("serve: --port needs a number")?;
-    match word.parse() {
+fn parse_port(arg: Option<&String>) -> Result<u16> {
+    let arg = arg.ok_or("serve: --port needs a number")?;
+    match arg.parse() {
         Ok(port) if port > 0 => Ok(port),
-        _ => Err(format!("serve: --port needs a number from 1 to 65535, but got `{word}`")),
+        _ => Err(format!("serve: --port needs a number from 1 to 65535, but got `{arg}`")),
     }
 }
 
@@ -128,11 +127,11 @@ fn is_free(port: u16) -> bool {
 }
 
 fn first_free_port(is_free: impl Fn(u16) -> bool) -> Result<u16> {
-    let mut ports = USUAL_PORT..USUAL_PORT + 100;
+    let mut ports = DEFAULT_PORT..DEFAULT_PORT + 100;
     let last = ports.end - 1;
     ports
         .find(|port| is_free(*port))
-        .ok_or_else(|| format!("serve: no port from {USUAL_PORT} to {last} is free"))
+        .ok_or_else(|| format!("serve: no port from {DEFAULT_PORT} to {last} is free"))
 }
 
 #[cfg(test)]
@@ -144,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn arguments_are_read() {
+    fn parses_arguments() {
         assert_eq!(parse(""), Ok(Options { open: false, port: None, release: false }));
         assert_eq!(
             parse("--open --port 9000 --release"),
@@ -153,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn wrong_arguments_are_named() {
+    fn rejects_invalid_arguments() {
         assert_eq!(parse("--prot 1"), Err("serve: unknown argument `--prot`".into()));
         assert_eq!(parse("--port"), Err("serve: --port needs a number".into()));
         for port in ["0", "65536", "x"] {
@@ -163,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn a_taken_port_is_passed_over() {
+    fn skips_ports_in_use() {
         let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         assert!(!is_free(taken.local_addr().unwrap().port()));
         assert_eq!(first_free_port(|port| port > 8081), Ok(8082));

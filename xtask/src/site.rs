@@ -1,7 +1,7 @@
-//! Builds the page into a folder: the program, what wasm-bindgen makes of it, and what `index.html` links.
+//! Builds the site: compiles the app, runs wasm-bindgen and copies the assets that `index.html` links.
 //!
-//! `index.html` names its files in the way of Trunk, so whoever has Trunk can also call `trunk serve`; nobody needs it.
-//! What is left to do after either of them is in [`stage`].
+//! `index.html` uses Trunk's link syntax, so `trunk serve` also works, but Trunk is optional. Both builds
+//! finish with [`postprocess`].
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,117 +10,118 @@ use std::process::{Command, Stdio};
 use tinyjson::JsonValue;
 
 use crate::console::{self, Result};
-use crate::dist::single;
-use crate::json::{member, text};
-use crate::stage::{self, html};
-use crate::{host, parts, tools, workspace};
+use crate::dist::single_file;
+use crate::json::{member, string_member};
+use crate::postprocess::{self, html};
+use crate::{chunks, server, tools, workspace};
 
-/// The program of the page, as cargo and the browser call it.
-pub(crate) const PROGRAM: &str = "faultscope-page";
+/// Name of the app's Cargo binary, and the stem of its output files.
+pub(crate) const APP_NAME: &str = "faultscope-page";
 
-/// What starts the program: its two files are asked for while the page is read.
-const START: &str = "<link rel=\"modulepreload\" href=\"./PROGRAM.js\" crossorigin>\
+/// HTML that preloads the app's script and WebAssembly module, then starts it.
+const BOOTSTRAP_HTML: &str = "<link rel=\"modulepreload\" href=\"./PROGRAM.js\" crossorigin>\
     <link rel=\"preload\" href=\"./PROGRAM_bg.wasm\" as=\"fetch\" type=\"application/wasm\" crossorigin>\n\
     <script type=\"module\">import start from './PROGRAM.js';\nawait start({ module_or_path: './PROGRAM_bg.wasm' });</script>";
 
-/// What a site is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Purpose {
-    /// It is published: small, and kept for use without a network.
-    Published,
-    /// It is looked at here, and built quickly after each change.
-    Workshop,
+pub(crate) enum BuildMode {
+    /// Optimised for size and cached for offline use.
+    Release,
+    /// Optimised for fast local rebuilds.
+    Development,
 }
 
-/// Builds the site into a folder. `labs` is what the shell lists: the text of `faultscope labs --json`.
-pub(crate) fn build(site: &Path, purpose: Purpose, labs: Option<&str>) -> Result<()> {
-    let program = compile(purpose)?;
+/// Builds the site into a directory. `labs` is the output of `faultscope labs --json`, used to fill in the
+/// shell.
+pub(crate) fn build(site: &Path, mode: BuildMode, labs: Option<&str>) -> Result<()> {
+    let wasm = compile(mode)?;
     fs::create_dir_all(site).map_err(|error| format!("{}: {error}", site.display()))?;
-    match purpose {
-        Purpose::Workshop => bind_whole(&program, site)?,
-        Purpose::Published => bind_parts(&program, site)?,
+    match mode {
+        BuildMode::Development => bindgen_unsplit(&wasm, site)?,
+        BuildMode::Release => bindgen_chunked(&wasm, site)?,
     }
     let root = workspace::root();
-    let mut page = assemble(&root, site, &workspace::read_text(&root.join("index.html"))?)?;
-    if purpose == Purpose::Workshop {
-        let hear = format!("new EventSource('./{}').onmessage = () => location.reload();", host::NEWS);
-        page = page.replacen("</body>", &format!("<script>{hear}</script>\n</body>"), 1);
+    let mut page = expand_trunk_links(&root, site, &workspace::read_text(&root.join("index.html"))?)?;
+    if mode == BuildMode::Development {
+        let reload_script =
+            format!("new EventSource('./{}').onmessage = () => location.reload();", server::RELOAD_PATH);
+        page = page.replacen("</body>", &format!("<script>{reload_script}</script>\n</body>"), 1);
     }
-    stage::complete(site, &page, purpose, labs)?;
-    if purpose == Purpose::Published {
-        let whole = whole(site);
-        single::write(site, &whole)?;
-        fs::remove_dir_all(&whole).map_err(|error| format!("{}: {error}", whole.display()))?;
+    postprocess::finish_site(site, &page, mode, labs)?;
+    if mode == BuildMode::Release {
+        let unsplit = unsplit_dir(site);
+        single_file::write(site, &unsplit)?;
+        fs::remove_dir_all(&unsplit).map_err(|error| format!("{}: {error}", unsplit.display()))?;
     }
     Ok(())
 }
 
-/// Writes the program in one piece, with its script.
-fn bind_whole(program: &Path, folder: &Path) -> Result<()> {
-    bind(program, folder)?;
-    parts::make_whole(folder)
+/// Writes the unsplit module and its script.
+fn bindgen_unsplit(wasm: &Path, folder: &Path) -> Result<()> {
+    run_bindgen(wasm, folder)?;
+    chunks::install_stub_loader(folder)
 }
 
-/// Writes the program in parts, with their script; and beside the site, in one piece.
-fn bind_parts(program: &Path, site: &Path) -> Result<()> {
-    bind_whole(program, &whole(site))?;
-    let pieces = site.with_extension("pieces");
-    let needs = parts::split(program, &pieces)?;
-    bind(&pieces.join("main.wasm"), site)?;
-    parts::pack(&needs, &pieces, site)?;
-    fs::remove_dir_all(&pieces).map_err(|error| format!("{}: {error}", pieces.display()))
+/// Writes the chunked app into `site`, and an unsplit copy next to it.
+fn bindgen_chunked(wasm: &Path, site: &Path) -> Result<()> {
+    bindgen_unsplit(wasm, &unsplit_dir(site))?;
+    let fragment_dir = site.with_extension("pieces");
+    let chunk_fragments = chunks::split(wasm, &fragment_dir)?;
+    run_bindgen(&fragment_dir.join("main.wasm"), site)?;
+    chunks::bundle(&chunk_fragments, &fragment_dir, site)?;
+    fs::remove_dir_all(&fragment_dir).map_err(|error| format!("{}: {error}", fragment_dir.display()))
 }
 
-/// Where the program of a published site lies in one piece until it stands in the page that is one file.
-fn whole(site: &Path) -> PathBuf {
+/// Returns the temporary directory of the unsplit module that the single-file build uses.
+fn unsplit_dir(site: &Path) -> PathBuf {
     site.with_extension("whole")
 }
 
-fn bind(program: &Path, folder: &Path) -> Result<()> {
-    let mut bind = Command::new(tools::wasm_bindgen()?);
-    bind.arg(program).args([
+fn run_bindgen(wasm: &Path, folder: &Path) -> Result<()> {
+    let mut command = Command::new(tools::ensure_wasm_bindgen()?);
+    command.arg(wasm).args([
         "--target",
         "web",
         "--no-typescript",
         "--keep-lld-exports",
         "--out-name",
-        PROGRAM,
+        APP_NAME,
     ]);
-    console::run(bind.arg("--out-dir").arg(folder))
+    console::run(command.arg("--out-dir").arg(folder))
 }
 
-/// Compiles the program, and returns where it is.
-fn compile(purpose: Purpose) -> Result<PathBuf> {
+/// Compiles the app and returns the path of its `.wasm` file.
+fn compile(mode: BuildMode) -> Result<PathBuf> {
     let mut cargo = workspace::cargo();
-    cargo.args(["rustc", "--package", "faultscope", "--bin", PROGRAM, "--target", tools::WASM_TARGET]);
+    cargo.args(["rustc", "--package", "faultscope", "--bin", APP_NAME, "--target", tools::WASM_TARGET]);
     cargo.args(["--message-format", "json-render-diagnostics"]).stderr(Stdio::inherit());
-    if purpose == Purpose::Published {
-        // A profile of its own: size before speed. What cuts the program into parts reads its names and relocations.
+    if mode == BuildMode::Release {
+        // This profile optimises for size. The splitter needs symbol names and relocations.
         cargo.args(["--profile", "page", "--", "-Cstrip=none", "-Clink-arg=--emit-relocs"]);
     }
     let output = cargo.output().map_err(|error| format!("cargo: {error}"))?;
     if !output.status.success() {
-        return Err(format!("the page does not compile ({})", console::ended(output.status)));
+        return Err(format!("failed to compile the app ({})", console::format_status(output.status)));
     }
     let messages = String::from_utf8_lossy(&output.stdout);
     messages
         .lines()
         .rev()
-        .find_map(program_of)
-        .ok_or_else(|| "cargo built no program for the page".to_owned())
+        .find_map(wasm_artifact)
+        .ok_or_else(|| "cargo produced no .wasm file for the app".to_owned())
 }
 
-/// The program that one of cargo's messages tells of.
-fn program_of(message: &str) -> Option<PathBuf> {
+/// Extracts the path of the app's `.wasm` file from a Cargo JSON message.
+fn wasm_artifact(message: &str) -> Option<PathBuf> {
     let message: JsonValue = message.parse().ok()?;
-    let is_program = text(member(&message, "target")?, "name")? == PROGRAM;
-    let files = member(&message, "filenames").filter(|_| is_program)?.get::<Vec<JsonValue>>()?;
+    let is_app = string_member(member(&message, "target")?, "name")? == APP_NAME;
+    let files = member(&message, "filenames").filter(|_| is_app)?.get::<Vec<JsonValue>>()?;
     let mut names = files.iter().filter_map(|file| file.get::<String>());
     names.find(|name| name.ends_with(".wasm")).map(PathBuf::from)
 }
 
-/// The page with what its links mean in their place; the files that they name stand in the site.
-fn assemble(root: &Path, site: &Path, page: &str) -> Result<String> {
+/// Replaces Trunk links with plain HTML and copies the linked files into the site.
+fn expand_trunk_links(root: &Path, site: &Path, page: &str) -> Result<String> {
     let mut out = String::with_capacity(page.len());
     let mut from = 0;
     for link in html::tags(page, "link") {
@@ -129,23 +130,23 @@ fn assemble(root: &Path, site: &Path, page: &str) -> Result<String> {
             continue;
         }
         out.push_str(&page[from..link.start]);
-        let meaning = meaning(root, site, tag)?;
-        out.push_str(&meaning);
-        let line_end = if meaning.is_empty() && page[link.end..].starts_with('\n') { 1 } else { 0 };
+        let expansion = expand_trunk_link(root, site, tag)?;
+        out.push_str(&expansion);
+        let line_end = if expansion.is_empty() && page[link.end..].starts_with('\n') { 1 } else { 0 };
         from = link.end + line_end;
     }
     out.push_str(&page[from..]);
     Ok(out)
 }
 
-/// What one link of `index.html` becomes.
-fn meaning(root: &Path, site: &Path, tag: &str) -> Result<String> {
+/// Returns the HTML for one Trunk link, copying its file if needed.
+fn expand_trunk_link(root: &Path, site: &Path, tag: &str) -> Result<String> {
     let kind = html::attribute(tag, "rel").unwrap_or_default();
     if kind == "rust" {
-        return Ok(START.replace("PROGRAM", PROGRAM));
+        return Ok(BOOTSTRAP_HTML.replace("PROGRAM", APP_NAME));
     }
     let source =
-        root.join(html::attribute(tag, "href").ok_or_else(|| format!("index.html: `{tag}` names no file"))?);
+        root.join(html::attribute(tag, "href").ok_or_else(|| format!("index.html: `{tag}` has no href"))?);
     if kind == "inline" {
         return Ok(format!("<script>{}</script>", workspace::read_text(&source)?));
     }
@@ -155,7 +156,7 @@ fn meaning(root: &Path, site: &Path, tag: &str) -> Result<String> {
         "css" => Ok(format!("<link rel=\"stylesheet\" href=\"./{name}\">")),
         "icon" => Ok(format!("<link rel=\"icon\" href=\"./{name}\" type=\"image/svg+xml\">")),
         "copy-file" => Ok(String::new()),
-        _ => Err(format!("index.html: `{tag}` is of a kind that nobody knows")),
+        _ => Err(format!("index.html: `{tag}` has an unsupported rel attribute")),
     }
 }
 
@@ -164,27 +165,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_program_is_found_among_what_cargo_says() {
+    fn finds_wasm_artifact_in_cargo_messages() {
         let message = |name: &str| {
             format!(
                 r#"{{"reason":"compiler-artifact","target":{{"name":"{name}"}},"filenames":["/t/a.d","/t/{name}.wasm"]}}"#
             )
         };
-        assert_eq!(program_of(&message(PROGRAM)), Some(PathBuf::from("/t/faultscope-page.wasm")));
-        assert_eq!(program_of(&message("serde")), None);
-        assert_eq!(program_of("{}"), None);
-        assert_eq!(program_of("Compiling"), None);
+        assert_eq!(wasm_artifact(&message(APP_NAME)), Some(PathBuf::from("/t/faultscope-page.wasm")));
+        assert_eq!(wasm_artifact(&message("serde")), None);
+        assert_eq!(wasm_artifact("{}"), None);
+        assert_eq!(wasm_artifact("Compiling"), None);
     }
 
     #[test]
-    fn links_become_what_they_mean() {
+    fn expands_trunk_links() {
         let folder = std::env::temp_dir().join(format!("faultscope-site-{}", std::process::id()));
         fs::create_dir_all(folder.join("site")).unwrap();
         for (name, content) in [("a.js", "let a;"), ("b.css", "b{}"), ("c.svg", "<svg/>"), ("d.js", "d")] {
             fs::write(folder.join(name), content).unwrap();
         }
         let site = folder.join("site");
-        let page = assemble(
+        let page = expand_trunk_links(
             &folder,
             &site,
             "<link data-trunk rel=\"inline\" type=\"js\" href=\"a.js\">\n<link data-trunk rel=\"css\" href=\"b.css\">\n\
@@ -196,11 +197,11 @@ mod tests {
             "<script>let a;</script>\n<link rel=\"stylesheet\" href=\"./b.css\">\n<link rel=\"manifest\" href=\"./m\">\n\
              <link rel=\"icon\" href=\"./c.svg\" type=\"image/svg+xml\">\n<p>"
         );
-        assert_eq!(workspace::files_below(&site).unwrap().len(), 3);
-        for wrong in ["<link data-trunk rel=\"css\">", "<link data-trunk rel=\"css\" href=\"no.css\">"] {
-            assert!(assemble(&folder, &site, wrong).is_err(), "{wrong}");
+        assert_eq!(workspace::list_files(&site).unwrap().len(), 3);
+        for invalid in ["<link data-trunk rel=\"css\">", "<link data-trunk rel=\"css\" href=\"no.css\">"] {
+            assert!(expand_trunk_links(&folder, &site, invalid).is_err(), "{invalid}");
         }
-        assert!(assemble(&folder, &site, "<link data-trunk rel=\"sass\" href=\"b.css\">").is_err());
+        assert!(expand_trunk_links(&folder, &site, "<link data-trunk rel=\"sass\" href=\"b.css\">").is_err());
         fs::remove_dir_all(&folder).unwrap();
     }
 }

@@ -1,12 +1,11 @@
-//! What builds the page: the WebAssembly target and wasm-bindgen, installed where missing.
+//! Installs the WebAssembly target and wasm-bindgen on demand.
 //!
-//! The tool comes from the crates registry with cargo, so that a machine with git, rustup and a C compiler is enough.
-//! Each version has a folder of its own in [`folder`]; nothing is built again when it is there.
+//! wasm-bindgen is built with `cargo install`, so git, rustup and a C compiler are the only prerequisites.
+//! Each version is cached in its own directory under [`tools_dir`].
 
-use std::env;
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{env, fs};
 
 use crate::console::{self, Result};
 use crate::path_search::program;
@@ -14,102 +13,110 @@ use crate::workspace;
 
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// One program that cargo can install.
+/// An executable that Cargo can install.
 struct Tool {
-    /// The package in the crates registry.
     package: &'static str,
-    /// The program in it.
-    program: &'static str,
+    binary: &'static str,
     version: String,
-    /// How long its build usually takes on two cores.
-    usually: &'static str,
+    /// Typical build time on two cores, for the progress message.
+    typical_build_time: &'static str,
 }
 
-/// The program `wasm-bindgen` in the version of `Cargo.lock`, installed with the target if it is missing.
-pub(crate) fn wasm_bindgen() -> Result<PathBuf> {
-    add_wasm_target()?;
+/// Returns the path of the `wasm-bindgen` version in `Cargo.lock`, installing it and the target if needed.
+pub(crate) fn ensure_wasm_bindgen() -> Result<PathBuf> {
+    ensure_wasm_target()?;
     let lock = workspace::read_text(&workspace::root().join("Cargo.lock"))?;
     let tool = Tool {
         package: "wasm-bindgen-cli",
-        program: "wasm-bindgen",
+        binary: "wasm-bindgen",
         version: workspace::locked_version(&lock, "wasm-bindgen")?,
-        usually: "2 min on two cores, once",
+        typical_build_time: "2 min on two cores, once",
     };
-    tool.ready(&folder()?)
+    tool.ensure_installed(&tools_dir()?)
 }
 
-/// The target whose standard library the page needs.
-fn add_wasm_target() -> Result<()> {
-    let library =
-        console::read(Command::new("rustc").args(["--print", "target-libdir", "--target", WASM_TARGET]))?;
+/// Installs the WebAssembly target with rustup if it is missing.
+fn ensure_wasm_target() -> Result<()> {
+    let library = console::read_stdout(Command::new("rustc").args([
+        "--print",
+        "target-libdir",
+        "--target",
+        WASM_TARGET,
+    ]))?;
     if Path::new(&library).is_dir() {
         return Ok(());
     }
     if program(Path::new("rustup")).is_none() {
         return Err(format!("the target {WASM_TARGET} is missing, and there is no rustup in PATH to add it"));
     }
-    console::long_step(&format!("adding the target {WASM_TARGET}"), "10 s", || {
+    console::with_progress(&format!("adding the target {WASM_TARGET}"), "10 s", || {
         console::run(Command::new("rustup").args(["target", "add", WASM_TARGET]))
     })
 }
 
-/// The folder of installed tools: `FAULTSCOPE_TOOLS`, or `faultscope/tools` in the user's cache.
-pub(crate) fn folder() -> Result<PathBuf> {
-    let set = |name: &str| env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
-    if let Some(folder) = set("FAULTSCOPE_TOOLS") {
+/// Returns the tool directory: `FAULTSCOPE_TOOLS`, or `faultscope/tools` in the user's cache directory.
+pub(crate) fn tools_dir() -> Result<PathBuf> {
+    let env_path = |name: &str| env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
+    if let Some(folder) = env_path("FAULTSCOPE_TOOLS") {
         return std::path::absolute(&folder).map_err(|error| format!("FAULTSCOPE_TOOLS: {error}"));
     }
-    set("XDG_CACHE_HOME")
-        .or_else(|| set("HOME").map(|home| home.join(".cache")))
-        .or_else(|| set("LOCALAPPDATA"))
+    env_path("XDG_CACHE_HOME")
+        .or_else(|| env_path("HOME").map(|home| home.join(".cache")))
+        .or_else(|| env_path("LOCALAPPDATA"))
         .map(|cache| cache.join("faultscope").join("tools"))
-        .ok_or_else(|| "no place to install tools: set FAULTSCOPE_TOOLS to a folder".to_owned())
+        .ok_or_else(|| "no cache directory found: set FAULTSCOPE_TOOLS".to_owned())
 }
 
 impl Tool {
-    /// The program: ours, the one in `PATH` if it fits, or ours once it is built.
-    fn ready(&self, tools: &Path) -> Result<PathBuf> {
-        let home = tools.join(format!("{}-{}", self.program, self.version));
-        let ours = home.join("bin").join(self.program);
-        if let Some(found) = [&ours, Path::new(self.program)].into_iter().find(|path| self.fits(path)) {
+    /// Returns a matching executable from the tool directory or `PATH`, installing one if there is none.
+    fn ensure_installed(&self, tools: &Path) -> Result<PathBuf> {
+        let install_dir = tools.join(format!("{}-{}", self.binary, self.version));
+        let cached = install_dir.join("bin").join(self.binary);
+        if let Some(found) = [&cached, Path::new(self.binary)].into_iter().find(|path| self.is_usable(path)) {
             return Ok(found.to_path_buf());
         }
-        let what = format!("installing {} {} into {}", self.package, self.version, home.display());
-        console::long_step(&what, self.usually, || self.install(tools, &home))?;
-        Ok(ours)
+        let description =
+            format!("installing {} {} into {}", self.package, self.version, install_dir.display());
+        console::with_progress(&description, self.typical_build_time, || self.install(tools, &install_dir))?;
+        Ok(cached)
     }
 
-    /// Whether this program runs and tells the right version. A half-finished install does not.
-    fn fits(&self, path: &Path) -> bool {
+    /// Returns whether the executable runs and reports the required version, which rules out partial
+    /// installs.
+    fn is_usable(&self, path: &Path) -> bool {
         program(path)
-            .and_then(|found| console::read(Command::new(found).arg("--version")).ok())
-            .is_some_and(|answer| says_version(&answer, &self.version))
+            .and_then(|found| console::read_stdout(Command::new(found).arg("--version")).ok())
+            .is_some_and(|output| reports_version(&output, &self.version))
     }
 
-    /// Builds in one folder, tries the result, and only then gives it its name.
-    fn install(&self, tools: &Path, home: &Path) -> Result<()> {
-        let unfinished = tools.join(format!("unfinished-{}-{}", self.program, self.version));
-        // An interrupted build goes on where it was.
-        let build = tools.join("build");
-        console::run(&mut self.cargo_install(&unfinished, &build))?;
-        if !self.fits(&unfinished.join("bin").join(self.program)) {
-            return Err(format!("{}: built, but does not run as version {}", self.package, self.version));
+    /// Installs into a temporary directory, verifies the result and renames it into place.
+    fn install(&self, tools: &Path, install_dir: &Path) -> Result<()> {
+        let temp_dir = tools.join(format!("unfinished-{}-{}", self.binary, self.version));
+        // A persistent target directory lets an interrupted build resume.
+        let target_dir = tools.join("build");
+        console::run(&mut self.cargo_install(&temp_dir, &target_dir))?;
+        if !self.is_usable(&temp_dir.join("bin").join(self.binary)) {
+            return Err(format!(
+                "{}: the built executable does not report version {}",
+                self.package, self.version
+            ));
         }
-        if home.exists() {
-            fs::remove_dir_all(home).map_err(|error| format!("{}: {error}", home.display()))?;
+        if install_dir.exists() {
+            fs::remove_dir_all(install_dir).map_err(|error| format!("{}: {error}", install_dir.display()))?;
         }
-        fs::rename(&unfinished, home).map_err(|error| format!("{}: {error}", home.display()))
+        fs::rename(&temp_dir, install_dir).map_err(|error| format!("{}: {error}", install_dir.display()))
     }
 
-    /// Cargo with the cheap settings: the tool runs for a second, so its build should not take ten minutes.
-    fn cargo_install(&self, root: &Path, build: &Path) -> Command {
+    /// Returns an unoptimised `cargo install` command. The tool runs for about a second, so build time
+    /// matters more.
+    fn cargo_install(&self, root: &Path, target_dir: &Path) -> Command {
         let mut command = workspace::cargo();
         command
             .args(["install", "--locked", "--force", self.package, "--version", &self.version])
             .arg("--root")
             .arg(root)
             .arg("--target-dir")
-            .arg(build)
+            .arg(target_dir)
             .env("CARGO_PROFILE_RELEASE_LTO", "off")
             .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16")
             .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
@@ -118,9 +125,9 @@ impl Tool {
     }
 }
 
-/// Whether the answer to `--version`, such as `wasm-bindgen 0.2.129`, tells this version.
-fn says_version(answer: &str, version: &str) -> bool {
-    answer.split_whitespace().any(|word| word == version)
+/// Returns whether `--version` output, such as `wasm-bindgen 0.2.129`, contains exactly this version.
+fn reports_version(output: &str, version: &str) -> bool {
+    output.split_whitespace().any(|word| word == version)
 }
 
 #[cfg(test)]
@@ -128,37 +135,38 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_version_is_a_whole_word() {
-        assert!(says_version("wasm-bindgen 0.2.129", "0.2.129"));
-        assert!(says_version("wasm-bindgen 0.2.129 (abc)\n", "0.2.129"));
-        assert!(!says_version("wasm-bindgen 0.2.1290", "0.2.129"));
-        assert!(!says_version("", "0.2.129"));
+    fn version_must_match_exactly() {
+        assert!(reports_version("wasm-bindgen 0.2.129", "0.2.129"));
+        assert!(reports_version("wasm-bindgen 0.2.129 (abc)\n", "0.2.129"));
+        assert!(!reports_version("wasm-bindgen 0.2.1290", "0.2.129"));
+        assert!(!reports_version("", "0.2.129"));
     }
 
     #[cfg(unix)]
     #[test]
-    fn a_half_finished_install_does_not_fit() {
+    fn partial_install_is_not_usable() {
         use std::os::unix::fs::PermissionsExt;
 
-        let tool = Tool { package: "tool", program: "tool", version: "1.2.3".into(), usually: "never" };
+        let tool =
+            Tool { package: "tool", binary: "tool", version: "1.2.3".into(), typical_build_time: "never" };
         let folder = env::temp_dir().join(format!("faultscope-tools-{}", std::process::id()));
         let bin = folder.join("bin");
         fs::create_dir_all(&bin).unwrap();
         let file = bin.join("tool");
 
-        assert!(!tool.fits(&file), "no file");
+        assert!(!tool.is_usable(&file), "no file");
         fs::write(&file, "").unwrap();
-        assert!(!tool.fits(&file), "a file that cannot run");
+        assert!(!tool.is_usable(&file), "not executable");
         let write_script = |text: &str| {
             fs::write(&file, text).unwrap();
             fs::set_permissions(&file, fs::Permissions::from_mode(0o755)).unwrap();
         };
         write_script("#!/bin/sh\nexit 1\n");
-        assert!(!tool.fits(&file), "a program that fails");
+        assert!(!tool.is_usable(&file), "non-zero exit code");
         write_script("#!/bin/sh\necho tool 1.2.2\n");
-        assert!(!tool.fits(&file), "another version");
+        assert!(!tool.is_usable(&file), "wrong version");
         write_script("#!/bin/sh\necho tool 1.2.3\n");
-        assert!(tool.fits(&file), "the right one");
+        assert!(tool.is_usable(&file), "matching version");
         fs::remove_dir_all(&folder).unwrap();
     }
 }

@@ -1,19 +1,21 @@
-//! The words of the command line, and how they are read.
+//! Command-line argument definitions and value parsers.
 
 use std::env;
 use std::ops::Range;
 
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
-use faultscope_labs::check::Drawn;
-use faultscope_labs::export::ANIMATION_FRAMES_MAX;
-use faultscope_labs::scene::Theme;
-use faultscope_labs::units::duration_us;
-use faultscope_labs::{LABS, Lang, NodeId};
+use faultscope_core::NodeId;
+use faultscope_framework::analysis::check::NemesisOptions;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::units::parse_duration_us;
+use faultscope_framework::render::export::MAX_ANIMATION_FRAMES;
+use faultscope_labs::LABS;
+use faultscope_scene::Theme;
 
-use crate::failure::Failure;
-use crate::{idle, mistakes};
+use crate::error::CliError;
+use crate::{suggestions, unused_options};
 
-/// A laboratory for fault-tolerant distributed systems, headless.
+/// Simulate, test and model-check fault-tolerant distributed protocols.
 #[derive(Debug, Parser)]
 #[command(name = "faultscope", version, about, disable_help_subcommand = true)]
 struct CommandLine {
@@ -21,90 +23,89 @@ struct CommandLine {
     command: Command,
 }
 
-/// What to do.
+/// The available subcommands.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// List the labs, their variants and settings.
-    Labs(LabsWanted),
-    /// Play one run and print what was asked for.
-    Run(Box<RunWanted>),
-    /// Play many runs under random faults and judge every property.
-    Check(CheckWanted),
-    /// Visit every state within bounds, and find the shortest run that breaks a property.
-    Explore(ExploreWanted),
-    /// Say why a property is broken or unmet in a run: what would have to be otherwise, each proved by playing again.
-    Why(WhyWanted),
-    /// Say of each rule of a protocol what it is for: the shortest run that breaks without it, and what breaks.
-    Rules(RulesWanted),
-    /// Play a story, print what it says, and prove what it claims.
-    Story(StoryWanted),
-    /// Judge a folder of hand-ins: runs that are to reach the goal of a story, or break a naive variant.
-    Grade(GradeWanted),
-    /// Measure how fast the simulator is and how evenly it seeks.
-    Bench(BenchWanted),
-    /// Measure a figure of a paper, or a formula, over many runs.
-    Experiment(ExperimentWanted),
-    /// A tool of a lab.
+    /// List labs, variants and settings.
+    Labs(LabsArgs),
+    /// Simulate one run and print a summary, trace or diagram.
+    Run(Box<RunArgs>),
+    /// Check all properties over many runs with random faults.
+    Check(CheckArgs),
+    /// Model-check within bounds and find a shortest counterexample.
+    Explore(ExploreArgs),
+    /// Explain a property violation, verifying each cause by replay.
+    Why(WhyArgs),
+    /// Show what fails when each protocol rule is disabled.
+    Rules(RulesArgs),
+    /// Print a lesson and verify its claims.
+    Story(LessonArgs),
+    /// Grade a directory of submitted runs against a goal.
+    Grade(GradeArgs),
+    /// Benchmark simulation throughput and seek latency.
+    Bench(BenchArgs),
+    /// Reproduce a paper's figure or a formula over many runs.
+    Experiment(ExperimentArgs),
+    /// Run a lab-specific tool.
     #[command(external_subcommand)]
     Tool(Vec<String>),
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct LabsWanted {
-    /// One lab alone, with its settings.
+pub(crate) struct LabsArgs {
+    /// Show only this lab, including its settings.
     pub(crate) lab: Option<String>,
-    /// Print JSON.
+    /// Output JSON.
     #[arg(long)]
     pub(crate) json: bool,
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct RulesWanted {
-    /// The lab.
+pub(crate) struct RulesArgs {
+    /// Lab whose rules to show.
     pub(crate) lab: String,
-    /// Look for the runs anew, without faults and under random ones, in every right variant.
+    /// Search for new counterexamples in every correct variant, with and without random faults.
     #[arg(long)]
     pub(crate) search: bool,
-    /// How many seeds a search tries in each variant.
+    /// Number of seeds to search per variant.
     #[arg(long, default_value_t = 300)]
     pub(crate) seeds: u64,
-    /// Print JSON.
+    /// Output JSON.
     #[arg(long)]
     pub(crate) json: bool,
 }
 
-/// Which run to play.
+/// The arguments that select a run.
 #[derive(Debug, Args)]
-pub(crate) struct RunChoice {
-    /// A lab, or the whole text of a run, or a link that ends in one, or a file that holds one; - reads the standard
-    /// input.
+pub(crate) struct RunSelection {
+    /// Lab name, run spec, URL, or file containing a run spec ('-' for stdin).
     pub(crate) lab: String,
-    /// The variant; the lab's first if left out.
+    /// Protocol variant (default: the lab's first).
     #[arg(long)]
     pub(crate) variant: Option<String>,
-    /// A setting.
+    /// Override a setting (may be repeated).
     #[arg(long, value_name = "KEY=VALUE")]
     pub(crate) set: Vec<String>,
 }
 
-/// How faults are drawn.
+/// The arguments that configure random faults.
 #[derive(Debug, Args)]
-pub(crate) struct DrawingWanted {
-    /// How many faults a second, on average: 0.001 to 1000; about five if left out.
-    #[arg(long, value_name = "PER_SECOND", value_parser = rate)]
+pub(crate) struct NemesisArgs {
+    /// Mean faults per second, 0.001 to 1000 (default: about 5).
+    #[arg(long, value_name = "PER_SECOND", value_parser = parse_rate)]
     pub(crate) fault_rate: Option<u32>,
-    /// How many faults a run may have at the most.
-    #[arg(long, value_name = "COUNT", value_parser = count)]
+    /// Maximum number of faults per run.
+    #[arg(long, value_name = "COUNT", value_parser = parse_u32)]
     pub(crate) fault_budget: Option<u32>,
-    /// Let faults stand that outlast the time of faults; by itself each is undone in the end.
+    /// Do not repair faults that outlast the fault window.
     #[arg(long)]
     pub(crate) no_heal: bool,
 }
 
-impl DrawingWanted {
-    /// These wishes, with a seed.
-    pub(crate) fn with_seed(&self, seed: u64) -> Drawn {
-        Drawn {
+impl NemesisArgs {
+    /// Builds the nemesis options for a seed.
+    pub(crate) fn with_seed(&self, seed: u64) -> NemesisOptions {
+        NemesisOptions {
             seed,
             rate_per_thousand_s: self.fault_rate,
             budget: self.fault_budget.unwrap_or(u32::MAX),
@@ -114,362 +115,362 @@ impl DrawingWanted {
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct RunWanted {
+pub(crate) struct RunArgs {
     #[command(flatten)]
-    pub(crate) choice: RunChoice,
-    /// The seed of the run's draws.
-    #[arg(long, value_parser = whole)]
+    pub(crate) choice: RunSelection,
+    /// Random seed for the run.
+    #[arg(long, value_parser = parse_u64)]
     pub(crate) seed: Option<u64>,
-    /// Until when to play: 10s, 500ms, 20us of virtual time. Left out: 10s, or a second after the last action.
-    #[arg(long, value_parser = duration)]
+    /// Virtual time to stop at, e.g. 10s, 500ms, 20us (default: 10s, or 1s after the last action).
+    #[arg(long, value_parser = parse_duration)]
     pub(crate) until: Option<u64>,
-    /// From when on to print: 10s, 500ms, 20us of virtual time. Left out: from the beginning.
-    #[arg(long, value_parser = duration)]
+    /// Virtual time to start the output at, e.g. 10s, 500ms, 20us (default: 0).
+    #[arg(long, value_parser = parse_duration)]
     pub(crate) from: Option<u64>,
-    /// A file of actions, one a line, such as `@153200 crash.n2`; - reads the standard input.
+    /// Read actions from FILE, one per line, e.g. `@153200 crash.n2` ('-' for stdin).
     #[arg(long, value_name = "FILE")]
     pub(crate) script: Option<String>,
-    /// Faults to draw.
-    #[arg(long, value_enum, default_value_t = FaultsWanted::None)]
-    pub(crate) faults: FaultsWanted,
-    /// The seed of the faults; the run's seed if left out.
-    #[arg(long, value_parser = whole)]
+    /// Faults to inject.
+    #[arg(long, value_enum, default_value_t = FaultsArg::None)]
+    pub(crate) faults: FaultsArg,
+    /// Random seed for faults (default: the run's seed).
+    #[arg(long, value_parser = parse_u64)]
     pub(crate) nemesis_seed: Option<u64>,
     #[command(flatten)]
-    pub(crate) drawing: DrawingWanted,
-    /// What to print.
+    pub(crate) drawing: NemesisArgs,
+    /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Summary)]
     pub(crate) format: Format,
-    /// How many frames an animation has.
-    #[arg(long, value_parser = clap::value_parser!(u32).range(2..=i64::from(ANIMATION_FRAMES_MAX)), default_value_t = 96)]
+    /// Number of animation frames.
+    #[arg(long, value_parser = clap::value_parser!(u32).range(2..=i64::from(MAX_ANIMATION_FRAMES)), default_value_t = 96)]
     pub(crate) frames: u32,
-    /// A cut across the lanes of a space-time diagram: a time for each node, such as n1=30ms,n2=50ms. Nodes that are not
-    /// named stand where the first one does. What the cut shows is said on the standard error.
-    #[arg(long, value_name = "NODE=TIME", value_delimiter = ',', value_parser = node_time)]
+    /// Draw a cut across the space-time diagram, e.g. n1=30ms,n2=50ms.
+    ///
+    /// Unlisted nodes use the first time given. A description of the cut is printed to stderr.
+    #[arg(long, value_name = "NODE=TIME", value_delimiter = ',', value_parser = parse_node_time)]
     pub(crate) across: Vec<(NodeId, u64)>,
-    /// Print the summary as JSON.
+    /// Output the summary as JSON.
     #[arg(long)]
     pub(crate) json: bool,
-    /// Width and height of the picture in pixels; 760x520 if left out. A space-time diagram is as high as it must be.
-    #[arg(long, value_name = "WIDTHxHEIGHT", value_parser = size)]
+    /// Image size in pixels (default: 760x520). Space-time diagrams ignore the height.
+    #[arg(long, value_name = "WIDTHxHEIGHT", value_parser = parse_size)]
     pub(crate) size: Option<(u32, u32)>,
-    /// The picture's colours.
-    #[arg(long, value_enum, default_value_t = ThemeWanted::Light)]
-    pub(crate) theme: ThemeWanted,
-    /// The language of words.
-    #[arg(long, value_enum, default_value_t = LangWanted::En)]
-    pub(crate) lang: LangWanted,
+    /// Colour theme for images.
+    #[arg(long, value_enum, default_value_t = ThemeArg::Light)]
+    pub(crate) theme: ThemeArg,
+    /// Output language.
+    #[arg(long, value_enum, default_value_t = LangArg::En)]
+    pub(crate) lang: LangArg,
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct CheckWanted {
+pub(crate) struct CheckArgs {
     #[command(flatten)]
-    pub(crate) choice: RunChoice,
-    /// The seeds, each for one run and its faults: FIRST..END, END not included.
-    #[arg(long, value_parser = seeds, default_value = "0..1000")]
+    pub(crate) choice: RunSelection,
+    /// Seeds to check, one run each, as FIRST..END (END is exclusive).
+    #[arg(long, value_parser = parse_seed_range, default_value = "0..1000")]
     pub(crate) seeds: Range<u64>,
-    /// Faults to draw, within what the variant assumes.
-    #[arg(long, value_enum, default_value_t = FaultsWanted::Random)]
-    pub(crate) faults: FaultsWanted,
+    /// Faults to inject, within the variant's fault model.
+    #[arg(long, value_enum, default_value_t = FaultsArg::Random)]
+    pub(crate) faults: FaultsArg,
     #[command(flatten)]
-    pub(crate) drawing: DrawingWanted,
-    /// Until when to play each run: 20s, 500ms of virtual time.
-    #[arg(long, value_parser = duration, default_value = "20s")]
+    pub(crate) drawing: NemesisArgs,
+    /// Virtual time to stop each run at, e.g. 20s, 500ms.
+    #[arg(long, value_parser = parse_duration, default_value = "20s")]
     pub(crate) until: u64,
-    /// Print JSON.
+    /// Output JSON.
     #[arg(long)]
     pub(crate) json: bool,
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct ExploreWanted {
+pub(crate) struct ExploreArgs {
     #[command(flatten)]
-    pub(crate) choice: RunChoice,
-    /// The step of the run from which to search; where its text has the cursor if left out, or the end of the boots.
-    #[arg(long, value_name = "STEP", value_parser = whole)]
+    pub(crate) choice: RunSelection,
+    /// Step to search from (default: the run spec's cursor, or just after boot).
+    #[arg(long, value_name = "STEP", value_parser = parse_u64)]
     pub(crate) at: Option<u64>,
-    /// How many crashes there may be on one path: a number, or any.
-    #[arg(long, value_name = "K", default_value = "0", value_parser = budget)]
+    /// Maximum crashes per path, or 'any'.
+    #[arg(long, value_name = "K", default_value = "0", value_parser = parse_budget)]
     pub(crate) crashes: Budget,
-    /// How many nodes may be down at once.
-    #[arg(long, value_name = "K", default_value_t = 1, value_parser = count)]
+    /// Maximum number of nodes down at once.
+    #[arg(long, value_name = "K", default_value_t = 1, value_parser = parse_u32)]
     pub(crate) down: u32,
-    /// How many messages may be lost on one path: a number, or any.
-    #[arg(long, value_name = "K", default_value = "0", value_parser = budget)]
+    /// Maximum dropped messages per path, or 'any'.
+    #[arg(long, value_name = "K", default_value = "0", value_parser = parse_budget)]
     pub(crate) drops: Budget,
-    /// How many messages may arrive twice on one path: a number, or any.
-    #[arg(long, value_name = "K", default_value = "0", value_parser = budget)]
+    /// Maximum duplicated messages per path, or 'any'.
+    #[arg(long, value_name = "K", default_value = "0", value_parser = parse_budget)]
     pub(crate) duplicates: Budget,
-    /// How many times nodes may freeze on one path: a number, or any.
-    #[arg(long, value_name = "K", default_value = "0", value_parser = budget)]
+    /// Maximum node pauses per path, or 'any'.
+    #[arg(long, value_name = "K", default_value = "0", value_parser = parse_budget)]
     pub(crate) pauses: Budget,
-    /// How many timers may fire on one path: a number, or any.
-    #[arg(long, value_name = "K", default_value = "2", value_parser = budget)]
+    /// Maximum timer firings per path, or 'any'.
+    #[arg(long, value_name = "K", default_value = "2", value_parser = parse_budget)]
     pub(crate) timers: Budget,
-    /// How many commands of the clients' load there may be on one path: a number, or any.
-    #[arg(long, value_name = "K", default_value = "1", value_parser = budget)]
+    /// Maximum client commands per path, or 'any'.
+    #[arg(long, value_name = "K", default_value = "1", value_parser = parse_budget)]
     pub(crate) commands: Budget,
-    /// The most choices on one path.
-    #[arg(long, value_name = "N", value_parser = count)]
+    /// Maximum transitions per path.
+    #[arg(long, value_name = "N", value_parser = parse_u32)]
     pub(crate) depth: Option<u32>,
-    /// The most messages in flight.
-    #[arg(long, value_name = "N", value_parser = count)]
+    /// Maximum number of messages in flight.
+    #[arg(long, value_name = "N", value_parser = parse_u32)]
     pub(crate) messages: Option<u32>,
-    /// The most unique states.
-    #[arg(long, value_name = "N", default_value_t = 1_000_000, value_parser = whole)]
+    /// Maximum number of unique states.
+    #[arg(long, value_name = "N", default_value_t = 1_000_000, value_parser = parse_u64)]
     pub(crate) states: u64,
-    /// The most memory, in MB (estimated).
-    #[arg(long, value_name = "MB", default_value_t = 1024, value_parser = whole)]
+    /// Approximate memory limit in MB.
+    #[arg(long, value_name = "MB", default_value_t = 1024, value_parser = parse_u64)]
     pub(crate) memory: u64,
-    /// What disks do.
-    #[arg(long, value_enum, default_value_t = DisksWanted::Immediate)]
-    pub(crate) disks: DisksWanted,
-    /// Judge this property alone, or these: the search is smaller.
+    /// Durability model for disk writes.
+    #[arg(long, value_enum, default_value_t = DisksArg::Immediate)]
+    pub(crate) disks: DisksArg,
+    /// Check only this property, which shrinks the state space (may be repeated).
     #[arg(long, value_name = "ID")]
     pub(crate) property: Vec<String>,
-    /// Visit states that differ only in which of several interchangeable nodes is which, each for itself.
+    /// Disable symmetry reduction.
     #[arg(long)]
     pub(crate) no_symmetry: bool,
-    /// Go on behind the first broken property, until all that can be found is found.
+    /// Continue after the first violation.
     #[arg(long)]
     pub(crate) all: bool,
-    /// Print JSON.
+    /// Output JSON.
     #[arg(long)]
     pub(crate) json: bool,
 }
 
-/// How often something may happen.
+/// A per-path limit on one kind of transition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Budget {
-    /// So often at the most.
-    Most(u32),
-    /// Without limit.
-    Any,
+    AtMost(u32),
+    Unlimited,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum DisksWanted {
-    /// Every write is durable at once.
+pub(crate) enum DisksArg {
+    /// Writes are durable immediately.
     Immediate,
-    /// A write waits until it is finished; a crash keeps or loses each that waits.
+    /// Writes complete in a separate step; a crash may keep or lose pending ones.
     Pending,
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct WhyWanted {
+pub(crate) struct WhyArgs {
     #[command(flatten)]
-    pub(crate) choice: RunChoice,
-    /// The property, by its id; the one that is broken or unmet, if only one is.
+    pub(crate) choice: RunSelection,
+    /// Property to explain (default: the failing property, if there is only one).
     pub(crate) property: Option<String>,
-    /// The seed of the run's draws.
+    /// Random seed for the run.
     #[arg(long)]
     pub(crate) seed: Option<u64>,
-    /// Until when to play: 10s, 500ms, 20us of virtual time. Left out: 10s, or a second after the last action.
-    #[arg(long, value_parser = duration)]
+    /// Virtual time to stop at, e.g. 10s, 500ms, 20us (default: 10s, or 1s after the last action).
+    #[arg(long, value_parser = parse_duration)]
     pub(crate) until: Option<u64>,
-    /// Print JSON.
+    /// Output JSON.
     #[arg(long)]
     pub(crate) json: bool,
-    /// The language of words.
-    #[arg(long, value_enum, default_value_t = LangWanted::En)]
-    pub(crate) lang: LangWanted,
+    /// Output language.
+    #[arg(long, value_enum, default_value_t = LangArg::En)]
+    pub(crate) lang: LangArg,
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct StoryWanted {
-    /// A file, or LAB/ID for one that a lab brings along.
+pub(crate) struct LessonArgs {
+    /// Lesson file, or LAB/ID for a built-in lesson.
     pub(crate) story: String,
-    /// The language of words.
-    #[arg(long, value_enum, default_value_t = LangWanted::En)]
-    pub(crate) lang: LangWanted,
+    /// Output language.
+    #[arg(long, value_enum, default_value_t = LangArg::En)]
+    pub(crate) lang: LangArg,
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct GradeWanted {
-    /// A folder of files, each with a run or a link to one. Left out: print the link from which each is to begin.
+pub(crate) struct GradeArgs {
+    /// Directory of submissions, each a run spec or URL. If omitted, print the starting links.
     pub(crate) folder: Option<String>,
-    /// The goal: that of a story (LAB/ID, or a file), or to break a naive variant (LAB:VARIANT).
+    /// Lesson whose goal to reach (LAB/ID or a file), or naive variant to break (LAB:VARIANT).
     #[arg(long, value_name = "GOAL")]
     pub(crate) goal: String,
-    /// A file with a seed for each name: lines of a name, a tab and the seed.
+    /// Read per-student seeds from FILE, one tab-separated name and seed per line.
     #[arg(long, value_name = "FILE")]
     pub(crate) seeds: Option<String>,
-    /// Print JSON Lines.
+    /// Output JSON Lines.
     #[arg(long)]
     pub(crate) json: bool,
-    /// The language of words.
-    #[arg(long, value_enum, default_value_t = LangWanted::En)]
-    pub(crate) lang: LangWanted,
+    /// Output language.
+    #[arg(long, value_enum, default_value_t = LangArg::En)]
+    pub(crate) lang: LangArg,
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct BenchWanted {
-    /// What to measure; everything if left out.
+pub(crate) struct BenchArgs {
+    /// Benchmarks to run (default: all).
     #[arg(value_name = "WHAT", value_parser = ["speed", "large", "seek"])]
     pub(crate) only: Vec<String>,
-    /// Steps of the runs that are sought in.
+    /// Run length for the seek benchmark, in steps.
     #[arg(long, default_value_t = 1_000_000, value_parser = clap::value_parser!(u64).range(1..=50_000_000))]
     pub(crate) steps: u64,
-    /// How many scattered steps are sought.
+    /// Number of seeks to measure.
     #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     pub(crate) positions: u64,
-    /// Print JSON.
+    /// Output JSON.
     #[arg(long)]
     pub(crate) json: bool,
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct ExperimentWanted {
-    /// The experiment; all are listed, with their settings, if it is left out.
+pub(crate) struct ExperimentArgs {
+    /// Experiment to run. If omitted, list all experiments and their settings.
     pub(crate) name: Option<String>,
-    /// How many trials each line has.
-    #[arg(long, value_parser = whole)]
+    /// Number of trials per series.
+    #[arg(long, value_parser = parse_u64)]
     pub(crate) trials: Option<u64>,
-    /// The seed of all trials.
-    #[arg(long, default_value_t = 1, value_parser = whole)]
+    /// Random seed for the trials.
+    #[arg(long, default_value_t = 1, value_parser = parse_u64)]
     pub(crate) seed: u64,
-    /// A setting.
+    /// Override a setting (may be repeated).
     #[arg(long, value_name = "KEY=VALUE")]
     pub(crate) set: Vec<String>,
-    /// What to print.
+    /// Output format.
     #[arg(long, value_enum, default_value_t = ExperimentFormat::Table)]
     pub(crate) format: ExperimentFormat,
-    /// The chart's colours.
-    #[arg(long, value_enum, default_value_t = ThemeWanted::Light)]
-    pub(crate) theme: ThemeWanted,
-    /// The language of words.
-    #[arg(long, value_enum, default_value_t = LangWanted::En)]
-    pub(crate) lang: LangWanted,
+    /// Colour theme for the chart.
+    #[arg(long, value_enum, default_value_t = ThemeArg::Light)]
+    pub(crate) theme: ThemeArg,
+    /// Output language.
+    #[arg(long, value_enum, default_value_t = LangArg::En)]
+    pub(crate) lang: LangArg,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum ExperimentFormat {
-    /// A table in words.
+    /// Plain-text table.
     Table,
     /// JSON.
     Json,
-    /// Comma-separated values, one row a statistic.
+    /// CSV with one row per statistic.
     Csv,
-    /// A chart.
+    /// SVG chart.
     Svg,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum FaultsWanted {
-    /// Those that the variant assumes, drawn from a seed.
+pub(crate) enum FaultsArg {
+    /// Seeded random faults from the variant's fault model.
     Random,
-    /// None but those of the run's text and the script.
+    /// Only the faults in the run spec and script.
     None,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Format {
-    /// JSON Lines: every step.
+    /// JSON Lines, one per step.
     Events,
-    /// JSON Lines: every change of a node's state.
+    /// JSON Lines, one per node state change.
     States,
-    /// JSON Lines: every command with its answer.
+    /// JSON Lines of commands and their replies.
     History,
-    /// A log for the ShiViz visualiser, for its default expression: a line of words, then host and clock.
+    /// ShiViz log for its default parser: an event line, then host and vector clock.
     Shiviz,
-    /// A sequence diagram in Mermaid's language, at most as long as Mermaid draws.
+    /// Mermaid sequence diagram, limited to the length that Mermaid can render.
     Mermaid,
-    /// The picture at the end of the run, or where its text has the cursor.
+    /// SVG diagram at the run spec's cursor, or at the end of the run.
     Svg,
-    /// An SVG of the space-time diagram; 400ms of it if neither --from nor --until is given.
+    /// SVG space-time diagram (400ms unless --from or --until is given).
     Spacetime,
-    /// An animated SVG of the stage; 400ms of it if neither --from nor --until is given.
+    /// Animated SVG diagram (400ms unless --from or --until is given).
     Animation,
-    /// Numbers and verdicts.
+    /// Statistics and property verdicts.
     Summary,
-    /// The run's text, as it stands in a link.
+    /// Run spec as a URL fragment.
     Link,
-    /// The run's text as a file, which `run FILE` and the page open.
+    /// Run spec as a file for `run FILE` or the web app.
     Run,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum ThemeWanted {
+pub(crate) enum ThemeArg {
     /// Dark on light.
     Light,
     /// Light on dark.
     Dark,
 }
 
-impl From<ThemeWanted> for Theme {
-    fn from(wanted: ThemeWanted) -> Self {
-        match wanted {
-            ThemeWanted::Light => Self::Light,
-            ThemeWanted::Dark => Self::Dark,
+impl From<ThemeArg> for Theme {
+    fn from(arg: ThemeArg) -> Self {
+        match arg {
+            ThemeArg::Light => Self::Light,
+            ThemeArg::Dark => Self::Dark,
         }
     }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum LangWanted {
+pub(crate) enum LangArg {
     /// English.
     En,
     /// Simplified Chinese.
     Zh,
 }
 
-impl From<LangWanted> for Lang {
-    fn from(wanted: LangWanted) -> Self {
-        match wanted {
-            LangWanted::En => Self::En,
-            LangWanted::Zh => Self::Zh,
+impl From<LangArg> for Lang {
+    fn from(arg: LangArg) -> Self {
+        match arg {
+            LangArg::En => Self::En,
+            LangArg::Zh => Self::Zh,
         }
     }
 }
 
-/// What the words of the command line come to.
-pub(crate) enum Call {
-    /// Help, or the version: only to be printed.
+/// The result of parsing the command line.
+pub(crate) enum Invocation {
+    /// Help or version text to print.
     Print(String),
-    /// Something to do.
-    Do(Command),
+    /// A subcommand to execute.
+    Execute(Command),
 }
 
-/// The pairs of all `--set`. What a later one would undo is refused.
-pub(crate) fn pairs(set: &[String]) -> Result<Vec<(String, String)>, Failure> {
+/// Parses `--set` values into key-value pairs, rejecting duplicate keys.
+pub(crate) fn parse_settings(set: &[String]) -> Result<Vec<(String, String)>, CliError> {
     let mut pairs: Vec<(String, String)> = Vec::new();
-    for word in set {
-        let pair = word.split_once('=').filter(|(_, value)| !value.contains('='));
+    for arg in set {
+        let pair = arg.split_once('=').filter(|(_, value)| !value.contains('='));
         let (key, value) = pair.ok_or_else(|| {
-            Failure::Input(format!("--set {word}: expected KEY=VALUE, and a --set before each"))
+            CliError::Input(format!("--set {arg}: expected KEY=VALUE, and a --set before each"))
         })?;
-        if pairs.iter().any(|(known, _)| known == key) {
-            return Err(Failure::Input(format!("--set {key} stands twice: the first has no effect")));
+        if pairs.iter().any(|(existing, _)| existing == key) {
+            return Err(CliError::Input(format!("--set {key} stands twice: the first has no effect")));
         }
         pairs.push((key.to_owned(), value.to_owned()));
     }
     Ok(pairs)
 }
 
-/// Reads the words of the command line.
-pub(crate) fn read() -> Result<Call, Failure> {
-    let mut words: Vec<String> =
-        env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
-    if words.first().is_some_and(|word| word == "help") {
-        // As in other programs: `help run` is `run --help`.
-        words.remove(0);
-        words.truncate(1);
-        words.push("--help".to_owned());
+/// Parses the process's arguments.
+pub(crate) fn parse() -> Result<Invocation, CliError> {
+    let mut args: Vec<String> =
+        env::args_os().skip(1).map(|arg| arg.to_string_lossy().into_owned()).collect();
+    if args.first().is_some_and(|arg| arg == "help") {
+        // By convention, `help run` means `run --help`.
+        args.remove(0);
+        args.truncate(1);
+        args.push("--help".to_owned());
     }
     let program = CommandLine::command().arg_required_else_help(false).after_help(tools_help());
-    let read = mistakes::parse(&program, &words)
+    let parsed = suggestions::parse(&program, &args)
         .and_then(|matches| CommandLine::from_arg_matches(&matches).map(|line| (line.command, matches)));
-    match read {
+    match parsed {
         Ok((command, matches)) => {
-            let idle = matches.subcommand().and_then(|(_, given)| idle::find(&command, given));
-            idle.map_or(Ok(Call::Do(command)), |idle| Err(Failure::Input(idle)))
+            let unused =
+                matches.subcommand().and_then(|(_, sub_matches)| unused_options::find(&command, sub_matches));
+            unused.map_or(Ok(Invocation::Execute(command)), |unused| Err(CliError::Input(unused)))
         }
-        Err(error) if !error.use_stderr() => Ok(Call::Print(error.render().to_string())),
-        Err(error) => Err(Failure::Input(mistakes::explain(&error, &program, &words))),
+        Err(error) if !error.use_stderr() => Ok(Invocation::Print(error.render().to_string())),
+        Err(error) => Err(CliError::Input(suggestions::explain(&error, &program, &args))),
     }
 }
 
-/// The names of the subcommands that are no tools.
+/// Returns the names of the built-in subcommands.
 pub(crate) fn subcommands() -> Vec<String> {
     CommandLine::command().get_subcommands().map(|command| command.get_name().to_owned()).collect()
 }
@@ -477,27 +478,28 @@ pub(crate) fn subcommands() -> Vec<String> {
 fn tools_help() -> String {
     let tools = LABS.iter().flat_map(|lab| lab.tools);
     let lines =
-        tools.map(|tool| format!("  {} {}\n      {}\n", tool.name, tool.form, tool.about.get(Lang::En)));
+        tools.map(|tool| format!("  {} {}\n      {}\n", tool.name, tool.usage, tool.about.get(Lang::En)));
     let lines: String = lines.collect();
     if lines.is_empty() { lines } else { format!("Tools of the labs:\n{lines}") }
 }
 
-/// What is wrong, without the usage behind it.
+/// Reduces a clap error to one line, without the usage text.
 pub(crate) fn one_line(text: &str) -> String {
-    let is_behind = |line: &&str| line.starts_with("Usage:") || line.starts_with("For more information");
+    let is_trailer = |line: &&str| line.starts_with("Usage:") || line.starts_with("For more information");
     let lines: Vec<&str> = text
         .lines()
         .map(str::trim)
-        .take_while(|line| !is_behind(line))
+        .take_while(|line| !is_trailer(line))
         .filter(|line| !line.is_empty())
         .collect();
     let line = lines.join(" ");
     line.strip_prefix("error: ").unwrap_or(&line).to_owned()
 }
 
-/// A time with its unit: a bare number would be read as microseconds, and nobody means those.
-fn duration(text: &str) -> Result<u64, String> {
-    match (text.parse::<u64>(), duration_us(text)) {
+/// Parses a duration into microseconds. A unit is required, because a bare number is rarely meant as
+/// microseconds.
+fn parse_duration(text: &str) -> Result<u64, String> {
+    match (text.parse::<u64>(), parse_duration_us(text)) {
         (Ok(0), _) => Ok(0),
         (Ok(number), _) => {
             let unit = match number {
@@ -513,61 +515,59 @@ fn duration(text: &str) -> Result<u64, String> {
     }
 }
 
-/// A whole number, as seeds and counts are.
-fn whole(text: &str) -> Result<u64, String> {
+fn parse_u64(text: &str) -> Result<u64, String> {
     text.parse().map_err(|_| "expected a whole number, such as 7".to_owned())
 }
 
-/// A whole number that is not so large.
-fn count(text: &str) -> Result<u32, String> {
+fn parse_u32(text: &str) -> Result<u32, String> {
     text.parse().map_err(|_| "expected a whole number, such as 7".to_owned())
 }
 
-/// A rate in faults a second, as faults in a thousand seconds.
-fn rate(text: &str) -> Result<u32, String> {
-    let refuse = || "expected faults a second, 0.001 to 1000, such as 5 or 0.2".to_owned();
-    let (whole, part) = text.split_once('.').unwrap_or((text, ""));
-    let is_plain = |digits: &str, most: usize| {
-        digits.len() <= most && digits.bytes().all(|digit| digit.is_ascii_digit())
+/// Parses faults per second into faults per 1,000 seconds.
+fn parse_rate(text: &str) -> Result<u32, String> {
+    let invalid = || "expected faults a second, 0.001 to 1000, such as 5 or 0.2".to_owned();
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let is_digits = |digits: &str, max_len: usize| {
+        digits.len() <= max_len && digits.bytes().all(|digit| digit.is_ascii_digit())
     };
-    if whole.is_empty() || !is_plain(whole, 4) || !is_plain(part, 3) {
-        return Err(refuse());
+    if whole.is_empty() || !is_digits(whole, 4) || !is_digits(fraction, 3) {
+        return Err(invalid());
     }
-    let rate = format!("{whole}{part:0<3}").parse::<u32>().map_err(|_| refuse())?;
-    if (1..=1_000_000).contains(&rate) { Ok(rate) } else { Err(refuse()) }
+    let rate = format!("{whole}{fraction:0<3}").parse::<u32>().map_err(|_| invalid())?;
+    if (1..=1_000_000).contains(&rate) { Ok(rate) } else { Err(invalid()) }
 }
 
-fn budget(text: &str) -> Result<Budget, String> {
+fn parse_budget(text: &str) -> Result<Budget, String> {
     match text {
-        "any" => Ok(Budget::Any),
-        number => number.parse().map(Budget::Most).map_err(|_| "expected a number, or any".to_owned()),
+        "any" => Ok(Budget::Unlimited),
+        number => number.parse().map(Budget::AtMost).map_err(|_| "expected a number, or any".to_owned()),
     }
 }
 
-fn seeds(text: &str) -> Result<Range<u64>, String> {
-    let refuse = || "expected FIRST..END, such as 0..1000".to_owned();
+fn parse_seed_range(text: &str) -> Result<Range<u64>, String> {
+    let invalid = || "expected FIRST..END, such as 0..1000".to_owned();
     if let Ok(number) = text.parse::<u64>() {
         return Err(format!("expected FIRST..END; did you mean 0..{number}, or {number}..={number}?"));
     }
-    let (first, end) = text.split_once("..").ok_or_else(refuse)?;
-    let first = first.parse::<u64>().map_err(|_| refuse())?;
+    let (first, end) = text.split_once("..").ok_or_else(invalid)?;
+    let first = first.parse::<u64>().map_err(|_| invalid())?;
     let end = match end.strip_prefix('=') {
         Some(last) => last.parse::<u64>().ok().and_then(|last| last.checked_add(1)),
         None => end.parse().ok(),
     };
-    let seeds = first..end.ok_or_else(refuse)?;
+    let seeds = first..end.ok_or_else(invalid)?;
     if seeds.is_empty() { Err("there is no seed in it".to_owned()) } else { Ok(seeds) }
 }
 
-fn node_time(text: &str) -> Result<(NodeId, u64), String> {
+fn parse_node_time(text: &str) -> Result<(NodeId, u64), String> {
     let (node, time) = text.split_once('=').ok_or("expected NODE=TIME, such as n1=30ms")?;
     let node = node.parse().map_err(|_| format!("{node:?} is no node: n1, n2 …, c1, c2 …"))?;
-    Ok((node, duration(time)?))
+    Ok((node, parse_duration(time)?))
 }
 
-fn size(text: &str) -> Result<(u32, u32), String> {
-    let refuse = || "expected WIDTHxHEIGHT between 100 and 4000, such as 760x520".to_owned();
-    let (width, height) = text.split_once('x').ok_or_else(refuse)?;
+fn parse_size(text: &str) -> Result<(u32, u32), String> {
+    let invalid = || "expected WIDTHxHEIGHT between 100 and 4000, such as 760x520".to_owned();
+    let (width, height) = text.split_once('x').ok_or_else(invalid)?;
     let side = |text: &str| text.parse::<u32>().ok().filter(|side| (100..=4000).contains(side));
-    Ok((side(width).ok_or_else(refuse)?, side(height).ok_or_else(refuse)?))
+    Ok((side(width).ok_or_else(invalid)?, side(height).ok_or_else(invalid)?))
 }

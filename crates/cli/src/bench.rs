@@ -1,181 +1,189 @@
-//! `faultscope bench`: how fast the simulator is, and how evenly it seeks, measured on this machine.
+//! `faultscope bench`: measures simulation throughput and seek latency.
 //!
-//! Speed and seeks are told in time of the processor, so that other programs do not count. The bytes that a run
-//! keeps are counted by the allocator, in a program that was built with `--features count-bytes`.
+//! Times are CPU time, so other processes do not affect them. Memory use is measured by the allocator in
+//! builds with `--features count-bytes`.
 //!
-//! No part of a step stands out in a profile. What kept it slow before: hashing labels for every draw, a full finaliser for
-//! every word of the fingerprint, snapshots too close together, `Arc::make_mut` for every effect (now one a step), and
-//! monitors that searched trees for what cannot have changed.
+//! The profile of a step is flat. Known causes of slowdowns are hashing labels for every random number, a
+//! full finaliser for every fingerprint word, frequent snapshots, calling `Arc::make_mut` per effect instead
+//! of per step, and monitors that rescan unchanged state.
 
 use std::io::Write;
 use std::time::Duration;
 
-use faultscope_labs::bench::{WORKLOADS, Workload, datagrams, gossip, positions};
-use faultscope_labs::export::fingerprint_words;
-use faultscope_labs::sim::Run;
-use faultscope_labs::units::thousands;
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::render::export::format_fingerprint;
+use faultscope_labs::bench::{WORKLOADS, Workload, datagrams, gossip, seek_positions};
+use faultscope_sim::Run;
 use serde_json::{Value, json};
 
-use crate::arguments::BenchWanted;
-use crate::failure::{Failure, Verdict};
+use crate::arguments::BenchArgs;
+use crate::error::{CliError, CliOutcome};
 use crate::progress;
 
-/// The simulated time of each speed run, in microseconds.
-const SPEED_US: u64 = 600_000_000;
-/// How often each speed run is played; the median counts.
+/// The virtual duration of each throughput run, in microseconds.
+const THROUGHPUT_DURATION_US: u64 = 600_000_000;
+/// The number of repetitions of each throughput run. The median is reported.
 const ROUNDS: usize = 7;
-/// Nodes of the large world.
-const NODES: u16 = 1_000;
-/// Simulated time of the large world, in microseconds.
-const LARGE_US: u64 = 60_000_000;
-/// Steps in a stretch of the large world.
-const STRETCH: u64 = 1_000;
+const LARGE_CLUSTER_NODES: u16 = 1_000;
+/// The virtual duration of the large-cluster run, in microseconds.
+const LARGE_CLUSTER_DURATION_US: u64 = 60_000_000;
+/// The number of steps per timed batch in the large-cluster run.
+const BATCH_STEPS: u64 = 1_000;
 
-/// Measures, and prints the figures.
-pub(crate) fn print(wanted: &BenchWanted, out: &mut dyn Write) -> Result<Verdict, Failure> {
+/// Runs the selected benchmarks and prints the results.
+pub(crate) fn execute(args: &BenchArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let mut rows = Vec::new();
-    let chosen = |name: &str| wanted.only.is_empty() || wanted.only.iter().any(|only| only == name);
-    if chosen("speed") {
+    let is_selected = |name: &str| args.only.is_empty() || args.only.iter().any(|only| only == name);
+    if is_selected("speed") {
         for workload in WORKLOADS {
             for with_properties in [false, true] {
-                rows.push(speed_of(workload, with_properties)?);
+                rows.push(bench_workload(workload, with_properties)?);
             }
         }
-        let about = "five nodes, 16 bytes to each other node each 50 ms, latency U[1,10] ms";
-        rows.push(speed("datagrams", about, || Ok(datagrams()))?);
+        let description = "five nodes, 16 bytes to each other node each 50 ms, latency U[1,10] ms";
+        rows.push(bench_throughput("datagrams", description, || Ok(datagrams()))?);
     }
-    if chosen("large") {
-        rows.push(large());
+    if is_selected("large") {
+        rows.push(bench_large_cluster());
     }
-    if chosen("seek") {
+    if is_selected("seek") {
         for workload in WORKLOADS {
-            rows.push(seek(workload, wanted.steps, wanted.positions)?);
+            rows.push(bench_seek(workload, args.steps, args.positions)?);
         }
     }
-    if wanted.json {
+    if args.json {
         writeln!(out, "{}", Value::Array(rows))?;
     } else {
         for row in &rows {
             write_row(row, out)?;
         }
     }
-    Ok(Verdict::Good)
+    Ok(CliOutcome::Passed)
 }
 
-fn speed_of(workload: &Workload, with_properties: bool) -> Result<Value, Failure> {
+fn bench_workload(workload: &Workload, with_properties: bool) -> Result<Value, CliError> {
     let name = if with_properties { "with its properties" } else { "without properties" };
-    speed(&format!("{}, {name}", workload.name), workload.about, || Ok(workload.run(with_properties)?))
+    bench_throughput(&format!("{}, {name}", workload.name), workload.description, || {
+        Ok(workload.run(with_properties)?)
+    })
 }
 
-fn speed(name: &str, about: &str, make: impl Fn() -> Result<Run, Failure>) -> Result<Value, Failure> {
+fn bench_throughput(
+    name: &str,
+    description: &str,
+    make: impl Fn() -> Result<Run, CliError>,
+) -> Result<Value, CliError> {
     let bar = progress::bar(ROUNDS as u64, "speed");
-    let mut took = Vec::new();
+    let mut durations = Vec::new();
     let mut last = None;
     for _ in 0..ROUNDS {
-        // The memory of the round before is used again, as in a program that runs on.
+        // Reuse the previous round's memory, as a long-running process would.
         drop(last.take());
         let mut run = make()?;
-        let (_, time) = timed(|| run.play_until(SPEED_US, u64::MAX));
-        took.push(time);
+        let (_, time) = timed(|| run.play_until(THROUGHPUT_DURATION_US, u64::MAX));
+        durations.push(time);
         last = Some(run);
         bar.inc(1);
     }
     bar.finish_and_clear();
-    took.sort_unstable();
-    let (Some(run), Some(&median)) = (last, took.get(ROUNDS / 2)) else { unreachable!("rounds were played") };
+    durations.sort_unstable();
+    let (Some(run), Some(&median)) = (last, durations.get(ROUNDS / 2)) else {
+        unreachable!("at least one round has run")
+    };
     let world = &run.head().world;
     Ok(json!({
         "bench": name,
-        "about": about,
-        "simulated_us": SPEED_US,
+        "about": description,
+        "simulated_us": THROUGHPUT_DURATION_US,
         "messages": world.messages_sent(),
         "steps": world.steps(),
-        "fingerprint": fingerprint_words(world.fingerprint()),
+        "fingerprint": format_fingerprint(world.fingerprint()),
         "cpu_us": micros(median),
         "messages_per_cpu_second": per_second(world.messages_sent(), median),
-        "messages_per_cpu_second_at_best": per_second(world.messages_sent(), took[0]),
+        "messages_per_cpu_second_at_best": per_second(world.messages_sent(), durations[0]),
         "steps_per_cpu_second": per_second(world.steps(), median),
     }))
 }
 
-/// A large world, step by step: its slowest step and its slowest stretch of steps tell of hitches.
-fn large() -> Value {
-    let mut run = gossip(NODES);
-    let (mut worst_step, mut worst_stretch) = (Duration::ZERO, Duration::ZERO);
+/// Times each step of a large cluster. The slowest step and batch reveal stalls.
+fn bench_large_cluster() -> Value {
+    let mut run = gossip(LARGE_CLUSTER_NODES);
+    let (mut worst_step, mut worst_batch) = (Duration::ZERO, Duration::ZERO);
     let mut total = Duration::ZERO;
     loop {
         let start = cpu_time();
         let mut before = start;
         let mut played = 0;
-        while played < STRETCH && run.play_until(LARGE_US, 1) == 1 {
+        while played < BATCH_STEPS && run.play_until(LARGE_CLUSTER_DURATION_US, 1) == 1 {
             let now = cpu_time();
             worst_step = worst_step.max(now.saturating_sub(before));
             before = now;
             played += 1;
         }
-        let stretch = before.saturating_sub(start);
-        total += stretch;
-        worst_stretch = worst_stretch.max(stretch);
-        if played < STRETCH {
+        let batch = before.saturating_sub(start);
+        total += batch;
+        worst_batch = worst_batch.max(batch);
+        if played < BATCH_STEPS {
             break;
         }
     }
     let steps = run.len();
     json!({
-        "bench": format!("{NODES} nodes"),
+        "bench": format!("{LARGE_CLUSTER_NODES} nodes"),
         "about": "each node sends a datagram to one other node each 100 ms",
-        "simulated_us": LARGE_US,
+        "simulated_us": LARGE_CLUSTER_DURATION_US,
         "messages": run.head().world.messages_sent(),
         "steps": steps,
-        "fingerprint": fingerprint_words(run.head().world.fingerprint()),
+        "fingerprint": format_fingerprint(run.head().world.fingerprint()),
         "cpu_us": micros(total),
         "steps_per_cpu_second": per_second(steps, total),
         "worst_step_us": micros(worst_step),
-        "worst_1000_steps_us": micros(worst_stretch),
+        "worst_1000_steps_us": micros(worst_batch),
     })
 }
 
-/// Seeks to scattered steps of a long run, each from nothing but what the run keeps.
-fn seek(workload: &Workload, steps: u64, count: u64) -> Result<Value, Failure> {
+/// Times independent seeks to scattered steps of a long run.
+fn bench_seek(workload: &Workload, steps: u64, count: u64) -> Result<Value, CliError> {
     let before = bytes_in_use();
     let mut run = workload.run(true)?;
-    let (_, playing) = timed(|| run.play_until(u64::MAX, steps));
-    let kept = bytes_in_use().zip(before).map(|(now, before)| now.saturating_sub(before));
+    let (_, play_time) = timed(|| run.play_until(u64::MAX, steps));
+    let retained_bytes = bytes_in_use().zip(before).map(|(now, before)| now.saturating_sub(before));
     let bar = progress::bar(count, "seek");
-    let mut took: Vec<Duration> = positions(run.len(), count)
+    let mut durations: Vec<Duration> = seek_positions(run.len(), count)
         .map(|step| {
             bar.inc(1);
-            timed(|| drop(run.moment(step))).1
+            timed(|| drop(run.state_after(step))).1
         })
         .collect();
     bar.finish_and_clear();
-    took.sort_unstable();
-    let at = |permille: usize| took.get(took.len() * permille / 1000).map_or(0, |&time| micros(time));
+    durations.sort_unstable();
+    let quantile_us =
+        |permille: usize| durations.get(durations.len() * permille / 1000).map_or(0, |&time| micros(time));
     Ok(json!({
         "bench": format!("seek, {}", workload.name),
-        "about": workload.about,
+        "about": workload.description,
         "steps": run.len(),
         "simulated_us": run.head().world.now_us(),
-        "play_cpu_us": micros(playing),
-        "positions": took.len(),
-        "p50_us": at(500),
-        "p90_us": at(900),
-        "p99_us": at(990),
-        "max_us": took.last().map_or(0, |&time| micros(time)),
-        "snapshots": run.snapshots().0,
-        "snapshot_bytes_reckoned": run.snapshots().1,
-        "kept_bytes": kept,
+        "play_cpu_us": micros(play_time),
+        "positions": durations.len(),
+        "p50_us": quantile_us(500),
+        "p90_us": quantile_us(900),
+        "p99_us": quantile_us(990),
+        "max_us": durations.last().map_or(0, |&time| micros(time)),
+        "snapshots": run.snapshot_usage().0,
+        "snapshot_bytes_reckoned": run.snapshot_usage().1,
+        "kept_bytes": retained_bytes,
     }))
 }
 
-fn write_row(row: &Value, out: &mut dyn Write) -> Result<(), Failure> {
+fn write_row(row: &Value, out: &mut dyn Write) -> Result<(), CliError> {
     let Some(fields) = row.as_object() else { return Ok(()) };
     writeln!(out, "{}", fields["bench"].as_str().unwrap_or_default())?;
     for (name, value) in fields.iter().skip(1) {
         let value = match value {
             Value::Null => "not counted: build with --features count-bytes".to_owned(),
             Value::String(text) => text.clone(),
-            number => number.as_u64().map_or_else(|| number.to_string(), thousands),
+            number => number.as_u64().map_or_else(|| number.to_string(), format_thousands),
         };
         writeln!(out, "  {name:24} {value}")?;
     }
@@ -190,23 +198,23 @@ fn per_second(count: u64, time: Duration) -> u64 {
     (u128::from(count) * 1_000_000_000 / time.as_nanos().max(1)) as u64
 }
 
-/// The result of some work, and how long the processor was at it.
+/// Returns the result of `work` and the CPU time it took.
 fn timed<T>(work: impl FnOnce() -> T) -> (T, Duration) {
     let start = cpu_time();
     let result = work();
     (result, cpu_time().saturating_sub(start))
 }
 
-/// For how long the processor worked for this thread.
+/// Returns the CPU time used by this thread.
 #[cfg(unix)]
 fn cpu_time() -> Duration {
     let time = rustix::time::clock_gettime(rustix::time::ClockId::ThreadCPUTime);
     Duration::try_from(time).unwrap_or_default()
 }
 
-/// The wall clock, where the processor's time cannot be had.
+/// Falls back to wall-clock time where CPU time is unavailable.
 #[cfg(not(unix))]
-#[expect(clippy::disallowed_methods, reason = "a bench reads the clock")]
+#[expect(clippy::disallowed_methods, reason = "benchmarks need the real clock")]
 fn cpu_time() -> Duration {
     use std::sync::OnceLock;
     use std::time::Instant;
@@ -218,7 +226,7 @@ fn cpu_time() -> Duration {
 #[global_allocator]
 static ALLOCATOR: cap::Cap<std::alloc::System> = cap::Cap::new(std::alloc::System, usize::MAX);
 
-/// The bytes that the program has allocated and not freed.
+/// Returns the number of bytes currently allocated.
 #[cfg(feature = "count-bytes")]
 fn bytes_in_use() -> Option<u64> {
     Some(ALLOCATOR.allocated() as u64)

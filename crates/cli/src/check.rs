@@ -1,285 +1,303 @@
-//! `faultscope check`: many runs under random faults, all properties judged, a link for each that broke.
+//! `faultscope check`: checks all properties over many runs with random faults and prints a counterexample
+//! for each violated one.
 
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use faultscope_labs::check::{Faults, Judgement, Trial};
-use faultscope_labs::export::mode_word;
-use faultscope_labs::shrink::Shrunk;
-use faultscope_labs::sim::{Mode, RunText};
-use faultscope_labs::units::seconds;
-use faultscope_labs::verdict::{End, Judged};
-use faultscope_labs::{Lab, Lang, Session, beyond, link};
+use faultscope_framework::analysis::assumptions;
+use faultscope_framework::analysis::check::{Faults, Trial, TrialResult};
+use faultscope_framework::analysis::shrink::ShrunkRun;
+use faultscope_framework::analysis::verdict::{PropertyResult, PropertyVerdict};
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::render::export::property_kind_name;
+use faultscope_framework::run::link;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{PropertyKind, RunSpec};
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 use serde_json::{Map, Value, json};
 
-use crate::arguments::{CheckWanted, FaultsWanted};
-use crate::failure::{Failure, Verdict};
-use crate::progress;
-use crate::run;
+use crate::arguments::{CheckArgs, FaultsArg};
+use crate::error::{CliError, CliOutcome};
+use crate::{progress, run};
 
-/// What all runs say of one property.
+/// The results for one property across all runs.
 #[derive(Clone)]
-struct PropertySum {
-    mode: Mode,
+struct PropertySummary {
+    kind: PropertyKind,
     is_claimed: bool,
-    premises: u64,
-    broken_runs: u64,
-    good_runs: u64,
-    open_runs: u64,
-    gave_up_runs: u64,
-    /// The least seed that broke it.
+    premise_count: u64,
+    violated_runs: u64,
+    passed_runs: u64,
+    inconclusive_runs: u64,
+    limit_exceeded_runs: u64,
+    /// The smallest seed that violated the property.
     first_seed: Option<u64>,
-    /// The broken runs with the fewest actions, fewest first; then by seed.
-    broken: Vec<Broken>,
+    /// The smallest violating runs, sorted by action count and then by seed.
+    violations: Vec<Violation>,
 }
 
-impl PropertySum {
-    /// Whether no run shows what it says, though none breaks it.
-    fn is_unproved(&self) -> bool {
-        self.mode != Mode::Sometimes && self.good_runs == 0 && self.broken_runs == 0 && self.gave_up_runs == 0
+impl PropertySummary {
+    /// Returns whether no run either confirmed or violated the property.
+    fn is_untested(&self) -> bool {
+        self.kind != PropertyKind::Sometimes
+            && self.passed_runs == 0
+            && self.violated_runs == 0
+            && self.limit_exceeded_runs == 0
     }
 }
 
-/// A run that broke a property.
+/// A run that violated a property.
 #[derive(Clone)]
-struct Broken {
+struct Violation {
     seed: u64,
-    /// How many actions it has up to the break.
+    /// The number of actions up to the violation.
     actions: usize,
-    judged: Judged,
-    judgement: Judgement,
+    result: PropertyResult,
+    trial_result: TrialResult,
 }
 
-/// How many broken runs of a property are shortened.
-const SHORTENED_MAX: usize = 3;
+/// The maximum number of violating runs to shrink per property.
+const MAX_SHRINK_CANDIDATES: usize = 3;
 
-/// What all runs say.
+/// The aggregated results of all runs.
 #[derive(Clone, Default)]
-struct Sum {
+struct Summary {
     runs: u64,
     steps: u64,
     actions: u64,
-    cut_short: u64,
-    answered: [u64; 3],
-    /// By the place among the variant's properties, then the id.
-    properties: BTreeMap<(usize, &'static str), PropertySum>,
+    truncated_runs: u64,
+    outcome_counts: [u64; 3],
+    /// Keyed by the property's index in the variant and its id.
+    properties: BTreeMap<(usize, &'static str), PropertySummary>,
 }
 
-/// Plays the runs and prints what they say.
-pub(crate) fn print(wanted: &CheckWanted, out: &mut dyn Write) -> Result<Verdict, Failure> {
-    let text = run::choose(&wanted.choice)?;
-    if !text.actions.is_empty() {
-        return Err(Failure::Input("check draws its own faults; this run's text has actions".to_owned()));
+/// Runs the trials and prints the results.
+pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let spec = run::resolve_spec(&args.choice)?;
+    if !spec.actions.is_empty() {
+        return Err(CliError::Input("check draws its own faults; this run's text has actions".to_owned()));
     }
-    if text.manual {
-        return Err(Failure::Input("check plays by itself; this run's schedule is by hand".to_owned()));
+    if spec.manual {
+        return Err(CliError::Input("check plays by itself; this run's schedule is by hand".to_owned()));
     }
-    if text.seed != RunText::new("", "").seed {
-        let (seed, seeds) = (text.seed, &wanted.seeds);
+    if spec.seed != RunSpec::new("", "").seed {
+        let (seed, seeds) = (spec.seed, &args.seeds);
         eprintln!(
             "faultscope: the run's seed {seed} has no effect: the seeds {}..{} are played",
             seeds.start, seeds.end
         );
     }
-    let session = run::open_still(&text)?;
+    let session = run::open_without_actions(&spec)?;
     let trial = |seed| Trial {
         lab: session.lab(),
         variant: session.variant(),
         settings: session.settings().clone(),
         seed,
-        faults: match wanted.faults {
-            FaultsWanted::Random => Faults::Drawn(wanted.drawing.with_seed(seed)),
-            FaultsWanted::None => Faults::None,
+        faults: match args.faults {
+            FaultsArg::Random => Faults::Custom(args.drawing.with_seed(seed)),
+            FaultsArg::None => Faults::None,
         },
-        until_us: wanted.until,
+        until_us: args.until,
     };
-    let sum = play(wanted, &trial);
-    let links = shorten(&sum, &trial);
-    if wanted.json {
-        writeln!(out, "{}", value_of(wanted, &text, &session, &sum, &links))?;
+    let totals = run_trials(args, &trial);
+    let counterexamples = shrink_violations(&totals, &trial);
+    if args.json {
+        writeln!(out, "{}", report_json(args, &spec, &session, &totals, &counterexamples))?;
     } else {
-        write_words(wanted, &text, &session, &sum, &links, out)?;
+        write_report(args, &spec, &session, &totals, &counterexamples, out)?;
     }
-    // Who gives up does not pass, nor does who was never put to the test.
-    let fails = |property: &PropertySum| {
-        property.broken_runs > 0 || property.gave_up_runs > 0 || property.is_unproved()
+    // An inconclusive or vacuous result is not a pass.
+    let fails = |property: &PropertySummary| {
+        property.violated_runs > 0 || property.limit_exceeded_runs > 0 || property.is_untested()
     };
-    let is_broken = sum.properties.values().any(|property| property.is_claimed && fails(property));
-    Ok(if is_broken || sum.cut_short > 0 { Verdict::Broken } else { Verdict::Good })
+    let has_failed = totals.properties.values().any(|property| property.is_claimed && fails(property));
+    Ok(if has_failed || totals.truncated_runs > 0 { CliOutcome::Failed } else { CliOutcome::Passed })
 }
 
-fn play(wanted: &CheckWanted, trial: &(impl Fn(u64) -> Trial + Sync)) -> Sum {
-    let bar = progress::bar(wanted.seeds.end - wanted.seeds.start, "checking");
-    let one = |mut sum: Sum, seed| {
-        sum.add(seed, trial(seed).judge());
+fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Summary {
+    let bar = progress::bar(args.seeds.end - args.seeds.start, "checking");
+    let add_trial = |mut totals: Summary, seed| {
+        totals.add(seed, trial(seed).evaluate());
         bar.inc(1);
-        sum
+        totals
     };
-    let sum = wanted.seeds.clone().into_par_iter().fold(Sum::default, one).reduce(Sum::default, Sum::merge);
+    let totals = args
+        .seeds
+        .clone()
+        .into_par_iter()
+        .fold(Summary::default, add_trial)
+        .reduce(Summary::default, Summary::merge);
     bar.finish_and_clear();
-    sum
+    totals
 }
 
-/// For each broken property, the seed and the short run that breaks it.
-type Links = BTreeMap<&'static str, (u64, Shrunk)>;
+/// The seed and shrunk run for each violated property.
+type Counterexamples = BTreeMap<&'static str, (u64, ShrunkRun)>;
 
-/// The shortest run that breaks each broken property, as far as it was looked for: a few broken runs are shortened,
-/// and the one with the fewest actions wins.
-fn shorten(sum: &Sum, trial: &(impl Fn(u64) -> Trial + Sync)) -> Links {
-    let broken: Vec<&Broken> = sum.properties.values().flat_map(|property| &property.broken).collect();
-    let bar = progress::bar(broken.len() as u64, "shortening");
-    let shrunk = broken.into_par_iter().map(|broken| {
-        let shrunk = trial(broken.seed).shrink(&broken.judgement, &broken.judged);
+/// Shrinks a few violating runs per property and keeps the one with the fewest actions.
+fn shrink_violations(totals: &Summary, trial: &(impl Fn(u64) -> Trial + Sync)) -> Counterexamples {
+    let violation: Vec<&Violation> =
+        totals.properties.values().flat_map(|property| &property.violations).collect();
+    let bar = progress::bar(violation.len() as u64, "shortening");
+    let shrunk = violation.into_par_iter().map(|violation| {
+        let shrunk = trial(violation.seed).shrink(&violation.trial_result, &violation.result);
         bar.inc(1);
-        (broken.judged.id, broken.seed, shrunk)
+        (violation.result.id, violation.seed, shrunk)
     });
-    let shrunk: Vec<(&'static str, u64, Shrunk)> = shrunk.collect();
+    let shrunk: Vec<(&'static str, u64, ShrunkRun)> = shrunk.collect();
     bar.finish_and_clear();
-    let mut links = Links::new();
+    let mut counterexamples = Counterexamples::new();
     for (id, seed, shrunk) in shrunk {
-        let size = |shrunk: &Shrunk| (shrunk.run.actions.len(), shrunk.run.to_string().len());
-        if links.get(id).is_none_or(|(_, known)| size(&shrunk) < size(known)) {
-            links.insert(id, (seed, shrunk));
+        let size = |shrunk: &ShrunkRun| (shrunk.run.actions.len(), shrunk.run.to_string().len());
+        if counterexamples.get(id).is_none_or(|(_, best)| size(&shrunk) < size(best)) {
+            counterexamples.insert(id, (seed, shrunk));
         }
     }
-    links
+    counterexamples
 }
 
-impl Sum {
-    fn add(&mut self, seed: u64, judgement: Judgement) {
+impl Summary {
+    fn add(&mut self, seed: u64, trial_result: TrialResult) {
         self.runs += 1;
-        self.steps += judgement.steps;
-        self.actions += judgement.actions;
-        self.cut_short += u64::from(judgement.is_cut_short);
-        for (sum, count) in self.answered.iter_mut().zip(judgement.answered) {
-            *sum += count;
+        self.steps += trial_result.steps;
+        self.actions += trial_result.actions;
+        self.truncated_runs += u64::from(trial_result.hit_step_limit);
+        for (totals, count) in self.outcome_counts.iter_mut().zip(trial_result.replies) {
+            *totals += count;
         }
-        for (place, judged) in judgement.properties.iter().enumerate() {
-            let broken = judged.is_broken().then(|| Broken::new(seed, judged, &judgement));
-            let one = PropertySum {
-                mode: judged.mode,
-                is_claimed: judged.is_claimed,
-                premises: judged.premises,
-                broken_runs: u64::from(judged.is_broken()),
-                good_runs: u64::from(judged.end.is_good()),
-                open_runs: u64::from(matches!(judged.end, End::Open(_))),
-                gave_up_runs: u64::from(matches!(judged.end, End::GaveUp { .. })),
-                first_seed: judged.is_broken().then_some(seed),
-                broken: broken.into_iter().collect(),
+        for (index, result) in trial_result.properties.iter().enumerate() {
+            let violation = result.is_violated().then(|| Violation::new(seed, result, &trial_result));
+            let partial = PropertySummary {
+                kind: result.mode,
+                is_claimed: result.is_claimed,
+                premise_count: result.premises,
+                violated_runs: u64::from(result.is_violated()),
+                passed_runs: u64::from(result.verdict.is_satisfied()),
+                inconclusive_runs: u64::from(matches!(result.verdict, PropertyVerdict::Inconclusive(_))),
+                limit_exceeded_runs: u64::from(matches!(result.verdict, PropertyVerdict::GaveUp { .. })),
+                first_seed: result.is_violated().then_some(seed),
+                violations: violation.into_iter().collect(),
             };
-            self.add_property((place, judged.id), one);
+            self.add_property((index, result.id), partial);
         }
     }
 
-    fn add_property(&mut self, key: (usize, &'static str), one: PropertySum) {
-        let Some(sum) = self.properties.get_mut(&key) else {
-            self.properties.insert(key, one);
+    fn add_property(&mut self, key: (usize, &'static str), partial: PropertySummary) {
+        let Some(totals) = self.properties.get_mut(&key) else {
+            self.properties.insert(key, partial);
             return;
         };
-        sum.premises += one.premises;
-        sum.broken_runs += one.broken_runs;
-        sum.good_runs += one.good_runs;
-        sum.open_runs += one.open_runs;
-        sum.gave_up_runs += one.gave_up_runs;
-        sum.first_seed = sum.first_seed.into_iter().chain(one.first_seed).min();
-        sum.broken.extend(one.broken);
-        sum.broken.sort_by_key(|broken| (broken.actions, broken.seed));
-        sum.broken.truncate(SHORTENED_MAX);
+        totals.premise_count += partial.premise_count;
+        totals.violated_runs += partial.violated_runs;
+        totals.passed_runs += partial.passed_runs;
+        totals.inconclusive_runs += partial.inconclusive_runs;
+        totals.limit_exceeded_runs += partial.limit_exceeded_runs;
+        totals.first_seed = totals.first_seed.into_iter().chain(partial.first_seed).min();
+        totals.violations.extend(partial.violations);
+        totals.violations.sort_by_key(|violation| (violation.actions, violation.seed));
+        totals.violations.truncate(MAX_SHRINK_CANDIDATES);
     }
 
     fn merge(mut self, other: Self) -> Self {
         self.runs += other.runs;
         self.steps += other.steps;
         self.actions += other.actions;
-        self.cut_short += other.cut_short;
-        for (sum, count) in self.answered.iter_mut().zip(other.answered) {
-            *sum += count;
+        self.truncated_runs += other.truncated_runs;
+        for (totals, count) in self.outcome_counts.iter_mut().zip(other.outcome_counts) {
+            *totals += count;
         }
-        for (key, one) in other.properties {
-            self.add_property(key, one);
+        for (key, partial) in other.properties {
+            self.add_property(key, partial);
         }
         self
     }
 }
 
-impl Broken {
-    fn new(seed: u64, judged: &Judged, judgement: &Judgement) -> Self {
-        let actions = judgement.run_to(judged).actions.len();
-        Self { seed, actions, judged: judged.clone(), judgement: judgement.clone() }
+impl Violation {
+    fn new(seed: u64, result: &PropertyResult, trial_result: &TrialResult) -> Self {
+        let actions = trial_result.counterexample(result).actions.len();
+        Self { seed, actions, result: result.clone(), trial_result: trial_result.clone() }
     }
 }
 
-fn verdict_of(property: &PropertySum) -> &'static str {
-    if property.broken_runs == 0 && property.gave_up_runs > 0 {
+fn verdict_name(property: &PropertySummary) -> &'static str {
+    if property.violated_runs == 0 && property.limit_exceeded_runs > 0 {
         return "gave_up";
     }
-    if property.is_unproved() {
+    if property.is_untested() {
         return "open";
     }
-    match (property.mode, property.broken_runs, property.good_runs) {
-        (Mode::Eventually, 1.., _) => "unmet",
+    match (property.kind, property.violated_runs, property.passed_runs) {
+        (PropertyKind::Eventually, 1.., _) => "unmet",
         (_, 1.., _) => "broken",
-        (Mode::Always, ..) => "held",
-        (Mode::Eventually, ..) => "met",
-        (Mode::Sometimes, _, 1..) => "seen",
-        (Mode::Sometimes, ..) => "unseen",
+        (PropertyKind::Always, ..) => "held",
+        (PropertyKind::Eventually, ..) => "met",
+        (PropertyKind::Sometimes, _, 1..) => "seen",
+        (PropertyKind::Sometimes, ..) => "unseen",
     }
 }
 
-fn value_of(wanted: &CheckWanted, text: &RunText, session: &Session, sum: &Sum, links: &Links) -> Value {
+fn report_json(
+    args: &CheckArgs,
+    spec: &RunSpec,
+    session: &Session,
+    totals: &Summary,
+    counterexamples: &Counterexamples,
+) -> Value {
     let lab = session.lab();
-    let properties: Vec<Value> = sum
+    let properties: Vec<Value> = totals
         .properties
         .iter()
         .map(|((_, id), property)| {
             let mut fields = Map::new();
             fields.insert("property".into(), (*id).into());
-            fields.insert("mode".into(), mode_word(property.mode).into());
+            fields.insert("mode".into(), property_kind_name(property.kind).into());
             fields.insert("claimed".into(), property.is_claimed.into());
-            fields.insert("verdict".into(), verdict_of(property).into());
-            fields.insert("premises".into(), property.premises.into());
-            fields.insert("broken_runs".into(), property.broken_runs.into());
-            fields.insert("good_runs".into(), property.good_runs.into());
-            fields.insert("open_runs".into(), property.open_runs.into());
-            fields.insert("gave_up_runs".into(), property.gave_up_runs.into());
+            fields.insert("verdict".into(), verdict_name(property).into());
+            fields.insert("premises".into(), property.premise_count.into());
+            fields.insert("broken_runs".into(), property.violated_runs.into());
+            fields.insert("good_runs".into(), property.passed_runs.into());
+            fields.insert("open_runs".into(), property.inconclusive_runs.into());
+            fields.insert("gave_up_runs".into(), property.limit_exceeded_runs.into());
             if let Some(seed) = property.first_seed {
                 fields.insert("first_seed".into(), seed.into());
             }
-            if let Some((seed, shrunk)) = links.get(id) {
-                fields.insert("shortest".into(), shortest_value(lab, *seed, id, shrunk));
+            if let Some((seed, shrunk)) = counterexamples.get(id) {
+                fields.insert("shortest".into(), counterexample_json(lab, *seed, id, shrunk));
             }
             Value::Object(fields)
         })
         .collect();
     json!({
-        "lab": text.lab,
-        "variant": text.variant,
-        "seeds": [wanted.seeds.start, wanted.seeds.end],
-        "faults": faults_word(wanted.faults),
-        "fault_rate_per_thousand_s": wanted.drawing.fault_rate,
-        "fault_budget": wanted.drawing.fault_budget,
-        "heals": !wanted.drawing.no_heal,
-        "until_us": wanted.until,
-        "runs": sum.runs,
-        "steps": sum.steps,
-        "fault_actions": sum.actions,
-        "cut_short": sum.cut_short,
-        "answered": {"ok": sum.answered[0], "fail": sum.answered[1], "info": sum.answered[2]},
-        "beyond": beyond::of(session, u64::MAX).iter().map(|beyond| beyond.words(Lang::En)).collect::<Vec<_>>(),
+        "lab": spec.lab,
+        "variant": spec.variant,
+        "seeds": [args.seeds.start, args.seeds.end],
+        "faults": faults_name(args.faults),
+        "fault_rate_per_thousand_s": args.drawing.fault_rate,
+        "fault_budget": args.drawing.fault_budget,
+        "heals": !args.drawing.no_heal,
+        "until_us": args.until,
+        "runs": totals.runs,
+        "steps": totals.steps,
+        "fault_actions": totals.actions,
+        "cut_short": totals.truncated_runs,
+        "answered": {"ok": totals.outcome_counts[0], "fail": totals.outcome_counts[1], "info": totals.outcome_counts[2]},
+        "beyond": assumptions::violations(session, u64::MAX).iter().map(|violated_assumption| violated_assumption.describe(Lang::En)).collect::<Vec<_>>(),
         "properties": properties,
     })
 }
 
-fn shortest_value(lab: &Lab, seed: u64, id: &str, shrunk: &Shrunk) -> Value {
+fn counterexample_json(lab: &Lab, seed: u64, id: &str, shrunk: &ShrunkRun) -> Value {
     let mut fields = Map::new();
     fields.insert("seed".into(), seed.into());
     if let Some(step) = shrunk.run.cursor {
         fields.insert("step".into(), step.into());
     }
-    if let End::Broken { finding, at_us, .. } = &shrunk.end {
+    if let PropertyVerdict::Violated { evidence, at_us, .. } = &shrunk.verdict {
         fields.insert("at_us".into(), (*at_us).into());
-        fields.insert("finding".into(), lab.finding_words(id, finding, Lang::En).into());
+        fields.insert("finding".into(), lab.describe_evidence(id, evidence, Lang::En).into());
     }
     if let Some(reason) = shrunk.reason(Lang::En) {
         fields.insert("reason".into(), reason.into());
@@ -287,87 +305,98 @@ fn shortest_value(lab: &Lab, seed: u64, id: &str, shrunk: &Shrunk) -> Value {
     fields.insert("actions".into(), shrunk.run.actions.len().into());
     fields.insert("replays".into(), shrunk.replays.into());
     fields.insert("minimal".into(), shrunk.is_minimal.into());
-    fields.insert("link".into(), format!("#{}", link::write(&shrunk.run)).into());
+    fields.insert("link".into(), format!("#{}", link::encode_link(&shrunk.run)).into());
     Value::Object(fields)
 }
 
-const fn faults_word(faults: FaultsWanted) -> &'static str {
+const fn faults_name(faults: FaultsArg) -> &'static str {
     match faults {
-        FaultsWanted::Random => "random",
-        FaultsWanted::None => "none",
+        FaultsArg::Random => "random",
+        FaultsArg::None => "none",
     }
 }
 
-fn write_words(
-    wanted: &CheckWanted,
-    text: &RunText,
+fn write_report(
+    args: &CheckArgs,
+    spec: &RunSpec,
     session: &Session,
-    sum: &Sum,
-    links: &Links,
+    totals: &Summary,
+    counterexamples: &Counterexamples,
     out: &mut dyn Write,
 ) -> std::io::Result<()> {
     let lab = session.lab();
-    let faults = faults_word(wanted.faults);
-    let until = seconds(wanted.until);
-    writeln!(out, "{}:{}: {} runs of {until}, faults: {faults}", text.lab, text.variant, sum.runs)?;
-    let [ok, fail, info] = sum.answered;
+    let faults = faults_name(args.faults);
+    let until = format_seconds(args.until);
+    writeln!(out, "{}:{}: {} runs of {until}, faults: {faults}", spec.lab, spec.variant, totals.runs)?;
+    let [ok, fail, info] = totals.outcome_counts;
     writeln!(
         out,
         "{} steps, {} fault actions, commands answered: {ok} ok, {fail} fail, {info} info",
-        sum.steps, sum.actions
+        totals.steps, totals.actions
     )?;
-    if sum.cut_short > 0 {
+    if totals.truncated_runs > 0 {
         writeln!(
             out,
             "{} runs were cut short: they had too many steps, and what they say is not the whole",
-            sum.cut_short
+            totals.truncated_runs
         )?;
     }
-    if let Some(beyond) = beyond::sentence(&beyond::of(session, u64::MAX), Lang::En) {
-        writeln!(out, "{beyond}")?;
+    if let Some(violated_assumption) =
+        assumptions::summarize(&assumptions::violations(session, u64::MAX), Lang::En)
+    {
+        writeln!(out, "{violated_assumption}")?;
     }
-    for ((_, id), property) in &sum.properties {
+    for ((_, id), property) in &totals.properties {
         let note = if property.is_claimed { "" } else { " [not claimed]" };
-        let verdict = verdict_of(property).replace('_', " ");
-        match (property.first_seed, links.get(id)) {
+        let verdict = verdict_name(property).replace('_', " ");
+        match (property.first_seed, counterexamples.get(id)) {
             (Some(first), Some((seed, shrunk))) => {
                 writeln!(
                     out,
                     "{id}: {verdict} in {} runs, first with seed {first}{note}",
-                    property.broken_runs
+                    property.violated_runs
                 )?;
-                write_shortest(lab, *seed, id, shrunk, out)?;
+                write_counterexample(lab, *seed, id, shrunk, out)?;
             }
-            _ => writeln!(out, "{id}: {verdict} (premise {} times){note}", property.premises)?,
+            _ => writeln!(out, "{id}: {verdict} (premise {} times){note}", property.premise_count)?,
         }
-        if property.gave_up_runs > 0 {
-            writeln!(out, "  given up in {} runs: nobody knows what became of them", property.gave_up_runs)?;
+        if property.limit_exceeded_runs > 0 {
+            writeln!(
+                out,
+                "  given up in {} runs: nobody knows what became of them",
+                property.limit_exceeded_runs
+            )?;
         }
-        if property.mode == Mode::Eventually && property.open_runs > 0 {
-            writeln!(out, "  open in {} runs: not met, and not healed for long enough", property.open_runs)?;
+        if property.kind == PropertyKind::Eventually && property.inconclusive_runs > 0 {
+            writeln!(
+                out,
+                "  open in {} runs: not met, and not healed for long enough",
+                property.inconclusive_runs
+            )?;
         }
     }
-    let claimed = sum.properties.iter().filter(|(_, property)| property.is_claimed && property.is_unproved());
-    let unproved: Vec<&str> = claimed.map(|((_, id), _)| *id).collect();
-    if !unproved.is_empty() {
-        writeln!(out, "this check proves nothing of {}: no run put it to the test", unproved.join(", "))?;
+    let claimed =
+        totals.properties.iter().filter(|(_, property)| property.is_claimed && property.is_untested());
+    let untested: Vec<&str> = claimed.map(|((_, id), _)| *id).collect();
+    if !untested.is_empty() {
+        writeln!(out, "this check proves nothing of {}: no run put it to the test", untested.join(", "))?;
     }
     Ok(())
 }
 
-fn write_shortest(
+fn write_counterexample(
     lab: &Lab,
     seed: u64,
     id: &str,
-    shrunk: &Shrunk,
+    shrunk: &ShrunkRun,
     out: &mut dyn Write,
 ) -> std::io::Result<()> {
-    let said = match &shrunk.end {
-        End::Broken { finding, .. } => Some(lab.finding_words(id, finding, Lang::En)),
+    let message = match &shrunk.verdict {
+        PropertyVerdict::Violated { evidence, .. } => Some(lab.describe_evidence(id, evidence, Lang::En)),
         _ => shrunk.reason(Lang::En),
     };
-    if let Some(said) = said {
-        writeln!(out, "  {said}")?;
+    if let Some(message) = message {
+        writeln!(out, "  {message}")?;
     }
     let minimal = if shrunk.is_minimal { "each of them needed" } else { "perhaps not all needed" };
     let (actions, replays) = (shrunk.run.actions.len(), shrunk.replays);

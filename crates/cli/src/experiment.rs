@@ -1,59 +1,63 @@
-//! `faultscope experiment`: a figure of a paper or a formula, measured again over many runs.
+//! `faultscope experiment`: reproduces a paper's figure or a formula over many runs.
 
 use std::io::Write;
 
+use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun, chart};
+use faultscope_framework::lab::experiment::Sample;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::open_error::OpenError;
 use faultscope_labs::catalogue::{experiment, experiments};
-use faultscope_labs::experiment::Sample;
-use faultscope_labs::scene::{Ink, SvgOptions, svg};
-use faultscope_labs::study::{Study, StudyError, chart};
-use faultscope_labs::{Lang, OpenError};
+use faultscope_scene::{ColorToken, SvgOptions, svg};
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 
-use crate::arguments::{ExperimentFormat, ExperimentWanted, pairs};
-use crate::failure::{Failure, Verdict};
+use crate::arguments::{ExperimentArgs, ExperimentFormat, parse_settings};
+use crate::error::{CliError, CliOutcome};
 use crate::progress;
 
 /// Width of a chart in pixels.
-const WIDTH: f64 = 760.0;
+const CHART_WIDTH: f64 = 760.0;
 
-/// Plays the trials of an experiment and prints what they say; without a name, lists the experiments.
-pub(crate) fn print(wanted: &ExperimentWanted, out: &mut dyn Write) -> Result<Verdict, Failure> {
-    let lang = Lang::from(wanted.lang);
-    let refuse = |error: StudyError| Failure::Input(error.message(lang));
-    let Some(name) = &wanted.name else {
+/// Runs an experiment and prints its report, or lists the experiments if none is named.
+pub(crate) fn execute(args: &ExperimentArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let lang = Lang::from(args.lang);
+    let invalid = |error: ExperimentError| CliError::Input(error.message(lang));
+    let Some(name) = &args.name else {
         list(lang, out)?;
-        return Ok(Verdict::Good);
+        return Ok(CliOutcome::Passed);
     };
-    let pairs = pairs(&wanted.set)?;
-    let meant = meant(name, &pairs);
-    let study =
-        faultscope_labs::catalogue::study(name, &pairs, wanted.trials, wanted.seed).map_err(|error| {
-            match &meant {
-                // A range that does not fit says by itself what was meant.
-                Some(meant) if !matches!(error, StudyError::Setting(OpenError::BadSetting(..))) => {
-                    Failure::Input(format!("{}; did you mean --set {meant}?", error.message(lang)))
+    let pairs = parse_settings(&args.set)?;
+    let suggestion = suggest_setting(name, &pairs);
+    let experiment_run = faultscope_labs::catalogue::open_experiment(name, &pairs, args.trials, args.seed)
+        .map_err(|error| {
+            match &suggestion {
+                // An out-of-range error already includes its own suggestion.
+                Some(suggestion) if !matches!(error, ExperimentError::Setting(OpenError::BadSetting(..))) => {
+                    CliError::Input(format!("{}; did you mean --set {suggestion}?", error.message(lang)))
                 }
-                _ => refuse(error),
+                _ => invalid(error),
             }
         })?;
-    if let Some(meant) = meant {
-        eprintln!("faultscope: a bare number is in microseconds; for milliseconds write --set {meant}");
+    if let Some(suggestion) = suggestion {
+        eprintln!("faultscope: a bare number is in microseconds; for milliseconds write --set {suggestion}");
     }
-    let report = study.report(&samples(&study));
-    match wanted.format {
+    let report = experiment_run.report(&run_trials(&experiment_run));
+    match args.format {
         ExperimentFormat::Table => out.write_all(report.table(lang).as_bytes())?,
         ExperimentFormat::Json => writeln!(out, "{}", report.json())?,
         ExperimentFormat::Csv => out.write_all(report.csv().as_bytes())?,
         ExperimentFormat::Svg => {
-            let options =
-                SvgOptions { ground: Some(Ink::Sheet), language: lang.code(), ..SvgOptions::default() };
-            writeln!(out, "{}", svg(&chart(&report, lang, WIDTH), wanted.theme.into(), &options))?;
+            let options = SvgOptions {
+                background: Some(ColorToken::Sheet),
+                language: lang.code(),
+                ..SvgOptions::default()
+            };
+            writeln!(out, "{}", svg(&chart(&report, lang, CHART_WIDTH), args.theme.into(), &options))?;
         }
     }
-    Ok(Verdict::Good)
+    Ok(CliOutcome::Passed)
 }
 
-fn list(lang: Lang, out: &mut dyn Write) -> Result<(), Failure> {
+fn list(lang: Lang, out: &mut dyn Write) -> Result<(), CliError> {
     for (lab, experiment) in experiments() {
         writeln!(out, "{}  [{}]  {}", experiment.id, lab.id, experiment.question.get(lang))?;
         for setting in (experiment.settings)() {
@@ -64,20 +68,20 @@ fn list(lang: Lang, out: &mut dyn Write) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The first setting whose value is far from what is usual, with what was probably meant.
-fn meant(name: &str, pairs: &[(String, String)]) -> Option<String> {
+/// Suggests a correction for the first setting with an implausible value.
+fn suggest_setting(name: &str, pairs: &[(String, String)]) -> Option<String> {
     let settings = (experiment(name)?.settings)();
     pairs.iter().find_map(|(key, value)| {
         let setting = settings.iter().find(|setting| setting.key == key)?;
-        Some(format!("{key}={}", setting.meant(value)?))
+        Some(format!("{key}={}", setting.suggestion(value)?))
     })
 }
 
-/// The samples of all trials, in order; all cores play.
-fn samples(study: &Study) -> Vec<Sample> {
-    let bar = progress::bar(study.trials_in_all(), study.experiment.id);
-    let samples = (0..study.trials_in_all()).into_par_iter().map(|number| {
-        let sample = study.trial(number);
+/// Runs all trials in parallel and returns their samples in order.
+fn run_trials(experiment_run: &ExperimentRun) -> Vec<Sample> {
+    let bar = progress::bar(experiment_run.total_trials(), experiment_run.experiment.id);
+    let samples = (0..experiment_run.total_trials()).into_par_iter().map(|number| {
+        let sample = experiment_run.trial(number);
         bar.inc(1);
         sample
     });

@@ -1,92 +1,96 @@
-//! `faultscope explore`: every state within bounds, breadth first, and the shortest run that breaks a property.
+//! `faultscope explore`: runs a bounded breadth-first search for a shortest counterexample.
 
 use std::io::Write;
 
-use faultscope_labs::explore::{Explored, Explorer, limit_text};
-use faultscope_labs::export::mode_word;
-use faultscope_labs::sim::{Bounds, Disks, Goal, Judgement, Limit, Mode, Progress, Symmetry};
-use faultscope_labs::words::unknown;
-use faultscope_labs::{Lang, Session, Text, beyond};
+use faultscope_framework::analysis::assumptions;
+use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, limit_text};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, unknown_name_message};
+use faultscope_framework::render::export::property_kind_name;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{
+    Bounds, DiskModel, Limit, Progress, PropertyKind, SearchVerdict, StopCondition, Symmetry,
+};
 use serde_json::{Map, Value, json};
 
-use crate::arguments::{Budget, DisksWanted, ExploreWanted};
-use crate::failure::{Failure, Verdict};
-use crate::progress;
-use crate::run;
+use crate::arguments::{Budget, DisksArg, ExploreArgs};
+use crate::error::{CliError, CliOutcome};
+use crate::{progress, run};
 
-/// So many states are reached between two looks at the progress.
-const CHUNK: u64 = 20_000;
+/// The number of states generated between progress updates.
+const BATCH_SIZE: u64 = 20_000;
 
-/// Searches, and prints what was found.
-pub(crate) fn print(wanted: &ExploreWanted, out: &mut dyn Write) -> Result<Verdict, Failure> {
-    let mut text = run::choose(&wanted.choice)?;
-    if wanted.at.is_some() {
-        (text.cursor, text.fingerprint) = (wanted.at, None);
+/// Runs the search and prints the results.
+pub(crate) fn execute(args: &ExploreArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let mut spec = run::resolve_spec(&args.choice)?;
+    if args.at.is_some() {
+        (spec.cursor, spec.fingerprint) = (args.at, None);
     }
-    let mut session = faultscope_labs::open_text(&text)?;
-    run::tell(&mut session);
-    if let Some(step) = wanted.at.filter(|&step| step != session.step()) {
-        return Err(Failure::Input(format!("--at {step}: the run ends at step {}", session.step())));
+    let mut session = faultscope_labs::open_spec(&spec)?;
+    run::print_warnings(&mut session);
+    if let Some(step) = args.at.filter(|&step| step != session.step()) {
+        return Err(CliError::Input(format!("--at {step}: the run ends at step {}", session.step())));
     }
-    let mut explorer = Explorer::new(&session, bounds_of(wanted, &session)?);
+    let mut explorer = Explorer::new(&session, build_bounds(args, &session)?);
     let per_second = search(&mut explorer);
-    let explored = explorer.explored();
-    if wanted.json {
-        writeln!(out, "{}", value_of(&session, &explorer, &explored, per_second))?;
+    let results = explorer.results();
+    if args.json {
+        writeln!(out, "{}", report_json(&session, &explorer, &results, per_second))?;
     } else {
-        write_words(&session, &explorer, &explored, per_second, out)?;
+        write_report(&session, &explorer, &results, per_second, out)?;
     }
-    // Who gives up does not pass, nor does who was never put to the test, nor a search that was cut short.
-    let is_bad =
-        |one: &Explored| one.is_broken() || matches!(one.judgement, Judgement::GaveUp | Judgement::Untried);
-    let is_broken = explored.iter().any(|one| one.is_claimed && is_bad(one));
-    let is_cut_short = explorer.limits().iter().any(|limit| matches!(limit, Limit::States | Limit::Memory));
-    Ok(if is_broken || is_cut_short { Verdict::Broken } else { Verdict::Good })
+    // An inconclusive, vacuous or truncated search is not a pass.
+    let fails = |result: &ExploredProperty| {
+        result.is_violated()
+            || matches!(result.verdict, SearchVerdict::LimitExceeded | SearchVerdict::Vacuous)
+    };
+    let has_failed = results.iter().any(|result| result.is_claimed && fails(result));
+    let is_truncated = explorer.limits().iter().any(|limit| matches!(limit, Limit::States | Limit::Memory));
+    Ok(if has_failed || is_truncated { CliOutcome::Failed } else { CliOutcome::Passed })
 }
 
-fn bounds_of(wanted: &ExploreWanted, session: &Session) -> Result<Bounds, Failure> {
+fn build_bounds(args: &ExploreArgs, session: &Session) -> Result<Bounds, CliError> {
     let budget = |budget: Budget| match budget {
-        Budget::Any => None,
-        Budget::Most(most) => Some(most),
+        Budget::Unlimited => None,
+        Budget::AtMost(max) => Some(max),
     };
     Ok(Bounds {
-        crashes: budget(wanted.crashes),
-        most_down: wanted.down,
-        drops: budget(wanted.drops),
-        duplicates: budget(wanted.duplicates),
-        pauses: budget(wanted.pauses),
-        timers: budget(wanted.timers),
-        commands: budget(wanted.commands),
-        depth: wanted.depth,
-        messages: wanted.messages,
-        states: wanted.states,
-        bytes: wanted.memory.saturating_mul(1 << 20),
-        disks: match wanted.disks {
-            DisksWanted::Immediate => Disks::Immediate,
-            DisksWanted::Pending => Disks::Pending,
+        crashes: budget(args.crashes),
+        max_down: args.down,
+        drops: budget(args.drops),
+        duplicates: budget(args.duplicates),
+        pauses: budget(args.pauses),
+        timers: budget(args.timers),
+        commands: budget(args.commands),
+        depth: args.depth,
+        messages: args.messages,
+        states: args.states,
+        bytes: args.memory.saturating_mul(1 << 20),
+        disks: match args.disks {
+            DisksArg::Immediate => DiskModel::Immediate,
+            DisksArg::Pending => DiskModel::Pending,
         },
-        goal: if wanted.all { Goal::Everything } else { Goal::FirstBreak },
-        properties: properties_of(wanted, session)?,
-        symmetry: !wanted.no_symmetry,
+        stop_condition: if args.all { StopCondition::AllTriggered } else { StopCondition::FirstViolation },
+        properties: resolve_properties(args, session)?,
+        symmetry: !args.no_symmetry,
     })
 }
 
-fn properties_of(wanted: &ExploreWanted, session: &Session) -> Result<Vec<&'static str>, Failure> {
+fn resolve_properties(args: &ExploreArgs, session: &Session) -> Result<Vec<&'static str>, CliError> {
     let known: Vec<&'static str> = session.properties().iter().map(|property| property.id).collect();
     let find = |word: &String| {
         known.iter().copied().find(|id| id == word).ok_or_else(|| {
-            let text = Text::new("no property is called “{word}”", "没有名为“{word}”的性质");
-            Failure::Input(unknown(text, word, &known, Lang::En))
+            let template = LocalizedText::new("no property is called “{word}”", "没有名为“{word}”的性质");
+            CliError::Input(unknown_name_message(template, word, &known, Lang::En))
         })
     };
-    wanted.property.iter().map(find).collect()
+    args.property.iter().map(find).collect()
 }
 
-/// Searches to the end. Returns the states reached in a second.
+/// Runs the search to completion and returns the states generated per second.
 fn search(explorer: &mut Explorer) -> u64 {
     let bar = progress::bar(explorer.bounds().states, "searching");
     loop {
-        let progress = explorer.run(CHUNK);
+        let progress = explorer.run(BATCH_SIZE);
         bar.set_position(progress.unique);
         if progress.is_done {
             break;
@@ -97,60 +101,72 @@ fn search(explorer: &mut Explorer) -> u64 {
     (explorer.progress().generated as f64 / seconds.max(1e-6)) as u64
 }
 
-fn write_words(
+fn write_report(
     session: &Session,
     explorer: &Explorer,
-    explored: &[Explored],
+    results: &[ExploredProperty],
     per_second: u64,
     out: &mut dyn Write,
 ) -> std::io::Result<()> {
     let Progress { generated, unique, depth, .. } = explorer.progress();
-    let text = session.text_without_cursor();
-    let (variant, step) = (format!("{}:{}", text.lab, text.variant), session.step());
+    let spec = session.spec_without_cursor();
+    let (variant, step) = (format!("{}:{}", spec.lab, spec.variant), session.step());
     writeln!(
         out,
         "{variant} from step {step}: {generated} states, {unique} unique, depth {depth}, {per_second} states a second"
     )?;
-    writeln!(out, "{}", explorer.completeness_words(Lang::En))?;
-    writeln!(out, "{}", explorer.symmetry_words(Lang::En))?;
-    if let Some(beyond) = beyond::sentence(&beyond::of(session, session.now_us()), Lang::En) {
-        writeln!(out, "{beyond}")?;
+    writeln!(out, "{}", explorer.describe_completeness(Lang::En))?;
+    writeln!(out, "{}", explorer.describe_symmetry(Lang::En))?;
+    if let Some(violated_assumption) =
+        assumptions::summarize(&assumptions::violations(session, session.now_us()), Lang::En)
+    {
+        writeln!(out, "{violated_assumption}")?;
     }
-    for one in explored {
-        let note = if one.is_claimed || one.mode == Mode::Sometimes { "" } else { " [not claimed]" };
-        writeln!(out, "{}: {}{note}", one.id, explorer.judgement_words(one, Lang::En))?;
-        if let Some(words) = explorer.finding_words(one, Lang::En) {
-            writeln!(out, "  {words}")?;
+    for result in results {
+        let note =
+            if result.is_claimed || result.mode == PropertyKind::Sometimes { "" } else { " [not claimed]" };
+        writeln!(out, "{}: {}{note}", result.id, explorer.describe_verdict(result, Lang::En))?;
+        if let Some(description) = explorer.describe_evidence(result, Lang::En) {
+            writeln!(out, "  {description}")?;
         }
-        if let Some(found) = &one.run {
-            let doubt =
-                if found.is_replayed { "" } else { " (the run alone does not show it: it depends on times)" };
-            writeln!(out, "  #{}{doubt}", found.text)?;
+        if let Some(counterexample) = &result.run {
+            let caveat = if counterexample.is_reproduced {
+                ""
+            } else {
+                " (the run alone does not show it: it depends on times)"
+            };
+            writeln!(out, "  #{}{caveat}", counterexample.spec)?;
         }
     }
-    let untried = explored.iter().filter(|one| one.is_claimed && one.judgement == Judgement::Untried);
-    let untried: Vec<&str> = untried.map(|one| one.id).collect();
-    if !untried.is_empty() {
+    let vacuous =
+        results.iter().filter(|result| result.is_claimed && result.verdict == SearchVerdict::Vacuous);
+    let vacuous: Vec<&str> = vacuous.map(|result| result.id).collect();
+    if !vacuous.is_empty() {
         writeln!(
             out,
             "this search proves nothing of {}: raise a bound, or name with --property what is to be judged",
-            untried.join(", ")
+            vacuous.join(", ")
         )?;
     }
     Ok(())
 }
 
-fn value_of(session: &Session, explorer: &Explorer, explored: &[Explored], per_second: u64) -> Value {
+fn report_json(
+    session: &Session,
+    explorer: &Explorer,
+    results: &[ExploredProperty],
+    per_second: u64,
+) -> Value {
     let Progress { generated, unique, expanded, depth, bytes, .. } = explorer.progress();
-    let text = session.text_without_cursor();
+    let spec = session.spec_without_cursor();
     let limits: Vec<&str> = explorer.limits().iter().map(|limit| limit_text(*limit).get(Lang::En)).collect();
-    let renamings = match explorer.symmetry() {
-        Symmetry::On { renamings } => renamings,
+    let permutations = match explorer.symmetry() {
+        Symmetry::On { permutations } => permutations,
         Symmetry::Off(_) => 1,
     };
     json!({
-        "lab": text.lab,
-        "variant": text.variant,
+        "lab": spec.lab,
+        "variant": spec.variant,
         "from_step": session.step(),
         "states": generated,
         "unique": unique,
@@ -160,41 +176,43 @@ fn value_of(session: &Session, explorer: &Explorer, explored: &[Explored], per_s
         "states_per_second": per_second,
         "exhausted": explorer.is_exhausted(),
         "limits": limits,
-        "symmetry": explorer.symmetry_words(Lang::En),
-        "renamings": renamings,
-        "beyond": beyond::of(session, session.now_us()).iter().map(|beyond| beyond.words(Lang::En)).collect::<Vec<_>>(),
-        "properties": explored.iter().map(|one| property_value(explorer, one)).collect::<Vec<_>>(),
+        "symmetry": explorer.describe_symmetry(Lang::En),
+        "renamings": permutations,
+        "beyond": assumptions::violations(session, session.now_us()).iter().map(|violated_assumption| violated_assumption.describe(Lang::En)).collect::<Vec<_>>(),
+        "properties": results.iter().map(|result| property_json(explorer, result)).collect::<Vec<_>>(),
     })
 }
 
-fn property_value(explorer: &Explorer, one: &Explored) -> Value {
+fn property_json(explorer: &Explorer, result: &ExploredProperty) -> Value {
     let mut fields = Map::new();
-    fields.insert("property".into(), one.id.into());
-    fields.insert("mode".into(), mode_word(one.mode).into());
-    fields.insert("claimed".into(), one.is_claimed.into());
-    fields.insert("verdict".into(), verdict_of(one).into());
-    if let Judgement::Struck { depth, .. } = one.judgement {
+    fields.insert("property".into(), result.id.into());
+    fields.insert("mode".into(), property_kind_name(result.mode).into());
+    fields.insert("claimed".into(), result.is_claimed.into());
+    fields.insert("verdict".into(), verdict_name(result).into());
+    if let SearchVerdict::Triggered { depth, .. } = result.verdict {
         fields.insert("depth".into(), depth.into());
     }
-    if let Some(words) = explorer.finding_words(one, Lang::En) {
-        fields.insert("finding".into(), words.into());
+    if let Some(description) = explorer.describe_evidence(result, Lang::En) {
+        fields.insert("finding".into(), description.into());
     }
-    if let Some(found) = &one.run {
-        fields.insert("replayed".into(), found.is_replayed.into());
-        fields.insert("link".into(), format!("#{}", found.text).into());
+    if let Some(counterexample) = &result.run {
+        fields.insert("replayed".into(), counterexample.is_reproduced.into());
+        fields.insert("link".into(), format!("#{}", counterexample.spec).into());
     }
     Value::Object(fields)
 }
 
-/// The same words as `check`; `open` where not all states were visited.
-fn verdict_of(one: &Explored) -> &'static str {
-    match (&one.judgement, one.mode) {
-        (Judgement::Struck { .. } | Judgement::Before(_), Mode::Sometimes) => "seen",
-        (Judgement::Struck { .. } | Judgement::Before(_), _) => "broken",
-        (Judgement::Exhausted, Mode::Sometimes) => "unseen",
-        (Judgement::Exhausted, _) => "held",
-        (Judgement::GaveUp, _) => "gave_up",
-        (Judgement::Open | Judgement::Untried, _) => "open",
-        (Judgement::NotJudged, _) => "not judged",
+/// Returns the verdict name as in the check subcommand, with "open" for an incomplete search.
+fn verdict_name(result: &ExploredProperty) -> &'static str {
+    match (&result.verdict, result.mode) {
+        (SearchVerdict::Triggered { .. } | SearchVerdict::AlreadyTriggered(_), PropertyKind::Sometimes) => {
+            "seen"
+        }
+        (SearchVerdict::Triggered { .. } | SearchVerdict::AlreadyTriggered(_), _) => "broken",
+        (SearchVerdict::Exhausted, PropertyKind::Sometimes) => "unseen",
+        (SearchVerdict::Exhausted, _) => "held",
+        (SearchVerdict::LimitExceeded, _) => "gave_up",
+        (SearchVerdict::Incomplete | SearchVerdict::Vacuous, _) => "open",
+        (SearchVerdict::NotChecked, _) => "not judged",
     }
 }

@@ -1,145 +1,153 @@
-//! `faultscope grade`: a folder of hand-ins, each judged by playing it again; or the links to hand out.
+//! `faultscope grade`: grades a directory of submissions by replaying them, or prints the starting links.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use faultscope_core::collections;
+use faultscope_framework::analysis::challenge;
+use faultscope_framework::analysis::grade::{Assignment, Grade};
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::import::{ImportError, check_size, spec_from_bytes};
+use faultscope_framework::run::lesson::Lesson;
+use faultscope_framework::run::link;
+use faultscope_labs::LABS;
 use faultscope_labs::catalogue::lab_of;
-use faultscope_labs::grade::{Grade, Task};
-use faultscope_labs::import::{ImportError, check_size, text_of_bytes};
-use faultscope_labs::{LABS, Lab, Lang, Story, challenge, link, ordered};
 use serde_json::json;
 
-use crate::arguments::GradeWanted;
-use crate::failure::{Failure, Verdict};
+use crate::arguments::GradeArgs;
+use crate::error::{CliError, CliOutcome};
+use crate::lesson;
 use crate::run::read_file;
-use crate::story;
 
-/// How many seeds are tried in place of one under which the story does not hold.
-const SPARE_TRIES: usize = 100;
+/// The number of replacement seeds to try when the lesson does not hold under a student's seed.
+const MAX_REPLACEMENT_SEEDS: usize = 100;
 
-/// What is said of one file, or of somebody of whom there is none.
-struct Line {
+/// The result for one submission, or for a student who submitted nothing.
+struct GradeRow {
     name: String,
     file: String,
     result: &'static str,
     reason: String,
 }
 
-/// A hand-in: whose it is, and where it lies.
-struct HandIn {
+/// A submission's author and location.
+struct Submission {
     name: String,
     path: PathBuf,
-    /// Whether that is a folder with nothing in it.
+    /// Whether the path is an empty directory.
     is_empty: bool,
 }
 
-/// Judges the hand-ins of a folder, a line for each; without a folder, prints the link that each is to begin from.
-pub(crate) fn print(wanted: &GradeWanted, out: &mut dyn Write) -> Result<Verdict, Failure> {
-    let (lab, story) = goal_of(&wanted.goal)?;
-    let seeds = wanted.seeds.as_deref().map(read_seeds).transpose()?;
-    let lang = Lang::from(wanted.lang);
-    let mut tasks = Tasks { lab, story, made: BTreeMap::new(), lang };
-    let Some(folder) = &wanted.folder else { return hand_out(&mut tasks, seeds.as_ref(), out) };
-    let found = hand_ins(Path::new(folder)).map_err(|error| Failure::Input(format!("{folder}: {error}")))?;
-    if found.is_empty() {
-        return Err(Failure::Input(format!("{folder}: there is no file in it")));
+/// Prints one result per submission, or the starting links if no directory is given.
+pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let (lab, lesson) = load_goal(&args.goal)?;
+    let seeds = args.seeds.as_deref().map(read_seeds).transpose()?;
+    let lang = Lang::from(args.lang);
+    let mut tasks = TaskCache { lab, lesson, by_seed: BTreeMap::new(), lang };
+    let Some(folder) = &args.folder else { return print_starting_links(&mut tasks, seeds.as_ref(), out) };
+    let submissions =
+        find_submissions(Path::new(folder)).map_err(|error| CliError::Input(format!("{folder}: {error}")))?;
+    if submissions.is_empty() {
+        return Err(CliError::Input(format!("{folder}: there is no file in it")));
     }
-    let mut lines: Vec<Line> = found.iter().map(|hand_in| tasks.line(hand_in, seeds.as_ref())).collect();
+    let mut rows: Vec<GradeRow> =
+        submissions.iter().map(|submission| tasks.grade(submission, seeds.as_ref())).collect();
     for name in seeds.iter().flat_map(BTreeMap::keys) {
-        if !found.iter().any(|hand_in| hand_in.name == *name) {
-            let (result, reason) = nothing();
-            lines.push(Line { name: name.clone(), file: String::new(), result, reason });
+        if !submissions.iter().any(|submission| submission.name == *name) {
+            let (result, reason) = missing_result();
+            rows.push(GradeRow { name: name.clone(), file: String::new(), result, reason });
         }
     }
-    for Line { name, file, result, reason } in &lines {
-        if wanted.json {
+    for GradeRow { name, file, result, reason } in &rows {
+        if args.json {
             writeln!(out, "{}", json!({"name": name, "file": file, "result": result, "reason": reason}))?;
         } else {
             writeln!(out, "{name}\t{result}\t{reason}")?;
         }
     }
-    let reached = lines.iter().filter(|line| line.result == "reached").count();
-    eprintln!("faultscope: {reached} of {} reached the goal", lines.len());
-    Ok(Verdict::Good)
+    let reached = rows.iter().filter(|row| row.result == "reached").count();
+    eprintln!("faultscope: {reached} of {} reached the goal", rows.len());
+    Ok(CliOutcome::Passed)
 }
 
-/// The goal of a story (`LAB/ID`, or a file), or that of breaking a naive variant (`LAB:VARIANT`).
-fn goal_of(name: &str) -> Result<(&'static Lab, Story), Failure> {
-    let input = |what: &dyn std::fmt::Display| Failure::Input(format!("{name}: {what}"));
+/// Loads the goal of a lesson (`LAB/ID` or a file) or of breaking a naive variant (`LAB:VARIANT`).
+fn load_goal(name: &str) -> Result<(&'static Lab, Lesson), CliError> {
+    let input_error = |reason: &dyn std::fmt::Display| CliError::Input(format!("{name}: {reason}"));
     let naive = name.split_once(':').and_then(|(lab, variant)| {
-        let lab = LABS.iter().find(|known| known.id == lab)?;
+        let lab = LABS.iter().find(|candidate| candidate.id == lab)?;
         Some((lab, lab.variant(variant)?))
     });
     let text = match naive {
-        Some((lab, variant)) => challenge::text(lab, variant, &challenge::YOURS)
-            .ok_or_else(|| input(&"this variant has no goal: it is right, or breaks by itself"))?,
-        None => story::text_of(name)?,
+        Some((lab, variant)) => challenge::lesson_text(lab, variant, &challenge::CHALLENGE_LESSON)
+            .ok_or_else(|| input_error(&"this variant has no goal: it is right, or breaks by itself"))?,
+        None => lesson::load_source(name)?,
     };
-    let story = Story::parse(&text).map_err(|error| input(&error))?;
-    let lab = lab_of(&story.run)?;
-    Ok((lab, story))
+    let lesson = Lesson::parse(&text).map_err(|error| input_error(&error))?;
+    let lab = lab_of(&lesson.run)?;
+    Ok((lab, lesson))
 }
 
-/// The seed of each name: lines of a name, a tab and a number.
-fn read_seeds(file: &str) -> Result<BTreeMap<String, u64>, Failure> {
+/// Reads a file with one tab-separated name and seed per line.
+fn read_seeds(file: &str) -> Result<BTreeMap<String, u64>, CliError> {
     let mut seeds = BTreeMap::new();
     for (number, line) in read_file(file)?.trim_start_matches('\u{feff}').lines().enumerate() {
-        let refuse = |what: &str| Failure::Input(format!("{file}, line {}: {what}", number + 1));
+        let invalid = |reason: &str| CliError::Input(format!("{file}, line {}: {reason}", number + 1));
         if line.trim().is_empty() {
             continue;
         }
         let (name, seed) =
-            line.split_once('\t').ok_or_else(|| refuse("expected a name, a tab and a seed"))?;
-        let seed = seed.trim().parse().map_err(|_| refuse("the seed is no whole number"))?;
+            line.split_once('\t').ok_or_else(|| invalid("expected a name, a tab and a seed"))?;
+        let seed = seed.trim().parse().map_err(|_| invalid("the seed is no whole number"))?;
         if seeds.insert(name.trim().to_owned(), seed).is_some() {
-            return Err(refuse("this name stands there twice"));
+            return Err(invalid("this name stands there twice"));
         }
     }
     Ok(seeds)
 }
 
-/// The files of a folder and of all folders in it, by name. Whose a file is says the first part of its path: the file's
-/// name without its ending, or the folder that a learning platform made for a person.
-fn hand_ins(folder: &Path) -> std::io::Result<Vec<HandIn>> {
-    let mut found = Vec::new();
-    for path in entries(folder)? {
+/// Finds submissions recursively, sorted by name. The first path component names the author: either the file
+/// stem or the per-student directory that a learning platform creates.
+fn find_submissions(folder: &Path) -> std::io::Result<Vec<Submission>> {
+    let mut submissions = Vec::new();
+    for path in visible_entries(folder)? {
         if path.is_dir() {
             let owner = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-            add_files(&owner, path, &mut found)?;
+            add_files(&owner, path, &mut submissions)?;
         } else {
             let name = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-            found.push(HandIn { name, path, is_empty: false });
+            submissions.push(Submission { name, path, is_empty: false });
         }
     }
-    Ok(found)
+    Ok(submissions)
 }
 
-/// Adds what lies in somebody's folder, however deep; an empty folder stands for itself.
-fn add_files(owner: &str, folder: PathBuf, found: &mut Vec<HandIn>) -> std::io::Result<()> {
-    let inner = entries(&folder)?;
+/// Adds all files under a student's directory. An empty directory gets an entry of its own.
+fn add_files(owner: &str, folder: PathBuf, submissions: &mut Vec<Submission>) -> std::io::Result<()> {
+    let inner = visible_entries(&folder)?;
     if inner.is_empty() {
-        found.push(HandIn { name: owner.to_owned(), path: folder, is_empty: true });
+        submissions.push(Submission { name: owner.to_owned(), path: folder, is_empty: true });
     }
     for path in inner {
-        // A link to a folder may lead back to where it stands. It gets a line, as something that cannot be read.
+        // Directory symlinks may form cycles, so they are reported as unreadable instead of followed.
         if path.is_dir() && !path.is_symlink() {
-            add_files(owner, path, found)?;
+            add_files(owner, path, submissions)?;
         } else {
-            found.push(HandIn { name: owner.to_owned(), path, is_empty: false });
+            submissions.push(Submission { name: owner.to_owned(), path, is_empty: false });
         }
     }
     Ok(())
 }
 
-/// What is said where there is no hand-in.
-fn nothing() -> (&'static str, String) {
+/// Returns the result and reason for a missing submission.
+fn missing_result() -> (&'static str, String) {
     ("missing", "nothing was handed in".to_owned())
 }
 
-/// What lies in a folder and is not hidden, by name.
-fn entries(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
+/// Lists a directory's non-hidden entries, sorted by name.
+fn visible_entries(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
     let mut paths = Vec::new();
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
@@ -147,97 +155,102 @@ fn entries(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
             paths.push(entry.path());
         }
     }
-    ordered::sort(&mut paths);
+    collections::sort(&mut paths);
     Ok(paths)
 }
 
-/// The goal under each seed that was needed so far.
-struct Tasks {
+/// The grading task for each seed, built on demand.
+struct TaskCache {
     lab: &'static Lab,
-    story: Story,
-    made: BTreeMap<u64, Result<Task, String>>,
+    lesson: Lesson,
+    by_seed: BTreeMap<u64, Result<Assignment, String>>,
     lang: Lang,
 }
 
-impl Tasks {
-    fn of(&mut self, seed: u64) -> &Result<Task, String> {
-        let (lab, story, lang) = (self.lab, &self.story, self.lang);
-        self.made.entry(seed).or_insert_with(|| {
-            Task::new(lab, story, Some(seed))
+impl TaskCache {
+    fn get_or_create(&mut self, seed: u64) -> &Result<Assignment, String> {
+        let (lab, lesson, lang) = (self.lab, &self.lesson, self.lang);
+        self.by_seed.entry(seed).or_insert_with(|| {
+            Assignment::new(lab, lesson, Some(seed))
                 .map_err(|error| format!("the goal cannot be set with seed {seed}: {}", error.message(lang)))
         })
     }
 
-    fn line(&mut self, hand_in: &HandIn, seeds: Option<&BTreeMap<String, u64>>) -> Line {
+    fn grade(&mut self, submission: &Submission, seeds: Option<&BTreeMap<String, u64>>) -> GradeRow {
         let lang = self.lang;
-        let (result, reason) = match seeds.map(|seeds| seeds.get(&hand_in.name)) {
-            _ if hand_in.is_empty => nothing(),
+        let (result, reason) = match seeds.map(|seeds| seeds.get(&submission.name)) {
+            _ if submission.is_empty => missing_result(),
             Some(None) => ("refused", "this name has no seed".to_owned()),
-            seed => match read(&hand_in.path, lang) {
+            seed => match read_submission(&submission.path, lang) {
                 Err(error) => ("unreadable", error),
-                Ok(text) => match self.of(seed.flatten().copied().unwrap_or(self.story.run.seed)) {
+                Ok(text) => match self.get_or_create(seed.flatten().copied().unwrap_or(self.lesson.run.seed))
+                {
                     Err(error) => ("refused", error.clone()),
-                    Ok(task) => match link::read(&text) {
+                    Ok(task) => match link::decode_link(&text) {
                         Err(error) => ("unreadable", error.message(lang)),
                         Ok(run) => {
                             let grade = task.grade(&run);
-                            (word(&grade), grade.message(lang))
+                            (grade_name(&grade), grade.message(lang))
                         }
                     },
                 },
             },
         };
-        let file = hand_in.path.display().to_string();
-        Line { name: hand_in.name.clone(), file, result, reason }
+        let file = submission.path.display().to_string();
+        GradeRow { name: submission.name.clone(), file, result, reason }
     }
 }
 
-const fn word(grade: &Grade) -> &'static str {
+const fn grade_name(grade: &Grade) -> &'static str {
     match grade {
         Grade::Reached(_) => "reached",
         Grade::Missed => "missed",
-        Grade::OverBudget(..) | Grade::Refused(_) => "refused",
+        Grade::OverBudget(..) | Grade::Rejected(_) => "refused",
     }
 }
 
-/// The text of a run in a file.
-fn read(path: &Path, lang: Lang) -> Result<String, String> {
-    let said = |error: ImportError| error.message(lang);
+/// Reads the run spec from a submission file.
+fn read_submission(path: &Path, lang: Lang) -> Result<String, String> {
+    let describe = |error: ImportError| error.message(lang);
     let size = fs::metadata(path).map_err(|error| error.to_string())?.len();
-    check_size(size).map_err(said)?;
-    text_of_bytes(&fs::read(path).map_err(|error| error.to_string())?).map_err(said)
+    check_size(size).map_err(describe)?;
+    spec_from_bytes(&fs::read(path).map_err(|error| error.to_string())?).map_err(describe)
 }
 
-/// Prints the link from which each name is to begin; without names, the one link for all.
-fn hand_out(
-    tasks: &mut Tasks,
+/// Prints each student's starting link, or one shared link if there are no per-student seeds.
+fn print_starting_links(
+    tasks: &mut TaskCache,
     seeds: Option<&BTreeMap<String, u64>>,
     out: &mut dyn Write,
-) -> Result<Verdict, Failure> {
-    let own = tasks.of(tasks.story.run.seed).as_ref().map_err(|error| Failure::Input(error.clone()))?;
+) -> Result<CliOutcome, CliError> {
+    let default_task = tasks
+        .get_or_create(tasks.lesson.run.seed)
+        .as_ref()
+        .map_err(|error| CliError::Input(error.clone()))?;
     let Some(seeds) = seeds else {
-        writeln!(out, "#{}", own.link())?;
-        return Ok(Verdict::Good);
+        writeln!(out, "#{}", default_task.link())?;
+        return Ok(CliOutcome::Passed);
     };
-    // A story tells of its run, and under some seeds it would tell what does not happen.
-    let mut spare = (1..).filter(|seed| seeds.values().all(|taken| taken != seed));
-    let (mut unfit, mut has_spare) = (0, true);
+    // A lesson describes a specific run, so its claims may not hold under every seed.
+    let mut unused_seeds = (1..).filter(|seed| seeds.values().all(|taken| taken != seed));
+    let (mut failures, mut has_replacement) = (0, true);
     for (name, seed) in seeds {
-        match tasks.of(*seed).as_ref().map(Task::link).map_err(String::clone) {
+        match tasks.get_or_create(*seed).as_ref().map(Assignment::link).map_err(String::clone) {
             Ok(link) => writeln!(out, "{name}\t#{link}")?,
             Err(error) => {
-                let tries = if has_spare { SPARE_TRIES } else { 0 };
-                let fit = spare.by_ref().take(tries).find(|&seed| tasks.of(seed).is_ok());
-                let advice = fit.map(|seed| format!("; seed {seed} fits")).unwrap_or_default();
+                let tries = if has_replacement { MAX_REPLACEMENT_SEEDS } else { 0 };
+                let replacement =
+                    unused_seeds.by_ref().take(tries).find(|&seed| tasks.get_or_create(seed).is_ok());
+                let advice = replacement.map(|seed| format!("; seed {seed} fits")).unwrap_or_default();
                 eprintln!("faultscope: {name}: {error}{advice}");
-                (unfit, has_spare) = (unfit + 1, fit.is_some());
+                (failures, has_replacement) = (failures + 1, replacement.is_some());
             }
         }
     }
-    if unfit > 0 {
+    if failures > 0 {
         let all = seeds.len();
-        eprintln!("faultscope: {unfit} of {all} got no link: give them other seeds, or leave --seeds out");
-        return Ok(Verdict::Broken);
+        eprintln!("faultscope: {failures} of {all} got no link: give them other seeds, or leave --seeds out");
+        return Ok(CliOutcome::Failed);
     }
-    Ok(Verdict::Good)
+    Ok(CliOutcome::Passed)
 }

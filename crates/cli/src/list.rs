@@ -1,54 +1,53 @@
-//! `faultscope labs`: what there is.
+//! `faultscope labs`: lists the lab catalogue.
 
 use std::io::Write;
 
-use faultscope_labs::export::mode_word;
-use faultscope_labs::lab::properties;
-use faultscope_labs::schema::Taker;
-use faultscope_labs::{
-    CommandSchema, LABS, Lab, Lang, Setting, Settings, Standing, Text, Unit, Variant, lab, words,
-};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::{CommandSchema, CommandTarget, Setting, Settings, Unit};
+use faultscope_framework::lab::{Correctness, Lab, Variant, i18n, properties};
+use faultscope_framework::render::export::property_kind_name;
+use faultscope_labs::LABS;
 use serde_json::{Value, json};
 
-use crate::arguments::LabsWanted;
-use crate::failure::{Failure, Verdict};
-use crate::run::no_lab;
+use crate::arguments::LabsArgs;
+use crate::error::{CliError, CliOutcome};
+use crate::run::unknown_lab_error;
 
-/// Prints the catalogue, or what there is to know of one lab.
-pub(crate) fn print(wanted: &LabsWanted, out: &mut dyn Write) -> Result<Verdict, Failure> {
-    let labs: Vec<&Lab> = match &wanted.lab {
+/// Prints the catalogue, or the details of one lab.
+pub(crate) fn execute(args: &LabsArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let labs: Vec<&Lab> = match &args.lab {
         None => LABS.to_vec(),
-        Some(id) => vec![lab(id).ok_or_else(|| no_lab(id))?],
+        Some(id) => vec![faultscope_labs::lab(id).ok_or_else(|| unknown_lab_error(id))?],
     };
-    if wanted.json {
-        let labs: Vec<Value> = labs.iter().map(|lab| lab_value(lab)).collect();
+    if args.json {
+        let labs: Vec<Value> = labs.iter().map(|lab| lab_json(lab)).collect();
         writeln!(out, "{}", Value::from(labs))?;
     } else {
         for lab in &labs {
-            write_lab(lab, wanted.lab.is_some(), out)?;
+            write_lab(lab, args.lab.is_some(), out)?;
         }
     }
-    Ok(if labs.is_empty() { Verdict::Broken } else { Verdict::Good })
+    Ok(if labs.is_empty() { CliOutcome::Failed } else { CliOutcome::Passed })
 }
 
 fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Result<()> {
-    let en = |text: Text| text.get(Lang::En);
+    let en = |text: LocalizedText| text.get(Lang::En);
     writeln!(out, "{}: {}", lab.id, en(lab.title))?;
     writeln!(out, "  {}", en(lab.sentence))?;
     for variant in lab.variants {
-        let about = variant.about();
-        let (sign, said) = match about.standing {
-            Standing::Right => ("right", en(about.sentence)),
-            Standing::Naive { flaw, .. } => ("naive", en(flaw)),
+        let info = variant.info();
+        let (label, description) = match info.correctness {
+            Correctness::Correct => ("right", en(info.sentence)),
+            Correctness::Naive { flaw, .. } => ("naive", en(flaw)),
         };
-        writeln!(out, "  {} ({sign}): {said}", about.id)?;
+        writeln!(out, "  {} ({label}): {description}", info.id)?;
         for setting in variant.settings().iter().filter(|_| with_settings) {
             let (value, expected) = (setting.default_value(), setting.expected());
             writeln!(out, "    --set {}={value}  ({expected})  {}", setting.key, en(setting.title))?;
         }
     }
-    for story in lab.stories {
-        writeln!(out, "  story {}/{}: {}", lab.id, story.id, en(story.title))?;
+    for lesson in lab.lessons {
+        writeln!(out, "  story {}/{}: {}", lab.id, lesson.id, en(lesson.title))?;
     }
     for product in lab.products {
         writeln!(out, "  product {}: {}", product.name, product.run)?;
@@ -59,50 +58,56 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
     writeln!(out)
 }
 
-fn both(text: Text) -> Value {
+fn localized_json(text: LocalizedText) -> Value {
     json!({"en": text.get(Lang::En), "zh": text.get(Lang::Zh)})
 }
 
-fn lab_value(lab: &Lab) -> Value {
-    let (family, question) = lab.family.words();
-    let variants: Vec<Value> = lab.variants.iter().map(|variant| variant_value(*variant)).collect();
-    let stories: Vec<Value> =
-        lab.stories.iter().map(|story| json!({"id": story.id, "title": both(story.title)})).collect();
-    let experiments: Vec<Value> =
-        lab.experiments.iter().map(|known| json!({"id": known.id, "title": both(known.title)})).collect();
+fn lab_json(lab: &Lab) -> Value {
+    let (family, question) = lab.family.title_and_question();
+    let variants: Vec<Value> = lab.variants.iter().map(|variant| variant_json(*variant)).collect();
+    let lessons: Vec<Value> = lab
+        .lessons
+        .iter()
+        .map(|lesson| json!({"id": lesson.id, "title": localized_json(lesson.title)}))
+        .collect();
+    let experiments: Vec<Value> = lab
+        .experiments
+        .iter()
+        .map(|experiment| json!({"id": experiment.id, "title": localized_json(experiment.title)}))
+        .collect();
     let products: Vec<Value> = lab
         .products
         .iter()
-        .map(|product| json!({"name": product.name, "run": product.run, "experiment": product.shown}))
+        .map(|product| json!({"name": product.name, "run": product.run, "experiment": product.experiment_id}))
         .collect();
     let tools: Vec<Value> = lab
         .tools
         .iter()
-        .map(|tool| json!({"name": tool.name, "form": tool.form, "about": both(tool.about)}))
+        .map(|tool| json!({"name": tool.name, "form": tool.usage, "about": localized_json(tool.about)}))
         .collect();
     let properties: Vec<Value> = lab
         .properties
         .iter()
-        .map(|words| json!({"id": words.id, "title": both(words.title), "sentence": both(words.sentence)}))
+        .map(|strings| json!({"id": strings.id, "title": localized_json(strings.title), "sentence": localized_json(strings.sentence)}))
         .collect();
     let terms: Vec<Value> = lab
         .terms
         .iter()
-        .map(|term| json!({"name": {"en": term.name(Lang::En), "zh": term.name(Lang::Zh)}, "sentence": both(term.sentence)}))
+        .map(|term| json!({"name": {"en": term.name(Lang::En), "zh": term.name(Lang::Zh)}, "sentence": localized_json(term.sentence)}))
         .collect();
     json!({
         "id": lab.id,
-        "family": both(family),
+        "family": localized_json(family),
         "family_order": lab.family as u8,
-        "question": both(question),
-        "title": both(lab.title),
-        "sentence": both(lab.sentence),
-        "problem": both(lab.problem),
-        "broken_by": both(lab.broken_by),
+        "question": localized_json(question),
+        "title": localized_json(lab.title),
+        "sentence": localized_json(lab.sentence),
+        "problem": localized_json(lab.problem),
+        "broken_by": localized_json(lab.broken_by),
         "miniature": lab.miniature,
         "variants": variants,
         "properties": properties,
-        "stories": stories,
+        "stories": lessons,
         "experiments": experiments,
         "products": products,
         "terms": terms,
@@ -110,45 +115,47 @@ fn lab_value(lab: &Lab) -> Value {
     })
 }
 
-fn variant_value(variant: &dyn Variant) -> Value {
-    let about = variant.about();
+fn variant_json(variant: &dyn Variant) -> Value {
+    let info = variant.info();
     let schema = variant.settings();
     let properties: Vec<Value> = properties(variant, &Settings::defaults(&schema))
         .iter()
         .map(|property| {
             let is_claimed = variant.claims(property.id);
-            json!({"id": property.id, "mode": mode_word(property.mode), "claimed": is_claimed})
+            json!({"id": property.id, "mode": property_kind_name(property.kind), "claimed": is_claimed})
         })
         .collect();
-    let (standing, flaw, broken_by) = match about.standing {
-        Standing::Right => ("right", Value::Null, Value::Null),
-        Standing::Naive { flaw, broken_by } => ("naive", both(flaw), broken_by.into()),
+    let (correctness, flaw, broken_by) = match info.correctness {
+        Correctness::Correct => ("right", Value::Null, Value::Null),
+        Correctness::Naive { flaw, broken_by } => ("naive", localized_json(flaw), broken_by.into()),
     };
-    let code: Vec<Value> = about
+    let code: Vec<Value> = info
         .code
         .iter()
         .map(|line| json!({"depth": line.depth, "text": line.text, "wrong": line.is_wrong}))
         .collect();
-    let faults: Vec<Value> = about.assumes.faults.iter().map(|&kind| both(words::fault(kind))).collect();
-    let rules = variant.assumes_of_settings().iter().map(|rule| rule.words);
-    let assumed: Vec<Value> = about.assumes.words.iter().copied().chain(rules).map(both).collect();
+    let faults: Vec<Value> =
+        info.assumptions.faults.iter().map(|&kind| localized_json(i18n::fault_kind_label(kind))).collect();
+    let rules = variant.setting_constraints().iter().map(|rule| rule.description);
+    let assumptions: Vec<Value> =
+        info.assumptions.other.iter().copied().chain(rules).map(localized_json).collect();
     json!({
-        "id": about.id,
-        "title": both(about.title),
-        "sentence": both(about.sentence),
-        "standing": standing,
+        "id": info.id,
+        "title": localized_json(info.title),
+        "sentence": localized_json(info.sentence),
+        "standing": correctness,
         "flaw": flaw,
         "code": code,
         "broken_by": broken_by,
         "faults": faults,
-        "assumes": assumed,
+        "assumes": assumptions,
         "properties": properties,
-        "settings": schema.iter().map(setting_value).collect::<Vec<_>>(),
-        "commands": variant.commands().iter().map(command_value).collect::<Vec<_>>(),
+        "settings": schema.iter().map(setting_json).collect::<Vec<_>>(),
+        "commands": variant.commands().iter().map(command_json).collect::<Vec<_>>(),
     })
 }
 
-fn setting_value(setting: &Setting) -> Value {
+fn setting_json(setting: &Setting) -> Value {
     let unit = match setting.unit {
         Unit::Count => "count",
         Unit::Micros => "us",
@@ -156,27 +163,27 @@ fn setting_value(setting: &Setting) -> Value {
     };
     json!({
         "key": setting.key,
-        "title": both(setting.title),
-        "help": both(setting.help),
+        "title": localized_json(setting.title),
+        "help": localized_json(setting.help),
         "unit": unit,
         "default": setting.default_value().to_string(),
         "expected": setting.expected(),
     })
 }
 
-fn command_value(command: &CommandSchema) -> Value {
-    let taker = match command.taker {
-        Taker::Client => json!("client"),
-        Taker::Server => json!("server"),
-        Taker::ClientRole(role) | Taker::Role(role) => json!({"role": role}),
-        Taker::Newcomer => json!("newcomer"),
+fn command_json(command: &CommandSchema) -> Value {
+    let target = match command.target {
+        CommandTarget::Client => json!("client"),
+        CommandTarget::Server => json!("server"),
+        CommandTarget::ClientRole(role) | CommandTarget::Role(role) => json!({"role": role}),
+        CommandTarget::JoiningServer => json!("newcomer"),
     };
     let arguments: Vec<Value> = command
         .arguments
         .iter()
         .map(|argument| {
-            json!({"name": argument.name, "title": both(argument.title), "expected": argument.kind.expected()})
+            json!({"name": argument.name, "title": localized_json(argument.title), "expected": argument.kind.expected()})
         })
         .collect();
-    json!({"name": command.name, "title": both(command.title), "taker": taker, "arguments": arguments})
+    json!({"name": command.name, "title": localized_json(command.title), "taker": target, "arguments": arguments})
 }

@@ -1,61 +1,61 @@
-//! The `faultscope` command: the same labs, headless.
+//! The `faultscope` command-line tool, which runs the labs without a browser.
 //!
-//! Results go to the standard output, progress and errors to the standard error. The exit code is 0 where all is
-//! good, 1 where a property broke or nothing was proved, 2 where the input is bad, with one line that says what and
-//! where. This crate names no protocol: labs, their variants, their tools and their words come from the catalogue.
+//! Results go to stdout, and progress and errors to stderr. The exit code is 0 on success, 1 if a property is
+//! violated or the result is inconclusive, and 2 for invalid input, with a one-line error. This crate is
+//! independent of any protocol: labs, variants, tools and strings all come from the catalogue.
 
 mod arguments;
 mod bench;
 mod check;
+mod error;
 mod experiment;
 mod explore;
-mod failure;
 mod grade;
-mod idle;
+mod lesson;
 mod list;
-mod mistakes;
 mod progress;
 mod rules;
 mod run;
 mod script;
-mod story;
+mod suggestions;
 mod tools;
+mod unused_options;
 mod why;
 
 use std::io::{self, BufWriter, Write};
 use std::process::ExitCode;
 
-use arguments::{Call, Command};
-use failure::{Failure, Verdict};
+use arguments::{Command, Invocation};
+use error::{CliError, CliOutcome};
 
 fn main() -> ExitCode {
     let stdout = io::stdout();
     let mut out = BufWriter::with_capacity(1 << 16, stdout.lock());
-    let result = match arguments::read() {
-        Ok(Call::Print(text)) => {
-            out.write_all(text.as_bytes()).map_err(Failure::Output).map(|()| Verdict::Good)
+    let result = match arguments::parse() {
+        Ok(Invocation::Print(text)) => {
+            out.write_all(text.as_bytes()).map_err(CliError::Output).map(|()| CliOutcome::Passed)
         }
-        Ok(Call::Do(command)) => perform(&command, &mut out),
-        Err(failure) => Err(failure),
+        Ok(Invocation::Execute(command)) => dispatch(&command, &mut out),
+        Err(error) => Err(error),
     };
-    let result = result.and_then(|verdict| out.flush().map(|()| verdict).map_err(Failure::Output));
-    // What a closed pipe left in the buffer must not be tried again.
+    let result = result.and_then(|outcome| out.flush().map(|()| outcome).map_err(CliError::Output));
+    // Discard the buffer so that dropping it does not write to a closed pipe again.
     let _ = out.into_parts();
-    failure::exit_code(result)
+    error::exit_code(result)
 }
 
-fn perform(command: &Command, out: &mut dyn Write) -> Result<Verdict, Failure> {
+fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     match command {
-        Command::Labs(wanted) => list::print(wanted, out),
-        Command::Run(wanted) => run::print(wanted, out),
-        Command::Check(wanted) => check::print(wanted, out),
-        Command::Explore(wanted) => explore::print(wanted, out),
-        Command::Rules(wanted) => rules::print(wanted, out),
-        Command::Why(wanted) => why::print(wanted, out),
-        Command::Story(wanted) => story::print(wanted, out),
-        Command::Grade(wanted) => grade::print(wanted, out),
-        Command::Bench(wanted) => bench::print(wanted, out),
-        Command::Experiment(wanted) => experiment::print(wanted, out),
+        Command::Labs(args) => list::execute(args, out),
+        Command::Run(args) => run::execute(args, out),
+        Command::Check(args) => check::execute(args, out),
+        Command::Explore(args) => explore::execute(args, out),
+        Command::Rules(args) => rules::execute(args, out),
+        Command::Why(args) => why::execute(args, out),
+        Command::Story(args) => lesson::execute(args, out),
+        Command::Grade(args) => grade::execute(args, out),
+        Command::Bench(args) => bench::execute(args, out),
+        Command::Experiment(args) => experiment::execute(args, out),
         Command::Tool(words) => tools::run(words, out),
     }
 }

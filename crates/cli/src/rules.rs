@@ -1,24 +1,26 @@
-//! `faultscope rules`: what each rule of a protocol is for.
+//! `faultscope rules`: shows what fails when each protocol rule is disabled.
 
 use std::io::Write;
 
-use faultscope_labs::need::{self, Need, size};
-use faultscope_labs::{Lab, Lang, lab};
+use faultscope_framework::analysis::ablation;
+use faultscope_framework::analysis::ablation::{RuleAblation, size};
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::i18n::Lang;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 use serde_json::json;
 
-use crate::arguments::RulesWanted;
-use crate::failure::{Failure, Verdict};
+use crate::arguments::RulesArgs;
+use crate::error::{CliError, CliOutcome};
 use crate::{progress, run};
 
-/// Prints a line for each rule that can be left out, in the form of the lab's own file: its id, the property that breaks
-/// without it, and the run.
-pub(crate) fn print(wanted: &RulesWanted, out: &mut dyn Write) -> Result<Verdict, Failure> {
-    let lab = lab(&wanted.lab).ok_or_else(|| run::no_lab(&wanted.lab))?;
-    let rows: Vec<(&str, Option<(String, String)>)> = if wanted.search {
-        let bar = progress::bar(need::rules(lab).len() as u64, "searching");
-        let found = need::rules(lab).into_iter().map(|rule| {
-            let found = search(lab, rule, wanted.seeds);
+/// Prints one line per switchable rule, in the format that labs store: the rule id, the violated property and
+/// the run spec.
+pub(crate) fn execute(args: &RulesArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let lab = faultscope_labs::lab(&args.lab).ok_or_else(|| run::unknown_lab_error(&args.lab))?;
+    let rows: Vec<(&str, Option<(String, String)>)> = if args.search {
+        let bar = progress::bar(ablation::switchable_rules(lab).len() as u64, "searching");
+        let found = ablation::switchable_rules(lab).into_iter().map(|rule| {
+            let found = find_counterexample(lab, rule, args.seeds);
             bar.inc(1);
             (rule, found)
         });
@@ -26,12 +28,14 @@ pub(crate) fn print(wanted: &RulesWanted, out: &mut dyn Write) -> Result<Verdict
         bar.finish_and_clear();
         found
     } else {
-        let stored = |need: Need| need.found.map(|(property, run)| (property.to_owned(), run.to_owned()));
-        need::known(lab).map(|need| (need.rule, stored(need))).collect()
+        let stored = |ablation: RuleAblation| {
+            ablation.counterexample.map(|(property, run)| (property.to_owned(), run.to_owned()))
+        };
+        ablation::stored_results(lab).map(|ablation| (ablation.rule, stored(ablation))).collect()
     };
     for (rule, found) in &rows {
         let (property, run) = found.as_ref().map_or(("-", ""), |(property, run)| (property, run));
-        if wanted.json {
+        if args.json {
             let sentence = lab.rule(rule).map(|rule| rule.sentence.get(Lang::En));
             let found = found.as_ref().map(|(property, run)| json!({"property": property, "run": run}));
             writeln!(out, "{}", json!({"rule": rule, "sentence": sentence, "without_it": found}))?;
@@ -39,29 +43,32 @@ pub(crate) fn print(wanted: &RulesWanted, out: &mut dyn Write) -> Result<Verdict
             writeln!(out, "{}", format!("{rule} {property} {run}").trim_end())?;
         }
     }
-    if !wanted.json && rows.iter().any(|(_, found)| found.is_none()) {
+    if !args.json && rows.iter().any(|(_, found)| found.is_none()) {
         eprintln!(
             "faultscope: - means none within these bounds: default settings, and random faults that a variant assumes"
         );
     }
-    Ok(Verdict::Good)
+    Ok(CliOutcome::Passed)
 }
 
-/// The shortest run among those of the naive variants that lack just this rule, those that random faults bring in the
-/// first right variant that breaks without it, and the one that the lab has stored: somebody may have written it, with
-/// settings that no search tries.
-fn search(lab: &'static Lab, rule: &str, seeds: u64) -> Option<(String, String)> {
-    let variants = need::trials(lab, rule, 0).len();
-    let by_chance = (0..variants).find_map(|place| {
-        let broken = (0..seeds).into_par_iter().filter_map(|seed| {
-            let trial = need::trials(lab, rule, seed).into_iter().nth(place)?;
-            let judgement = trial.judge();
-            let is_broken = judgement.broken().next().is_some();
-            is_broken.then_some((trial, judgement))
+/// Returns the smallest counterexample from three sources: random faults in the first correct variant that
+/// fails without the rule, naive variants that lack only this rule, and the lab's stored run, which may use
+/// hand-picked settings that the search never tries.
+fn find_counterexample(lab: &'static Lab, rule: &str, seeds: u64) -> Option<(String, String)> {
+    let variants = ablation::trials(lab, rule, 0).len();
+    let from_random_faults = (0..variants).find_map(|index| {
+        let failing = (0..seeds).into_par_iter().filter_map(|seed| {
+            let trial = ablation::trials(lab, rule, seed).into_iter().nth(index)?;
+            let result = trial.evaluate();
+            let has_violation = result.violations().next().is_some();
+            has_violation.then_some((trial, result))
         });
-        need::shortest(broken.collect()).map(|(property, shrunk)| (property, shrunk.run))
+        ablation::shortest(failing.collect()).map(|(property, shrunk)| (property, shrunk.run))
     });
-    let found = by_chance.into_iter().chain(need::stored_breaks(lab, rule)).chain(need::stored(lab, rule));
+    let found = from_random_faults
+        .into_iter()
+        .chain(ablation::naive_counterexamples(lab, rule))
+        .chain(ablation::verified_counterexample(lab, rule));
     let found = found.min_by_key(|(_, run)| size(run));
     found.map(|(property, run)| (property.to_owned(), run.to_string()))
 }

@@ -1,116 +1,117 @@
-//! `faultscope run`: one run, printed as what was asked for.
+//! `faultscope run`: simulates one run and prints it in the requested format.
 
 use std::fmt::Display;
 use std::fs;
 use std::io::{self, Read, Write};
 use std::path::Path;
 
-use faultscope_labs::catalogue;
-use faultscope_labs::check::{Faults, Trial};
-use faultscope_labs::export::Film;
-use faultscope_labs::look::{Class, Frame};
-use faultscope_labs::session::News;
-use faultscope_labs::sim::{MAX_TEXT_BYTES, RunText};
-use faultscope_labs::spacetime::{self, WINDOW_US, Window};
-use faultscope_labs::span::Span;
-use faultscope_labs::units::seconds;
-use faultscope_labs::verdict::End;
-use faultscope_labs::words::quoted;
-use faultscope_labs::{LABS, Lang, Session, Variant, export, import, lab, link};
+use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::verdict::PropertyVerdict;
+use faultscope_framework::lab::Variant;
+use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_framework::lab::i18n::{Lang, excerpt};
+use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::render::export::AnimationOptions;
+use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, Window};
+use faultscope_framework::render::{export, spacetime};
+use faultscope_framework::run::session::{Session, SessionEvent};
+use faultscope_framework::run::span::Span;
+use faultscope_framework::run::{import, link};
+use faultscope_labs::{LABS, catalogue};
+use faultscope_sim::{MAX_SPEC_BYTES, RunSpec};
 
-use crate::arguments::{FaultsWanted, Format, RunChoice, RunWanted, pairs};
-use crate::failure::{Failure, Verdict};
-use crate::mistakes;
-use crate::progress;
-use crate::script;
+use crate::arguments::{FaultsArg, Format, RunArgs, RunSelection, parse_settings};
+use crate::error::{CliError, CliOutcome};
+use crate::{progress, script, suggestions};
 
-/// Until when a run is played if nothing else is said, in microseconds.
-const UNTIL_US: u64 = 10_000_000;
-/// How long a run is played on behind its last action if nothing else is said, in microseconds.
+/// The default end time of a run, in microseconds.
+const DEFAULT_UNTIL_US: u64 = 10_000_000;
+/// The default time to keep running after the last action, in microseconds.
 const AFTER_ACTIONS_US: u64 = 1_000_000;
-/// How long a run is played at the most if nothing else is said, in microseconds: an hour.
-const BY_ITSELF_US_MAX: u64 = 3_600_000_000;
-/// After so many steps it is reckoned how far the most steps will reach.
-const PACE_STEPS: u64 = 100_000;
-/// The most steps of one run: a run that sends without end must not fill the memory.
-const STEPS_MAX: u64 = 20_000_000;
-/// Width and height of the stage if nothing else is said, in pixels.
-const STAGE_SIZE: (u32, u32) = (760, 520);
-/// Width of a space-time diagram if nothing else is said, in pixels.
-const DIAGRAM_WIDTH: u32 = 1104;
-/// The largest list, script or story that is read, in bytes.
-const FILE_BYTES_MAX: u64 = 256 << 20;
-/// Into how many parts of time the playing of a run is divided, for the bar.
-const PARTS: u64 = 200;
+/// The latest end time allowed without `--until`: one hour.
+const MAX_IMPLICIT_UNTIL_US: u64 = 3_600_000_000;
+/// The number of steps sampled to predict when the step limit will be reached.
+const RATE_SAMPLE_STEPS: u64 = 100_000;
+/// The step limit, which keeps a message storm from exhausting memory.
+const MAX_STEPS: u64 = 20_000_000;
+/// The default width and height of the diagram, in pixels.
+const DIAGRAM_SIZE: (u32, u32) = (760, 520);
+/// The default width of a space-time diagram, in pixels.
+const SPACETIME_WIDTH: u32 = 1104;
+/// The maximum size of a list, script or lesson file.
+const MAX_FILE_BYTES: u64 = 256 << 20;
+/// The number of progress bar updates per run.
+const PROGRESS_TICKS: u64 = 200;
 
-/// Plays the run and prints it.
-pub(crate) fn print(wanted: &RunWanted, out: &mut dyn Write) -> Result<Verdict, Failure> {
-    let text = text_of(wanted)?;
-    let until_us = until_of(&text, wanted.until)?;
-    let mut session = faultscope_labs::open_text(&text)?;
-    tell(&mut session);
-    let (last, is_whole) = play(&mut session, until_us);
-    if wanted.from.is_some_and(|from_us| from_us > until_us) {
-        return Err(Failure::Input("--from is later than the end of the span".to_owned()));
+/// Simulates the run and prints it.
+pub(crate) fn execute(args: &RunArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let spec = build_spec(args)?;
+    let until_us = end_time_us(&spec, args.until)?;
+    let mut session = faultscope_labs::open_spec(&spec)?;
+    print_warnings(&mut session);
+    let (last, is_complete) = play(&mut session, until_us);
+    if args.from.is_some_and(|from_us| from_us > until_us) {
+        return Err(CliError::Input("--from is later than the end of the span".to_owned()));
     }
-    let span = Span { last, ..Span::of_times(&session, wanted.from.unwrap_or(0), until_us) };
-    let lang = wanted.lang.into();
-    match wanted.format {
+    let span = Span { last, ..Span::from_times(&session, args.from.unwrap_or(0), until_us) };
+    let lang = args.lang.into();
+    match args.format {
         Format::Events => export::events(&session, span, out)?,
         Format::States => export::states(&session, span, out)?,
         Format::History => export::history(&session, span, out)?,
         Format::Shiviz => export::shiviz(&session, span, lang, out)?,
         Format::Mermaid => print_mermaid(&session, span, lang, out)?,
         Format::Svg => {
-            let cursor = text.cursor.filter(|_| wanted.until.is_none());
-            out.write_all(picture(&mut session, cursor, until_us, wanted).as_bytes())?;
+            let cursor = spec.cursor.filter(|_| args.until.is_none());
+            out.write_all(render_diagram(&mut session, cursor, until_us, args).as_bytes())?;
         }
-        Format::Spacetime => out.write_all(diagram(&session, until_us, wanted)?.as_bytes())?,
-        Format::Animation => out.write_all(film(&session, until_us, wanted)?.as_bytes())?,
+        Format::Spacetime => out.write_all(render_spacetime(&session, until_us, args)?.as_bytes())?,
+        Format::Animation => out.write_all(render_animation(&session, until_us, args)?.as_bytes())?,
         Format::Link => writeln!(out, "#{}", session.link())?,
         Format::Run => out.write_all(export::run_file(&session).as_bytes())?,
-        Format::Summary if print_summary(&session, last, wanted, out)? == Verdict::Broken => {
-            return Ok(Verdict::Broken);
+        Format::Summary if print_summary(&session, last, args, out)? == CliOutcome::Failed => {
+            return Ok(CliOutcome::Failed);
         }
         Format::Summary => {}
     }
-    // What is known of a part of a run is no success.
-    Ok(if is_whole { Verdict::Good } else { Verdict::Broken })
+    // A truncated run is not a pass.
+    Ok(if is_complete { CliOutcome::Passed } else { CliOutcome::Failed })
 }
 
-/// Until when a run is played: as was said, or some time beyond its last action.
-pub(crate) fn until_of(text: &RunText, wanted: Option<u64>) -> Result<u64, Failure> {
-    let last_us = text.actions.last().map_or(0, |pinned| pinned.pin.at_us);
-    if let Some(until_us) = wanted {
+/// Returns the requested end time, or a default that extends past the last action.
+pub(crate) fn end_time_us(spec: &RunSpec, requested_us: Option<u64>) -> Result<u64, CliError> {
+    let last_us = spec.actions.last().map_or(0, |scheduled| scheduled.time.at_us);
+    if let Some(until_us) = requested_us {
         if last_us > until_us {
-            let (last, until) = (seconds(last_us), seconds(until_us));
+            let (last, until) = (format_seconds(last_us), format_seconds(until_us));
             eprintln!("faultscope: the run ends at {until}, before its last action at {last}");
         }
         return Ok(until_us);
     }
-    let by_itself_us = UNTIL_US.max(last_us.saturating_add(AFTER_ACTIONS_US));
-    if by_itself_us <= BY_ITSELF_US_MAX {
-        return Ok(by_itself_us);
+    let default_us = DEFAULT_UNTIL_US.max(last_us.saturating_add(AFTER_ACTIONS_US));
+    if default_us <= MAX_IMPLICIT_UNTIL_US {
+        return Ok(default_us);
     }
-    let most = seconds(BY_ITSELF_US_MAX);
-    Err(Failure::Input(format!(
-        "the last action is at {}; is there a digit too many? By itself a run is played for {most} at the most, and \
+    let max = format_seconds(MAX_IMPLICIT_UNTIL_US);
+    Err(CliError::Input(format!(
+        "the last action is at {}; is there a digit too many? By itself a run is played for {max} at the most, and \
          with --until {}s so far",
-        seconds(last_us),
-        by_itself_us.div_ceil(1_000_000)
+        format_seconds(last_us),
+        default_us.div_ceil(1_000_000)
     )))
 }
 
-/// Says what there is to say of a run that was opened. That its last action is far is said when it is not reached.
-pub(crate) fn tell(session: &mut Session) {
-    for news in session.take_news() {
-        if !matches!(news, News::ActionBeyond { .. }) {
-            eprintln!("faultscope: {}", news.message(Lang::En));
+/// Prints the warnings from opening a run. A distant last action is reported separately, only if it is not
+/// reached.
+pub(crate) fn print_warnings(session: &mut Session) {
+    for event in session.drain_events() {
+        if !matches!(event, SessionEvent::ActionNotReached { .. }) {
+            eprintln!("faultscope: {}", event.message(Lang::En));
         }
     }
 }
 
-fn print_mermaid(session: &Session, span: Span, lang: Lang, out: &mut dyn Write) -> Result<(), Failure> {
+fn print_mermaid(session: &Session, span: Span, lang: Lang, out: &mut dyn Write) -> Result<(), CliError> {
     let written = export::mermaid(session, span, lang, out)?;
     if written < span.last {
         let ending = export::mermaid_ending(written, span.last, lang);
@@ -119,244 +120,262 @@ fn print_mermaid(session: &Session, span: Span, lang: Lang, out: &mut dyn Write)
     Ok(())
 }
 
-/// The span of a picture of time: what was asked for, or the time around the text's cursor, or the beginning.
-fn window(session: &Session, until_us: u64, wanted: &RunWanted) -> Window {
+/// Returns the time window to draw: the requested one, else around the spec's cursor, else the start of the
+/// run.
+fn window(session: &Session, until_us: u64, args: &RunArgs) -> Window {
     let session_us = session.now_us();
-    match (wanted.from, wanted.until) {
+    match (args.from, args.until) {
         (None, None) if session_us > 0 => Window::around_cursor(session),
-        (None, None) => Window { from_us: 0, until_us: WINDOW_US.min(until_us) },
+        (None, None) => Window { from_us: 0, until_us: DEFAULT_WINDOW_US.min(until_us) },
         (Some(from_us), None) => {
-            Window { from_us, until_us: from_us.saturating_add(WINDOW_US).min(until_us) }
+            Window { from_us, until_us: from_us.saturating_add(DEFAULT_WINDOW_US).min(until_us) }
         }
         (from_us, Some(until_us)) => Window { from_us: from_us.unwrap_or(0), until_us },
     }
 }
 
-fn diagram(session: &Session, until_us: u64, wanted: &RunWanted) -> Result<String, Failure> {
-    let window = window(session, until_us, wanted);
-    let lang = wanted.lang.into();
-    let width = f64::from(wanted.size.map_or(DIAGRAM_WIDTH, |(width, _)| width));
-    let frame = spacetime::Frame { width, lang, needle_us: None, cone_of: None };
-    if let Some(&(_, at_us)) = wanted.across.first() {
-        let mut frontier = spacetime::Frontier::upright(session, at_us);
-        wanted.across.iter().for_each(|&(node, at_us)| frontier.put(&[node], at_us));
-        eprintln!("{}", frontier.read(session).words(session, lang));
-        return export::spacetime_across(session, window, &frame, &frontier, wanted.theme.into())
-            .map_err(|too_many| Failure::Input(too_many.message(lang)));
+fn render_spacetime(session: &Session, until_us: u64, args: &RunArgs) -> Result<String, CliError> {
+    let window = window(session, until_us, args);
+    let lang = args.lang.into();
+    let width = f64::from(args.size.map_or(SPACETIME_WIDTH, |(width, _)| width));
+    let options = spacetime::SpacetimeOptions { width, lang, playhead_us: None, cone_step: None };
+    if let Some(&(_, at_us)) = args.across.first() {
+        let mut frontier = spacetime::Frontier::at_time(session, at_us);
+        args.across.iter().for_each(|&(node, at_us)| frontier.set_time(&[node], at_us));
+        eprintln!("{}", frontier.evaluate(session).describe(session, lang));
+        return export::spacetime_with_cut(session, window, &options, &frontier, args.theme.into())
+            .map_err(|too_many| CliError::Input(too_many.message(lang)));
     }
-    export::spacetime(session, window, &frame, wanted.theme.into())
-        .map_err(|too_many| Failure::Input(too_many.message(lang)))
+    export::spacetime(session, window, &options, args.theme.into())
+        .map_err(|too_many| CliError::Input(too_many.message(lang)))
 }
 
-fn film(session: &Session, until_us: u64, wanted: &RunWanted) -> Result<String, Failure> {
-    let window = window(session, until_us, wanted);
-    let film = Film { frames: wanted.frames, ..Film::of(window) };
-    export::animation(session, &film, &stage_frame(wanted), wanted.theme.into())
-        .map_err(|too_large| Failure::Input(too_large.message(wanted.lang.into())))
+fn render_animation(session: &Session, until_us: u64, args: &RunArgs) -> Result<String, CliError> {
+    let window = window(session, until_us, args);
+    let options = AnimationOptions { frames: args.frames, ..AnimationOptions::new(window) };
+    export::animation(session, &options, &render_options(args), args.theme.into())
+        .map_err(|too_large| CliError::Input(too_large.message(args.lang.into())))
 }
 
 fn print_summary(
     session: &Session,
     last: u64,
-    wanted: &RunWanted,
+    args: &RunArgs,
     out: &mut dyn Write,
-) -> Result<Verdict, Failure> {
+) -> Result<CliOutcome, CliError> {
     let summary = export::summary(session, last);
-    if wanted.json {
-        writeln!(out, "{}", summary.value())?;
+    if args.json {
+        writeln!(out, "{}", summary.to_json())?;
     } else {
-        out.write_all(summary.words(wanted.lang.into()).as_bytes())?;
+        out.write_all(summary.format(args.lang.into()).as_bytes())?;
     }
-    let is_broken = summary
-        .verdicts
-        .iter()
-        .any(|judged| judged.is_claimed && (judged.is_broken() || matches!(judged.end, End::GaveUp { .. })));
-    // What a run says that was stopped on its way is not the whole.
-    Ok(if is_broken || last == STEPS_MAX { Verdict::Broken } else { Verdict::Good })
+    let has_failed = summary.verdicts.iter().any(|result| {
+        result.is_claimed
+            && (result.is_violated() || matches!(result.verdict, PropertyVerdict::GaveUp { .. }))
+    });
+    // The verdicts of a run that hit the step limit are incomplete.
+    Ok(if has_failed || last == MAX_STEPS { CliOutcome::Failed } else { CliOutcome::Passed })
 }
 
-/// The text of the run that is wanted, with the script's actions and the drawn faults in it.
-fn text_of(wanted: &RunWanted) -> Result<RunText, Failure> {
-    let mut text = choose(&wanted.choice)?;
-    text.seed = wanted.seed.unwrap_or(text.seed);
-    if wanted.seed.is_some() || wanted.script.is_some() || wanted.faults == FaultsWanted::Random {
-        text.fingerprint = None; // It is that of another run.
+/// Builds the run spec, including scripted actions and random faults.
+fn build_spec(args: &RunArgs) -> Result<RunSpec, CliError> {
+    let mut spec = resolve_spec(&args.choice)?;
+    spec.seed = args.seed.unwrap_or(spec.seed);
+    if args.seed.is_some() || args.script.is_some() || args.faults == FaultsArg::Random {
+        spec.fingerprint = None; // It belongs to the unmodified run.
     }
-    if let Some(name) = &wanted.script {
-        text.actions.extend(script::read(name, &read_file(name)?).map_err(Failure::Input)?);
+    if let Some(name) = &args.script {
+        spec.actions.extend(script::parse(name, &read_file(name)?).map_err(CliError::Input)?);
     }
-    if wanted.faults == FaultsWanted::Random {
-        let session = open_still(&text)?;
+    if args.faults == FaultsArg::Random {
+        let session = open_without_actions(&spec)?;
         let trial = Trial {
             lab: session.lab(),
             variant: session.variant(),
             settings: session.settings().clone(),
-            seed: text.seed,
-            faults: Faults::Drawn(wanted.drawing.with_seed(wanted.nemesis_seed.unwrap_or(text.seed))),
-            until_us: wanted.until.unwrap_or(UNTIL_US),
+            seed: spec.seed,
+            faults: Faults::Custom(args.drawing.with_seed(args.nemesis_seed.unwrap_or(spec.seed))),
+            until_us: args.until.unwrap_or(DEFAULT_UNTIL_US),
         };
-        text.actions.extend(trial.actions());
+        spec.actions.extend(trial.actions());
     }
-    text.actions.sort_by_key(|pinned| pinned.pin);
-    Ok(text)
+    spec.actions.sort_by_key(|scheduled| scheduled.time);
+    Ok(spec)
 }
 
-/// Opens a run without its actions and its cursor: to know its variant and settings.
-pub(crate) fn open_still(text: &RunText) -> Result<Session, Failure> {
-    let still = RunText { actions: Vec::new(), cursor: None, ..text.clone() };
-    Ok(faultscope_labs::open_text(&still)?)
+/// Opens a run without its actions or cursor, to resolve its variant and settings.
+pub(crate) fn open_without_actions(spec: &RunSpec) -> Result<Session, CliError> {
+    let bare = RunSpec { actions: Vec::new(), cursor: None, ..spec.clone() };
+    Ok(faultscope_labs::open_spec(&bare)?)
 }
 
-/// The run that the words choose: a lab by its id, or a run's text with or without the address before it.
-pub(crate) fn choose(choice: &RunChoice) -> Result<RunText, Failure> {
-    let given = match from_file(&choice.lab)? {
-        Some(text) => text,
-        None => import::text_of(&choice.lab).map_err(|error| Failure::Input(error.message(Lang::En)))?,
+/// Resolves a lab id, run spec, URL or file, and applies the variant and setting overrides.
+pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError> {
+    let input = match read_spec_file(&selection.lab)? {
+        Some(spec) => spec,
+        None => import::spec_from_text(&selection.lab)
+            .map_err(|error| CliError::Input(error.message(Lang::En)))?,
     };
-    let is_text = given.contains([':', ';']) || link::unpack(&given) != Ok(None);
-    let mut text = if is_text { link::read(&given)? } else { first_run_of(&given)? };
-    if let Some(variant) = &choice.variant {
-        text.variant.clone_from(variant);
+    let is_spec = input.contains([':', ';']) || link::decompress(&input) != Ok(None);
+    let mut spec = if is_spec { link::decode_link(&input)? } else { default_spec(&input)? };
+    if let Some(variant) = &selection.variant {
+        spec.variant.clone_from(variant);
     }
-    if choice.variant.is_some() || !choice.set.is_empty() {
-        text.fingerprint = None; // It is that of another run.
+    if selection.variant.is_some() || !selection.set.is_empty() {
+        spec.fingerprint = None; // It belongs to the unmodified run.
     }
-    for (key, value) in pairs(&choice.set)? {
-        check_setting(&text, &key, &value)?;
-        text.settings.retain(|(known, _)| *known != key);
-        text.settings.push((key, value));
+    for (key, value) in parse_settings(&selection.set)? {
+        check_setting(&spec, &key, &value)?;
+        spec.settings.retain(|(existing, _)| *existing != key);
+        spec.settings.push((key, value));
     }
-    Ok(text)
+    Ok(spec)
 }
 
-/// Refuses a setting that only other variants have, and says where a value is far from what is usual. What is wrong
-/// otherwise is told when the run is opened.
-fn check_setting(text: &RunText, key: &str, value: &str) -> Result<(), Failure> {
-    let Some(lab) = lab(&text.lab) else { return Ok(()) };
-    let Some(variant) = lab.variant(&text.variant) else { return Ok(()) };
-    let has = |variant: &dyn Variant| variant.settings().into_iter().find(|setting| setting.key == key);
-    if let Some(setting) = has(variant) {
-        if let (Some(_), Some(meant)) = (setting.read(value), setting.meant(value)) {
-            eprintln!("faultscope: {key}={value} is in microseconds; for milliseconds write {key}={meant}");
+/// Rejects a setting that belongs only to other variants, and warns about an implausible value. Other errors
+/// are reported when the run is opened.
+fn check_setting(spec: &RunSpec, key: &str, value: &str) -> Result<(), CliError> {
+    let Some(lab) = faultscope_labs::lab(&spec.lab) else { return Ok(()) };
+    let Some(variant) = lab.variant(&spec.variant) else { return Ok(()) };
+    let find_setting =
+        |variant: &dyn Variant| variant.settings().into_iter().find(|setting| setting.key == key);
+    if let Some(setting) = find_setting(variant) {
+        if let (Some(_), Some(suggestion)) = (setting.parse(value), setting.suggestion(value)) {
+            eprintln!(
+                "faultscope: {key}={value} is in microseconds; for milliseconds write {key}={suggestion}"
+            );
         }
         return Ok(());
     }
-    let others: Vec<&str> =
-        lab.variants.iter().filter(|other| has(**other).is_some()).map(|other| other.about().id).collect();
+    let others: Vec<&str> = lab
+        .variants
+        .iter()
+        .filter(|other| find_setting(**other).is_some())
+        .map(|other| other.info().id)
+        .collect();
     if others.is_empty() {
         return Ok(());
     }
-    let (id, others) = (&text.variant, others.join(", "));
-    Err(Failure::Input(format!("--set {key} has no effect with the variant {id}; it belongs to {others}")))
+    let (id, others) = (&spec.variant, others.join(", "));
+    Err(CliError::Input(format!("--set {key} has no effect with the variant {id}; it belongs to {others}")))
 }
 
-/// The run's text in the file of this name, if there is one and no lab is called so; `-` is the standard input.
-fn from_file(name: &str) -> Result<Option<String>, Failure> {
+/// Reads a run spec from a file, or from stdin for `-`. Returns `None` if `name` is a lab or not a file.
+fn read_spec_file(name: &str) -> Result<Option<String>, CliError> {
     let is_file = name == "-" || (lab(name).is_none() && Path::new(name).is_file());
     if !is_file {
         return Ok(None);
     }
-    let place = |message: String| Failure::Input(format!("{name}: {message}"));
-    let bytes = read_bytes(name, MAX_TEXT_BYTES as u64).map_err(|error| place(error.to_string()))?;
-    import::text_of_bytes(&bytes).map(Some).map_err(|error| place(error.message(Lang::En)))
+    let file_error = |message: String| CliError::Input(format!("{name}: {message}"));
+    let bytes = read_bytes(name, MAX_SPEC_BYTES as u64).map_err(|error| file_error(error.to_string()))?;
+    import::spec_from_bytes(&bytes).map(Some).map_err(|error| file_error(error.message(Lang::En)))
 }
 
-fn first_run_of(id: &str) -> Result<RunText, Failure> {
+fn default_spec(id: &str) -> Result<RunSpec, CliError> {
     if LABS.is_empty() {
-        return Err(Failure::Input("this program was built without any lab".to_owned()));
+        return Err(CliError::Input("this program was built without any lab".to_owned()));
     }
-    let lab = lab(id).ok_or_else(|| no_lab(id))?;
-    let first = lab.variants.first().map_or("", |variant| variant.about().id);
-    Ok(RunText::new(lab.id, first))
+    let lab = faultscope_labs::lab(id).ok_or_else(|| unknown_lab_error(id))?;
+    let first = lab.variants.first().map_or("", |variant| variant.info().id);
+    Ok(RunSpec::new(lab.id, first))
 }
 
-/// What is wrong with a word that names no lab, and is no run and no file.
-pub(crate) fn no_lab(id: &str) -> Failure {
-    if let Some(meant) = mistakes::found(id) {
-        return Failure::Input(format!(
+/// Builds the error for an argument that is not a lab, run spec or file.
+pub(crate) fn unknown_lab_error(id: &str) -> CliError {
+    if let Some(suggestion) = suggestions::invocation_for(id) {
+        return CliError::Input(format!(
             "no lab is called “{}”; did you mean {}?",
-            quoted(id),
-            mistakes::call(&meant)
+            excerpt(id),
+            suggestions::format_invocation(&suggestion)
         ));
     }
-    let unknown = catalogue::no_lab(id).message(Lang::En);
-    Failure::Input(if id.contains(['.', '/', '\\']) {
-        format!("there is no file {}, and {unknown}", quoted(id))
+    let unknown = catalogue::unknown_lab_error(id).message(Lang::En);
+    CliError::Input(if id.contains(['.', '/', '\\']) {
+        format!("there is no file {}, and {unknown}", excerpt(id))
     } else {
         unknown
     })
 }
 
-/// The text of a file, or of the standard input: a story, a script, a list.
-pub(crate) fn read_file(name: &str) -> Result<String, Failure> {
-    let place = |what: &dyn Display| Failure::Input(format!("{name}: {what}"));
-    let bytes = read_bytes(name, FILE_BYTES_MAX).map_err(|error| place(&error))?;
-    if bytes.len() as u64 > FILE_BYTES_MAX {
-        return Err(place(&format_args!("more than {} MB, the most that is read", FILE_BYTES_MAX >> 20)));
+/// Reads a UTF-8 file, or stdin for `-`.
+pub(crate) fn read_file(name: &str) -> Result<String, CliError> {
+    let file_error = |reason: &dyn Display| CliError::Input(format!("{name}: {reason}"));
+    let bytes = read_bytes(name, MAX_FILE_BYTES).map_err(|error| file_error(&error))?;
+    if bytes.len() as u64 > MAX_FILE_BYTES {
+        return Err(file_error(&format_args!(
+            "more than {} MB, the most that is read",
+            MAX_FILE_BYTES >> 20
+        )));
     }
     String::from_utf8(bytes).map_err(|error| {
         let line = error.as_bytes()[..error.utf8_error().valid_up_to()].split(|&byte| byte == b'\n').count();
-        Failure::Input(format!("{name}, line {line}: this is no text in UTF-8"))
+        CliError::Input(format!("{name}, line {line}: this is no text in UTF-8"))
     })
 }
 
-/// The bytes of a file, or of the standard input. One more than the most tells that there is too much.
-fn read_bytes(name: &str, most: u64) -> io::Result<Vec<u8>> {
+/// Reads a file or stdin, stopping one byte past the limit so that callers can detect oversized input.
+fn read_bytes(name: &str, max_bytes: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     if name == "-" {
-        io::stdin().take(most + 1).read_to_end(&mut bytes)?;
+        io::stdin().take(max_bytes + 1).read_to_end(&mut bytes)?;
     } else {
-        fs::File::open(name)?.take(most + 1).read_to_end(&mut bytes)?;
+        fs::File::open(name)?.take(max_bytes + 1).read_to_end(&mut bytes)?;
     }
     Ok(bytes)
 }
 
-/// Plays a run until a time. Returns the number of its last step, and whether that time was reached.
+/// Simulates up to `until_us`. Returns the last step number and whether that time was reached.
 pub(crate) fn play(session: &mut Session, until_us: u64) -> (u64, bool) {
-    session.play_ahead(until_us, PACE_STEPS);
-    tell_reach(session, until_us);
-    let bar = progress::bar(PARTS, "playing");
-    for part in 1..=PARTS {
-        let at_us = (u128::from(until_us) * u128::from(part) / u128::from(PARTS)) as u64;
-        let most = STEPS_MAX.saturating_sub(session.len());
-        session.play_ahead(at_us, most);
-        bar.set_position(part);
-        if session.len() >= STEPS_MAX {
+    session.play_ahead(until_us, RATE_SAMPLE_STEPS);
+    warn_if_too_long(session, until_us);
+    let bar = progress::bar(PROGRESS_TICKS, "playing");
+    for tick in 1..=PROGRESS_TICKS {
+        let at_us = (u128::from(until_us) * u128::from(tick) / u128::from(PROGRESS_TICKS)) as u64;
+        let max_steps = MAX_STEPS.saturating_sub(session.len());
+        session.play_ahead(at_us, max_steps);
+        bar.set_position(tick);
+        if session.len() >= MAX_STEPS {
             bar.finish_and_clear();
-            let (end, until) = (seconds(session.end_us()), seconds(until_us));
+            let (end, until) = (format_seconds(session.end_us()), format_seconds(until_us));
             eprintln!(
-                "faultscope: stopped at {end} after {STEPS_MAX} steps; what is said of the run ends there, not at {until}"
+                "faultscope: stopped at {end} after {MAX_STEPS} steps; what is said of the run ends there, not at {until}"
             );
-            return (STEPS_MAX, false);
+            return (MAX_STEPS, false);
         }
     }
     bar.finish_and_clear();
     (session.run().steps_until(until_us), true)
 }
 
-/// Says at once that the most steps will not reach the end, where the run goes on as it began.
-fn tell_reach(session: &Session, until_us: u64) {
+/// Warns early if, at the initial step rate, the run will hit the step limit before `until_us`.
+fn warn_if_too_long(session: &Session, until_us: u64) {
     let (played, now_us) = (u128::from(session.len()), u128::from(session.run().head().world.now_us()));
-    let reach_us = (now_us * u128::from(STEPS_MAX)).checked_div(played).unwrap_or(u128::MAX);
-    if played >= u128::from(PACE_STEPS) && reach_us < u128::from(until_us) {
-        let (until, reach_s) = (seconds(until_us), reach_us / 1_000_000);
+    let projected_us = (now_us * u128::from(MAX_STEPS)).checked_div(played).unwrap_or(u128::MAX);
+    if played >= u128::from(RATE_SAMPLE_STEPS) && projected_us < u128::from(until_us) {
+        let (until, reach_s) = (format_seconds(until_us), projected_us / 1_000_000);
         eprintln!(
-            "faultscope: {until} are too long: {STEPS_MAX} steps, the most of a run, will end at about {reach_s} s"
+            "faultscope: {until} are too long: {MAX_STEPS} steps, the most of a run, will end at about {reach_s} s"
         );
     }
 }
 
-fn picture(session: &mut Session, cursor: Option<u64>, until_us: u64, wanted: &RunWanted) -> String {
+fn render_diagram(session: &mut Session, cursor: Option<u64>, until_us: u64, args: &RunArgs) -> String {
     match cursor {
         Some(step) => session.seek_step(step),
         None => session.seek_time(until_us),
     }
-    let frame = Frame { now_us: session.now_us(), is_paused: true, ..stage_frame(wanted) };
-    export::picture(session, &frame, wanted.theme.into())
+    let options = RenderOptions { now_us: session.now_us(), is_paused: true, ..render_options(args) };
+    export::diagram_svg(session, &options, args.theme.into())
 }
 
-fn stage_frame(wanted: &RunWanted) -> Frame {
-    let (width, height) = wanted.size.unwrap_or(STAGE_SIZE);
+fn render_options(args: &RunArgs) -> RenderOptions {
+    let (width, height) = args.size.unwrap_or(DIAGRAM_SIZE);
     let (width, height) = (f64::from(width), f64::from(height));
-    Frame { width, height, class: Class::of(width, height), lang: wanted.lang.into(), ..Frame::default() }
+    RenderOptions {
+        width,
+        height,
+        class: ScreenClass::from_size(width, height),
+        lang: args.lang.into(),
+        ..RenderOptions::default()
+    }
 }

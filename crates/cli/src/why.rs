@@ -1,154 +1,157 @@
-//! `faultscope why`: what would have to be otherwise for a broken or unmet property not to be.
+//! `faultscope why`: finds the counterfactual causes of a violated or unmet property.
 
 use std::io::Write;
 
-use faultscope_labs::export::mode_word;
-use faultscope_labs::units::seconds;
-use faultscope_labs::verdict;
-use faultscope_labs::why::{Cause, Change, Explanation, Inquiry, REPLAYS_MAX};
-use faultscope_labs::words::unknown;
-use faultscope_labs::{Lang, Session, Text};
+use faultscope_framework::analysis::explain::{Cause, CauseSearch, Change, Explanation, MAX_REPLAYS};
+use faultscope_framework::analysis::verdict;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, unknown_name_message};
+use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::render::export::property_kind_name;
+use faultscope_framework::run::session::Session;
 use serde_json::{Value, json};
 
-use crate::arguments::WhyWanted;
-use crate::failure::{Failure, Verdict};
+use crate::arguments::WhyArgs;
+use crate::error::{CliError, CliOutcome};
 use crate::{progress, run};
 
-/// So many runs are played between two looks at the progress.
-const CHUNK: u32 = 4;
+/// The number of replays between progress updates.
+const BATCH_SIZE: u32 = 4;
 
-/// Explains, and prints it.
-pub(crate) fn print(wanted: &WhyWanted, out: &mut dyn Write) -> Result<Verdict, Failure> {
-    let mut text = run::choose(&wanted.choice)?;
-    text.seed = wanted.seed.unwrap_or(text.seed);
-    let mut session = faultscope_labs::open_text(&text)?;
-    run::tell(&mut session);
-    run::play(&mut session, run::until_of(&text, wanted.until)?);
-    let id = property_of(wanted, &session)?;
-    let lang = wanted.lang.into();
-    let Some(mut inquiry) = id.and_then(|id| Inquiry::new(&session, id)) else {
-        return say_that_nothing_broke(&session, id, wanted, out);
+/// Searches for causes and prints the explanation.
+pub(crate) fn execute(args: &WhyArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let mut spec = run::resolve_spec(&args.choice)?;
+    spec.seed = args.seed.unwrap_or(spec.seed);
+    let mut session = faultscope_labs::open_spec(&spec)?;
+    run::print_warnings(&mut session);
+    run::play(&mut session, run::end_time_us(&spec, args.until)?);
+    let id = select_property(args, &session)?;
+    let lang = args.lang.into();
+    let Some(mut search) = id.and_then(|id| CauseSearch::new(&session, id)) else {
+        return report_no_violation(&session, id, args, out);
     };
-    let bar = progress::bar(u64::from(REPLAYS_MAX), "playing again");
+    let bar = progress::bar(u64::from(MAX_REPLAYS), "playing again");
     let explanation = loop {
-        if let Some(found) = inquiry.run(CHUNK) {
+        if let Some(found) = search.run(BATCH_SIZE) {
             break found.clone();
         }
-        bar.set_position(u64::from(inquiry.replays()));
+        bar.set_position(u64::from(search.replays()));
     };
     bar.finish_and_clear();
-    if wanted.json {
-        writeln!(out, "{}", value_of(&inquiry, &explanation, lang))?;
+    if args.json {
+        writeln!(out, "{}", report_json(&search, &explanation, lang))?;
     } else {
-        write_words(&inquiry, &explanation, lang, out)?;
+        write_report(&search, &explanation, lang, out)?;
     }
-    Ok(if explanation.causes.is_empty() { Verdict::Broken } else { Verdict::Good })
+    Ok(if explanation.causes.is_empty() { CliOutcome::Failed } else { CliOutcome::Passed })
 }
 
-/// The property that is asked about, or the only one that is broken or unmet; none where none is.
-fn property_of(wanted: &WhyWanted, session: &Session) -> Result<Option<&'static str>, Failure> {
+/// Returns the requested property, else the only failing one, or `None` if none fails.
+fn select_property(args: &WhyArgs, session: &Session) -> Result<Option<&'static str>, CliError> {
     let known: Vec<&'static str> = session.properties().iter().map(|property| property.id).collect();
-    if let Some(word) = &wanted.property {
-        return known.iter().copied().find(|id| id == word).map(Some).ok_or_else(|| {
-            let text = Text::new("no property is called “{word}”", "没有名为“{word}”的性质");
-            Failure::Input(unknown(text, word, &known, Lang::En))
+    if let Some(name) = &args.property {
+        return known.iter().copied().find(|id| id == name).map(Some).ok_or_else(|| {
+            let template = LocalizedText::new("no property is called “{word}”", "没有名为“{word}”的性质");
+            CliError::Input(unknown_name_message(template, name, &known, Lang::En))
         });
     }
     let properties = session.properties().iter();
-    let broken = properties.filter(|property| verdict::of(session, property).is_broken());
-    match broken.map(|property| property.id).collect::<Vec<_>>()[..] {
+    let failing = properties.filter(|property| verdict::for_session(session, property).is_violated());
+    match failing.map(|property| property.id).collect::<Vec<_>>()[..] {
         [id] => Ok(Some(id)),
         [] => Ok(None),
         ref several => {
             let several = several.join(", ");
-            Err(Failure::Input(format!(
+            Err(CliError::Input(format!(
                 "several properties are broken or unmet, name one behind the run: {several}"
             )))
         }
     }
 }
 
-fn say_that_nothing_broke(
+fn report_no_violation(
     session: &Session,
     id: Option<&str>,
-    wanted: &WhyWanted,
+    args: &WhyArgs,
     out: &mut dyn Write,
-) -> Result<Verdict, Failure> {
+) -> Result<CliOutcome, CliError> {
     let property = session.properties().iter().find(|property| Some(property.id) == id);
-    let said = property.map(|property| (property.mode, verdict::of(session, property)));
-    if wanted.json {
-        let (mode, word) = said.map(|(mode, end)| (mode_word(mode), end.word(mode))).unzip();
-        writeln!(out, "{}", json!({"property": id, "mode": mode, "verdict": word, "causes": []}))?;
-        return Ok(Verdict::Broken);
+    let status = property.map(|property| (property.kind, verdict::for_session(session, property)));
+    if args.json {
+        let (kind, name) =
+            status.map(|(kind, outcome)| (property_kind_name(kind), outcome.name(kind))).unzip();
+        writeln!(out, "{}", json!({"property": id, "mode": kind, "verdict": name, "causes": []}))?;
+        return Ok(CliOutcome::Failed);
     }
-    let lang = wanted.lang.into();
-    let words = match (id, said) {
-        (Some(id), Some((mode, end))) => {
-            Text::new("{id}: {title}; there is nothing to explain", "{id}：{title}，没有需要解释的")
-                .fill(lang, &[("id", id), ("title", end.title(mode).get(lang))])
+    let lang = args.lang.into();
+    let message = match (id, status) {
+        (Some(id), Some((kind, outcome))) => {
+            LocalizedText::new("{id}: {title}; there is nothing to explain", "{id}：{title}，没有需要解释的")
+                .fill(lang, &[("id", id), ("title", outcome.title(kind).get(lang))])
         }
-        _ => Text::new(
+        _ => LocalizedText::new(
             "no property is broken or unmet up to {time}; there is nothing to explain",
             "截至 {time}，没有性质被违反或未达成，没有需要解释的",
         )
-        .fill(lang, &[("time", &seconds(session.end_us()))]),
+        .fill(lang, &[("time", &format_seconds(session.end_us()))]),
     };
-    writeln!(out, "{words}")?;
-    Ok(Verdict::Broken)
+    writeln!(out, "{message}")?;
+    Ok(CliOutcome::Failed)
 }
 
-fn write_words(
-    inquiry: &Inquiry,
+fn write_report(
+    search: &CauseSearch,
     explanation: &Explanation,
     lang: Lang,
     out: &mut dyn Write,
 ) -> std::io::Result<()> {
-    let id = inquiry.property();
-    let title = inquiry.session().lab().property(id).map_or(id, |words| words.title.get(lang));
-    let place = inquiry.end().place().map(|(step, _)| format!(" [{step}]")).unwrap_or_default();
-    writeln!(out, "{title}{place}: {}", inquiry.question_words(lang))?;
+    let id = search.property();
+    let title = search.session().lab().property(id).map_or(id, |strings| strings.title.get(lang));
+    let step_label =
+        search.verdict().step_and_time().map(|(step, _)| format!(" [{step}]")).unwrap_or_default();
+    writeln!(out, "{title}{step_label}: {}", search.describe_violation(lang))?;
     for (number, cause) in (1..).zip(&explanation.causes) {
-        writeln!(out, "{number}. [{}] {}", cause.step(), inquiry.cause_words(cause, lang))?;
+        writeln!(out, "{number}. [{}] {}", cause.step(), search.describe_cause(cause, lang))?;
     }
-    writeln!(out, "{}", inquiry.proof_words(explanation, lang))
+    writeln!(out, "{}", search.describe_verification(explanation, lang))
 }
 
-fn value_of(inquiry: &Inquiry, explanation: &Explanation, lang: Lang) -> Value {
-    let mode = inquiry.session().properties().iter().find(|property| property.id == inquiry.property());
-    let (mode, verdict) =
-        mode.map_or(("", ""), |property| (mode_word(property.mode), inquiry.end().word(property.mode)));
-    let causes = explanation.causes.iter().map(|cause| cause_value(inquiry, cause, lang));
+fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> Value {
+    let kind = search.session().properties().iter().find(|property| property.id == search.property());
+    let (kind, verdict) = kind.map_or(("", ""), |property| {
+        (property_kind_name(property.kind), search.verdict().name(property.kind))
+    });
+    let causes = explanation.causes.iter().map(|cause| cause_json(search, cause, lang));
     json!({
-        "property": inquiry.property(),
-        "mode": mode,
+        "property": search.property(),
+        "mode": kind,
         "verdict": verdict,
-        "step": inquiry.end().place().map(|(step, _)| step),
-        "at_us": inquiry.end().place().map(|(_, at_us)| at_us),
-        "finding": inquiry.question_words(lang),
+        "step": search.verdict().step_and_time().map(|(step, _)| step),
+        "at_us": search.verdict().step_and_time().map(|(_, at_us)| at_us),
+        "finding": search.describe_violation(lang),
         "causes": causes.collect::<Vec<_>>(),
         "replays": explanation.replays,
-        "complete": !explanation.is_cut_short,
+        "complete": !explanation.hit_replay_limit,
     })
 }
 
-/// A cause with the run in which it is not there: whoever doubts can play it.
-fn cause_value(inquiry: &Inquiry, cause: &Cause, lang: Lang) -> Value {
-    let part = |part: &faultscope_labs::why::Part| json!({"step": part.step, "at_us": part.at_us, "kind": kind_of(&part.change)});
+/// Serialises a cause together with the counterfactual run, so that the user can verify it.
+fn cause_json(search: &CauseSearch, cause: &Cause, lang: Lang) -> Value {
+    let part = |part: &faultscope_framework::analysis::explain::Factor| json!({"step": part.step, "at_us": part.at_us, "kind": change_kind_name(&part.change)});
     json!({
-        "words": inquiry.cause_words(cause, lang),
-        "later_us": cause.later_us,
-        "parts": cause.parts.iter().map(part).collect::<Vec<_>>(),
-        "without": inquiry.without(cause).map(|text| format!("#{text}")),
+        "words": search.describe_cause(cause, lang),
+        "later_us": cause.delayed_until_us,
+        "parts": cause.factors.iter().map(part).collect::<Vec<_>>(),
+        "without": search.counterfactual(cause).map(|spec| format!("#{spec}")),
     })
 }
 
-const fn kind_of(change: &Change) -> &'static str {
+const fn change_kind_name(change: &Change) -> &'static str {
     match change {
-        Change::LeaveOut(_) => "action",
-        Change::Keep { .. } => "lost_write",
-        Change::Lose(_) => "message",
-        Change::Save(_) => "lost_message",
-        Change::Default(_) => "setting",
-        Change::Rule(_) => "missing_rule",
+        Change::RemoveAction(_) => "action",
+        Change::KeepWrites { .. } => "lost_write",
+        Change::DropMessage(_) => "message",
+        Change::DeliverMessage(_) => "lost_message",
+        Change::ResetSetting(_) => "setting",
+        Change::SwitchVariant(_) => "missing_rule",
     }
 }

@@ -1,117 +1,118 @@
-//! The catalogue: one line for each lab. What is below knows no lab: the lab of a run is found here, and handed down.
+//! The catalogue of labs. It resolves a run's lab and passes it to the framework, which knows no specific
+//! lab.
 //!
-//! What the home page says of a lab stands on its [`Card`], which is copied out of the lab while the program is compiled.
-//! In the page, the lab itself comes when somebody asks for it, as a file of its own; elsewhere all are there.
+//! The home page needs only each lab's [`LabSummary`], which is extracted at compile time. On the web, the
+//! lab itself is loaded on demand as a separate chunk. Native builds include all labs.
 
 pub mod bench;
 
 use std::sync::Mutex;
 
-use faultscope_instrument::judge::study::{Study, StudyError};
-use faultscope_instrument::lab::experiment::Experiment;
-use faultscope_instrument::lab::open_error::OpenError;
-use faultscope_instrument::lab::words::Text;
-use faultscope_instrument::lab::{Family, Lab};
-use faultscope_instrument::run::session::{News, Session};
-use faultscope_instrument::run::story::{Player, Story, StoryError};
-use faultscope_instrument::run::versus::{self, Versus};
-use faultscope_instrument::run::{forgive, link};
-use faultscope_instrument::sim::RunText;
+use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun};
+use faultscope_framework::lab::experiment::Experiment;
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::open_error::OpenError;
+use faultscope_framework::lab::{Family, Lab};
+use faultscope_framework::run::comparison::{self, ComparisonSpec};
+use faultscope_framework::run::lesson::{Lesson, LessonError, Player};
+use faultscope_framework::run::session::{Session, SessionEvent};
+use faultscope_framework::run::{link, link_recovery};
+use faultscope_sim::RunSpec;
 
-/// What is known of a lab before it is there.
+/// Metadata that is available without loading the lab.
 #[derive(Debug)]
-pub struct Card {
-    /// The id in links, such as `raft`.
+pub struct LabSummary {
+    /// The id used in URLs, such as `raft`.
     pub id: &'static str,
-    /// The id of the variant that is opened first.
-    pub first: &'static str,
-    /// Its family.
+    /// The id of the default variant.
+    pub default_variant: &'static str,
+    /// The family under which the lab is listed.
     pub family: Family,
-    /// Its name.
-    pub title: Text,
-    /// What it is about, in one sentence.
-    pub sentence: Text,
-    /// What breaks it.
-    pub broken_by: Text,
-    /// How many variants it has.
-    pub variants: usize,
-    /// How many stories it has.
-    pub stories: usize,
-    /// The title of the first one, if there is one.
-    pub first_story: Option<Text>,
-    /// Words by which people look for it, in small letters.
-    pub also: &'static str,
-    /// The run that the home page plays as a miniature.
-    pub miniature: &'static str,
+    /// The display name.
+    pub title: LocalizedText,
+    /// A one-sentence description.
+    pub summary: LocalizedText,
+    /// A description of what makes the protocol fail.
+    pub broken_by: LocalizedText,
+    /// The number of variants.
+    pub variant_count: usize,
+    /// The number of lessons.
+    pub lesson_count: usize,
+    /// The title of the first lesson, if any.
+    pub first_lesson: Option<LocalizedText>,
+    /// Lower-case search keywords.
+    pub keywords: &'static str,
+    /// The run spec of the home page preview.
+    pub preview: &'static str,
 }
 
-impl Card {
-    const fn of(lab: &Lab, first: &'static str) -> Self {
+impl LabSummary {
+    const fn from_lab(lab: &Lab, default_variant: &'static str) -> Self {
         Self {
             id: lab.id,
-            first,
+            default_variant,
             family: lab.family,
             title: lab.title,
-            sentence: lab.sentence,
+            summary: lab.sentence,
             broken_by: lab.broken_by,
-            variants: lab.variants.len(),
-            stories: lab.stories.len(),
-            first_story: match lab.stories {
+            variant_count: lab.variants.len(),
+            lesson_count: lab.lessons.len(),
+            first_lesson: match lab.lessons {
                 [first, ..] => Some(first.title),
                 [] => None,
             },
-            also: lab.also,
-            miniature: lab.miniature,
+            keywords: lab.keywords,
+            preview: lab.miniature,
         }
     }
 }
 
-/// A lab that was asked for did not come.
+/// The error returned when a lab's chunk fails to load.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct NotHere;
+pub struct LoadError;
 
-impl From<wasm_split_helpers::SplitLoaderError> for NotHere {
+impl From<wasm_split_helpers::SplitLoaderError> for LoadError {
     fn from(_: wasm_split_helpers::SplitLoaderError) -> Self {
         Self
     }
 }
 
-/// The labs that came.
-static HERE: Mutex<Vec<&'static Lab>> = Mutex::new(Vec::new());
+/// The labs loaded so far.
+static LOADED_LABS: Mutex<Vec<&'static Lab>> = Mutex::new(Vec::new());
 
 macro_rules! catalogue {
     ($($name:ident: $first:literal,)*) => {
-        /// Every lab, in the order of the home page. The page's program does without: a list of all would bring all.
+        /// All labs, in home page order. Not available on the web, where it would defeat lazy loading.
         #[cfg(not(target_family = "wasm"))]
         pub static LABS: &[&Lab] = &[$(&crate::$name::LAB),*];
 
-        /// What is known of every lab before it is there, in the order of the home page.
-        pub static CARDS: &[Card] = &[$(Card::of(&crate::$name::LAB, $first)),*];
+        /// The summaries of all labs, in home page order.
+        pub static LAB_SUMMARIES: &[LabSummary] = &[$(LabSummary::from_lab(&crate::$name::LAB, $first)),*];
 
-        mod parts {
-            use super::{Lab, NotHere};
+        mod chunks {
+            use super::{Lab, LoadError};
             $(
                 #[wasm_split_helpers::wasm_split($name, fallible)]
-                pub(super) fn $name() -> Result<&'static Lab, NotHere> {
+                pub(super) fn $name() -> Result<&'static Lab, LoadError> {
                     Ok(&crate::$name::LAB)
                 }
             )*
         }
 
-        /// Brings a lab; none where nobody knows it.
+        /// Loads a lab, or returns `None` if the id is unknown.
         ///
         /// # Errors
-        /// [`NotHere`] if it does not come. It can be asked for again.
-        pub async fn bring(id: &str) -> Result<Option<&'static Lab>, NotHere> {
+        /// Returns [`LoadError`] if the chunk fails to load. The call can be retried.
+        pub async fn load_lab(id: &str) -> Result<Option<&'static Lab>, LoadError> {
             if let Some(lab) = lab(id) {
                 return Ok(Some(lab));
             }
             let lab = match id {
-                $(stringify!($name) => parts::$name().await?,)*
+                $(stringify!($name) => chunks::$name().await?,)*
                 _ => return Ok(None),
             };
-            if let Ok(mut here) = HERE.lock() {
-                here.push(lab);
+            if let Ok(mut loaded) = LOADED_LABS.lock() {
+                loaded.push(lab);
             }
             Ok(Some(lab))
         }
@@ -137,136 +138,136 @@ catalogue! {
     incident: "whole",
 }
 
-/// Brings the lab of a link's run, if the link can be read and there is such a lab. Opening the run tells what is wrong.
+/// Loads the lab that `link` refers to, if any. An invalid link is reported later, when the run is opened.
 ///
 /// # Errors
-/// [`NotHere`] if it does not come. It can be asked for again.
-pub async fn bring_for(link: &str) -> Result<(), NotHere> {
-    match wanted(link) {
-        Some(id) => bring(&id).await.map(drop),
+/// Returns [`LoadError`] if the chunk fails to load. The call can be retried.
+pub async fn load_lab_for(link: &str) -> Result<(), LoadError> {
+    match pending_lab(link) {
+        Some(id) => load_lab(&id).await.map(drop),
         None => Ok(()),
     }
 }
 
-/// The lab that a link's run is of, if it has yet to be brought.
-pub fn wanted(link: &str) -> Option<String> {
-    let unpacked = link::unpack(link).ok().flatten().or_else(|| link::unpack_start(link));
-    // A lab is known before all else of the run can be read.
+/// Returns the id of the lab that `link` refers to, if it exists and is not loaded yet.
+pub fn pending_lab(link: &str) -> Option<String> {
+    let unpacked = link::decompress(link).ok().flatten().or_else(|| link::decompress_prefix(link));
+    // The lab id is a prefix, so the rest of the spec need not parse.
     let id = unpacked.as_deref().unwrap_or(link).split_once(':')?.0.trim().to_owned();
-    (lab(&id).is_none() && CARDS.iter().any(|card| card.id == id)).then_some(id)
+    (lab(&id).is_none() && LAB_SUMMARIES.iter().any(|summary| summary.id == id)).then_some(id)
 }
 
-/// A lab by its id, if it is here.
+/// Returns the lab with this id, if it is loaded.
 pub fn lab(id: &str) -> Option<&'static Lab> {
     #[cfg(not(target_family = "wasm"))]
     return LABS.iter().copied().find(|lab| lab.id == id);
     #[cfg(target_family = "wasm")]
-    HERE.lock().ok()?.iter().copied().find(|lab| lab.id == id)
+    LOADED_LABS.lock().ok()?.iter().copied().find(|lab| lab.id == id)
 }
 
-/// The lab of a run's text.
+/// Returns the lab that a run spec refers to.
 ///
 /// # Errors
-/// [`OpenError::UnknownLab`] if there is none.
-pub fn lab_of(text: &RunText) -> Result<&'static Lab, OpenError> {
-    lab(&text.lab).ok_or_else(|| no_lab(&text.lab))
+/// Returns [`OpenError::UnknownLab`] if no such lab is loaded.
+pub fn lab_of(spec: &RunSpec) -> Result<&'static Lab, OpenError> {
+    lab(&spec.lab).ok_or_else(|| unknown_lab_error(&spec.lab))
 }
 
-/// That no lab has this id, with those that there are.
-pub fn no_lab(id: &str) -> OpenError {
-    OpenError::UnknownLab(id.to_owned(), CARDS.iter().map(|lab| lab.id).collect())
+/// Builds the error for an unknown lab id, listing the valid ids.
+pub fn unknown_lab_error(id: &str) -> OpenError {
+    OpenError::UnknownLab(id.to_owned(), LAB_SUMMARIES.iter().map(|lab| lab.id).collect())
 }
 
-/// Opens the run of a link's text, plain or packed, at its cursor, or at its beginning.
+/// Opens a plain or packed run spec at its cursor, or at the start if it has none.
 ///
 /// # Errors
-/// [`OpenError`] says what is wrong with the text, and where.
+/// Returns an [`OpenError`] that describes and locates the problem in the spec.
 pub fn open(link: &str) -> Result<Session, OpenError> {
-    open_by(link, Session::open)
+    open_with(link, Session::open)
 }
 
-/// Opens the run of a link's text for somebody who looks, as [`Session::open_in_parts`] says.
+/// Opens a link incrementally for interactive use. See [`Session::open_incremental`].
 ///
 /// # Errors
-/// [`OpenError`] says what is wrong with the text, and where.
-pub fn open_in_parts(link: &str) -> Result<Session, OpenError> {
-    open_by(link, Session::open_in_parts)
+/// Returns an [`OpenError`] that describes and locates the problem in the spec.
+pub fn open_incrementally(link: &str) -> Result<Session, OpenError> {
+    open_with(link, Session::open_incremental)
 }
 
-/// Opens what can be read of a link for somebody who looks. The session tells what was left out.
+/// Opens a link for interactive use, skipping invalid parts. The session reports what was skipped.
 ///
 /// # Errors
-/// [`OpenError`] says what is wrong with it, where nothing can be read.
-pub fn open_what_is_readable(link: &str) -> Result<Session, OpenError> {
-    let (first, second) = versus::split(link);
-    let (mut session, mut left_out) = forgive::open(first, open_in_parts)?;
-    match second.map(Versus::read) {
-        Some(Ok(versus)) => session.set_versus(Some(versus)),
-        Some(Err(_)) => left_out.extend(second.map(str::to_owned)),
+/// Returns [`OpenError`] if nothing usable remains.
+pub fn open_lenient(link: &str) -> Result<Session, OpenError> {
+    let (first, second) = comparison::split(link);
+    let (mut session, mut skipped) = link_recovery::open(first, open_incrementally)?;
+    match second.map(ComparisonSpec::parse) {
+        Some(Ok(comparison)) => session.set_comparison(Some(comparison)),
+        Some(Err(_)) => skipped.extend(second.map(str::to_owned)),
         None => {}
     }
-    if !left_out.is_empty() {
-        session.tell(News::LeftOut(left_out));
+    if !skipped.is_empty() {
+        session.push_event(SessionEvent::FieldsDropped(skipped));
     }
     Ok(session)
 }
 
-/// The run of a link's text before anything of it was played.
+/// Opens a link without executing any steps.
 ///
 /// # Errors
-/// [`OpenError`] says what is wrong with the text, and where.
+/// Returns an [`OpenError`] that describes and locates the problem in the spec.
 pub fn open_at_start(link: &str) -> Result<Session, OpenError> {
-    open_by(link, Session::at_start)
+    open_with(link, Session::at_start)
 }
 
-fn open_by(
+fn open_with(
     link: &str,
-    open: fn(&'static Lab, &RunText) -> Result<Session, OpenError>,
+    open: fn(&'static Lab, &RunSpec) -> Result<Session, OpenError>,
 ) -> Result<Session, OpenError> {
-    let (text, versus) = versus::read(link)?;
-    let mut session = open(lab_of(&text)?, &text)?;
-    session.set_versus(versus);
+    let (spec, comparison) = comparison::parse_link(link)?;
+    let mut session = open(lab_of(&spec)?, &spec)?;
+    session.set_comparison(comparison);
     Ok(session)
 }
 
-/// Opens the run that a text describes, at its cursor, or at its beginning.
+/// Opens a parsed run spec at its cursor, or at the start if it has none.
 ///
 /// # Errors
-/// [`OpenError`] says what is wrong with it.
-pub fn open_text(text: &RunText) -> Result<Session, OpenError> {
-    Session::open(lab_of(text)?, text)
+/// Returns [`OpenError`] if the lab is unknown or the spec is not valid for it.
+pub fn open_spec(spec: &RunSpec) -> Result<Session, OpenError> {
+    Session::open(lab_of(spec)?, spec)
 }
 
-/// Opens a story: its run, and who tells it.
+/// Opens a lesson's run and returns it with the lesson's player.
 ///
 /// # Errors
-/// [`StoryError`] if its run cannot be opened.
-pub fn tell(story: &Story) -> Result<(Session, Player), StoryError> {
-    Player::new(lab_of(&story.run).map_err(|error| story.refuse_run(error))?, story)
+/// Returns [`LessonError`] if the run cannot be opened.
+pub fn start_lesson(lesson: &Lesson) -> Result<(Session, Player), LessonError> {
+    Player::new(lab_of(&lesson.run).map_err(|error| lesson.run_error(error))?, lesson)
 }
 
-/// Every experiment of the labs that are here, with its lab, in the order of the catalogue.
+/// Returns every experiment of the loaded labs with its lab, in catalogue order.
 pub fn experiments() -> impl Iterator<Item = (&'static Lab, &'static Experiment)> {
-    let here = CARDS.iter().filter_map(|card| lab(card.id));
-    here.flat_map(|lab| lab.experiments.iter().map(move |experiment| (lab, *experiment)))
+    let loaded = LAB_SUMMARIES.iter().filter_map(|summary| lab(summary.id));
+    loaded.flat_map(|lab| lab.experiments.iter().map(move |experiment| (lab, *experiment)))
 }
 
-/// An experiment by its id.
+/// Returns the experiment with this id, if its lab is loaded.
 pub fn experiment(id: &str) -> Option<&'static Experiment> {
     experiments().map(|(_, experiment)| experiment).find(|experiment| experiment.id == id)
 }
 
-/// Sets up an experiment by its id, as [`Study::open`] says.
+/// Configures the experiment with this id. See [`ExperimentRun::open`].
 ///
 /// # Errors
-/// [`StudyError`] where a word is unknown or does not fit.
-pub fn study(
+/// Returns [`ExperimentError`] if the id or a setting is unknown or invalid.
+pub fn open_experiment(
     id: &str,
-    pairs: &[(String, String)],
+    overrides: &[(String, String)],
     trials: Option<u64>,
     seed: u64,
-) -> Result<Study, StudyError> {
+) -> Result<ExperimentRun, ExperimentError> {
     let known = || experiments().map(|(_, experiment)| experiment.id).collect();
-    let unknown = || StudyError::Unknown { word: id.to_owned(), known: known() };
-    Study::open(experiment(id).ok_or_else(unknown)?, pairs, trials, seed)
+    let unknown = || ExperimentError::Unknown { id: id.to_owned(), known: known() };
+    ExperimentRun::open(experiment(id).ok_or_else(unknown)?, overrides, trials, seed)
 }

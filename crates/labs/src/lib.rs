@@ -1,7 +1,8 @@
-//! `labs` holds labs, one folder each, and the catalogue; it decides for no protocol, draws no node, and opens no file.
+//! The labs, one module each, and their catalogue.
 //!
-//! The only place that knows machines, world and picture together. The page and the command line reach runs through the
-//! catalogue and [`Session`], in which every lab is erased behind [`Variant`]; they name no protocol.
+//! This is the only crate that combines protocols, simulation and rendering, but it contains no protocol
+//! logic, node drawing or file I/O itself. The web app and the CLI reach runs through the catalogue and
+//! [`Session`], where each lab is type-erased behind [`Variant`], so they never name a protocol.
 
 pub mod balance;
 pub mod catalogue;
@@ -23,48 +24,24 @@ pub mod saga;
 
 #[cfg(not(target_family = "wasm"))]
 pub use catalogue::LABS;
-pub use catalogue::{CARDS, Card, NotHere, bench, lab, open, open_text};
-pub use faultscope_instrument::judge::{
-    beyond, challenge, check, explore, grade, need, shrink, study, verdict, why,
-};
-pub use faultscope_instrument::lab::{
-    self, About, Assumptions, Blueprint, CodeLine, Family, Lab, MessageKind, PropertyWords, Rule,
-    SettingRule, Standing, StorySource, Variant, answered, console, experiment, linear, look, recipe, schema,
-    tool, units, words,
-};
-pub use faultscope_instrument::run::{
-    clock, forgive, import, lesson, link, place, playback, session, span, story, versus,
-};
-pub use faultscope_instrument::show::{eventlog, export, logs, spacetime, stage, statistics, vitals};
-pub use faultscope_instrument::{NodeId, Outcome, ordered, scene, sim};
+pub use catalogue::{LAB_SUMMARIES, LabSummary, LoadError, bench, lab, open, open_spec};
 
-pub use answered::Cause;
-pub use beyond::Beyond;
-pub use lab::open_error::OpenError;
-pub use schema::{Argument, ArgumentKind, CommandSchema, Setting, SettingKind, SettingValue, Settings, Unit};
-pub use session::{
-    BranchId, BranchInfo, Comparison, Era, Field, Inspection, News, PlaceError, Row, STORM_FAULTS_MAX,
-    STORM_MAX_US, Session, Side, Stop, Storm,
-};
-pub use statistics::{KindCount, Statistics};
-pub use story::{Player, Story, StoryError};
-pub use tool::{Tool, ToolError};
-pub use versus::Versus;
-pub use words::{Lang, Text};
-
-/// The seeds for which an independent judge of a lab's runs is asked: few, or as many as `FAULTSCOPE_JUDGED_SEEDS` says.
+/// Returns the seeds for an oracle test: `default_count` of them, unless `FAULTSCOPE_ORACLE_SEEDS` sets the
+/// count.
 #[cfg(test)]
-pub(crate) fn judged_seeds(few: u64) -> std::ops::Range<u64> {
-    let wanted = std::env::var("FAULTSCOPE_JUDGED_SEEDS").ok().and_then(|seeds| seeds.parse().ok());
-    1_000..1_000 + wanted.unwrap_or(few)
+pub(crate) fn oracle_seeds(default_count: u64) -> std::ops::Range<u64> {
+    let count = std::env::var("FAULTSCOPE_ORACLE_SEEDS").ok().and_then(|seeds| seeds.parse().ok());
+    1_000..1_000 + count.unwrap_or(default_count)
 }
 
-/// What a run breaks, or leaves undone, in so many seconds.
+/// Returns the safety and liveness properties that a run violates within `seconds`.
 #[cfg(test)]
-pub(crate) fn broken_in(text: &str, seconds: u64) -> Vec<&'static str> {
-    let mut session = open(text).expect("a stored run");
+pub(crate) fn violated_properties(spec: &str, seconds: u64) -> Vec<&'static str> {
+    let mut session = open(spec).expect("the stored run should open");
     session.play_ahead(seconds * 1_000_000, 500_000);
     let properties = session.properties().iter();
-    let broken = properties.filter(|property| verdict::of(&session, property).is_broken());
-    broken.map(|property| property.id).collect()
+    let violated = properties.filter(|property| {
+        faultscope_framework::analysis::verdict::for_session(&session, property).is_violated()
+    });
+    violated.map(|property| property.id).collect()
 }

@@ -1,18 +1,21 @@
-//! `protocol` decides; it never waits, sends, stores or draws.
+//! Distributed protocols as deterministic state machines that perform no I/O.
 //!
-//! The core protocol crate holds the trait of a protocol machine, the vocabulary that all machines share, and
-//! every machine. A machine gets one input, changes its state, and lists effects, in order. It has no clock, no
-//! network, no disk and no random numbers: time and chance come in through [`Effects`], so that the simulator,
-//! the search and the tests drive the same code, and a run replays to the bit.
+//! Each module implements [`Protocol`] for one family of protocols.
 //!
-//! What this crate never does: it reads no clock, opens no socket, iterates no hash map, keeps no float and no
-//! `usize` in its state, and never fails: [`Protocol::handle`] is total.
+//! A state machine takes one input, updates its state and emits an ordered list of effects.
+//! It has no direct access to a clock, network, disk or random number generator. Time and randomness come
+//! from [`Effects`], so the simulator, the state-space search and the tests all drive the same code, and a
+//! run replays exactly.
+//!
+//! Code in this crate must not read the system clock, open a socket, iterate over a hash map, or keep a float
+//! or `usize` in its state. It must not fail either: [`Protocol::handle`] is a total function.
+//!
+//! [`Effects`]: faultscope_core::Effects
+//! [`Protocol`]: faultscope_core::Protocol
+//! [`Protocol::handle`]: faultscope_core::Protocol::handle
 
-mod id;
-mod machine;
-mod rules;
 #[cfg(test)]
-mod table;
+mod test_cluster;
 
 pub mod balance;
 pub mod commit;
@@ -23,7 +26,6 @@ pub mod failover;
 pub mod incident;
 pub mod lock;
 pub mod mapreduce;
-pub mod ordered;
 pub mod paxos;
 pub mod queue;
 pub mod quorum;
@@ -32,10 +34,3 @@ pub mod recovery;
 pub mod replication;
 pub mod ring;
 pub mod saga;
-
-pub use id::{BadNodeId, NodeId};
-pub use machine::{
-    Command, Door, Effect, Effects, Input, Message, Note, Nothing, Outcome, Plain, Protocol, Reply, Seat,
-    Timer,
-};
-pub use rules::Without;

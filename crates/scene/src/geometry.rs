@@ -1,12 +1,12 @@
-//! Points, rectangles and directions: the plane on which every mark lies.
+//! Points, rectangles, angles and path segments.
 //!
-//! Directions use arithmetic alone, never `sin`, `cos` or `atan2` of the standard library, whose last bits differ
-//! between native code and WebAssembly: one scene is the same scene everywhere.
+//! Trigonometry uses only basic arithmetic. The standard library's `sin`, `cos` and `atan2` differ in their
+//! last bits between native code and WebAssembly, which would make scenes platform-dependent.
 
 use std::f64::consts::{FRAC_PI_2, PI, TAU};
 use std::ops::{Add, Mul, Sub};
 
-/// A place, or the way from one place to another, in pixels; y grows downwards.
+/// A point or vector in pixels; y grows downwards.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {
     /// Pixels from the left edge.
@@ -16,60 +16,60 @@ pub struct Point {
 }
 
 impl Point {
-    /// The place at (`x`, `y`).
+    /// Creates the point (`x`, `y`).
     #[must_use]
     pub const fn new(x: f64, y: f64) -> Self {
         Self { x, y }
     }
 
-    /// Distance in pixels between two places.
+    /// Returns the distance to `other` in pixels.
     #[must_use]
     pub fn distance(self, other: Self) -> f64 {
         (other - self).length()
     }
 
-    /// Length of the way from the origin.
+    /// Returns the vector's length.
     #[must_use]
     pub fn length(self) -> f64 {
         (self.x * self.x + self.y * self.y).sqrt()
     }
 
-    /// The place `distance` pixels from here in the direction of `target`; here itself where the two coincide.
+    /// Returns the point `distance` pixels towards `target`, or `self` if the two coincide.
     #[must_use]
     pub fn towards(self, target: Self, distance: f64) -> Self {
         self + self.direction(target) * distance
     }
 
-    /// The place that lies at `share` of the way to `target`: 0 is here, 1 is there.
+    /// Interpolates linearly between `self` (0) and `target` (1).
     #[must_use]
-    pub fn between(self, target: Self, share: f64) -> Self {
-        self + (target - self) * share
+    pub fn lerp(self, target: Self, fraction: f64) -> Self {
+        self + (target - self) * fraction
     }
 
-    /// The way of length 1 that points to `target`; zero where the two coincide.
+    /// Returns the unit vector towards `target`, or zero if the two coincide.
     #[must_use]
     pub fn direction(self, target: Self) -> Self {
-        let way = target - self;
-        let length = way.length();
-        if length > 0.0 { way * (1.0 / length) } else { Self::default() }
+        let vector = target - self;
+        let length = vector.length();
+        if length > 0.0 { vector * (1.0 / length) } else { Self::default() }
     }
 
-    /// The same way turned a quarter clockwise.
+    /// Returns the vector rotated a quarter turn clockwise.
     #[must_use]
-    pub fn quarter_turned(self) -> Self {
+    pub fn perpendicular(self) -> Self {
         Self::new(-self.y, self.x)
     }
 
-    /// The place `radius` pixels from here at `turn`, in turns clockwise from 12 o'clock.
+    /// Returns the point `radius` pixels away at angle `turn`, in turns clockwise from 12 o'clock.
     #[must_use]
     pub fn polar(self, radius: f64, turn: f64) -> Self {
-        self + unit_of_turn(turn) * radius
+        self + unit_vector(turn) * radius
     }
 
-    /// The turn, from 0 up to 1, at which `target` is seen from here; 0 where the two coincide.
+    /// Returns the angle to `target` in turns, in `0.0..1.0`, or 0 if the two coincide.
     #[must_use]
     pub fn turn_to(self, target: Self) -> f64 {
-        turn_of_unit(self.direction(target))
+        unit_vector_turn(self.direction(target))
     }
 }
 
@@ -97,9 +97,9 @@ impl Mul<f64> for Point {
     }
 }
 
-/// The way of length 1 at `turn`: 0 points up, 0.25 to the right. Exact at whole quarters.
+/// Returns the unit vector at angle `turn`: 0 points up and 0.25 right. It is exact at quarter turns.
 #[must_use]
-pub fn unit_of_turn(turn: f64) -> Point {
+pub fn unit_vector(turn: f64) -> Point {
     let quarters = (turn - turn.floor()) * 4.0;
     let quarter = quarters.floor();
     let (sine, cosine) = sine_and_cosine_of_quarter(quarters - quarter);
@@ -111,17 +111,17 @@ pub fn unit_of_turn(turn: f64) -> Point {
     }
 }
 
-/// Sine and cosine of `share` (0 to 1) of a quarter turn.
-fn sine_and_cosine_of_quarter(share: f64) -> (f64, f64) {
-    if share > 0.5 {
-        let (sine, cosine) = sine_and_cosine((1.0 - share) * FRAC_PI_2);
+/// Returns the sine and cosine of a fraction (0 to 1) of a quarter turn.
+fn sine_and_cosine_of_quarter(fraction: f64) -> (f64, f64) {
+    if fraction > 0.5 {
+        let (sine, cosine) = sine_and_cosine((1.0 - fraction) * FRAC_PI_2);
         (cosine, sine)
     } else {
-        sine_and_cosine(share * FRAC_PI_2)
+        sine_and_cosine(fraction * FRAC_PI_2)
     }
 }
 
-/// The power series up to the eighth term: exact to the last bits for 0 to a quarter of pi.
+/// Sums nine terms of the Taylor series, which is accurate to rounding error between 0 and π/4.
 fn sine_and_cosine(angle: f64) -> (f64, f64) {
     let square = angle * angle;
     let (mut sine, mut cosine) = (0.0, 0.0);
@@ -136,32 +136,32 @@ fn sine_and_cosine(angle: f64) -> (f64, f64) {
     (sine, cosine)
 }
 
-/// The turn of a way of length 1: a guess within 0.004 radians, then two Newton steps.
-fn turn_of_unit(way: Point) -> f64 {
-    if way == Point::default() {
+/// Returns the angle of a unit vector, refining an estimate within 0.004 radians by two Newton steps.
+fn unit_vector_turn(vector: Point) -> f64 {
+    if vector == Point::default() {
         return 0.0;
     }
-    let mut turn = guess_turn(way);
+    let mut turn = estimate_turn(vector);
     for _ in 0..2 {
-        let tried = unit_of_turn(turn);
-        turn += (tried.x * way.y - tried.y * way.x) / TAU;
+        let estimate = unit_vector(turn);
+        turn += (estimate.x * vector.y - estimate.y * vector.x) / TAU;
     }
-    let whole = turn - turn.floor();
-    if whole < 1.0 { whole } else { 0.0 }
+    let normalized = turn - turn.floor();
+    if normalized < 1.0 { normalized } else { 0.0 }
 }
 
-/// The turn of `way` by a rational approximation of the arc tangent in its octant.
-fn guess_turn(way: Point) -> f64 {
-    let (right, up) = (way.x.abs(), -way.y);
+/// Estimates a vector's angle with a quadratic approximation of the arctangent in its octant.
+fn estimate_turn(vector: Point) -> f64 {
+    let (right, up) = (vector.x.abs(), -vector.y);
     let (short, long) = if right < up.abs() { (right, up.abs()) } else { (up.abs(), right) };
     let ratio = short / long;
     let octant = ratio * (PI / 4.0 + 0.273 * (1.0 - ratio)) / TAU;
     let from_axis = if right < up.abs() { octant } else { 0.25 - octant };
     let clockwise = if up >= 0.0 { from_axis } else { 0.5 - from_axis };
-    if way.x >= 0.0 { clockwise } else { 1.0 - clockwise }
+    if vector.x >= 0.0 { clockwise } else { 1.0 - clockwise }
 }
 
-/// An upright rectangle in pixels; width and height are not negative.
+/// An axis-aligned rectangle in pixels, with non-negative width and height.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rect {
     /// Left edge.
@@ -175,44 +175,44 @@ pub struct Rect {
 }
 
 impl Rect {
-    /// The rectangle whose top left corner is (`x`, `y`).
+    /// Creates a rectangle with its top left corner at (`x`, `y`).
     #[must_use]
     pub const fn new(x: f64, y: f64, width: f64, height: f64) -> Self {
         Self { x, y, width, height }
     }
 
-    /// The rectangle of this size around `center`.
+    /// Creates a rectangle centred on `center`.
     #[must_use]
-    pub fn around(center: Point, width: f64, height: f64) -> Self {
+    pub fn from_center(center: Point, width: f64, height: f64) -> Self {
         Self::new(center.x - width / 2.0, center.y - height / 2.0, width, height)
     }
 
-    /// The smallest rectangle that holds both corners.
+    /// Creates the smallest rectangle that contains both points.
     #[must_use]
     pub fn from_corners(one: Point, other: Point) -> Self {
         let (x, y) = (one.x.min(other.x), one.y.min(other.y));
         Self::new(x, y, one.x.max(other.x) - x, one.y.max(other.y) - y)
     }
 
-    /// Right edge.
+    /// Returns the x coordinate of the right edge.
     #[must_use]
     pub fn right(self) -> f64 {
         self.x + self.width
     }
 
-    /// Bottom edge.
+    /// Returns the y coordinate of the bottom edge.
     #[must_use]
     pub fn bottom(self) -> f64 {
         self.y + self.height
     }
 
-    /// The middle.
+    /// Returns the centre point.
     #[must_use]
     pub fn center(self) -> Point {
         Point::new(self.x + self.width / 2.0, self.y + self.height / 2.0)
     }
 
-    /// The four corners, clockwise from the top left.
+    /// Returns the corners, clockwise from the top left.
     #[must_use]
     pub fn corners(self) -> [Point; 4] {
         [
@@ -223,13 +223,13 @@ impl Rect {
         ]
     }
 
-    /// Whether `point` lies in it or on its edge.
+    /// Returns whether `point` is inside the rectangle or on its edge.
     #[must_use]
     pub fn contains(self, point: Point) -> bool {
         self.x <= point.x && point.x <= self.right() && self.y <= point.y && point.y <= self.bottom()
     }
 
-    /// Whether all of `other` lies in it.
+    /// Returns whether `other` lies entirely within the rectangle.
     #[must_use]
     pub fn contains_rect(self, other: Self) -> bool {
         self.x <= other.x
@@ -238,26 +238,26 @@ impl Rect {
             && other.bottom() <= self.bottom()
     }
 
-    /// The rectangle moved outwards by `by` pixels on every side; never smaller than nothing.
+    /// Expands every side by `by` pixels. A negative value shrinks the rectangle, down to zero size.
     #[must_use]
-    pub fn grown(self, by: f64) -> Self {
-        Self::around(self.center(), (self.width + 2.0 * by).max(0.0), (self.height + 2.0 * by).max(0.0))
+    pub fn inflated(self, by: f64) -> Self {
+        Self::from_center(self.center(), (self.width + 2.0 * by).max(0.0), (self.height + 2.0 * by).max(0.0))
     }
 
-    /// The rectangle moved by `way`.
+    /// Translates the rectangle by a vector.
     #[must_use]
-    pub fn moved(self, way: Point) -> Self {
-        Self { x: self.x + way.x, y: self.y + way.y, ..self }
+    pub fn translated(self, vector: Point) -> Self {
+        Self { x: self.x + vector.x, y: self.y + vector.y, ..self }
     }
 
-    /// The smallest rectangle that holds both.
+    /// Returns the smallest rectangle that contains both.
     #[must_use]
     pub fn union(self, other: Self) -> Self {
         let (x, y) = (self.x.min(other.x), self.y.min(other.y));
         Self::new(x, y, self.right().max(other.right()) - x, self.bottom().max(other.bottom()) - y)
     }
 
-    /// What both have in common; `None` where they only touch or lie apart.
+    /// Returns the overlap, or `None` if the rectangles are disjoint or only touch.
     #[must_use]
     pub fn intersection(self, other: Self) -> Option<Self> {
         let (x, y) = (self.x.max(other.x), self.y.max(other.y));
@@ -265,25 +265,25 @@ impl Rect {
         (width > 0.0 && height > 0.0).then_some(Self { x, y, width, height })
     }
 
-    /// Whether the two share more than an edge.
+    /// Returns whether the overlap has a positive area.
     #[must_use]
     pub fn intersects(self, other: Self) -> bool {
         self.intersection(other).is_some()
     }
 
-    /// Width times height.
+    /// Returns the area in square pixels.
     #[must_use]
     pub fn area(self) -> f64 {
         self.width * self.height
     }
 }
 
-/// One piece of a path. A path starts with a `Move`; `Close` returns to the last one.
+/// A path segment. A path starts with a `Move`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Segment {
-    /// Lifts the pen to a place.
+    /// The start of a new subpath.
     Move(Point),
-    /// A straight line to a place.
+    /// A straight line to a point.
     Line(Point),
     /// A cubic Bézier curve: two control points and the end.
     Cubic(Point, Point, Point),
@@ -292,14 +292,14 @@ pub enum Segment {
 }
 
 impl Segment {
-    /// The segment scaled about the origin, then moved by `offset`.
+    /// Scales the segment about the origin and then translates it by `offset`.
     #[must_use]
-    pub fn placed(self, scale: f64, offset: Point) -> Self {
-        let place = |point: Point| point * scale + offset;
+    pub fn transformed(self, scale: f64, offset: Point) -> Self {
+        let transform = |point: Point| point * scale + offset;
         match self {
-            Self::Move(to) => Self::Move(place(to)),
-            Self::Line(to) => Self::Line(place(to)),
-            Self::Cubic(first, second, to) => Self::Cubic(place(first), place(second), place(to)),
+            Self::Move(to) => Self::Move(transform(to)),
+            Self::Line(to) => Self::Line(transform(to)),
+            Self::Cubic(first, second, to) => Self::Cubic(transform(first), transform(second), transform(to)),
             Self::Close => Self::Close,
         }
     }
@@ -309,51 +309,55 @@ impl Segment {
 mod tests {
     use super::*;
 
-    fn close(one: f64, other: f64) -> bool {
+    fn approx_eq(one: f64, other: f64) -> bool {
         (one - other).abs() < 1e-12
     }
 
     #[test]
     fn quarters_are_exact() {
-        let ways = [(0.0, 0.0, -1.0), (0.25, 1.0, 0.0), (0.5, 0.0, 1.0), (0.75, -1.0, 0.0), (1.0, 0.0, -1.0)];
-        for (turn, x, y) in ways {
-            let unit = unit_of_turn(turn);
+        let cases =
+            [(0.0, 0.0, -1.0), (0.25, 1.0, 0.0), (0.5, 0.0, 1.0), (0.75, -1.0, 0.0), (1.0, 0.0, -1.0)];
+        for (turn, x, y) in cases {
+            let unit = unit_vector(turn);
             assert_eq!((unit.x, unit.y), (x, y), "at {turn}");
         }
     }
 
     #[test]
-    fn units_agree_with_the_standard_library() {
+    fn unit_vectors_match_std() {
         for step in -500..1500 {
             let turn = f64::from(step) / 700.0;
-            let unit = unit_of_turn(turn);
-            assert!(close(unit.x, (turn * TAU).sin()) && close(unit.y, -(turn * TAU).cos()), "at {turn}");
+            let unit = unit_vector(turn);
+            assert!(
+                approx_eq(unit.x, (turn * TAU).sin()) && approx_eq(unit.y, -(turn * TAU).cos()),
+                "at {turn}"
+            );
         }
     }
 
     #[test]
-    fn a_turn_is_found_again() {
+    fn turn_to_inverts_polar() {
         let center = Point::new(7.0, -3.0);
         for step in 0..2000 {
             let turn = f64::from(step) / 2000.0;
             let found = center.turn_to(center.polar(46.0, turn));
-            let apart = (found - turn).abs();
-            assert!(apart.min(1.0 - apart) < 1e-12, "{turn} came back as {found}");
+            let error = (found - turn).abs();
+            assert!(error.min(1.0 - error) < 1e-12, "{turn} came back as {found}");
             assert!((0.0..1.0).contains(&found));
         }
         assert_eq!(center.turn_to(center), 0.0);
     }
 
     #[test]
-    fn towards_keeps_the_distance_and_the_origin() {
+    fn towards_moves_by_distance_and_handles_equal_points() {
         let (from, to) = (Point::new(1.0, 2.0), Point::new(4.0, 6.0));
-        assert!(close(from.towards(to, 2.5).distance(from), 2.5));
+        assert!(approx_eq(from.towards(to, 2.5).distance(from), 2.5));
         assert_eq!(from.towards(from, 2.5), from);
-        assert_eq!(from.between(to, 0.5), Point::new(2.5, 4.0));
+        assert_eq!(from.lerp(to, 0.5), Point::new(2.5, 4.0));
     }
 
     #[test]
-    fn rectangles_meet_only_when_they_share_area() {
+    fn touching_rectangles_do_not_intersect() {
         let one = Rect::new(0.0, 0.0, 10.0, 10.0);
         assert!(!one.intersects(Rect::new(10.0, 0.0, 5.0, 5.0)));
         assert_eq!(

@@ -1,53 +1,53 @@
-//! The few fixed pictograms that stand on a stage, as outlines in a box of 16 around their middle.
+//! Diagram icons, defined as outlines in a 16×16 box centred on the origin.
 
 use crate::{Point, Segment};
 
-/// A pictogram.
+/// A built-in icon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Icon {
-    /// A lock is held: 9 by 12 at size 16.
+    /// A padlock for a held lock, 9×12 pixels at size 16.
     Lock,
-    /// A disk, or a record forced to it.
+    /// A cylinder for a disk or a forced write.
     Cylinder,
-    /// A snowflake: a frozen process, or a message that is held.
+    /// A snowflake for a paused process or a held message.
     Frozen,
-    /// A clock that does not tell the common time.
+    /// A clock face for clock skew.
     Clock,
-    /// Lost, dead or broken.
+    /// A cross for a loss, crash or violation.
     Cross,
-    /// Held.
+    /// A tick for a property that holds.
     Tick,
-    /// A note.
+    /// A star for a note.
     Star,
-    /// A slow processor: an hourglass.
+    /// An hourglass for a slow processor.
     Processor,
 }
 
-/// How one part of a pictogram takes its inks.
+/// The way one part of an icon uses its mark's style.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IconPaint {
     /// Only stroked.
     Stroke,
-    /// Filled with the fill, if there is one, then stroked.
+    /// Filled with the fill colour, if any, and then stroked.
     FillAndStroke,
-    /// Filled with the ink of the stroke.
+    /// Filled with the stroke colour.
     Solid,
 }
 
-/// One part of a pictogram. Strokes have round ends.
+/// One part of an icon. Strokes have round caps.
 #[derive(Clone, Copy, Debug)]
 pub struct IconPart {
-    /// How it takes its inks.
+    /// The paint mode.
     pub paint: IconPaint,
-    /// Its outline, in a box of 16 around the origin; see [`Segment::placed`].
+    /// The outline, in a 16×16 box centred on the origin; see [`Segment::transformed`].
     pub outline: &'static [Segment],
 }
 
-/// Width and height of the box in which outlines are given.
+/// The width and height of the outlines' coordinate box.
 pub(crate) const ICON_BOX: f64 = 16.0;
 
 impl Icon {
-    /// Every pictogram.
+    /// All icons.
     pub const ALL: [Self; 8] = [
         Self::Lock,
         Self::Cylinder,
@@ -59,7 +59,7 @@ impl Icon {
         Self::Processor,
     ];
 
-    /// Its parts in painting order.
+    /// Returns the icon's parts in paint order.
     #[must_use]
     pub fn parts(self) -> &'static [IconPart] {
         match self {
@@ -74,21 +74,21 @@ impl Icon {
         }
     }
 
-    /// The segments of one part at `size` pixels around `at`.
-    pub fn placed(part: &IconPart, at: Point, size: f64) -> impl Iterator<Item = Segment> {
-        part.outline.iter().map(move |segment| segment.placed(size / ICON_BOX, at))
+    /// Returns a part's segments, scaled to `size` pixels and centred on `at`.
+    pub fn transformed_outline(part: &IconPart, at: Point, size: f64) -> impl Iterator<Item = Segment> {
+        part.outline.iter().map(move |segment| segment.transformed(size / ICON_BOX, at))
     }
 }
 
-const fn go(x: f64, y: f64) -> Segment {
+const fn move_to(x: f64, y: f64) -> Segment {
     Segment::Move(Point::new(x, y))
 }
 
-const fn line(x: f64, y: f64) -> Segment {
+const fn line_to(x: f64, y: f64) -> Segment {
     Segment::Line(Point::new(x, y))
 }
 
-const fn curve(x1: f64, y1: f64, x2: f64, y2: f64, x: f64, y: f64) -> Segment {
+const fn curve_to(x1: f64, y1: f64, x2: f64, y2: f64, x: f64, y: f64) -> Segment {
     Segment::Cubic(Point::new(x1, y1), Point::new(x2, y2), Point::new(x, y))
 }
 
@@ -100,82 +100,89 @@ const fn solid(outline: &'static [Segment]) -> IconPart {
     IconPart { paint: IconPaint::Solid, outline }
 }
 
-const fn body(outline: &'static [Segment]) -> IconPart {
+const fn filled(outline: &'static [Segment]) -> IconPart {
     IconPart { paint: IconPaint::FillAndStroke, outline }
 }
 
 static LOCK: &[IconPart] = &[
     stroke(&[
-        go(-2.8, -1.0),
-        line(-2.8, -3.0),
-        curve(-2.8, -4.55, -1.55, -5.8, 0.0, -5.8),
-        curve(1.55, -5.8, 2.8, -4.55, 2.8, -3.0),
-        line(2.8, -1.0),
+        move_to(-2.8, -1.0),
+        line_to(-2.8, -3.0),
+        curve_to(-2.8, -4.55, -1.55, -5.8, 0.0, -5.8),
+        curve_to(1.55, -5.8, 2.8, -4.55, 2.8, -3.0),
+        line_to(2.8, -1.0),
     ]),
-    solid(&[go(-4.5, -1.0), line(4.5, -1.0), line(4.5, 6.0), line(-4.5, 6.0), Segment::Close]),
+    solid(&[move_to(-4.5, -1.0), line_to(4.5, -1.0), line_to(4.5, 6.0), line_to(-4.5, 6.0), Segment::Close]),
 ];
 
 static CYLINDER: &[IconPart] = &[
-    body(&[
-        go(-5.0, -4.0),
-        line(-5.0, 4.0),
-        curve(-5.0, 5.4, -2.8, 6.5, 0.0, 6.5),
-        curve(2.8, 6.5, 5.0, 5.4, 5.0, 4.0),
-        line(5.0, -4.0),
+    filled(&[
+        move_to(-5.0, -4.0),
+        line_to(-5.0, 4.0),
+        curve_to(-5.0, 5.4, -2.8, 6.5, 0.0, 6.5),
+        curve_to(2.8, 6.5, 5.0, 5.4, 5.0, 4.0),
+        line_to(5.0, -4.0),
     ]),
-    body(&[
-        go(-5.0, -4.0),
-        curve(-5.0, -5.22, -2.76, -6.2, 0.0, -6.2),
-        curve(2.76, -6.2, 5.0, -5.22, 5.0, -4.0),
-        curve(5.0, -2.78, 2.76, -1.8, 0.0, -1.8),
-        curve(-2.76, -1.8, -5.0, -2.78, -5.0, -4.0),
+    filled(&[
+        move_to(-5.0, -4.0),
+        curve_to(-5.0, -5.22, -2.76, -6.2, 0.0, -6.2),
+        curve_to(2.76, -6.2, 5.0, -5.22, 5.0, -4.0),
+        curve_to(5.0, -2.78, 2.76, -1.8, 0.0, -1.8),
+        curve_to(-2.76, -1.8, -5.0, -2.78, -5.0, -4.0),
         Segment::Close,
     ]),
 ];
 
 static FROZEN: &[IconPart] = &[stroke(&[
-    go(0.0, -5.5),
-    line(0.0, 5.5),
-    go(-4.76, -2.75),
-    line(4.76, 2.75),
-    go(-4.76, 2.75),
-    line(4.76, -2.75),
+    move_to(0.0, -5.5),
+    line_to(0.0, 5.5),
+    move_to(-4.76, -2.75),
+    line_to(4.76, 2.75),
+    move_to(-4.76, 2.75),
+    line_to(4.76, -2.75),
 ])];
 
 static CLOCK: &[IconPart] = &[
-    body(&[
-        go(0.0, -4.0),
-        curve(2.76, -4.0, 5.0, -1.76, 5.0, 1.0),
-        curve(5.0, 3.76, 2.76, 6.0, 0.0, 6.0),
-        curve(-2.76, 6.0, -5.0, 3.76, -5.0, 1.0),
-        curve(-5.0, -1.76, -2.76, -4.0, 0.0, -4.0),
+    filled(&[
+        move_to(0.0, -4.0),
+        curve_to(2.76, -4.0, 5.0, -1.76, 5.0, 1.0),
+        curve_to(5.0, 3.76, 2.76, 6.0, 0.0, 6.0),
+        curve_to(-2.76, 6.0, -5.0, 3.76, -5.0, 1.0),
+        curve_to(-5.0, -1.76, -2.76, -4.0, 0.0, -4.0),
         Segment::Close,
     ]),
-    stroke(&[go(0.0, -1.5), line(0.0, 1.0), line(2.0, 1.0), go(-2.0, -6.5), line(2.0, -6.5)]),
+    stroke(&[
+        move_to(0.0, -1.5),
+        line_to(0.0, 1.0),
+        line_to(2.0, 1.0),
+        move_to(-2.0, -6.5),
+        line_to(2.0, -6.5),
+    ]),
 ];
 
-static CROSS: &[IconPart] = &[stroke(&[go(-3.2, -3.2), line(3.2, 3.2), go(3.2, -3.2), line(-3.2, 3.2)])];
+static CROSS: &[IconPart] =
+    &[stroke(&[move_to(-3.2, -3.2), line_to(3.2, 3.2), move_to(3.2, -3.2), line_to(-3.2, 3.2)])];
 
-static TICK: &[IconPart] = &[stroke(&[go(-4.0, 0.5), line(-1.2, 3.3), line(4.2, -3.3)])];
+static TICK: &[IconPart] = &[stroke(&[move_to(-4.0, 0.5), line_to(-1.2, 3.3), line_to(4.2, -3.3)])];
 
 static STAR: &[IconPart] = &[solid(&[
-    go(0.0, -6.0),
-    line(1.5, -2.1),
-    line(5.7, -1.9),
-    line(2.4, 0.8),
-    line(3.5, 4.9),
-    line(0.0, 2.6),
-    line(-3.5, 4.9),
-    line(-2.4, 0.8),
-    line(-5.7, -1.9),
-    line(-1.5, -2.1),
+    move_to(0.0, -6.0),
+    line_to(1.5, -2.1),
+    line_to(5.7, -1.9),
+    line_to(2.4, 0.8),
+    line_to(3.5, 4.9),
+    line_to(0.0, 2.6),
+    line_to(-3.5, 4.9),
+    line_to(-2.4, 0.8),
+    line_to(-5.7, -1.9),
+    line_to(-1.5, -2.1),
     Segment::Close,
 ])];
 
 static PROCESSOR: &[IconPart] = &[
-    stroke(&[go(-4.5, -6.0), line(4.5, -6.0), go(-4.5, 6.0), line(4.5, 6.0)]),
-    stroke(&[go(-3.2, -6.0), line(3.2, 6.0), go(3.2, -6.0), line(-3.2, 6.0)]),
-    solid(&[go(0.0, 1.2), line(2.6, 6.0), line(-2.6, 6.0), Segment::Close]),
+    stroke(&[move_to(-4.5, -6.0), line_to(4.5, -6.0), move_to(-4.5, 6.0), line_to(4.5, 6.0)]),
+    stroke(&[move_to(-3.2, -6.0), line_to(3.2, 6.0), move_to(3.2, -6.0), line_to(-3.2, 6.0)]),
+    solid(&[move_to(0.0, 1.2), line_to(2.6, 6.0), line_to(-2.6, 6.0), Segment::Close]),
 ];
 
 #[cfg(test)]
@@ -199,9 +206,9 @@ mod tests {
     }
 
     #[test]
-    fn a_placed_outline_is_scaled_and_moved() {
-        let placed: Vec<_> = Icon::placed(&CROSS[0], Point::new(10.0, 20.0), 40.0).collect();
-        assert_eq!(placed[0], Segment::Move(Point::new(2.0, 12.0)));
-        assert_eq!(placed.len(), CROSS[0].outline.len());
+    fn outline_is_scaled_and_translated() {
+        let segments: Vec<_> = Icon::transformed_outline(&CROSS[0], Point::new(10.0, 20.0), 40.0).collect();
+        assert_eq!(segments[0], Segment::Move(Point::new(2.0, 12.0)));
+        assert_eq!(segments.len(), CROSS[0].outline.len());
     }
 }

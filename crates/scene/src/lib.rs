@@ -1,32 +1,33 @@
-//! A picture as a value: an ordered, layered list of marks that any painter can draw.
+//! A renderer-independent 2D scene: an ordered, layered list of marks.
 //!
-//! What this crate never does: it never measures text with a browser, names no protocol, knows no colour outside
-//! `theme.rs`, keeps no time and animates nothing. It depends on the standard library alone.
+//! The crate depends only on the standard library. It measures text without a browser, has no notion of
+//! protocols, time or animation, and defines all colours in `theme.rs`.
 //!
-//! A lab builds a [`Scene`] for one moment of a run. The page paints it on a canvas, [`svg()`] writes it as text: the
-//! golden file of a test, the poster of an embed, the export for slides. Both read the same marks, so they agree.
+//! A lab builds a [`Scene`] for one instant of a run. The web app paints it on a canvas, and [`svg()`]
+//! serialises it for golden tests, embed posters and exports. Both render the same marks, so they agree.
 //!
 //! ```
-//! use faultscope_scene::{Ink, Layer, Lettering, Point, Scene, Style, Subject, SvgOptions, Theme, svg};
+//! use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Scene, Style, SvgOptions, TextStyle, Theme, svg};
 //!
 //! let mut scene = Scene::new(200.0, 120.0, "One server");
 //! let center = Point::new(100.0, 60.0);
 //! scene
-//!     .pen(Layer::Nodes, Subject::Node(1))
-//!     .circle(center, 34.0, Style::fill(Ink::Epoch(2)).with_stroke(Ink::EpochInk(2), 1.5))
-//!     .text(center, "n1", Lettering::sans(17.0).bold().middle(), Style::fill(Ink::Ink));
+//!     .pen(Layer::Nodes, HitTarget::Node(1))
+//!     .circle(center, 34.0, Style::fill(ColorToken::Epoch(2)).with_stroke(ColorToken::EpochInk(2), 1.5))
+//!     .text(center, "n1", TextStyle::sans(17.0).bold().middle(), Style::fill(ColorToken::EpochInk(2)));
 //!
-//! assert_eq!(scene.hit(Point::new(110.0, 70.0), 22.0), Some(Subject::Node(1)));
+//! assert_eq!(scene.hit_test(Point::new(110.0, 70.0), 22.0), Some(HitTarget::Node(1)));
 //! assert!(svg(&scene, Theme::Light, &SvgOptions::default()).starts_with("<svg"));
 //! ```
 //!
-//! Lengths are CSS pixels, y grows downwards, angles are *turns* clockwise from 12 o'clock (0.25 is 3 o'clock).
+//! Lengths are CSS pixels, y grows downwards, and angles are *turns* clockwise from 12 o'clock (0.25 is 3
+//! o'clock).
 
 mod check;
+mod color_token;
 mod geometry;
 mod hit;
 mod icon;
-mod ink;
 mod mark;
 mod measure;
 mod scene;
@@ -35,13 +36,13 @@ mod text;
 pub mod theme;
 
 pub use check::{out_of_view, overlaps};
-pub use geometry::{Point, Rect, Segment, unit_of_turn};
+pub use color_token::ColorToken;
+pub use geometry::{Point, Rect, Segment, unit_vector};
 pub use icon::{Icon, IconPaint, IconPart};
-pub use ink::Ink;
 pub use mark::{
-    ArcSweep, HALO_WIDTH, HATCH_PITCH, HATCH_WIDTH, Layer, Mark, Shape, Style, Subject, arc_sweep,
+    ArcSweep, HALO_WIDTH, HATCH_PITCH, HATCH_WIDTH, HitTarget, Layer, Mark, Shape, Style, arc_sweep,
 };
 pub use scene::{Pen, Scene};
 pub use svg::{SvgOptions, SvgParts, svg, svg_parts};
-pub use text::{Anchor, Face, Lettering, Text, Weight, text_bounds, text_width};
+pub use text::{Anchor, FontFamily, Text, TextStyle, Weight, text_bounds, text_width};
 pub use theme::Theme;

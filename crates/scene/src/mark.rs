@@ -1,105 +1,112 @@
-//! Marks: a shape, how it is inked, what it is about, and the layer it lies on.
+//! Marks, each consisting of a shape, a style, a hit target and a layer.
 
 use std::fmt;
 
-use crate::{Icon, Ink, Point, Rect, Segment, Text};
+use crate::{ColorToken, Icon, Point, Rect, Segment, Text};
 
-/// What a mark is about, so that a tap on it means something.
+/// The object that is selected by clicking a mark.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Subject {
-    /// Nothing that can be picked.
+pub enum HitTarget {
+    /// Not selectable.
     #[default]
     None,
     /// A node.
     Node(u16),
-    /// A message by its number in the run.
+    /// A message, by its id in the run.
     Message(u64),
     /// The link between two nodes.
     Link(u16, u16),
-    /// A cut through the network.
-    Cut(u32),
+    /// A network partition.
+    Partition(u32),
     /// A part of a node, such as one entry of its log.
     Part {
         /// The node.
         node: u16,
-        /// Which part of it, as the lab counts them.
+        /// The lab-defined index of the part.
         part: u16,
     },
     /// A key of a store or a ring.
     Key(u32),
 }
 
-impl fmt::Display for Subject {
-    /// Words that fit an attribute and a selector: `node-3`, `message-17`, `link-1-2`.
+impl fmt::Display for HitTarget {
+    /// Formats the target for use in attributes and selectors: `node-3`, `message-17`, `link-1-2`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::None => f.write_str("none"),
             Self::Node(node) => write!(f, "node-{node}"),
             Self::Message(message) => write!(f, "message-{message}"),
             Self::Link(from, to) => write!(f, "link-{from}-{to}"),
-            Self::Cut(cut) => write!(f, "cut-{cut}"),
+            Self::Partition(id) => write!(f, "cut-{id}"),
             Self::Part { node, part } => write!(f, "part-{node}-{part}"),
             Self::Key(key) => write!(f, "key-{key}"),
         }
     }
 }
 
-/// The painting order, lowest first.
+/// A layer of a scene, in paint order from bottom to top.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Layer {
-    /// Lines between nodes, and whatever lies on the ground.
+    /// Links between nodes, and other background marks.
     Links,
-    /// Cuts.
-    Cuts,
+    /// Network partitions.
+    Partitions,
     /// Messages in flight.
     Messages,
     /// Nodes with their rings, arcs and badges.
     Nodes,
     /// Logs, queues, shards and panels.
     Strips,
-    /// Words that must not be covered.
+    /// Labels that must not be covered.
     Labels,
-    /// What marks the selection.
+    /// The selection highlight.
     Selection,
 }
 
 impl Layer {
-    /// Every layer, lowest first.
-    pub const ALL: [Self; 7] =
-        [Self::Links, Self::Cuts, Self::Messages, Self::Nodes, Self::Strips, Self::Labels, Self::Selection];
+    /// All layers, from bottom to top.
+    pub const ALL: [Self; 7] = [
+        Self::Links,
+        Self::Partitions,
+        Self::Messages,
+        Self::Nodes,
+        Self::Strips,
+        Self::Labels,
+        Self::Selection,
+    ];
 }
 
-/// The form of a mark.
+/// The geometry of a mark.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Shape {
     /// A disc, or a ring if it is only stroked.
     Circle {
-        /// Its middle.
+        /// The centre.
         center: Point,
         /// Radius in pixels.
         radius: f64,
     },
-    /// A square that stands on a corner.
+    /// A square rotated by 45 degrees.
     Diamond {
-        /// Its middle.
+        /// The centre.
         center: Point,
-        /// From the middle to a corner, in pixels.
+        /// The distance from the centre to a corner, in pixels.
         radius: f64,
     },
-    /// Part of a circle's edge, stroked; see [`arc_sweep`] for what of it is drawn.
+    /// A stroked circular arc; see [`arc_sweep`] for how the sweep is clamped.
     Arc {
-        /// The middle of the circle.
+        /// The centre of the circle.
         center: Point,
         /// Radius in pixels.
         radius: f64,
-        /// Where it starts, in turns clockwise from 12 o'clock.
+        /// The start angle, in turns clockwise from 12 o'clock.
         start: f64,
-        /// How far it goes clockwise, in turns.
+        /// The clockwise extent, in turns.
         sweep: f64,
     },
     /// A rectangle.
     Rect {
-        /// Where it lies.
+        /// The position and size.
         rect: Rect,
         /// Radius of its corners in pixels.
         corner: f64,
@@ -111,34 +118,34 @@ pub enum Shape {
         /// The other end.
         to: Point,
     },
-    /// The head of an arrow: a triangle.
-    Head {
-        /// Its tip.
+    /// A triangular arrowhead.
+    Arrowhead {
+        /// The position of the tip.
         tip: Point,
-        /// Where it points; a way of length 1.
+        /// The unit vector along which it points.
         direction: Point,
-        /// From tip to base, in pixels.
+        /// The distance from tip to base, in pixels.
         length: f32,
         /// Width of the base, in pixels.
         width: f32,
     },
     /// Lines and curves.
     Path(Vec<Segment>),
-    /// A text.
+    /// A line of text.
     Text(Text),
-    /// A pictogram.
+    /// An icon.
     Glyph {
-        /// Which one.
+        /// The icon to draw.
         icon: Icon,
-        /// Its middle.
+        /// The centre.
         at: Point,
-        /// Width and height of its box in pixels; 16 is its drawn size.
+        /// The width and height of the icon's box in pixels. The natural size is 16.
         size: f64,
     },
 }
 
 impl Shape {
-    /// The corners of a diamond, clockwise from the top.
+    /// Returns the corners of a diamond, clockwise from the top.
     #[must_use]
     pub fn diamond_corners(center: Point, radius: f64) -> [Point; 4] {
         [
@@ -149,38 +156,39 @@ impl Shape {
         ]
     }
 
-    /// The corners of an arrow head: tip, then the two ends of its base.
+    /// Returns the corners of an arrowhead: the tip, then both ends of the base.
     #[must_use]
-    pub fn head_corners(tip: Point, direction: Point, length: f32, width: f32) -> [Point; 3] {
+    pub fn arrowhead_corners(tip: Point, direction: Point, length: f32, width: f32) -> [Point; 3] {
         let base = tip - direction * f64::from(length);
-        let half = direction.quarter_turned() * (f64::from(width) / 2.0);
+        let half = direction.perpendicular() * (f64::from(width) / 2.0);
         [tip, base + half, base - half]
     }
 }
 
-/// How much of an arc is drawn.
+/// The normalised extent of an arc.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum ArcSweep {
-    /// Nothing: no sweep, or none that is a number.
+    /// Nothing is drawn: the sweep is not positive or is NaN.
     Nothing,
-    /// This many turns, at least half a degree and less than a whole circle.
+    /// A sweep in turns, of at least half a degree and less than a full circle.
     Part(f64),
     /// The whole circle, which no arc command can draw.
     Whole,
 }
 
-/// The floor under an arc: half a degree. Less would round to equal ends, which painters drop or take for a circle.
-const ARC_FLOOR: f64 = 0.5 / 360.0;
+/// The minimum sweep, half a degree. The endpoints of a smaller arc would round to the same point, which
+/// renderers either drop or draw as a full circle.
+const MIN_ARC_SWEEP: f64 = 0.5 / 360.0;
 
-/// What a painter draws of an arc of `sweep` turns: the same on every painter.
+/// Normalises a sweep in turns so that all renderers draw the same arc.
 #[must_use]
 pub fn arc_sweep(sweep: f64) -> ArcSweep {
     if sweep.is_nan() || sweep <= 0.0 {
         ArcSweep::Nothing
-    } else if sweep > 1.0 - ARC_FLOOR {
+    } else if sweep > 1.0 - MIN_ARC_SWEEP {
         ArcSweep::Whole
     } else {
-        ArcSweep::Part(sweep.max(ARC_FLOOR))
+        ArcSweep::Part(sweep.max(MIN_ARC_SWEEP))
     }
 }
 
@@ -191,26 +199,28 @@ pub const HATCH_PITCH: f64 = 6.0;
 /// Width in pixels of the lines of a hatch.
 pub const HATCH_WIDTH: f64 = 1.5;
 
-/// How a mark is inked. Painted in this order: fill, hatch, stroke; for a text: halo, fill.
+/// The paint of a mark. Shapes are painted in the order fill, hatching, stroke, and text in the order halo,
+/// fill.
 ///
-/// A mark with neither fill, hatch nor stroke paints nothing, and is hit as if it were filled: a target for a finger.
+/// A mark with no fill, hatching or stroke is invisible but is hit-tested as if filled, which makes it usable
+/// as a touch target.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Style {
-    /// Ink of the inside, or of the letters.
-    pub fill: Option<Ink>,
-    /// Ink of the edge.
-    pub stroke: Option<Ink>,
-    /// Ink around the letters of a text, [`HALO_WIDTH`] wide.
-    pub halo: Option<Ink>,
+    /// The fill or text colour.
+    pub fill: Option<ColorToken>,
+    /// The stroke colour.
+    pub stroke: Option<ColorToken>,
+    /// The colour of the halo around text, [`HALO_WIDTH`] wide.
+    pub halo: Option<ColorToken>,
     /// Width of the stroke in pixels.
     pub width: f32,
-    /// From 0 (not seen) to 1.
+    /// The opacity, from 0 (transparent) to 1.
     pub opacity: f32,
-    /// Lengths in pixels of a dash and of the gap behind it.
+    /// The dash and gap lengths in pixels.
     pub dash: Option<(f32, f32)>,
-    /// Whether lines in [`Ink::Hatch`] lie over the fill.
+    /// Whether hatching in [`ColorToken::Hatch`] covers the fill.
     pub hatch: bool,
-    /// Whether strokes and dashes end round; a dash of length 1 is then a dot.
+    /// Whether strokes have round caps, which turn dashes of length 1 into dots.
     pub round: bool,
 }
 
@@ -230,94 +240,94 @@ impl Default for Style {
 }
 
 impl Style {
-    /// A fill without an edge.
+    /// Creates a fill-only style.
     #[must_use]
-    pub fn fill(ink: Ink) -> Self {
-        Self { fill: Some(ink), ..Self::default() }
+    pub fn fill(color_token: ColorToken) -> Self {
+        Self { fill: Some(color_token), ..Self::default() }
     }
 
-    /// An edge of `width` pixels without a fill.
+    /// Creates a stroke-only style, `width` pixels wide.
     #[must_use]
-    pub fn stroke(ink: Ink, width: f32) -> Self {
-        Self { stroke: Some(ink), width, ..Self::default() }
+    pub fn stroke(color_token: ColorToken, width: f32) -> Self {
+        Self { stroke: Some(color_token), width, ..Self::default() }
     }
 
-    /// The hatch of what is down.
+    /// Creates the hatched style of a crashed node.
     #[must_use]
     pub fn down() -> Self {
-        Self { hatch: true, ..Self::fill(Ink::NodeDown) }.with_stroke(Ink::Hatch, 1.5)
+        Self { hatch: true, ..Self::fill(ColorToken::NodeDown) }.with_stroke(ColorToken::Hatch, 1.5)
     }
 
-    /// The same with a fill.
+    /// Sets the fill.
     #[must_use]
-    pub fn with_fill(self, ink: Ink) -> Self {
-        Self { fill: Some(ink), ..self }
+    pub fn with_fill(self, color_token: ColorToken) -> Self {
+        Self { fill: Some(color_token), ..self }
     }
 
-    /// The same with an edge of `width` pixels.
+    /// Sets the stroke and its width in pixels.
     #[must_use]
-    pub fn with_stroke(self, ink: Ink, width: f32) -> Self {
-        Self { stroke: Some(ink), width, ..self }
+    pub fn with_stroke(self, color_token: ColorToken, width: f32) -> Self {
+        Self { stroke: Some(color_token), width, ..self }
     }
 
-    /// The same with a halo around the letters.
+    /// Sets the text halo.
     #[must_use]
-    pub fn with_halo(self, ink: Ink) -> Self {
-        Self { halo: Some(ink), ..self }
+    pub fn with_halo(self, color_token: ColorToken) -> Self {
+        Self { halo: Some(color_token), ..self }
     }
 
-    /// The same with dashes of `on` pixels and gaps of `off`: tentative, or not durable.
+    /// Sets dashes of `on` pixels with gaps of `off`. Dashes denote tentative or non-durable state.
     #[must_use]
     pub fn dashed(self, on: f32, off: f32) -> Self {
         Self { dash: Some((on, off)), ..self }
     }
 
-    /// The same with round ends.
+    /// Uses round line caps.
     #[must_use]
     pub fn rounded(self) -> Self {
         Self { round: true, ..self }
     }
 
-    /// The same, seen to `opacity` (0 to 1) of what it was.
+    /// Multiplies the opacity by a factor between 0 and 1.
     #[must_use]
     pub fn faded(self, opacity: f32) -> Self {
         Self { opacity: self.opacity * opacity, ..self }
     }
 
-    /// The same with a hatch over the fill.
+    /// Adds hatching over the fill.
     #[must_use]
     pub fn hatched(self) -> Self {
         Self { hatch: true, ..self }
     }
 
-    /// Whether it paints anything at all.
+    /// Returns whether the style paints anything.
     #[must_use]
     pub fn is_visible(&self) -> bool {
         self.opacity > 0.0 && (self.fill.is_some() || self.hatch || self.stroke_width() > 0.0)
     }
 
-    /// Width in pixels of the edge that is painted; 0 without one.
+    /// Returns the stroke width in pixels, or 0 if there is no stroke.
     #[must_use]
     pub fn stroke_width(&self) -> f64 {
         if self.stroke.is_some() { f64::from(self.width).max(0.0) } else { 0.0 }
     }
 
-    /// Whether a tap inside the edge is a hit.
+    /// Returns whether the interior counts in hit tests.
     pub(crate) fn is_solid(&self) -> bool {
         self.fill.is_some() || self.hatch || self.stroke.is_none()
     }
 }
 
-/// One thing that is painted.
+/// A drawable element of a scene.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mark {
-    /// Its form and place.
+    /// The geometry and position.
     pub shape: Shape,
-    /// How it is inked.
+    /// The paint.
     pub style: Style,
-    /// What it is about.
-    pub subject: Subject,
-    /// Where it lies in the painting order.
+    /// The object that a click selects.
+    pub hit_target: HitTarget,
+    /// The layer on which the mark is painted.
     pub layer: Layer,
 }
 
@@ -326,14 +336,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_mark_stays_small() {
-        // Thousands of marks are built for every frame: none may grow unnoticed.
+    fn mark_size_is_bounded() {
+        // Thousands of marks are built per frame, so guard against accidental growth.
         let bytes = size_of::<Mark>();
         assert!(bytes <= 160, "a mark has grown to {bytes} bytes");
     }
 
     #[test]
-    fn an_arc_has_a_floor_and_a_ceiling() {
+    fn arc_sweep_is_clamped() {
         assert_eq!(arc_sweep(0.0), ArcSweep::Nothing);
         assert_eq!(arc_sweep(-0.2), ArcSweep::Nothing);
         assert_eq!(arc_sweep(f64::NAN), ArcSweep::Nothing);
@@ -344,30 +354,33 @@ mod tests {
     }
 
     #[test]
-    fn subjects_are_told_apart_by_their_words() {
-        let subjects = [
-            Subject::Node(3),
-            Subject::Message(3),
-            Subject::Link(1, 2),
-            Subject::Cut(3),
-            Subject::Part { node: 1, part: 2 },
-            Subject::Key(3),
+    fn hit_targets_format_uniquely() {
+        let targets = [
+            HitTarget::Node(3),
+            HitTarget::Message(3),
+            HitTarget::Link(1, 2),
+            HitTarget::Partition(3),
+            HitTarget::Part { node: 1, part: 2 },
+            HitTarget::Key(3),
         ];
-        let words: std::collections::BTreeSet<_> = subjects.iter().map(Subject::to_string).collect();
-        assert_eq!(words.len(), subjects.len());
-        assert!(words.contains("part-1-2"));
+        let names: std::collections::BTreeSet<_> = targets.iter().map(HitTarget::to_string).collect();
+        assert_eq!(names.len(), targets.len());
+        assert!(names.contains("part-1-2"));
     }
 
     #[test]
-    fn a_style_without_ink_is_a_target_and_not_seen() {
+    fn empty_style_is_invisible_but_solid() {
         assert!(!Style::default().is_visible() && Style::default().is_solid());
-        assert!(Style::stroke(Ink::Ink, 1.0).is_visible() && !Style::stroke(Ink::Ink, 1.0).is_solid());
-        assert!(!Style::fill(Ink::Ink).faded(0.0).is_visible());
+        assert!(
+            Style::stroke(ColorToken::ColorToken, 1.0).is_visible()
+                && !Style::stroke(ColorToken::ColorToken, 1.0).is_solid()
+        );
+        assert!(!Style::fill(ColorToken::ColorToken).faded(0.0).is_visible());
     }
 
     #[test]
-    fn a_head_points_where_it_is_told() {
-        let corners = Shape::head_corners(Point::new(10.0, 0.0), Point::new(1.0, 0.0), 10.0, 8.0);
+    fn arrowhead_follows_direction() {
+        let corners = Shape::arrowhead_corners(Point::new(10.0, 0.0), Point::new(1.0, 0.0), 10.0, 8.0);
         assert_eq!(corners, [Point::new(10.0, 0.0), Point::new(0.0, 4.0), Point::new(0.0, -4.0)]);
     }
 }

@@ -1,22 +1,22 @@
-//! How far marks reach, and how far a point is from one: what hit tests and checks stand on.
+//! Bounding boxes and point distances of marks, used by hit tests and layout checks.
 
 use crate::icon::ICON_BOX;
 use crate::{ArcSweep, Mark, Point, Rect, Segment, Shape, Style, arc_sweep};
 
 impl Mark {
-    /// The smallest upright rectangle around what is painted, half the stroke included, halos apart.
+    /// Returns the bounding box, including the stroke but not the halo.
     #[must_use]
     pub fn bounds(&self) -> Rect {
-        shape_bounds(&self.shape).grown(self.half_stroke())
+        shape_bounds(&self.shape).inflated(self.half_stroke())
     }
 
-    /// Distance in pixels from `point` to what is painted; 0 inside.
+    /// Returns the distance in pixels from `point` to the painted area, or 0 inside it.
     #[must_use]
     pub fn distance(&self, point: Point) -> f64 {
         (shape_distance(&self.shape, &self.style, point) - self.half_stroke()).max(0.0)
     }
 
-    /// How far the stroke reaches beyond the shape; texts are not stroked.
+    /// Returns how far the stroke extends beyond the shape. Text is never stroked.
     fn half_stroke(&self) -> f64 {
         match self.shape {
             Shape::Text(_) => 0.0,
@@ -25,17 +25,17 @@ impl Mark {
     }
 }
 
-/// The rectangle around the bare shape, without its stroke.
+/// Returns a shape's bounding box, ignoring the stroke.
 fn shape_bounds(shape: &Shape) -> Rect {
     match shape {
         Shape::Circle { center, radius } | Shape::Diamond { center, radius } => {
-            Rect::around(*center, 2.0 * radius, 2.0 * radius)
+            Rect::from_center(*center, 2.0 * radius, 2.0 * radius)
         }
         Shape::Arc { center, radius, start, sweep } => arc_bounds(*center, *radius, *start, *sweep),
         Shape::Rect { rect, .. } => *rect,
         Shape::Line { from, to } => Rect::from_corners(*from, *to),
-        Shape::Head { tip, direction, length, width } => {
-            bounds_of(&Shape::head_corners(*tip, *direction, *length, *width))
+        Shape::Arrowhead { tip, direction, length, width } => {
+            points_bounds(&Shape::arrowhead_corners(*tip, *direction, *length, *width))
         }
         Shape::Path(segments) => path_bounds(segments),
         Shape::Text(text) => text.bounds(),
@@ -43,26 +43,26 @@ fn shape_bounds(shape: &Shape) -> Rect {
     }
 }
 
-/// The rectangle around an arc: its ends, and every quarter that it passes.
+/// Returns the bounding box of an arc's endpoints and the axis extremes that it passes.
 fn arc_bounds(center: Point, radius: f64, start: f64, sweep: f64) -> Rect {
     let sweep = match arc_sweep(sweep) {
-        ArcSweep::Nothing => return Rect::around(center, 0.0, 0.0),
-        ArcSweep::Whole => return Rect::around(center, 2.0 * radius, 2.0 * radius),
+        ArcSweep::Nothing => return Rect::from_center(center, 0.0, 0.0),
+        ArcSweep::Whole => return Rect::from_center(center, 2.0 * radius, 2.0 * radius),
         ArcSweep::Part(sweep) => sweep,
     };
     let mut bounds = Rect::from_corners(center.polar(radius, start), center.polar(radius, start + sweep));
     for quarter in 0..4 {
         let turn = f64::from(quarter) / 4.0;
-        let behind = turn - start;
-        if behind - behind.floor() <= sweep {
-            let top = center.polar(radius, turn);
-            bounds = bounds.union(Rect::from_corners(top, top));
+        let offset = turn - start;
+        if offset - offset.floor() <= sweep {
+            let extreme = center.polar(radius, turn);
+            bounds = bounds.union(Rect::from_corners(extreme, extreme));
         }
     }
     bounds
 }
 
-fn bounds_of(points: &[Point]) -> Rect {
+fn points_bounds(points: &[Point]) -> Rect {
     let boxes = points.iter().map(|point| Rect::from_corners(*point, *point));
     boxes.reduce(Rect::union).unwrap_or_default()
 }
@@ -76,13 +76,13 @@ fn path_bounds(segments: &[Segment]) -> Rect {
     bounds.unwrap_or_default()
 }
 
-/// What a pictogram takes: its outlines leave the corners of the full box free.
+/// Returns the area that an icon occupies, which is smaller than its nominal box.
 fn glyph_box(at: Point, size: f64) -> Rect {
-    const DRAWN: f64 = 13.0;
-    Rect::around(at, size * DRAWN / ICON_BOX, size * DRAWN / ICON_BOX)
+    const OCCUPIED_SIZE: f64 = 13.0;
+    Rect::from_center(at, size * OCCUPIED_SIZE / ICON_BOX, size * OCCUPIED_SIZE / ICON_BOX)
 }
 
-/// Distance to the bare shape, without its stroke; 0 inside a solid one.
+/// Returns the distance to a shape, ignoring the stroke, or 0 inside a solid shape.
 fn shape_distance(shape: &Shape, style: &Style, point: Point) -> f64 {
     let solid = style.is_solid();
     match shape {
@@ -96,8 +96,8 @@ fn shape_distance(shape: &Shape, style: &Style, point: Point) -> f64 {
         Shape::Arc { center, radius, start, sweep } => arc_distance(*center, *radius, *start, *sweep, point),
         Shape::Rect { rect, .. } => polygon_distance(&rect.corners(), solid, point),
         Shape::Line { from, to } => edge_distance(*from, *to, point),
-        Shape::Head { tip, direction, length, width } => {
-            polygon_distance(&Shape::head_corners(*tip, *direction, *length, *width), true, point)
+        Shape::Arrowhead { tip, direction, length, width } => {
+            polygon_distance(&Shape::arrowhead_corners(*tip, *direction, *length, *width), true, point)
         }
         Shape::Path(segments) => path_distance(segments, solid, point),
         Shape::Text(text) => polygon_distance(&text.bounds().corners(), true, point),
@@ -111,8 +111,8 @@ fn arc_distance(center: Point, radius: f64, start: f64, sweep: f64, point: Point
         ArcSweep::Nothing => f64::INFINITY,
         ArcSweep::Whole => to_edge,
         ArcSweep::Part(sweep) => {
-            let behind = center.turn_to(point) - start;
-            if behind - behind.floor() <= sweep {
+            let offset = center.turn_to(point) - start;
+            if offset - offset.floor() <= sweep {
                 to_edge
             } else {
                 let ends = [center.polar(radius, start), center.polar(radius, start + sweep)];
@@ -123,49 +123,49 @@ fn arc_distance(center: Point, radius: f64, start: f64, sweep: f64, point: Point
 }
 
 fn polygon_distance(corners: &[Point], solid: bool, point: Point) -> f64 {
-    let mut nearest = Nearest::to(point);
+    let mut outline = OutlineDistance::new(point);
     let after = corners.iter().skip(1).chain(corners.first());
     for (from, to) in corners.iter().zip(after) {
-        nearest.edge(*from, *to);
+        outline.add_edge(*from, *to);
     }
-    nearest.distance(solid)
+    outline.distance(solid)
 }
 
-/// An open path that is filled is closed by its fill, and so by the hit test.
+/// Returns the distance to a path. Filling implicitly closes an open path, so the hit test does too.
 fn path_distance(segments: &[Segment], solid: bool, point: Point) -> f64 {
-    let mut nearest = Nearest::to(point);
+    let mut outline = OutlineDistance::new(point);
     let (mut start, mut last) = (None, None);
     flatten(segments, |from, to| {
         if last != Some(from) {
-            nearest.closing(last, start);
+            outline.close_subpath(last, start);
             start = Some(from);
         }
         last = Some(to);
-        nearest.edge(from, to);
+        outline.add_edge(from, to);
     });
-    nearest.closing(last, start);
-    nearest.distance(solid)
+    outline.close_subpath(last, start);
+    outline.distance(solid)
 }
 
-/// The nearest edge of an outline so far, and how often the outline winds around the point.
-struct Nearest {
+/// Accumulates a point's distance to an outline and the outline's winding number around it.
+struct OutlineDistance {
     point: Point,
     edge_distance: f64,
     winding: i32,
 }
 
-impl Nearest {
-    fn to(point: Point) -> Self {
+impl OutlineDistance {
+    fn new(point: Point) -> Self {
         Self { point, edge_distance: f64::INFINITY, winding: 0 }
     }
 
-    fn edge(&mut self, from: Point, to: Point) {
+    fn add_edge(&mut self, from: Point, to: Point) {
         self.edge_distance = self.edge_distance.min(edge_distance(from, to, self.point));
         self.winding += crossing(from, to, self.point);
     }
 
-    /// The line from the end of an outline to its start: it bounds the inside and is not painted itself.
-    fn closing(&mut self, end: Option<Point>, start: Option<Point>) {
+    /// Adds the implicit closing edge, which bounds the interior but is not painted.
+    fn close_subpath(&mut self, end: Option<Point>, start: Option<Point>) {
         if let (Some(end), Some(start)) = (end, start) {
             self.winding += crossing(end, start, self.point);
         }
@@ -176,7 +176,7 @@ impl Nearest {
     }
 }
 
-/// Whether the edge crosses the ray to the right of `point`: 1 downwards, -1 upwards, 0 not.
+/// Returns 1 if the edge crosses the ray to the right of `point` downwards, -1 if upwards, and 0 otherwise.
 fn crossing(from: Point, to: Point, point: Point) -> i32 {
     let side = (to.x - from.x) * (point.y - from.y) - (to.y - from.y) * (point.x - from.x);
     if from.y <= point.y && to.y > point.y && side > 0.0 {
@@ -189,13 +189,17 @@ fn crossing(from: Point, to: Point, point: Point) -> i32 {
 }
 
 fn edge_distance(from: Point, to: Point, point: Point) -> f64 {
-    let (way, reach) = (to - from, point - from);
-    let square = way.x * way.x + way.y * way.y;
-    let share = if square > 0.0 { (reach.x * way.x + reach.y * way.y) / square } else { 0.0 };
-    point.distance(from.between(to, share.clamp(0.0, 1.0)))
+    let (vector, to_point) = (to - from, point - from);
+    let length_squared = vector.x * vector.x + vector.y * vector.y;
+    let fraction = if length_squared > 0.0 {
+        (to_point.x * vector.x + to_point.y * vector.y) / length_squared
+    } else {
+        0.0
+    };
+    point.distance(from.lerp(to, fraction.clamp(0.0, 1.0)))
 }
 
-/// Gives every edge of a path to `edge`, curves as eight straight pieces.
+/// Calls `edge` for each edge of a path, approximating each curve with eight lines.
 fn flatten(segments: &[Segment], mut edge: impl FnMut(Point, Point)) {
     let (mut start, mut at) = (Point::default(), Point::default());
     for segment in segments {
@@ -208,7 +212,7 @@ fn flatten(segments: &[Segment], mut edge: impl FnMut(Point, Point)) {
             Segment::Cubic(first, second, to) => {
                 let begin = at;
                 for step in 1..=8 {
-                    let next = on_curve([begin, first, second, to], f64::from(step) / 8.0);
+                    let next = eval_cubic([begin, first, second, to], f64::from(step) / 8.0);
                     edge(at, next);
                     at = next;
                 }
@@ -221,39 +225,39 @@ fn flatten(segments: &[Segment], mut edge: impl FnMut(Point, Point)) {
     }
 }
 
-/// The point of a cubic curve at `share` of its parameter (De Casteljau).
-fn on_curve([a, b, c, d]: [Point; 4], share: f64) -> Point {
-    let (ab, bc, cd) = (a.between(b, share), b.between(c, share), c.between(d, share));
-    ab.between(bc, share).between(bc.between(cd, share), share)
+/// Evaluates a cubic Bézier curve with De Casteljau's algorithm.
+fn eval_cubic([a, b, c, d]: [Point; 4], t: f64) -> Point {
+    let (ab, bc, cd) = (a.lerp(b, t), b.lerp(c, t), c.lerp(d, t));
+    ab.lerp(bc, t).lerp(bc.lerp(cd, t), t)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Ink, Layer, Subject};
+    use crate::{ColorToken, HitTarget, Layer};
 
     fn mark(shape: Shape, style: Style) -> Mark {
-        Mark { shape, style, subject: Subject::None, layer: Layer::Nodes }
+        Mark { shape, style, hit_target: HitTarget::None, layer: Layer::Nodes }
     }
 
     fn check_distance(shape: Shape, style: Style, point: (f64, f64), expected: f64) {
-        let found = mark(shape.clone(), style).distance(Point::new(point.0, point.1));
-        assert!((found - expected).abs() < 1e-9, "{shape:?} at {point:?}: {found}, not {expected}");
+        let actual = mark(shape.clone(), style).distance(Point::new(point.0, point.1));
+        assert!((actual - expected).abs() < 1e-9, "{shape:?} at {point:?}: {actual}, not {expected}");
     }
 
     #[test]
-    fn a_disc_is_full_and_a_ring_is_not() {
+    fn only_filled_circle_has_an_interior() {
         let circle = Shape::Circle { center: Point::new(0.0, 0.0), radius: 10.0 };
-        check_distance(circle.clone(), Style::fill(Ink::Ink), (3.0, 0.0), 0.0);
-        check_distance(circle.clone(), Style::fill(Ink::Ink), (0.0, 15.0), 5.0);
-        check_distance(circle.clone(), Style::stroke(Ink::Ink, 2.0), (3.0, 0.0), 6.0);
-        check_distance(circle, Style::stroke(Ink::Ink, 2.0), (10.5, 0.0), 0.0);
+        check_distance(circle.clone(), Style::fill(ColorToken::ColorToken), (3.0, 0.0), 0.0);
+        check_distance(circle.clone(), Style::fill(ColorToken::ColorToken), (0.0, 15.0), 5.0);
+        check_distance(circle.clone(), Style::stroke(ColorToken::ColorToken, 2.0), (3.0, 0.0), 6.0);
+        check_distance(circle, Style::stroke(ColorToken::ColorToken, 2.0), (10.5, 0.0), 0.0);
     }
 
     #[test]
-    fn an_arc_is_near_only_where_it_is() {
+    fn arc_distance_respects_sweep() {
         let arc = Shape::Arc { center: Point::default(), radius: 10.0, start: 0.0, sweep: 0.25 };
-        let style = Style::stroke(Ink::Ink, 0.0);
+        let style = Style::stroke(ColorToken::ColorToken, 0.0);
         let half = 0.5_f64.sqrt() * 12.0;
         check_distance(arc.clone(), style, (half, -half), 2.0);
         check_distance(arc.clone(), style, (-10.0, 0.0), 200.0_f64.sqrt());
@@ -262,15 +266,15 @@ mod tests {
     }
 
     #[test]
-    fn an_arc_over_two_quarters_reaches_both() {
+    fn arc_bounds_include_axis_extremes() {
         let arc = Shape::Arc { center: Point::default(), radius: 10.0, start: 0.9, sweep: 0.5 };
-        let bounds = mark(arc, Style::stroke(Ink::Ink, 2.0)).bounds();
+        let bounds = mark(arc, Style::stroke(ColorToken::ColorToken, 2.0)).bounds();
         assert!((bounds.y - -11.0).abs() < 1e-9 && (bounds.right() - 11.0).abs() < 1e-9);
         assert!(bounds.bottom() < 10.0);
     }
 
     #[test]
-    fn a_filled_path_has_an_inside_even_if_it_is_open() {
+    fn filled_open_path_has_an_interior() {
         let corner = |x, y| Point::new(x, y);
         let open = Shape::Path(vec![
             Segment::Move(corner(0.0, 0.0)),
@@ -278,38 +282,41 @@ mod tests {
             Segment::Line(corner(10.0, 10.0)),
             Segment::Line(corner(0.0, 10.0)),
         ]);
-        check_distance(open.clone(), Style::fill(Ink::Ink), (2.0, 5.0), 0.0);
-        check_distance(open.clone(), Style::stroke(Ink::Ink, 0.0), (2.0, 5.0), 5.0);
-        check_distance(open.clone(), Style::fill(Ink::Ink), (13.0, 14.0), 5.0);
-        assert_eq!(mark(open, Style::fill(Ink::Ink)).bounds(), Rect::new(0.0, 0.0, 10.0, 10.0));
+        check_distance(open.clone(), Style::fill(ColorToken::ColorToken), (2.0, 5.0), 0.0);
+        check_distance(open.clone(), Style::stroke(ColorToken::ColorToken, 0.0), (2.0, 5.0), 5.0);
+        check_distance(open.clone(), Style::fill(ColorToken::ColorToken), (13.0, 14.0), 5.0);
+        assert_eq!(mark(open, Style::fill(ColorToken::ColorToken)).bounds(), Rect::new(0.0, 0.0, 10.0, 10.0));
     }
 
     #[test]
-    fn a_curve_is_bounded_by_itself_and_not_by_its_controls() {
+    fn curve_bounds_exclude_control_points() {
         let path = Shape::Path(vec![
             Segment::Move(Point::new(0.0, 0.0)),
             Segment::Cubic(Point::new(0.0, 40.0), Point::new(10.0, 40.0), Point::new(10.0, 0.0)),
         ]);
-        let bounds = mark(path, Style::fill(Ink::Ink)).bounds();
+        let bounds = mark(path, Style::fill(ColorToken::ColorToken)).bounds();
         assert_eq!((bounds.height, bounds.width), (30.0, 10.0));
     }
 
     #[test]
     fn lines_and_diamonds_measure_to_their_edges() {
         let line = Shape::Line { from: Point::default(), to: Point::new(10.0, 0.0) };
-        check_distance(line.clone(), Style::stroke(Ink::Ink, 2.0), (5.0, 5.0), 4.0);
-        check_distance(line, Style::stroke(Ink::Ink, 0.0), (13.0, 4.0), 5.0);
+        check_distance(line.clone(), Style::stroke(ColorToken::ColorToken, 2.0), (5.0, 5.0), 4.0);
+        check_distance(line, Style::stroke(ColorToken::ColorToken, 0.0), (13.0, 4.0), 5.0);
         let diamond = Shape::Diamond { center: Point::default(), radius: 7.0 };
-        check_distance(diamond.clone(), Style::fill(Ink::Ink), (3.0, 3.0), 0.0);
-        check_distance(diamond, Style::fill(Ink::Ink), (0.0, 10.0), 3.0);
+        check_distance(diamond.clone(), Style::fill(ColorToken::ColorToken), (3.0, 3.0), 0.0);
+        check_distance(diamond, Style::fill(ColorToken::ColorToken), (0.0, 10.0), 3.0);
     }
 
     #[test]
-    fn nothing_painted_is_not_near() {
+    fn empty_shapes_are_infinitely_far() {
         let arc = Shape::Arc { center: Point::default(), radius: 10.0, start: 0.0, sweep: 0.0 };
-        assert_eq!(mark(arc, Style::stroke(Ink::Ink, 2.0)).distance(Point::new(0.0, -10.0)), f64::INFINITY);
         assert_eq!(
-            mark(Shape::Path(vec![]), Style::fill(Ink::Ink)).distance(Point::default()),
+            mark(arc, Style::stroke(ColorToken::ColorToken, 2.0)).distance(Point::new(0.0, -10.0)),
+            f64::INFINITY
+        );
+        assert_eq!(
+            mark(Shape::Path(vec![]), Style::fill(ColorToken::ColorToken)).distance(Point::default()),
             f64::INFINITY
         );
     }

@@ -1,44 +1,44 @@
-//! A scene as SVG text: the golden file of a test, the poster of an embed, the export for slides.
+//! Renders a scene as SVG, for golden tests, embed posters and exports.
 //!
-//! The text is the same for the same scene on every platform: numbers have at most two decimals, attributes a fixed
-//! order, and every text from outside is escaped.
+//! The output is identical on every platform: numbers have at most two decimals and attributes have a fixed
+//! order. All text is escaped.
 
 use std::fmt::Write as _;
 
 use crate::{
-    ArcSweep, Face, HALO_WIDTH, HATCH_PITCH, HATCH_WIDTH, Icon, IconPaint, Ink, Layer, Mark, Point, Rect,
-    Scene, Segment, Shape, Style, Subject, Text, Theme, Weight, arc_sweep, text, theme,
+    ArcSweep, ColorToken, FontFamily, HALO_WIDTH, HATCH_PITCH, HATCH_WIDTH, HitTarget, Icon, IconPaint,
+    Layer, Mark, Point, Rect, Scene, Segment, Shape, Style, Text, Theme, Weight, arc_sweep, text, theme,
 };
 
-/// What differs between the uses of an SVG.
+/// Options for SVG output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SvgOptions<'a> {
-    /// The ink of the ground; `None` leaves it transparent.
-    pub ground: Option<Ink>,
-    /// Whether colours are `var(--token)` of the page's style sheet, so that the page's theme rules, instead of plain
-    /// colours, so that the picture stands alone.
-    pub tokens: bool,
-    /// Set before every id in the picture: two pictures in one page need two of them.
-    pub id: &'a str,
-    /// Language of the texts, such as `zh-CN`: a browser then takes the right Han characters.
+    /// The background colour, or `None` for transparent.
+    pub background: Option<ColorToken>,
+    /// Whether to emit `var(--token)` references that follow the page's theme, instead of self-contained
+    /// literal colours.
+    pub use_css_variables: bool,
+    /// The prefix of all element ids. It must differ between SVGs on the same page.
+    pub id_prefix: &'a str,
+    /// The language tag, such as `zh-CN`, from which browsers select the right Han glyphs.
     pub language: &'a str,
 }
 
 impl Default for SvgOptions<'_> {
     fn default() -> Self {
-        Self { ground: Some(Ink::Sheet), tokens: false, id: "", language: "en" }
+        Self { background: Some(ColorToken::Sheet), use_css_variables: false, id_prefix: "", language: "en" }
     }
 }
 
-/// The scene as one `<svg>` element, which is a whole file too.
+/// Renders the scene as an `<svg>` element, which is also a valid standalone file.
 #[must_use]
 pub fn svg(scene: &Scene, theme: Theme, options: &SvgOptions<'_>) -> String {
     let out = String::with_capacity(1024 + 128 * scene.len());
-    let mut writer = Writer { out, theme, options: *options };
+    let mut writer = SvgWriter { out, theme, options: *options };
     writer.open(scene);
-    if let Some(ground) = options.ground {
-        writer.rect(scene.view(), 0.0);
-        writer.paint("fill", ground);
+    if let Some(background) = options.background {
+        writer.rect(scene.viewport(), 0.0);
+        writer.paint("fill", background);
         writer.close();
     }
     for mark in scene.marks().filter(|mark| mark.style.is_visible()) {
@@ -48,44 +48,44 @@ pub fn svg(scene: &Scene, theme: Theme, options: &SvgOptions<'_>) -> String {
     writer.out
 }
 
-/// The pieces of an SVG, for those who put many pictures into one file.
+/// The fragments of an SVG, for combining several scenes in one file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SvgParts {
-    /// The opening tag, the title, and the hatch where one is needed.
-    pub open: String,
-    /// The ground; empty without one.
-    pub ground: String,
-    /// Each visible mark with the layer on which it lies, in painting order.
+    /// The opening tag, the title and, if needed, the hatch pattern.
+    pub header: String,
+    /// The background element, or empty if there is none.
+    pub background: String,
+    /// The layer and markup of each visible mark, in paint order.
     pub marks: Vec<(Layer, String)>,
 }
 
-/// The pieces of [`svg`]: all of them one behind the other, and `</svg>`, are the same file.
+/// Renders the scene as fragments. Concatenating them and `</svg>` gives the output of [`svg`].
 #[must_use]
 pub fn svg_parts(scene: &Scene, theme: Theme, options: &SvgOptions<'_>) -> SvgParts {
-    let mut writer = Writer { out: String::new(), theme, options: *options };
+    let mut writer = SvgWriter { out: String::new(), theme, options: *options };
     writer.open(scene);
-    let open = std::mem::take(&mut writer.out);
-    if let Some(ground) = options.ground {
-        writer.rect(scene.view(), 0.0);
-        writer.paint("fill", ground);
+    let header = std::mem::take(&mut writer.out);
+    if let Some(background) = options.background {
+        writer.rect(scene.viewport(), 0.0);
+        writer.paint("fill", background);
         writer.close();
     }
-    let ground = std::mem::take(&mut writer.out);
+    let background = std::mem::take(&mut writer.out);
     let mut marks = Vec::with_capacity(scene.len());
     for mark in scene.marks().filter(|mark| mark.style.is_visible()) {
         writer.mark(mark);
         marks.push((mark.layer, std::mem::take(&mut writer.out)));
     }
-    SvgParts { open, ground, marks }
+    SvgParts { header, background, marks }
 }
 
-struct Writer<'a> {
+struct SvgWriter<'a> {
     out: String,
     theme: Theme,
     options: SvgOptions<'a>,
 }
 
-impl Writer<'_> {
+impl SvgWriter<'_> {
     fn open(&mut self, scene: &Scene) {
         self.out.push_str("<svg xmlns=\"http://www.w3.org/2000/svg\"");
         self.number("width", scene.width);
@@ -97,7 +97,7 @@ impl Writer<'_> {
         self.out.push('"');
         self.attribute("lang", self.options.language);
         self.attribute("role", "img");
-        self.families(Face::Sans);
+        self.font_family(FontFamily::Sans);
         self.attribute("font-variant", "tabular-nums");
         self.out.push_str(">\n<title>");
         push_escaped(&mut self.out, &scene.label);
@@ -107,10 +107,10 @@ impl Writer<'_> {
         }
     }
 
-    /// The lines of a hatch, on no ground: the fill is painted below them.
+    /// Writes the hatch pattern. It is transparent, so that the fill shows through.
     fn hatch_pattern(&mut self) {
         self.out.push_str("<defs><pattern");
-        self.attribute("id", &format!("{}hatch", self.options.id));
+        self.attribute("id", &format!("{}hatch", self.options.id_prefix));
         self.number("width", HATCH_PITCH);
         self.number("height", HATCH_PITCH);
         self.attribute("patternUnits", "userSpaceOnUse");
@@ -119,7 +119,7 @@ impl Writer<'_> {
         self.number("x1", HATCH_PITCH / 2.0);
         self.number("x2", HATCH_PITCH / 2.0);
         self.number("y2", HATCH_PITCH);
-        self.paint("stroke", Ink::Hatch);
+        self.paint("stroke", ColorToken::Hatch);
         self.number("stroke-width", HATCH_WIDTH);
         self.out.push_str("/></pattern></defs>\n");
     }
@@ -127,39 +127,41 @@ impl Writer<'_> {
     fn mark(&mut self, mark: &Mark) {
         let style = &mark.style;
         match &mark.shape {
-            Shape::Text(text) => self.text(text, style, mark.subject),
-            Shape::Glyph { icon, at, size } => self.glyph(*icon, *at, *size, style, mark.subject),
-            shape if style.hatch => self.hatched(shape, style, mark.subject),
-            shape => self.styled(shape, style, mark.subject),
+            Shape::Text(text) => self.text(text, style, mark.hit_target),
+            Shape::Glyph { icon, at, size } => self.glyph(*icon, *at, *size, style, mark.hit_target),
+            shape if style.hatch => self.hatched(shape, style, mark.hit_target),
+            shape => self.styled(shape, style, mark.hit_target),
         }
     }
 
-    /// One element cannot be filled twice: the fill lies below the hatch, which carries the stroke.
-    fn hatched(&mut self, shape: &Shape, style: &Style, subject: Subject) {
+    /// Writes a hatched shape as two elements, since an element has only one fill. The upper one carries the
+    /// stroke.
+    fn hatched(&mut self, shape: &Shape, style: &Style, hit_target: HitTarget) {
         if style.fill.is_some() {
-            self.styled(shape, &Style { stroke: None, hatch: false, ..*style }, subject);
+            self.styled(shape, &Style { stroke: None, hatch: false, ..*style }, hit_target);
         }
         if self.geometry(shape) {
-            let pattern = format!("url(#{}hatch)", self.options.id);
+            let pattern = format!("url(#{}hatch)", self.options.id_prefix);
             self.attribute("fill", &pattern);
             self.stroke(style);
             self.opacity(style);
-            self.subject(subject);
+            self.hit_target(hit_target);
             self.close();
         }
     }
 
-    fn styled(&mut self, shape: &Shape, style: &Style, subject: Subject) {
+    fn styled(&mut self, shape: &Shape, style: &Style, hit_target: HitTarget) {
         if self.geometry(shape) {
             self.fill(style.fill.filter(|_| !matches!(shape, Shape::Arc { .. } | Shape::Line { .. })));
             self.stroke(style);
             self.opacity(style);
-            self.subject(subject);
+            self.hit_target(hit_target);
             self.close();
         }
     }
 
-    /// Opens the element of a shape with its geometry; `false`, with nothing written, if there is nothing to draw.
+    /// Opens a shape's element and writes its geometry. Returns `false`, writing nothing, if there is nothing
+    /// to draw.
     fn geometry(&mut self, shape: &Shape) -> bool {
         match shape {
             Shape::Circle { center, radius } => self.circle(*center, *radius),
@@ -167,8 +169,8 @@ impl Writer<'_> {
             Shape::Arc { center, radius, start, sweep } => return self.arc(*center, *radius, *start, *sweep),
             Shape::Rect { rect, corner } => self.rect(*rect, *corner),
             Shape::Line { from, to } => self.line(*from, *to),
-            Shape::Head { tip, direction, length, width } => {
-                self.polygon(&Shape::head_corners(*tip, *direction, *length, *width));
+            Shape::Arrowhead { tip, direction, length, width } => {
+                self.polygon(&Shape::arrowhead_corners(*tip, *direction, *length, *width));
             }
             Shape::Path(segments) => self.path(segments.iter().copied()),
             Shape::Text(_) | Shape::Glyph { .. } => return false,
@@ -255,11 +257,11 @@ impl Writer<'_> {
         }
     }
 
-    fn text(&mut self, text: &Text, style: &Style, subject: Subject) {
+    fn text(&mut self, text: &Text, style: &Style, hit_target: HitTarget) {
         self.out.push_str("<text");
         self.number("x", text.at.x);
         self.number("y", text.at.y);
-        self.lettering(text);
+        self.text_style(text);
         self.fill(style.fill);
         if let Some(halo) = style.halo {
             self.attribute("paint-order", "stroke");
@@ -268,29 +270,29 @@ impl Writer<'_> {
             self.attribute("stroke-linejoin", "round");
         }
         self.opacity(style);
-        self.subject(subject);
+        self.hit_target(hit_target);
         self.out.push('>');
         push_escaped(&mut self.out, &text.content);
         self.out.push_str("</text>\n");
     }
 
-    fn lettering(&mut self, text: &Text) {
-        let lettering = text.lettering;
-        self.number("font-size", f64::from(lettering.size));
-        if lettering.weight != Weight::Regular {
-            self.number("font-weight", f64::from(lettering.weight.number()));
+    fn text_style(&mut self, text: &Text) {
+        let text_style = text.text_style;
+        self.number("font-size", f64::from(text_style.size));
+        if text_style.weight != Weight::Regular {
+            self.number("font-weight", f64::from(text_style.weight.number()));
         }
-        if lettering.face != Face::Sans {
-            self.families(lettering.face);
+        if text_style.family != FontFamily::Sans {
+            self.font_family(text_style.family);
         }
-        match lettering.anchor {
+        match text_style.anchor {
             text::Anchor::Start => {}
             text::Anchor::Middle => self.attribute("text-anchor", "middle"),
             text::Anchor::End => self.attribute("text-anchor", "end"),
         }
     }
 
-    fn glyph(&mut self, icon: Icon, at: Point, size: f64, style: &Style, subject: Subject) {
+    fn glyph(&mut self, icon: Icon, at: Point, size: f64, style: &Style, hit_target: HitTarget) {
         let line = Style { dash: None, hatch: false, ..*style }.rounded();
         for part in icon.parts() {
             let style = match part.paint {
@@ -299,26 +301,26 @@ impl Writer<'_> {
                 IconPaint::Solid => Style { fill: style.stroke.or(style.fill), stroke: None, ..line },
             };
             if style.is_visible() {
-                self.path(Icon::placed(part, at, size));
+                self.path(Icon::transformed_outline(part, at, size));
                 self.fill(style.fill);
                 self.stroke(&style);
                 self.opacity(&style);
-                self.subject(subject);
+                self.hit_target(hit_target);
                 self.close();
             }
         }
     }
 
-    fn fill(&mut self, ink: Option<Ink>) {
-        match ink {
-            Some(ink) => self.paint("fill", ink),
+    fn fill(&mut self, color_token: Option<ColorToken>) {
+        match color_token {
+            Some(color_token) => self.paint("fill", color_token),
             None => self.attribute("fill", "none"),
         }
     }
 
     fn stroke(&mut self, style: &Style) {
-        let Some(ink) = style.stroke.filter(|_| style.stroke_width() > 0.0) else { return };
-        self.paint("stroke", ink);
+        let Some(color_token) = style.stroke.filter(|_| style.stroke_width() > 0.0) else { return };
+        self.paint("stroke", color_token);
         if style.width != 1.0 {
             self.number("stroke-width", f64::from(style.width));
         }
@@ -340,20 +342,21 @@ impl Writer<'_> {
         }
     }
 
-    fn subject(&mut self, subject: Subject) {
-        if subject != Subject::None {
+    fn hit_target(&mut self, hit_target: HitTarget) {
+        if hit_target != HitTarget::None {
             // Writing to a string cannot fail.
-            let _ = write!(self.out, " data-subject=\"{subject}\"");
+            let _ = write!(self.out, " data-subject=\"{hit_target}\"");
         }
     }
 
-    /// A colour, and its opacity beside it: tools for slides do not know colours of eight digits.
-    fn paint(&mut self, name: &str, ink: Ink) {
-        if self.options.tokens {
-            let _ = write!(self.out, " {name}=\"var({})\"", theme::token(ink));
+    /// Writes a colour with a separate opacity attribute, because presentation software does not support
+    /// eight-digit hex colours.
+    fn paint(&mut self, name: &str, color_token: ColorToken) {
+        if self.options.use_css_variables {
+            let _ = write!(self.out, " {name}=\"var({})\"", theme::css_variable(color_token));
             return;
         }
-        let color = theme::color(ink, self.theme);
+        let color = theme::color(color_token, self.theme);
         let _ = write!(self.out, " {name}=\"#{:02X}{:02X}{:02X}\"", color.red, color.green, color.blue);
         if color.alpha < 255 {
             let _ = write!(self.out, " {name}-opacity=\"");
@@ -362,12 +365,12 @@ impl Writer<'_> {
         }
     }
 
-    fn families(&mut self, face: Face) {
-        if self.options.tokens {
-            let list = format!("var({})", face.token());
+    fn font_family(&mut self, family: FontFamily) {
+        if self.options.use_css_variables {
+            let list = format!("var({})", family.css_variable());
             self.attribute("font-family", &list);
         } else {
-            self.attribute("font-family", face.families());
+            self.attribute("font-family", family.css_font_stack());
         }
     }
 
@@ -398,9 +401,10 @@ fn push_point(out: &mut String, point: Point) {
     push_number(out, point.y);
 }
 
-/// A number with at most two decimals and no zeros at its end; what is no number is 0, what is endless is cut.
+/// Appends a number with at most two decimals and no trailing zeros. NaN becomes 0 and huge values are
+/// clamped.
 fn push_number(out: &mut String, value: f64) {
-    // A cast from a float saturates, and takes what is not a number for 0.
+    // Float-to-integer casts saturate and map NaN to 0.
     let hundredths = (value.clamp(-1e9, 1e9) * 100.0).round() as i64;
     let (whole, rest) = (hundredths.abs() / 100, hundredths.abs() % 100);
     if hundredths < 0 {
@@ -414,8 +418,8 @@ fn push_number(out: &mut String, value: f64) {
     };
 }
 
-/// Text for content or attribute. White space other than the blank becomes a reference; characters that XML forbids
-/// become the replacement character.
+/// Appends text escaped for content or an attribute. Tabs and line breaks become character references, and
+/// characters that XML forbids become U+FFFD.
 fn push_escaped(out: &mut String, content: &str) {
     for character in content.chars() {
         match character {
@@ -436,7 +440,7 @@ fn push_escaped(out: &mut String, content: &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Lettering, Pen};
+    use crate::{Pen, TextStyle};
 
     fn check_number(value: f64, expected: &str) {
         let mut out = String::new();
@@ -458,18 +462,18 @@ mod tests {
     }
 
     #[test]
-    fn text_from_outside_stays_text() {
+    fn escapes_untrusted_text() {
         let mut out = String::new();
         push_escaped(&mut out, "<a href='x'>&\"\u{0}\u{1b}\u{85}\u{ffff}\n 追随者");
         assert_eq!(out, "&lt;a href=&#39;x&#39;&gt;&amp;&quot;\u{fffd}\u{fffd}\u{fffd}\u{fffd}&#10; 追随者");
     }
 
-    fn svg_of<Draw>(draw: Draw, options: &SvgOptions<'_>) -> String
+    fn render<Draw>(draw: Draw, options: &SvgOptions<'_>) -> String
     where
         Draw: for<'pen, 'scene> FnOnce(&'pen mut Pen<'scene>) -> &'pen mut Pen<'scene>,
     {
         let mut scene = Scene::new(100.0, 100.0, "t");
-        draw(&mut scene.pen(Layer::Nodes, Subject::Node(1)));
+        draw(&mut scene.pen(Layer::Nodes, HitTarget::Node(1)));
         svg(&scene, Theme::Light, options)
     }
 
@@ -477,21 +481,21 @@ mod tests {
     where
         Draw: for<'pen, 'scene> FnOnce(&'pen mut Pen<'scene>) -> &'pen mut Pen<'scene>,
     {
-        let found = svg_of(draw, &SvgOptions { ground: None, ..SvgOptions::default() });
-        let body = found.split_once("</title>\n").map_or("", |(_, body)| body);
+        let actual = render(draw, &SvgOptions { background: None, ..SvgOptions::default() });
+        let body = actual.split_once("</title>\n").map_or("", |(_, body)| body);
         assert_eq!(body.strip_suffix("</svg>\n"), Some(expected));
     }
 
     const CENTER: Point = Point::new(50.0, 50.0);
 
     #[test]
-    fn a_short_arc_is_short_and_a_long_one_long() {
-        let style = Style::stroke(Ink::Quiet, 2.0);
+    fn arc_markup_depends_on_sweep() {
+        let style = Style::stroke(ColorToken::Quiet, 2.0);
         let tail = "fill=\"none\" stroke=\"#63676C\" stroke-width=\"2\" data-subject=\"node-1\"/>\n";
         let quarter = format!("<path d=\"M50 10A40 40 0 0 1 90 50\" {tail}");
         check_element(|pen| pen.arc(CENTER, 40.0, 0.0, 0.25, style), &quarter);
-        let most = format!("<path d=\"M50 10A40 40 0 1 1 10 50\" {tail}");
-        check_element(|pen| pen.arc(CENTER, 40.0, 0.0, 0.75, style), &most);
+        let three_quarters = format!("<path d=\"M50 10A40 40 0 1 1 10 50\" {tail}");
+        check_element(|pen| pen.arc(CENTER, 40.0, 0.0, 0.75, style), &three_quarters);
         let sliver = format!("<path d=\"M50 10A40 40 0 0 1 50.35 10\" {tail}");
         check_element(|pen| pen.arc(CENTER, 40.0, 0.0, 1e-9, style), &sliver);
         let whole = format!("<circle cx=\"50\" cy=\"50\" r=\"40\" {tail}");
@@ -500,42 +504,57 @@ mod tests {
     }
 
     #[test]
-    fn a_wash_is_a_plain_colour_and_an_opacity() {
-        let found = svg_of(|pen| pen.circle(CENTER, 9.0, Style::fill(Ink::Wash)), &SvgOptions::default());
-        assert!(found.contains("fill=\"#0B6473\" fill-opacity=\"0.08\""), "{found}");
+    fn translucent_color_uses_opacity_attribute() {
+        let actual =
+            render(|pen| pen.circle(CENTER, 9.0, Style::fill(ColorToken::Wash)), &SvgOptions::default());
+        assert!(actual.contains("fill=\"#0B6473\" fill-opacity=\"0.08\""), "{actual}");
     }
 
     #[test]
-    fn tokens_leave_the_colours_to_the_page() {
-        let options = SvgOptions { tokens: true, id: "a-", ..SvgOptions::default() };
-        let found = svg_of(|pen| pen.circle(CENTER, 9.0, Style::down()), &options);
-        assert!(found.contains("var(--node-down)") && found.contains("url(#a-hatch)"), "{found}");
-        assert!(found.contains("id=\"a-hatch\"") && !found.contains("#EFECE4"), "{found}");
+    fn css_variables_replace_literal_colors() {
+        let options = SvgOptions { use_css_variables: true, id_prefix: "a-", ..SvgOptions::default() };
+        let actual = render(|pen| pen.circle(CENTER, 9.0, Style::down()), &options);
+        assert!(actual.contains("var(--node-down)") && actual.contains("url(#a-hatch)"), "{actual}");
+        assert!(actual.contains("id=\"a-hatch\"") && !actual.contains("#EFECE4"), "{actual}");
     }
 
     #[test]
-    fn the_pieces_make_the_whole() {
+    fn parts_concatenate_to_full_svg() {
         let mut scene = Scene::new(100.0, 100.0, "t");
-        scene.pen(Layer::Nodes, Subject::Node(1)).circle(CENTER, 9.0, Style::down());
-        scene.pen(Layer::Links, Subject::None).line(CENTER, Point::default(), Style::stroke(Ink::Link, 1.0));
+        scene.pen(Layer::Nodes, HitTarget::Node(1)).circle(CENTER, 9.0, Style::down());
+        scene.pen(Layer::Links, HitTarget::None).line(
+            CENTER,
+            Point::default(),
+            Style::stroke(ColorToken::Link, 1.0),
+        );
         let options = SvgOptions::default();
         let parts = svg_parts(&scene, Theme::Dark, &options);
         let marks: String = parts.marks.iter().map(|(_, mark)| mark.as_str()).collect();
-        assert_eq!(parts.open + &parts.ground + &marks + "</svg>\n", svg(&scene, Theme::Dark, &options));
+        assert_eq!(
+            parts.header + &parts.background + &marks + "</svg>\n",
+            svg(&scene, Theme::Dark, &options)
+        );
         assert_eq!(parts.marks[0].0, Layer::Links);
     }
 
     #[test]
-    fn what_is_not_seen_is_not_written() {
+    fn omits_invisible_marks() {
         check_element(|pen| pen.circle(CENTER, 9.0, Style::default()), "");
-        check_element(|pen| pen.circle(CENTER, 9.0, Style::fill(Ink::Ink).faded(0.0)), "");
+        check_element(|pen| pen.circle(CENTER, 9.0, Style::fill(ColorToken::ColorToken).faded(0.0)), "");
     }
 
     #[test]
-    fn a_text_carries_its_lettering_and_halo() {
-        let lettering = Lettering::sans(12.0).bold().middle();
+    fn text_includes_style_and_halo() {
+        let text_style = TextStyle::sans(12.0).bold().middle();
         check_element(
-            |pen| pen.text(CENTER, "a<b", lettering, Style::fill(Ink::Ink).with_halo(Ink::Sheet)),
+            |pen| {
+                pen.text(
+                    CENTER,
+                    "a<b",
+                    text_style,
+                    Style::fill(ColorToken::ColorToken).with_halo(ColorToken::Sheet),
+                )
+            },
             "<text x=\"50\" y=\"50\" font-size=\"12\" font-weight=\"600\" text-anchor=\"middle\" fill=\"#1B1D20\" \
              paint-order=\"stroke\" stroke=\"#FFFEFB\" stroke-width=\"4\" stroke-linejoin=\"round\" \
              data-subject=\"node-1\">a&lt;b</text>\n",

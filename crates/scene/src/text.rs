@@ -1,28 +1,28 @@
-//! Text on a scene, and how much room it takes at most.
+//! Text styles and conservative text measurement.
 //!
-//! No font is asked: a scene is laid out the same natively and in a browser, whatever fonts are there. One cautious
-//! table of advances, never narrower than the common faces, bounds every text.
+//! No installed font is consulted, so layout is the same natively and in every browser. Widths come from
+//! tables of advances that are at least as wide as those of common fonts.
 
 use std::borrow::Cow;
 
 use crate::{Point, Rect};
 
-/// A family of faces; the page has the same three lists in `static/tokens.css`.
+/// A font stack. `static/tokens.css` defines the same three.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Face {
-    /// The apparatus: labels, readings, keys.
+pub enum FontFamily {
+    /// Sans-serif, for labels, metrics and controls.
     #[default]
     Sans,
-    /// The teacher: titles and sentences.
+    /// Serif, for titles and prose.
     Serif,
-    /// The machine: state.
+    /// Monospace, for machine state.
     Mono,
 }
 
-impl Face {
-    /// The list of families, best first, as CSS has it.
+impl FontFamily {
+    /// Returns the CSS `font-family` list.
     #[must_use]
-    pub fn families(self) -> &'static str {
+    pub fn css_font_stack(self) -> &'static str {
         match self {
             Self::Sans => {
                 "\"Helvetica Neue\",\"Segoe UI\",Helvetica,Arial,\"PingFang SC\",\"Hiragino Sans GB\",\"Microsoft YaHei\",\
@@ -38,9 +38,9 @@ impl Face {
         }
     }
 
-    /// The custom property of the list in `static/tokens.css`.
+    /// Returns the name of the custom property in `static/tokens.css`.
     #[must_use]
-    pub fn token(self) -> &'static str {
+    pub fn css_variable(self) -> &'static str {
         match self {
             Self::Sans => "--sans",
             Self::Serif => "--serif",
@@ -49,18 +49,18 @@ impl Face {
     }
 }
 
-/// How heavy the strokes of a text are; the look knows two weights.
+/// A font weight.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Weight {
-    /// 400.
+    /// Weight 400.
     #[default]
     Regular,
-    /// 600.
+    /// Weight 600.
     Bold,
 }
 
 impl Weight {
-    /// The number that CSS and SVG use.
+    /// Returns the numeric weight used by CSS and SVG.
     #[must_use]
     pub fn number(self) -> u16 {
         match self {
@@ -70,7 +70,7 @@ impl Weight {
     }
 }
 
-/// Which end of a text lies at its place.
+/// The point of a text that is aligned with its position.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Anchor {
     /// The left end.
@@ -82,109 +82,113 @@ pub enum Anchor {
     End,
 }
 
-/// How a text is set: size, weight, face and anchor.
+/// The size, weight, font family and anchor of a text.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Lettering {
-    /// Size of the em in pixels; 11 is the least that is used.
+pub struct TextStyle {
+    /// The font size in pixels. The smallest in use is 11.
     pub size: f32,
-    /// Weight of the strokes.
+    /// The font weight.
     pub weight: Weight,
-    /// Family of faces.
-    pub face: Face,
-    /// Which end lies at the place.
+    /// The font family.
+    pub family: FontFamily,
+    /// The horizontal alignment.
     pub anchor: Anchor,
 }
 
-impl Lettering {
-    /// Sans of this size in pixels, regular, starting at its place.
+impl TextStyle {
+    /// Creates a regular, left-aligned sans-serif style of `size` pixels.
     #[must_use]
     pub const fn sans(size: f32) -> Self {
-        Self { size, weight: Weight::Regular, face: Face::Sans, anchor: Anchor::Start }
+        Self { size, weight: Weight::Regular, family: FontFamily::Sans, anchor: Anchor::Start }
     }
 
-    /// Serif of this size in pixels, regular, starting at its place.
+    /// Creates a regular, left-aligned serif style of `size` pixels.
     #[must_use]
     pub const fn serif(size: f32) -> Self {
-        Self { face: Face::Serif, ..Self::sans(size) }
+        Self { family: FontFamily::Serif, ..Self::sans(size) }
     }
 
-    /// Mono of this size in pixels, regular, starting at its place.
+    /// Creates a regular, left-aligned monospace style of `size` pixels.
     #[must_use]
     pub const fn mono(size: f32) -> Self {
-        Self { face: Face::Mono, ..Self::sans(size) }
+        Self { family: FontFamily::Mono, ..Self::sans(size) }
     }
 
-    /// The same at weight 600.
+    /// Sets the weight to 600.
     #[must_use]
     pub const fn bold(self) -> Self {
         Self { weight: Weight::Bold, ..self }
     }
 
-    /// The same, centred on its place.
+    /// Centres the text on its position.
     #[must_use]
     pub const fn middle(self) -> Self {
         self.anchored(Anchor::Middle)
     }
 
-    /// The same, ending at its place.
+    /// Right-aligns the text to its position.
     #[must_use]
     pub const fn end(self) -> Self {
         self.anchored(Anchor::End)
     }
 
-    /// The same with another anchor.
+    /// Sets the anchor.
     #[must_use]
     pub const fn anchored(self, anchor: Anchor) -> Self {
         Self { anchor, ..self }
     }
 
-    /// The most room in pixels that `content` takes from end to end.
+    /// Returns an upper bound on the width of `content`, in pixels.
     #[must_use]
     pub fn width_of(self, content: &str) -> f64 {
-        text_width(content, f64::from(self.size), self.weight, self.face)
+        text_width(content, f64::from(self.size), self.weight, self.family)
     }
 
-    /// The most room that `content` takes with its baseline at `at`.
+    /// Returns a conservative bounding box for `content` anchored at `at`.
     #[must_use]
     pub fn bounds_of(self, at: Point, content: &str) -> Rect {
         text_bounds(at, content, self)
     }
 }
 
-/// A text with its place; the baseline runs through `at`.
+/// A positioned line of text.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Text {
-    /// Where the anchor lies, on the baseline.
+    /// The anchor point, on the baseline.
     pub at: Point,
-    /// What is written; any characters, a painter escapes them.
+    /// The unescaped text. Renderers escape it as needed.
     pub content: Cow<'static, str>,
-    /// How it is set.
-    pub lettering: Lettering,
+    /// The font and alignment.
+    pub text_style: TextStyle,
 }
 
 impl Text {
-    /// The most room it takes, halo apart.
+    /// Returns a conservative bounding box, excluding the halo.
     #[must_use]
     pub fn bounds(&self) -> Rect {
-        text_bounds(self.at, &self.content, self.lettering)
+        text_bounds(self.at, &self.content, self.text_style)
     }
 }
 
-/// The most room in pixels that `content` takes from end to end at `size` pixels: never less than Helvetica, Arial,
-/// Liberation, DejaVu or Noto CJK need. Han, kana and hangul take one em. Scripts beyond those, Latin, Greek and Cyrillic are
-/// bounded by a guess.
+/// Returns an upper bound on the width of `content` in pixels, valid for Helvetica, Arial, Liberation, DejaVu
+/// and Noto CJK.
+///
+/// Han, kana and hangul are one em wide. For scripts other than these, Latin, Greek and Cyrillic, the bound
+/// is an estimate.
 #[must_use]
-pub fn text_width(content: &str, size: f64, weight: Weight, face: Face) -> f64 {
-    let thousandths: u64 = content.chars().map(|character| u64::from(advance(character, weight, face))).sum();
+pub fn text_width(content: &str, size: f64, weight: Weight, family: FontFamily) -> f64 {
+    let thousandths: u64 =
+        content.chars().map(|character| u64::from(advance(character, weight, family))).sum();
     thousandths as f64 * size / 1000.0
 }
 
-/// The most room that `content` takes with the baseline of its anchor at `at`; from the tallest letter to the lowest.
+/// Returns a conservative bounding box, from ascender to descender, for `content` anchored on the baseline at
+/// `at`.
 #[must_use]
-pub fn text_bounds(at: Point, content: &str, lettering: Lettering) -> Rect {
-    let size = f64::from(lettering.size);
-    let width = lettering.width_of(content);
-    let left = match lettering.anchor {
+pub fn text_bounds(at: Point, content: &str, text_style: TextStyle) -> Rect {
+    let size = f64::from(text_style.size);
+    let width = text_style.width_of(content);
+    let left = match text_style.anchor {
         Anchor::Start => at.x,
         Anchor::Middle => at.x - width / 2.0,
         Anchor::End => at.x - width,
@@ -197,29 +201,29 @@ const ASCENT: f64 = 0.9;
 /// Depth of the lowest letters below the baseline, in em: `g` of DejaVu Sans reaches 0.24.
 const DESCENT: f64 = 0.25;
 
-/// Advance of every character of a mono face, in thousandths of an em.
-const MONO: u16 = 603;
+/// The advance of a monospace character, in thousandths of an em.
+const MONO_ADVANCE: u16 = 603;
 
-/// The cautious advance of one character in thousandths of an em.
-fn advance(character: char, weight: Weight, face: Face) -> u16 {
+/// Returns an upper bound on a character's advance, in thousandths of an em.
+fn advance(character: char, weight: Weight, family: FontFamily) -> u16 {
     let Some(index) = (character as usize).checked_sub(32).filter(|index| *index < SANS.len()) else {
-        return advance_beyond_ascii(character);
+        return non_ascii_advance(character);
     };
-    match (face, weight) {
-        (Face::Mono, _) => MONO,
-        (Face::Sans, Weight::Regular) => SANS[index],
-        (Face::Sans, Weight::Bold) => SANS_BOLD[index],
-        (Face::Serif, Weight::Regular) => SERIF[index],
-        (Face::Serif, Weight::Bold) => SERIF_BOLD[index],
+    match (family, weight) {
+        (FontFamily::Mono, _) => MONO_ADVANCE,
+        (FontFamily::Sans, Weight::Regular) => SANS[index],
+        (FontFamily::Sans, Weight::Bold) => SANS_BOLD[index],
+        (FontFamily::Serif, Weight::Regular) => SERIF[index],
+        (FontFamily::Serif, Weight::Bold) => SERIF_BOLD[index],
     }
 }
 
-/// The widest of all faces; a fallback font may stand in for any of them, so face and weight do not count.
-fn advance_beyond_ascii(character: char) -> u16 {
+/// Returns the widest advance in any font. A fallback font may be used, so family and weight are ignored.
+fn non_ascii_advance(character: char) -> u16 {
     match character {
         '\u{0300}'..='\u{036F}' | '\u{200B}'..='\u{200F}' | '\u{FE00}'..='\u{FE0F}' => 0,
         'µ' | 'μ' | '°' | '²' | '³' => 740,
-        // Signs that labels use. Where a Chinese font draws them, each takes a whole em.
+        // Symbols used in labels. Chinese fonts draw each a full em wide.
         '·' | '×' | '÷' | '±' | '–' | '—' | '‘' | '’' | '“' | '”' | '…' => 1000,
         '←'..='⇿' | '−' | '≤' | '≥' | '≠' | '≈' | '✓' | '✗' | '★' | '☆' | '●' | '○' => {
             1000
@@ -232,7 +236,7 @@ fn advance_beyond_ascii(character: char) -> u16 {
         '\u{2E80}'..='\u{A4CF}' | '\u{AC00}'..='\u{D7AF}' | '\u{F900}'..='\u{FAFF}' => 1000,
         '\u{FE30}'..='\u{FE4F}' | '\u{FF00}'..='\u{FFEF}' | '\u{20000}'..='\u{3FFFF}' => 1000,
         '\u{1F000}'..='\u{1FAFF}' => 1450,
-        // Control characters are drawn as the replacement character; the rest is a guess.
+        // Control characters are drawn as U+FFFD. For anything else this is an estimate.
         _ => 1900,
     }
 }
@@ -249,7 +253,7 @@ static SANS: [u16; 95] = [
     635, 635, 412, 521, 393, 634, 592, 818, 592, 592, 525, 637, 337, 637, 838,
 ];
 
-/// Sans, weight 600: the widest of the bold faces, as a browser without a semibold takes bold.
+/// Sans, weight 600: the widest of the bold faces, since browsers substitute bold for a missing semibold.
 #[rustfmt::skip]
 static SANS_BOLD: [u16; 95] = [
     349, 457, 574, 838, 696, 1002, 873, 325, 458, 458, 523, 838, 380, 416, 380, 387,
@@ -286,43 +290,43 @@ static SERIF_BOLD: [u16; 95] = [
 mod tests {
     use super::*;
 
-    fn check_width(content: &str, weight: Weight, face: Face, measured_em: f64) {
-        let bound = text_width(content, 1.0, weight, face);
+    fn check_width(content: &str, weight: Weight, family: FontFamily, measured_em: f64) {
+        let bound = text_width(content, 1.0, weight, family);
         assert!(bound >= measured_em, "{content}: {bound} is less than the {measured_em} that was measured");
         assert!(bound <= measured_em * 1.15 + 0.1, "{content}: {bound} is far more than {measured_em}");
     }
 
     /// Measured in Chromium with DejaVu, the widest of the families for Latin letters.
     #[test]
-    fn bounds_hold_and_are_not_loose() {
-        check_width("RequestVote T3", Weight::Regular, Face::Sans, 7.853);
-        check_width("RequestVote T3", Weight::Bold, Face::Sans, 8.916);
-        check_width("AppendEntries", Weight::Regular, Face::Serif, 7.557);
-        check_width("AppendEntries", Weight::Bold, Face::Serif, 8.294);
-        check_width("1,256.0 ms", Weight::Bold, Face::Mono, 6.021);
-        check_width("追随者", Weight::Bold, Face::Sans, 3.0);
-        check_width("n1 → n2", Weight::Regular, Face::Sans, 4.178);
+    fn width_bounds_are_safe_and_tight() {
+        check_width("RequestVote T3", Weight::Regular, FontFamily::Sans, 7.853);
+        check_width("RequestVote T3", Weight::Bold, FontFamily::Sans, 8.916);
+        check_width("AppendEntries", Weight::Regular, FontFamily::Serif, 7.557);
+        check_width("AppendEntries", Weight::Bold, FontFamily::Serif, 8.294);
+        check_width("1,256.0 ms", Weight::Bold, FontFamily::Mono, 6.021);
+        check_width("追随者", Weight::Bold, FontFamily::Sans, 3.0);
+        check_width("n1 → n2", Weight::Regular, FontFamily::Sans, 4.178);
     }
 
     #[test]
-    fn width_grows_with_size_and_never_shrinks_with_weight() {
+    fn width_scales_with_size() {
         for code in 32..127_u8 {
-            let letter = char::from(code).to_string();
-            for face in [Face::Sans, Face::Serif, Face::Mono] {
-                let regular = text_width(&letter, 12.0, Weight::Regular, face);
-                assert!(regular > 0.0 && text_width(&letter, 24.0, Weight::Regular, face) == 2.0 * regular);
+            let ch = char::from(code).to_string();
+            for family in [FontFamily::Sans, FontFamily::Serif, FontFamily::Mono] {
+                let regular = text_width(&ch, 12.0, Weight::Regular, family);
+                assert!(regular > 0.0 && text_width(&ch, 24.0, Weight::Regular, family) == 2.0 * regular);
             }
         }
-        assert_eq!(text_width("e\u{0301}", 10.0, Weight::Regular, Face::Sans), 6.16);
-        assert_eq!(text_width("", 10.0, Weight::Regular, Face::Sans), 0.0);
+        assert_eq!(text_width("e\u{0301}", 10.0, Weight::Regular, FontFamily::Sans), 6.16);
+        assert_eq!(text_width("", 10.0, Weight::Regular, FontFamily::Sans), 0.0);
     }
 
     #[test]
-    fn the_anchor_moves_the_box_and_not_its_size() {
+    fn anchor_changes_position_but_not_size() {
         let at = Point::new(100.0, 50.0);
-        let start = text_bounds(at, "leader", Lettering::sans(13.0).bold());
-        let middle = text_bounds(at, "leader", Lettering::sans(13.0).bold().middle());
-        let end = text_bounds(at, "leader", Lettering::sans(13.0).bold().end());
+        let start = text_bounds(at, "leader", TextStyle::sans(13.0).bold());
+        let middle = text_bounds(at, "leader", TextStyle::sans(13.0).bold().middle());
+        let end = text_bounds(at, "leader", TextStyle::sans(13.0).bold().end());
         assert_eq!((start.x, end.right()), (100.0, 100.0));
         assert!((middle.center().x - 100.0).abs() < 1e-9);
         assert_eq!((start.width, start.height), (end.width, middle.height.max(end.height)));

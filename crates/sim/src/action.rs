@@ -1,216 +1,216 @@
-//! What a person or a script does to a run, and when.
+//! External actions on a run (faults, repairs and commands) and their scheduling.
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::ordered::sort_by_key;
+use faultscope_core::NodeId;
+use faultscope_core::collections::sort_by_key;
 
 use crate::nemesis::FaultKind;
 use crate::network::{Latency, Links};
 
-/// When an action happens: at a virtual time, after so many steps were already played at that instant.
+/// The point at which an action is applied: a virtual time and a position among the steps at that time.
 ///
-/// Time alone would diverge when a person acts at the instant of an event.
+/// The time alone would be ambiguous when an action coincides with an event.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Pin {
+pub struct ActionTime {
     /// Virtual time in microseconds.
     pub at_us: u64,
-    /// Steps already played at that instant.
+    /// The number of steps at `at_us` that precede the action.
     pub after_steps: u32,
 }
 
-/// A message, named by its link and its ordinal there: `n1-n3.7` is the seventh from n1 to n3.
+/// Identifies a message by link and sequence number: `n1-n3.7` is the seventh message from n1 to n3.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct MessageName {
+pub struct MessageId {
     /// The sender.
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
-    /// From 1.
+    /// The 1-based sequence number on the link.
     pub ordinal: u64,
 }
 
-/// Something that a person or a script does to the world.
+/// An intervention in the world by a user or a script.
 ///
-/// An action that does not fit the moment (restarting a node that is up) is a step without effect.
+/// An action that does not apply in the current state, such as restarting a running node, is a no-op step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
-    /// Crash a node. Its first `keep` unfinished writes become durable, the others are lost.
+    /// Crashes a node. Its first `keep` pending writes become durable and the rest are lost.
     Crash {
-        /// Which.
+        /// The node to crash.
         node: NodeId,
-        /// How many unfinished writes survive.
+        /// The number of pending writes that survive.
         keep: u32,
     },
-    /// Boot a node that is down, from what its disk holds.
+    /// Boots a crashed node from its durable state.
     Restart(NodeId),
-    /// Stop a node in its tracks; its clock runs on.
+    /// Suspends a node. Its clock keeps running.
     Pause(NodeId),
-    /// Let a paused node go on.
+    /// Resumes a paused node.
     Resume(NodeId),
-    /// Boot a new server, whose number is the next one.
+    /// Boots a new server, which must have the next unused number.
     Join(NodeId),
-    /// Stop the messages between two groups, or from the first to the second only.
-    /// An empty second group stands for all nodes outside the first.
-    Cut {
-        /// One side.
+    /// Partitions the network between two groups, in one or both directions.
+    Partition {
+        /// The first group.
         from: Vec<NodeId>,
-        /// The other side.
+        /// The second group. If empty, all nodes outside `from`.
         to: Vec<NodeId>,
-        /// Whether the way back stays open.
+        /// Whether only messages from `from` to `to` are blocked.
         one_way: bool,
     },
-    /// Take away all cuts.
+    /// Heals all partitions.
     Heal,
-    /// Take away one cut, by its number.
-    HealCut(u32),
-    /// Set how long messages take.
+    /// Heals the partition with the given id.
+    HealPartition(u32),
+    /// Sets the message latency.
     Latency {
-        /// On which links.
+        /// The affected links.
         links: Links,
-        /// How long.
+        /// The new one-way latency.
         latency: Latency,
     },
-    /// Set the chance that a message is lost, in a million.
+    /// Sets the probability of message loss.
     Loss {
-        /// On which links.
+        /// The affected links.
         links: Links,
-        /// 0 to 1,000,000.
-        parts_ppm: u32,
+        /// The probability in parts per million, 0 to 1,000,000.
+        probability_ppm: u32,
     },
-    /// Set the chance that a message arrives twice, in a million.
+    /// Sets the probability that a message is delivered twice.
     Duplication {
-        /// On which links.
+        /// The affected links.
         links: Links,
-        /// 0 to 1,000,000.
-        parts_ppm: u32,
+        /// The probability in parts per million, 0 to 1,000,000.
+        probability_ppm: u32,
     },
-    /// Set the chance that a message falls behind, so that later ones overtake it, in a million.
+    /// Sets the probability that a message is delayed so that later ones overtake it.
     Reordering {
-        /// On which links.
+        /// The affected links.
         links: Links,
-        /// 0 to 1,000,000.
-        parts_ppm: u32,
+        /// The probability in parts per million, 0 to 1,000,000.
+        probability_ppm: u32,
     },
-    /// Set how long a node's forced writes take, in microseconds (half open).
+    /// Sets the latency of a node's forced writes.
     Disk {
-        /// Which.
+        /// The affected node.
         node: NodeId,
-        /// The shortest.
+        /// The inclusive lower bound in microseconds.
         low_us: u64,
-        /// The longest, and one.
+        /// The exclusive upper bound in microseconds.
         high_us: u64,
     },
-    /// Lose all that a node's disk holds. What the node has in memory stays, until it crashes.
+    /// Erases a node's disk. Its in-memory state survives until it crashes.
     Wipe(NodeId),
-    /// Set a node's clock: so far from virtual time now, and drifting from now on.
+    /// Sets the offset and drift rate of a node's clock.
     Clock {
-        /// Which.
+        /// The affected node.
         node: NodeId,
-        /// Added to virtual time, in microseconds.
+        /// The offset from virtual time in microseconds.
         offset_us: i64,
-        /// How much faster it runs, in millionths.
+        /// The drift in parts per million; positive is fast.
         rate_ppm: i32,
     },
-    /// Let a node's clock jump. Its rate stays.
+    /// Steps a node's clock without changing its drift rate.
     StepClock {
-        /// Which.
+        /// The affected node.
         node: NodeId,
-        /// How far, in microseconds.
+        /// The size of the jump in microseconds.
         by_us: i64,
     },
-    /// Let every input of a node take time, in microseconds (half open): what comes meanwhile waits its turn.
-    /// 0..0 for a processor that is never slower than the network.
+    /// Sets the time a node takes to process each input. Inputs that arrive meanwhile are queued. The range
+    /// 0..0 makes processing instantaneous.
     Processor {
-        /// Which.
+        /// The affected node.
         node: NodeId,
-        /// The shortest.
+        /// The inclusive lower bound in microseconds.
         low_us: u64,
-        /// The longest, and one.
+        /// The exclusive upper bound in microseconds.
         high_us: u64,
     },
-    /// Do the same to every node of a zone (rack, site).
+    /// Applies an action to every node in a zone (a rack or site).
     Zone {
-        /// Which, from 0; `z1` in texts is zone 0.
+        /// The 0-based zone index; `z1` in a run spec is zone 0.
         zone: u16,
-        /// What.
-        deed: Deed,
+        /// The action to apply to each node.
+        node_action: NodeAction,
     },
-    /// Put links, disks, clocks and processors back to what the run's settings say.
+    /// Resets links, disks, clocks and processors to the run's config.
     Restore,
-    /// Undo every fault that stands: heal, restore, release, resume, restart.
-    Mend,
-    /// Lose a message in flight.
-    Drop(MessageName),
-    /// Keep a message in flight where it is.
-    Hold(MessageName),
-    /// Let a held message go on.
-    Release(MessageName),
-    /// Let a message in flight arrive now.
-    Deliver(MessageName),
-    /// Send a copy of a message in flight after it.
-    Duplicate(MessageName),
-    /// Let a message in flight arrive later.
+    /// Repairs every active fault: heals, restores, releases, resumes and restarts.
+    RepairAll,
+    /// Drops an in-flight message.
+    Drop(MessageId),
+    /// Holds an in-flight message until it is released.
+    Hold(MessageId),
+    /// Releases a held message.
+    Release(MessageId),
+    /// Delivers an in-flight message immediately.
+    Deliver(MessageId),
+    /// Sends a copy of an in-flight message.
+    Duplicate(MessageId),
+    /// Postpones the delivery of an in-flight message.
     Delay {
-        /// Which.
-        message: MessageName,
-        /// By how much, in microseconds.
+        /// The message to delay.
+        message: MessageId,
+        /// The additional delay in microseconds.
         by_us: u64,
     },
-    /// Let a running timer of a node run out now: the `index`-th of those that run, in the order of their slots.
+    /// Fires one of a node's armed timers immediately.
     Fire {
-        /// Which node.
+        /// The node that owns the timer.
         node: NodeId,
-        /// From 0.
+        /// The 0-based position of the timer in [`crate::Node::timers`].
         index: u32,
     },
-    /// Let the oldest unfinished write of a node become durable now.
+    /// Makes a node's oldest pending write durable immediately.
     FinishWrite(NodeId),
-    /// Fix the result of the node's next choice.
+    /// Fixes the result of a node's next nondeterministic choice.
     Pick {
-        /// Which node.
+        /// The node that will choose.
         node: NodeId,
-        /// The result.
+        /// The value that the choice returns.
         value: u32,
     },
-    /// Give a client the next command of its load now.
+    /// Issues the next command of a client's workload immediately.
     Load(NodeId),
-    /// From now on nothing happens by itself: every delivery, timer and write is an action.
+    /// Switches to manual scheduling, in which every delivery, timer and write completion requires an action.
     Manual,
-    /// Give a node a command, in words: its name, then its arguments.
-    Do {
-        /// Which node.
+    /// Submits a command to a node.
+    Command {
+        /// The node that receives the command.
         node: NodeId,
-        /// The words.
-        words: Vec<String>,
+        /// The command name followed by its arguments.
+        tokens: Vec<String>,
     },
-    /// Say what a node takes first of all that waits at its door, after a pause or while its processor is busy.
-    First {
-        /// Which node.
+    /// Sets the order in which a node handles inputs that were queued while it was paused or busy.
+    SetInboxOrder {
+        /// The affected node.
         node: NodeId,
-        /// What.
-        first: First,
+        /// The new inbox order.
+        order: InboxOrder,
     },
-    /// Everything happens by itself again, from now on; what was left undone meanwhile, at once.
+    /// Returns to automatic scheduling. Overdue events happen immediately.
     Automatic,
 }
 
-/// What a node takes first of all that waits at its door. Real hosts differ: an event loop may look at its timers before
-/// its sockets (libuv before 1.45) or behind them (Redis).
+/// The order in which a node handles queued inputs.
+///
+/// Real event loops differ: some run timers before polling sockets (libuv before 1.45), others after (Redis).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum First {
-    /// What came first, be it a message or a timer that ran out.
+pub enum InboxOrder {
+    /// Arrival order, for messages and expired timers alike.
     #[default]
     Oldest,
-    /// The timers that ran out.
+    /// Expired timers first.
     Timers,
-    /// Everything but the timers that ran out.
+    /// Expired timers last.
     Messages,
 }
 
-impl First {
-    /// Every order.
+impl InboxOrder {
+    /// All inbox orders.
     pub const ALL: [Self; 3] = [Self::Oldest, Self::Timers, Self::Messages];
 
-    /// The word for it in run texts.
+    /// Returns the keyword used in run specs.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Oldest => "oldest",
@@ -221,7 +221,7 @@ impl First {
 }
 
 impl Action {
-    /// The node that it is about, if it is one.
+    /// Returns the target node, if the action targets a single node.
     pub fn node(&self) -> Option<NodeId> {
         match self {
             Self::Crash { node, .. }
@@ -238,16 +238,16 @@ impl Action {
             | Self::FinishWrite(node)
             | Self::Load(node)
             | Self::Pick { node, .. }
-            | Self::First { node, .. }
-            | Self::Do { node, .. } => Some(*node),
+            | Self::SetInboxOrder { node, .. }
+            | Self::Command { node, .. } => Some(*node),
             _ => None,
         }
     }
 
-    /// Every node that it names.
+    /// Returns every node that the action refers to.
     pub fn nodes(&self) -> Vec<NodeId> {
         match self {
-            Self::Cut { from, to, .. } => from.iter().chain(to).copied().collect(),
+            Self::Partition { from, to, .. } => from.iter().chain(to).copied().collect(),
             Self::Latency { links, .. }
             | Self::Loss { links, .. }
             | Self::Duplication { links, .. }
@@ -262,7 +262,7 @@ impl Action {
         }
     }
 
-    /// The zones that it names, from 0.
+    /// Returns the 0-based zones that the action refers to.
     pub fn zones(&self) -> Vec<u16> {
         match self {
             Self::Zone { zone, .. } => vec![*zone],
@@ -274,22 +274,23 @@ impl Action {
         }
     }
 
-    /// The kind of fault that it is; none for a repair, and for what only hurries or picks what could have happened
-    /// anyway.
+    /// Returns the kind of fault injected, or `None` for repairs and for actions that only hasten or select
+    /// something that could have happened anyway.
     ///
-    /// A latency counts as a fault whatever it is: a variant that assumes a bound was opened with another one.
-    pub fn fault(&self) -> Option<FaultKind> {
+    /// Every latency change counts as a fault, because a variant that assumes bounded delay was configured
+    /// for the original latency.
+    pub fn fault_kind(&self) -> Option<FaultKind> {
         Some(match self {
             Self::Crash { node, .. } if node.is_client() => FaultKind::CrashClient,
             Self::Crash { .. } => FaultKind::Crash,
             Self::Pause(_) => FaultKind::Pause,
-            Self::Cut { one_way: false, .. } => FaultKind::Cut,
-            Self::Cut { one_way: true, .. } => FaultKind::CutOneWay,
+            Self::Partition { one_way: false, .. } => FaultKind::Partition,
+            Self::Partition { one_way: true, .. } => FaultKind::OneWayPartition,
             Self::Drop(_) => FaultKind::Loss,
-            Self::Loss { parts_ppm, .. } if *parts_ppm > 0 => FaultKind::Loss,
+            Self::Loss { probability_ppm, .. } if *probability_ppm > 0 => FaultKind::Loss,
             Self::Duplicate(_) => FaultKind::Duplication,
-            Self::Duplication { parts_ppm, .. } if *parts_ppm > 0 => FaultKind::Duplication,
-            Self::Reordering { parts_ppm, .. } if *parts_ppm > 0 => FaultKind::Reordering,
+            Self::Duplication { probability_ppm, .. } if *probability_ppm > 0 => FaultKind::Duplication,
+            Self::Reordering { probability_ppm, .. } if *probability_ppm > 0 => FaultKind::Reordering,
             Self::Latency { .. } | Self::Hold(_) | Self::Deliver(_) | Self::Delay { .. } => {
                 FaultKind::Latency
             }
@@ -298,61 +299,61 @@ impl Action {
             Self::Clock { offset_us, rate_ppm, .. } if (*offset_us, *rate_ppm) != (0, 0) => FaultKind::Clock,
             Self::StepClock { by_us, .. } if *by_us != 0 => FaultKind::Clock,
             Self::Processor { high_us, .. } if *high_us > 0 => FaultKind::SlowProcessor,
-            Self::Zone { deed, .. } => return deed.on(NodeId::server(1)).fault(),
+            Self::Zone { node_action, .. } => return node_action.for_node(NodeId::server(1)).fault_kind(),
             _ => return None,
         })
     }
 }
 
-/// What can be done to a whole zone: to each of its nodes, one after the other at one instant.
+/// An action that can be applied to each node of a zone in turn, at one instant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Deed {
-    /// Crash those that run; their unfinished writes are lost.
+pub enum NodeAction {
+    /// Crashes running nodes, losing their pending writes.
     Crash,
-    /// Boot those that are down.
+    /// Restarts crashed nodes.
     Restart,
-    /// Pause those that run.
+    /// Pauses running nodes.
     Pause,
-    /// Let the paused ones go on.
+    /// Resumes paused nodes.
     Resume,
-    /// Lose what their disks hold.
+    /// Erases the nodes' disks.
     Wipe,
-    /// Set how long their forced writes take, in microseconds (half open).
+    /// Sets the latency of forced writes.
     Disk {
-        /// The shortest.
+        /// The inclusive lower bound in microseconds.
         low_us: u64,
-        /// The longest, and one.
+        /// The exclusive upper bound in microseconds.
         high_us: u64,
     },
-    /// Set their clocks.
+    /// Sets the offset and drift rate of the nodes' clocks.
     Clock {
-        /// Added to virtual time, in microseconds.
+        /// The offset from virtual time in microseconds.
         offset_us: i64,
-        /// How much faster they run, in millionths.
+        /// The drift in parts per million; positive is fast.
         rate_ppm: i32,
     },
-    /// Let their clocks jump, by microseconds.
+    /// Steps the nodes' clocks.
     StepClock {
-        /// How far.
+        /// The size of the jump in microseconds.
         by_us: i64,
     },
-    /// Let every input of theirs take time, in microseconds (half open).
+    /// Sets the processing time per input.
     Processor {
-        /// The shortest.
+        /// The inclusive lower bound in microseconds.
         low_us: u64,
-        /// The longest, and one.
+        /// The exclusive upper bound in microseconds.
         high_us: u64,
     },
-    /// Cut the zone from all other nodes.
-    Cut {
-        /// Whether only what leaves the zone is stopped.
+    /// Partitions the zone from all other nodes.
+    Partition {
+        /// Whether only outgoing messages are blocked.
         one_way: bool,
     },
 }
 
-impl Deed {
-    /// The same, done to one node.
-    pub fn on(self, node: NodeId) -> Action {
+impl NodeAction {
+    /// Returns the equivalent action on a single node.
+    pub fn for_node(self, node: NodeId) -> Action {
         match self {
             Self::Crash => Action::Crash { node, keep: 0 },
             Self::Restart => Action::Restart(node),
@@ -363,12 +364,12 @@ impl Deed {
             Self::Clock { offset_us, rate_ppm } => Action::Clock { node, offset_us, rate_ppm },
             Self::StepClock { by_us } => Action::StepClock { node, by_us },
             Self::Processor { low_us, high_us } => Action::Processor { node, low_us, high_us },
-            Self::Cut { one_way } => Action::Cut { from: vec![node], to: Vec::new(), one_way },
+            Self::Partition { one_way } => Action::Partition { from: vec![node], to: Vec::new(), one_way },
         }
     }
 
-    /// The deed of an action that is about one node, if a zone can suffer it too.
-    pub fn of(action: &Action) -> Option<Self> {
+    /// Converts a single-node action, or returns `None` if it cannot be applied to a zone.
+    pub fn from_action(action: &Action) -> Option<Self> {
         Some(match *action {
             Action::Crash { keep: 0, .. } => Self::Crash,
             Action::Restart(_) => Self::Restart,
@@ -379,22 +380,22 @@ impl Deed {
             Action::Clock { offset_us, rate_ppm, .. } => Self::Clock { offset_us, rate_ppm },
             Action::StepClock { by_us, .. } => Self::StepClock { by_us },
             Action::Processor { low_us, high_us, .. } => Self::Processor { low_us, high_us },
-            Action::Cut { one_way, .. } => Self::Cut { one_way },
+            Action::Partition { one_way, .. } => Self::Partition { one_way },
             _ => return None,
         })
     }
 }
 
-/// Sorts actions by their pins; those of one pin keep their order.
-pub fn sort_by_pin(actions: &mut [Pinned]) {
-    sort_by_key(actions, |pinned| pinned.pin);
+/// Sorts actions by scheduled time. The sort is stable.
+pub fn sort_by_time(actions: &mut [ScheduledAction]) {
+    sort_by_key(actions, |scheduled| scheduled.time);
 }
 
-/// An action and its pin.
+/// An action and the time at which it is applied.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Pinned {
-    /// When.
-    pub pin: Pin,
-    /// What.
+pub struct ScheduledAction {
+    /// The scheduled time.
+    pub time: ActionTime,
+    /// The action to apply.
     pub action: Action,
 }

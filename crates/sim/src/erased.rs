@@ -1,7 +1,8 @@
-//! The thin skin between a typed machine and the erased world.
+//! Type erasure between protocol state machines and the simulator.
 //!
-//! Generics multiply by labs, so everything that can be said once is said on trait objects: a [`Payload`] is any
-//! plain value of a protocol, a [`Machine`] any node, a [`Factory`] any variant's way to make nodes.
+//! Generic code would be monomorphised once per lab, so the simulator works on trait objects instead: a
+//! [`Payload`] is any protocol value, a [`Machine`] is any node's state machine, and a [`Factory`] creates
+//! the nodes of any variant.
 
 use std::any::Any;
 use std::fmt::{self, Debug};
@@ -10,20 +11,21 @@ use std::marker::PhantomData;
 use std::ops::Range;
 use std::sync::Arc;
 
-use faultscope_protocol::{
-    Command, Door, Effect, Effects, Input, Message, NodeId, Note, Nothing, Outcome, Plain, Protocol, Reply,
-    Seat, Timer,
+use faultscope_core::{
+    Command, Effect, Effects, Environment, Input, Message, NodeConfig, NodeId, Note, Outcome, PlainData,
+    Protocol, Reply, Timer, Uninhabited,
 };
 use serde_json::Value;
 
-use crate::SeatPlan;
+use crate::NodeSpec;
 use crate::hash::{StableHasher, stable_hash};
 
-/// Any plain value of a protocol: a message, a command, a reply, a note, or a stable state.
+/// A type-erased protocol value: a message, command, reply, note or stable state.
 #[derive(Clone)]
-pub struct Payload(Arc<dyn Datum>);
+pub struct Payload(Arc<dyn ErasedValue>);
 
-// By name alone: the whole of every type's `Debug` would weigh more than the simulator.
+// Print only the name: linking every payload type's `Debug` impl would take more code than the simulator
+// itself.
 impl Debug for Payload {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_tuple("Payload").field(&self.name()).finish()
@@ -32,67 +34,67 @@ impl Debug for Payload {
 
 impl Payload {
     fn message<M: Message>(body: M) -> Self {
-        Self(Arc::new(Wrapped(body, PhantomData::<AsMessage>)))
+        Self(Arc::new(Tagged(body, PhantomData::<AsMessage>)))
     }
 
-    /// A command to a node.
+    /// Wraps a command.
     pub fn command<C: Command>(body: C) -> Self {
-        Self(Arc::new(Wrapped(body, PhantomData::<AsCommand>)))
+        Self(Arc::new(Tagged(body, PhantomData::<AsCommand>)))
     }
 
     fn reply<R: Reply>(body: R) -> Self {
-        Self(Arc::new(Wrapped(body, PhantomData::<AsReply>)))
+        Self(Arc::new(Tagged(body, PhantomData::<AsReply>)))
     }
 
     fn note<N: Note>(body: N) -> Self {
-        Self(Arc::new(Wrapped(body, PhantomData::<AsNote>)))
+        Self(Arc::new(Tagged(body, PhantomData::<AsNote>)))
     }
 
-    fn stable<S: Plain>(body: S) -> Self {
-        Self(Arc::new(Wrapped(body, PhantomData::<AsStable>)))
+    fn stable<S: PlainData>(body: S) -> Self {
+        Self(Arc::new(Tagged(body, PhantomData::<AsStable>)))
     }
 
-    /// The value itself, if it is a `T`.
+    /// Downcasts the value to `T`.
     pub fn get<T: 'static>(&self) -> Option<&T> {
         self.0.as_any().downcast_ref()
     }
 
-    /// The field's name of it.
+    /// Returns the protocol's name for this kind of value.
     pub fn name(&self) -> &'static str {
-        self.0.facts().name
+        self.0.metadata().name
     }
 
-    /// Whether it is a message that answers another.
+    /// Returns whether this is a response message.
     pub fn is_reply(&self) -> bool {
-        self.0.facts().is_reply
+        self.0.metadata().is_reply
     }
 
-    /// Whether it is a note of a decision.
+    /// Returns whether this is a note that records a decision.
     pub fn is_decision(&self) -> bool {
-        self.0.facts().is_decision
+        self.0.metadata().is_decision
     }
 
-    /// Whether it is a note that is no part of the run's fingerprint.
-    pub(crate) fn is_aside(&self) -> bool {
-        self.0.facts().is_aside
+    /// Returns whether this is a note that is excluded from the run's fingerprint.
+    pub(crate) fn skips_fingerprint(&self) -> bool {
+        self.0.metadata().skips_fingerprint
     }
 
-    /// The rules that a note followed; the first says most.
+    /// Returns the rules that a note cites, most relevant first.
     pub fn rules(&self) -> &'static [&'static str] {
-        self.0.facts().rules
+        self.0.metadata().rules
     }
 
-    /// How a command ended, if this is a reply.
+    /// Returns the command's outcome, if this is a reply.
     pub fn outcome(&self) -> Option<Outcome> {
-        self.0.facts().outcome
+        self.0.metadata().outcome
     }
 
-    /// The value as JSON, as its serializer writes it; null for a stable state.
+    /// Serialises the value to JSON. Stable state yields null.
     pub fn value(&self) -> Value {
         self.0.value()
     }
 
-    /// The fields alone: the value without the name of its variant around it.
+    /// Serialises the value's fields to JSON, without the enclosing variant name.
     pub fn fields(&self) -> Value {
         match self.value() {
             Value::Object(map) if map.len() == 1 => {
@@ -107,32 +109,32 @@ impl Payload {
         self.0.hash_into(hasher);
     }
 
-    /// The whole value, a stable state too, for hashes that rename nodes.
-    pub(crate) fn plain(&self) -> Value {
-        self.0.plain()
+    /// Serialises the value, even if it is stable state, for symmetry reduction.
+    pub(crate) fn symmetry_json(&self) -> Value {
+        self.0.symmetry_json()
     }
 }
 
 #[derive(Default)]
-struct Facts {
+struct Metadata {
     name: &'static str,
     is_reply: bool,
     is_decision: bool,
-    is_aside: bool,
+    skips_fingerprint: bool,
     rules: &'static [&'static str],
     outcome: Option<Outcome>,
 }
 
-trait Datum: Send + Sync {
+trait ErasedValue: Send + Sync {
     fn as_any(&self) -> &dyn Any;
-    fn facts(&self) -> Facts;
+    fn metadata(&self) -> Metadata;
     fn value(&self) -> Value;
-    fn plain(&self) -> Value;
+    fn symmetry_json(&self) -> Value;
     fn hash_into(&self, hasher: &mut StableHasher);
 }
 
-/// A value and the part it plays.
-struct Wrapped<T, K>(T, PhantomData<K>);
+/// A value tagged with its payload kind.
+struct Tagged<T, K>(T, PhantomData<K>);
 
 struct AsMessage;
 struct AsCommand;
@@ -140,94 +142,96 @@ struct AsReply;
 struct AsNote;
 struct AsStable;
 
-trait Part<T: Plain>: Send + Sync + 'static {
-    fn facts(value: &T) -> Facts;
+trait PayloadKind<T: PlainData>: Send + Sync + 'static {
+    fn metadata(value: &T) -> Metadata;
 
     fn value(value: &T) -> Value {
-        plain_value(value)
+        to_json(value)
     }
 }
 
-impl<T: Message> Part<T> for AsMessage {
-    fn facts(value: &T) -> Facts {
-        Facts { name: value.name(), is_reply: value.is_reply(), ..Facts::default() }
+impl<T: Message> PayloadKind<T> for AsMessage {
+    fn metadata(value: &T) -> Metadata {
+        Metadata { name: value.name(), is_reply: value.is_reply(), ..Metadata::default() }
     }
 }
 
-impl<T: Command> Part<T> for AsCommand {
-    fn facts(value: &T) -> Facts {
-        Facts { name: value.name(), ..Facts::default() }
+impl<T: Command> PayloadKind<T> for AsCommand {
+    fn metadata(value: &T) -> Metadata {
+        Metadata { name: value.name(), ..Metadata::default() }
     }
 }
 
-impl<T: Reply> Part<T> for AsReply {
-    fn facts(value: &T) -> Facts {
+impl<T: Reply> PayloadKind<T> for AsReply {
+    fn metadata(value: &T) -> Metadata {
         let outcome = value.outcome();
         let name = match outcome {
             Outcome::Ok => "ok",
             Outcome::Fail => "fail",
             Outcome::Info => "info",
         };
-        Facts { name, outcome: Some(outcome), ..Facts::default() }
+        Metadata { name, outcome: Some(outcome), ..Metadata::default() }
     }
 }
 
-impl<T: Note> Part<T> for AsNote {
-    fn facts(value: &T) -> Facts {
-        Facts {
+impl<T: Note> PayloadKind<T> for AsNote {
+    fn metadata(value: &T) -> Metadata {
+        Metadata {
             name: value.name(),
             rules: value.rules(),
             is_decision: value.is_decision(),
-            is_aside: value.is_aside(),
-            ..Facts::default()
+            skips_fingerprint: value.is_unhashed(),
+            ..Metadata::default()
         }
     }
 }
 
-impl<T: Plain> Part<T> for AsStable {
-    fn facts(_: &T) -> Facts {
-        Facts { name: "stable", ..Facts::default() }
+impl<T: PlainData> PayloadKind<T> for AsStable {
+    fn metadata(_: &T) -> Metadata {
+        Metadata { name: "stable", ..Metadata::default() }
     }
 
-    // A whole disk is shown by its lab, never as it is.
+    // Labs render stable state themselves; it is never shown raw.
     fn value(_: &T) -> Value {
         Value::Null
     }
 }
 
-impl<T: Plain, K: Part<T>> Datum for Wrapped<T, K> {
+impl<T: PlainData, K: PayloadKind<T>> ErasedValue for Tagged<T, K> {
     fn as_any(&self) -> &dyn Any {
         &self.0
     }
-    fn facts(&self) -> Facts {
-        K::facts(&self.0)
+    fn metadata(&self) -> Metadata {
+        K::metadata(&self.0)
     }
     fn value(&self) -> Value {
         K::value(&self.0)
     }
-    fn plain(&self) -> Value {
-        if RENAMES { plain_value(&self.0) } else { Value::Null }
+    fn symmetry_json(&self) -> Value {
+        if SYMMETRY_SUPPORTED { to_json(&self.0) } else { Value::Null }
     }
     fn hash_into(&self, hasher: &mut StableHasher) {
         self.0.hash(hasher);
     }
 }
 
-/// Whether nodes can be renamed here. In the browser they cannot: to write whole states as JSON would weigh too much.
-pub(crate) const RENAMES: bool = cfg!(not(target_arch = "wasm32"));
+/// Whether symmetry reduction is compiled in. It is omitted in the browser, where serialising whole states to
+/// JSON would add too much code.
+pub(crate) const SYMMETRY_SUPPORTED: bool = cfg!(not(target_arch = "wasm32"));
 
-/// A plain value as JSON. Plain values have no floats and string-like map keys, so this cannot fail.
-fn plain_value<T: Plain>(value: &T) -> Value {
+/// Serialises a plain value. This cannot fail, because plain values have no floats and only string-like map
+/// keys.
+fn to_json<T: PlainData>(value: &T) -> Value {
     match serde_json::to_value(value) {
         Ok(value) => value,
-        Err(error) => unreachable!("a plain value that JSON cannot hold: {error}"),
+        Err(error) => unreachable!("plain values should serialise to JSON: {error}"),
     }
 }
 
-/// The index under which the world keeps a timer of a node.
+/// The per-node index that identifies a timer.
 pub(crate) type TimerSlot = u16;
 
-/// An effect with its types erased.
+/// A type-erased effect.
 pub(crate) enum ErasedEffect {
     Send { to: NodeId, body: Payload },
     SetTimer { slot: TimerSlot, after_us: u64 },
@@ -237,40 +241,40 @@ pub(crate) enum ErasedEffect {
     Note(Payload),
 }
 
-/// An input with its types erased.
+/// A type-erased input.
 pub(crate) enum ErasedInput<'a> {
     Message { from: NodeId, body: &'a Payload },
     Timer(TimerSlot),
     Command { op: u64, body: &'a Payload },
 }
 
-/// Whether the time of the timer in a slot is over, although its running out was not handled yet.
-pub(crate) type IsOver<'a> = &'a dyn Fn(TimerSlot) -> bool;
+/// Reports whether the timer in a slot has expired but has not been handled yet.
+pub(crate) type IsOverdueFn<'a> = &'a dyn Fn(TimerSlot) -> bool;
 
-/// One node's machine of any type.
+/// A node's type-erased state machine.
 pub trait Machine: MachineCore {
-    /// The machine itself, if it is up and a `P`.
+    /// Returns the protocol state, or `None` if the node is down.
     fn state(&self) -> Option<&dyn Any>;
-    /// What the node is called to do, as the lab numbers its roles.
+    /// Returns the node's lab-defined role.
     fn role(&self) -> u8;
-    /// The knobs, of the protocol's `Setup` type.
-    fn setup(&self) -> &dyn Any;
+    /// Returns the protocol's `Params`.
+    fn params(&self) -> &dyn Any;
 }
 
-/// What only the world may do with a machine.
+/// The state machine operations that are reserved for the simulator.
 pub trait MachineCore: Send + Sync {
     #[doc(hidden)]
     fn clone_box(&self) -> Box<dyn Machine>;
     #[doc(hidden)]
     #[allow(private_interfaces)]
-    fn boot(&mut self, stable: Option<&Payload>, door: &mut dyn Door, out: &mut Vec<ErasedEffect>);
+    fn boot(&mut self, stable: Option<&Payload>, env: &mut dyn Environment, out: &mut Vec<ErasedEffect>);
     #[doc(hidden)]
     #[allow(private_interfaces)]
     fn handle(
         &mut self,
         input: ErasedInput<'_>,
-        is_over: IsOver<'_>,
-        door: &mut dyn Door,
+        is_slot_overdue: IsOverdueFn<'_>,
+        env: &mut dyn Environment,
         out: &mut Vec<ErasedEffect>,
     );
     #[doc(hidden)]
@@ -281,25 +285,25 @@ pub trait MachineCore: Send + Sync {
     fn timer_value(&self, slot: TimerSlot) -> Value;
     #[doc(hidden)]
     fn hash_state(&self, hasher: &mut StableHasher);
-    /// The state as JSON, and the timers' names, which have no order.
+    /// Serialises the state and the unordered set of timers for symmetry reduction.
     #[doc(hidden)]
-    fn plain(&self) -> (Value, Vec<Value>);
+    fn symmetry_json(&self) -> (Value, Vec<Value>);
     #[doc(hidden)]
-    fn bytes(&self) -> u32;
+    fn estimated_bytes(&self) -> u32;
 }
 
-struct Cell<P: Protocol> {
-    seat: Arc<Seat<P::Setup>>,
+struct TypedMachine<P: Protocol> {
+    node_config: Arc<NodeConfig<P::Params>>,
     state: Option<P>,
-    /// The timers that this node has ever named, by slot. A slot is free again when its timer is not set.
+    /// The node's timers, indexed by slot. A slot is reused once its timer is no longer set.
     timers: Vec<Option<P::Timer>>,
-    /// Where a machine lists its effects: always empty between steps, kept for its memory.
+    /// The effect buffer. It is empty between steps and kept to reuse its allocation.
     effects: Vec<Effect<P>>,
 }
 
-impl<P: Protocol> Cell<P> {
-    fn slot_of(&mut self, timer: P::Timer) -> TimerSlot {
-        if let Some(slot) = self.timers.iter().position(|held| held.as_ref() == Some(&timer)) {
+impl<P: Protocol> TypedMachine<P> {
+    fn find_or_allocate_slot(&mut self, timer: P::Timer) -> TimerSlot {
+        if let Some(slot) = self.timers.iter().position(|entry| entry.as_ref() == Some(&timer)) {
             return slot as TimerSlot;
         }
         let slot = self.timers.iter().position(Option::is_none).unwrap_or_else(|| {
@@ -310,7 +314,7 @@ impl<P: Protocol> Cell<P> {
         slot as TimerSlot
     }
 
-    fn erase(&mut self, out: &mut Vec<ErasedEffect>) {
+    fn drain_effects(&mut self, out: &mut Vec<ErasedEffect>) {
         if self.effects.is_empty() {
             return;
         }
@@ -319,10 +323,11 @@ impl<P: Protocol> Cell<P> {
             let erased = match effect {
                 Effect::Send { to, body } => ErasedEffect::Send { to, body: Payload::message(body) },
                 Effect::SetTimer { timer, after_us } => {
-                    ErasedEffect::SetTimer { slot: self.slot_of(timer), after_us }
+                    ErasedEffect::SetTimer { slot: self.find_or_allocate_slot(timer), after_us }
                 }
                 Effect::CancelTimer(timer) => {
-                    let Some(slot) = self.timers.iter().position(|held| held.as_ref() == Some(&timer)) else {
+                    let Some(slot) = self.timers.iter().position(|entry| entry.as_ref() == Some(&timer))
+                    else {
                         continue;
                     };
                     self.timers[slot] = None;
@@ -339,7 +344,7 @@ impl<P: Protocol> Cell<P> {
         self.effects = effects;
     }
 
-    fn typed(&mut self, input: ErasedInput<'_>) -> Option<Input<P>> {
+    fn downcast_input(&mut self, input: ErasedInput<'_>) -> Option<Input<P>> {
         Some(match input {
             ErasedInput::Message { from, body } => {
                 Input::Message { from, body: body.get::<P::Message>()?.clone() }
@@ -352,53 +357,53 @@ impl<P: Protocol> Cell<P> {
     }
 }
 
-impl<P: Protocol> Machine for Cell<P> {
+impl<P: Protocol> Machine for TypedMachine<P> {
     fn state(&self) -> Option<&dyn Any> {
         self.state.as_ref().map(|state| state as &dyn Any)
     }
     fn role(&self) -> u8 {
-        self.seat.role
+        self.node_config.role
     }
-    fn setup(&self) -> &dyn Any {
-        &*self.seat.setup
+    fn params(&self) -> &dyn Any {
+        &*self.node_config.params
     }
 }
 
 #[allow(private_interfaces)]
-impl<P: Protocol> MachineCore for Cell<P> {
+impl<P: Protocol> MachineCore for TypedMachine<P> {
     fn clone_box(&self) -> Box<dyn Machine> {
         Box::new(Self {
-            seat: self.seat.clone(),
+            node_config: self.node_config.clone(),
             state: self.state.clone(),
             timers: self.timers.clone(),
             effects: Vec::new(),
         })
     }
 
-    fn boot(&mut self, stable: Option<&Payload>, door: &mut dyn Door, out: &mut Vec<ErasedEffect>) {
+    fn boot(&mut self, stable: Option<&Payload>, env: &mut dyn Environment, out: &mut Vec<ErasedEffect>) {
         let stable = stable.and_then(|found| found.get::<P::Stable>()).cloned().unwrap_or_default();
-        self.state = Some(P::boot(stable, &mut Effects::new(&self.seat, door, &mut self.effects)));
-        self.erase(out);
+        self.state = Some(P::boot(stable, &mut Effects::new(&self.node_config, env, &mut self.effects)));
+        self.drain_effects(out);
     }
 
     fn handle(
         &mut self,
         input: ErasedInput<'_>,
-        is_over: IsOver<'_>,
-        door: &mut dyn Door,
+        is_slot_overdue: IsOverdueFn<'_>,
+        env: &mut dyn Environment,
         out: &mut Vec<ErasedEffect>,
     ) {
-        let Some(input) = self.typed(input) else { return };
+        let Some(input) = self.downcast_input(input) else { return };
         let timers = &self.timers;
         let is_overdue = |timer: &P::Timer| {
-            let slot = timers.iter().position(|held| held.as_ref() == Some(timer));
-            slot.is_some_and(|slot| is_over(slot as TimerSlot))
+            let slot = timers.iter().position(|entry| entry.as_ref() == Some(timer));
+            slot.is_some_and(|slot| is_slot_overdue(slot as TimerSlot))
         };
         if let Some(state) = &mut self.state {
-            let fx = Effects::new(&self.seat, door, &mut self.effects);
+            let fx = Effects::new(&self.node_config, env, &mut self.effects);
             state.handle(input, &mut fx.with_overdue(&is_overdue));
         }
-        self.erase(out);
+        self.drain_effects(out);
     }
 
     fn crash(&mut self) {
@@ -411,124 +416,142 @@ impl<P: Protocol> MachineCore for Cell<P> {
     }
 
     fn timer_value(&self, slot: TimerSlot) -> Value {
-        self.timers.get(usize::from(slot)).and_then(Option::as_ref).map_or(Value::Null, plain_value)
+        self.timers.get(usize::from(slot)).and_then(Option::as_ref).map_or(Value::Null, to_json)
     }
 
     fn hash_state(&self, hasher: &mut StableHasher) {
         self.state.hash(hasher);
-        // Slots depend on the way that led here: the timers are a set, and a sum has no order.
+        // Slot assignment depends on history, so hash the timers as a set by summing their hashes.
         let timers = self.timers.iter().flatten().map(stable_hash);
-        hasher.word(timers.fold(0, u64::wrapping_add));
+        hasher.write_word(timers.fold(0, u64::wrapping_add));
     }
 
-    fn plain(&self) -> (Value, Vec<Value>) {
-        if !RENAMES {
+    fn symmetry_json(&self) -> (Value, Vec<Value>) {
+        if !SYMMETRY_SUPPORTED {
             return (Value::Null, Vec::new());
         }
-        let state = self.state.as_ref().map_or(Value::Null, plain_value);
-        (state, self.timers.iter().flatten().map(plain_value).collect())
+        let state = self.state.as_ref().map_or(Value::Null, to_json);
+        (state, self.timers.iter().flatten().map(to_json).collect())
     }
 
-    fn bytes(&self) -> u32 {
-        // What lies behind pointers is not counted; on average it is about as much again.
+    fn estimated_bytes(&self) -> u32 {
+        // Heap data is not measured; on average it doubles the size.
         2 * (size_of::<Self>() + self.timers.capacity() * size_of::<Option<P::Timer>>()) as u32
     }
 }
 
-/// Why the words of a command were refused.
+/// An error from parsing a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum BadCommand {
-    /// No command has this name; the nearest known one, if any is near.
+pub enum ParseCommandError {
+    /// The command name is not recognised.
     Unknown {
-        /// The word that was given.
+        /// The unrecognised name.
         word: String,
-        /// The names that the lab knows.
+        /// The command names that the lab accepts.
         known: Vec<&'static str>,
     },
-    /// An argument is missing, is one too many, or is not of its kind.
+    /// An argument is missing, unexpected or invalid.
     Argument {
-        /// The argument's name, or the text that stood in its place.
+        /// The argument's name, or the offending token.
         word: String,
-        /// What was expected there, as a schema says it (`1..9`, `n1`…).
+        /// The expected form in schema notation, such as `1..9` or `n1`.
         expected: String,
     },
 }
 
-/// Makes a client's command from the knobs, the client, the number of the command (from 0), and chance.
-pub type MakeCommand<P> = fn(&<P as Protocol>::Setup, NodeId, u64, &mut dyn Door) -> <P as Protocol>::Command;
+/// Generates a workload command from the parameters, the client, the 0-based command number and a source of
+/// randomness.
+pub type MakeCommand<P> =
+    fn(&<P as Protocol>::Params, NodeId, u64, &mut dyn Environment) -> <P as Protocol>::Command;
 
-/// Client load: the simulator hands a client its next command when the last one was answered.
-pub struct Load<P: Protocol> {
-    /// When the first command comes, after the client booted, in microseconds (half open).
+/// A closed-loop workload: each client gets its next command after the previous one completes.
+pub struct ClientWorkload<P: Protocol> {
+    /// The delay from a client's boot to its first command, in microseconds.
     pub start_us: Range<u64>,
-    /// How long a client thinks between an answer and its next command, in microseconds (half open).
+    /// The think time between a reply and the next command, in microseconds.
     pub think_us: Range<u64>,
-    /// How many commands a client gives; `u64::MAX` for no end.
+    /// The number of commands per client; `u64::MAX` means unlimited.
     pub count: u64,
-    /// Makes its commands.
+    /// The command generator.
     pub make: MakeCommand<P>,
 }
 
-/// Makes the nodes of a run, and reads commands that are written in words.
+/// Creates the nodes of a run and parses or generates their commands.
 pub trait Factory: Send + Sync {
-    /// A node that has not booted yet.
-    fn create(&self, seat: &SeatPlan, servers: &Arc<[NodeId]>, clients: &Arc<[NodeId]>) -> Box<dyn Machine>;
-    /// A command from its words: its name, then its arguments.
+    /// Creates a state machine that has not booted yet.
+    fn create(
+        &self,
+        node_spec: &NodeSpec,
+        servers: &Arc<[NodeId]>,
+        clients: &Arc<[NodeId]>,
+    ) -> Box<dyn Machine>;
+    /// Parses a command from its name and arguments.
     ///
     /// # Errors
-    /// [`BadCommand`] says which word is wrong.
-    fn command(&self, words: &[&str]) -> Result<Payload, BadCommand>;
-    /// When a client's command comes, in microseconds after its boot or its last answer; none without load.
-    fn load_after_us(&self, number: u64) -> Option<Range<u64>>;
-    /// The `number`-th command of a client.
-    fn load_command(&self, client: NodeId, number: u64, door: &mut dyn Door) -> Option<Payload>;
+    /// Returns [`ParseCommandError`] with the offending token.
+    fn parse_command(&self, tokens: &[&str]) -> Result<Payload, ParseCommandError>;
+    /// Returns the delay before workload command `number`, in microseconds since boot or the previous reply,
+    /// or `None` if there is no such command.
+    fn workload_delay_us(&self, number: u64) -> Option<Range<u64>>;
+    /// Generates a client's workload command `number`.
+    fn workload_command(&self, client: NodeId, number: u64, env: &mut dyn Environment) -> Option<Payload>;
 }
 
-/// The factory for a machine of type `P`.
+/// The [`Factory`] for protocol `P`.
 pub struct TypedFactory<P: Protocol> {
-    /// The knobs.
-    pub setup: Arc<P::Setup>,
-    /// The client load, if any.
-    pub load: Option<Load<P>>,
-    /// Reads a command from its words.
-    pub command: fn(&[&str]) -> Result<P::Command, BadCommand>,
+    /// The protocol parameters.
+    pub params: Arc<P::Params>,
+    /// The client workload, if any.
+    pub workload: Option<ClientWorkload<P>>,
+    /// The command parser.
+    pub parse_command: fn(&[&str]) -> Result<P::Command, ParseCommandError>,
 }
 
-impl<P: Protocol<Command = Nothing>> TypedFactory<P> {
-    /// For a machine that takes no commands.
-    pub fn uncommanded(setup: P::Setup) -> Self {
-        let command = |words: &[&str]| {
-            let word = words.first().copied().unwrap_or_default().to_owned();
-            Err(BadCommand::Unknown { word, known: Vec::new() })
+impl<P: Protocol<Command = Uninhabited>> TypedFactory<P> {
+    /// Creates a factory for a protocol that accepts no commands.
+    pub fn without_commands(params: P::Params) -> Self {
+        let parse_command = |tokens: &[&str]| {
+            let word = tokens.first().copied().unwrap_or_default().to_owned();
+            Err(ParseCommandError::Unknown { word, known: Vec::new() })
         };
-        Self { setup: Arc::new(setup), load: None, command }
+        Self { params: Arc::new(params), workload: None, parse_command }
     }
 }
 
 impl<P: Protocol> Factory for TypedFactory<P> {
-    fn create(&self, seat: &SeatPlan, servers: &Arc<[NodeId]>, clients: &Arc<[NodeId]>) -> Box<dyn Machine> {
-        let seat = Seat {
-            id: seat.id,
-            role: seat.role,
+    fn create(
+        &self,
+        node_spec: &NodeSpec,
+        servers: &Arc<[NodeId]>,
+        clients: &Arc<[NodeId]>,
+    ) -> Box<dyn Machine> {
+        let node_spec = NodeConfig {
+            id: node_spec.id,
+            role: node_spec.role,
             servers: servers.clone(),
             clients: clients.clone(),
-            zone: seat.zone,
-            setup: self.setup.clone(),
+            zone: node_spec.zone,
+            params: self.params.clone(),
         };
-        Box::new(Cell::<P> { seat: Arc::new(seat), state: None, timers: Vec::new(), effects: Vec::new() })
+        Box::new(TypedMachine::<P> {
+            node_config: Arc::new(node_spec),
+            state: None,
+            timers: Vec::new(),
+            effects: Vec::new(),
+        })
     }
 
-    fn command(&self, words: &[&str]) -> Result<Payload, BadCommand> {
-        (self.command)(words).map(Payload::command)
+    fn parse_command(&self, tokens: &[&str]) -> Result<Payload, ParseCommandError> {
+        (self.parse_command)(tokens).map(Payload::command)
     }
 
-    fn load_after_us(&self, number: u64) -> Option<Range<u64>> {
-        let load = self.load.as_ref().filter(|load| number < load.count)?;
-        Some(if number == 0 { load.start_us.clone() } else { load.think_us.clone() })
+    fn workload_delay_us(&self, number: u64) -> Option<Range<u64>> {
+        let workload = self.workload.as_ref().filter(|workload| number < workload.count)?;
+        Some(if number == 0 { workload.start_us.clone() } else { workload.think_us.clone() })
     }
 
-    fn load_command(&self, client: NodeId, number: u64, door: &mut dyn Door) -> Option<Payload> {
-        let load = self.load.as_ref()?;
-        Some(Payload::command((load.make)(&self.setup, client, number, door)))
+    fn workload_command(&self, client: NodeId, number: u64, env: &mut dyn Environment) -> Option<Payload> {
+        let workload = self.workload.as_ref()?;
+        Some(Payload::command((workload.make)(&self.params, client, number, env)))
     }
 }

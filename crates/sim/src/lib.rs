@@ -1,45 +1,53 @@
-//! `sim` plays; it never decides, draws or names a protocol.
+//! A deterministic discrete-event simulator for distributed protocols.
 //!
-//! The world of a run: virtual time in integer microseconds, a network, disks, clocks, faults, and one node for
-//! each erased machine. A run is a [`Plan`] and a list of pinned [`Action`]s; everything else follows from them to
-//! the bit, on every platform: the trace, the verdicts, the fingerprint. Seeking is the nearest snapshot and a
-//! replay.
+//! It models virtual time (integer microseconds), a network, disks, clocks and faults, and hosts one
+//! type-erased state machine per node. A run is defined by a [`SimConfig`] and a list of scheduled
+//! [`Action`]s. These determine its trace, verdicts and fingerprint bit for bit on every platform. Seeking
+//! restores the nearest snapshot and replays from there.
 //!
-//! What this crate never does: it names no protocol, reads no clock, keeps no float in its state, iterates no
-//! hash map, and knows no language: errors and findings are values, and get their words in `labs`.
+//! To stay deterministic, the crate never reads the system clock, stores floats in its state or iterates over
+//! a hash map. It is independent of any protocol, renderer or language: errors and evidence are plain values
+//! that higher layers format.
 
 mod action;
+mod action_syntax;
 mod erased;
 mod hash;
 mod index;
-pub mod linear;
+pub mod linearizability;
 mod monitor;
 mod nemesis;
 mod network;
 mod node;
 mod run;
+mod run_spec;
+mod run_stats;
 mod search;
-mod tally;
-mod text;
-mod verbs;
 mod world;
 
-pub use action::{Action, Deed, First, MessageName, Pin, Pinned, sort_by_pin};
-pub use erased::{BadCommand, Factory, Load, Machine, MachineCore, MakeCommand, Payload, TypedFactory};
-pub use hash::{Draw, StableHasher, stable_hash};
+pub use action::{Action, ActionTime, InboxOrder, MessageId, NodeAction, ScheduledAction, sort_by_time};
+pub use erased::{
+    ClientWorkload, Factory, Machine, MachineCore, MakeCommand, ParseCommandError, Payload, TypedFactory,
+};
+pub use hash::{KeyedRandom, StableHasher, stable_hash};
 pub use index::{Entries, IndexEntry};
-pub use monitor::{Finding, Gist, Mode, Monitor, Property, Signal, Verdict, Watch};
+pub use monitor::{
+    Evidence, FnMonitor, Monitor, MonitorStatus, NodeDigestFn, Observation, Property, PropertyKind,
+};
 pub use nemesis::{FaultKind, Nemesis};
-pub use network::{Cut, Fate, Flight, Latency, LinkPlan, Links, LostFlight, NetworkPlan, Shape};
-pub use node::{ArmedTimer, ClockSkew, DiskPlan, Node, PendingWrite, Status};
-pub use run::{Moment, Plan, Run, SeatPlan};
+pub use network::{
+    DeliveryOutcome, DroppedMessage, InFlightMessage, Latency, LatencyDistribution, LinkConfig, Links,
+    NetworkConfig, NetworkPartition,
+};
+pub use node::{ArmedTimer, ClockSkew, DiskConfig, Node, PendingWrite, Status};
+pub use run::{NodeSpec, Run, SimConfig, SimState};
+pub use run_spec::{
+    MAX_ACTIONS, MAX_PANELS, MAX_POSITIONS, MAX_SETTINGS, MAX_SPEC_BYTES, MAX_TIME_US, NodePosition,
+    ParseError, ParseErrorKind, REVISION, RunSpec, is_panel_id,
+};
+pub use run_stats::{AvailabilityStats, LatencyHistogram, MessageStats, RunStats, WINDOW_US};
 pub use search::{
-    Asymmetry, Bounds, Classes, Counterexample, Disks, Goal, Judged, Judgement, Limit, Progress, Search,
-    Symmetry, classes,
+    Asymmetry, Bounds, Counterexample, DiskModel, Limit, Progress, Search, SearchResult, SearchVerdict,
+    StopCondition, Symmetry, SymmetryCounts, count_symmetry_classes,
 };
-pub use tally::{KindTally, Latencies, Service, Tally, WINDOW_US};
-pub use text::{
-    MAX_ACTIONS, MAX_PANELS, MAX_PLACED, MAX_SETTINGS, MAX_TEXT_BYTES, MAX_TIME_US, Placed, REVISION,
-    RunText, TextError, TextErrorKind, is_panel,
-};
-pub use world::{Kind, OpenCommand, Sent, Standing, Step, World};
+pub use world::{ActiveFault, PendingCommand, SentMessage, Step, StepKind, World};

@@ -1,208 +1,212 @@
-//! Properties, checked from outside the nodes after every step, and the verdicts on them.
+//! Monitors that check properties of the global state after every step.
 
 use std::hash::{Hash, Hasher};
 
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::erased::RENAMES;
+use crate::erased::SYMMETRY_SUPPORTED;
 use crate::hash::StableHasher;
 use crate::node::Node;
 use crate::world::{Step, World};
 
-/// When a property must hold.
+/// The temporal kind of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Mode {
-    /// After every step.
+pub enum PropertyKind {
+    /// An invariant, which must hold after every step.
     Always,
-    /// At the end, when faults have healed.
+    /// A liveness property, which must hold at the end, once faults have healed.
     Eventually,
-    /// At some step; seeing it is the point.
+    /// A reachability property, which should hold at some step.
     Sometimes,
 }
 
-/// The facts of a break or a sighting: names and values, which a lab's words put into a sentence.
-pub type Finding = Vec<(&'static str, String)>;
+/// Named values that describe a violation or an example. Labs substitute them into a message.
+pub type Evidence = Vec<(&'static str, String)>;
 
-/// What a monitor has to say of one step.
+/// A monitor's result for one step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Signal {
-    /// Nothing that concerns it happened.
-    Silent,
-    /// The premise of the property held, and so did the property.
+pub enum Observation {
+    /// The step is irrelevant to the property.
+    NotApplicable,
+    /// Both the property and its premise held.
     Held,
-    /// *Always*: it is broken. *Sometimes*: it is seen. *Eventually*: it is due (again).
-    Struck(Finding),
-    /// Judging went beyond its bound: so many states were looked at. Nothing will be said any more.
-    GaveUp(u32),
+    /// *Always*: the property is violated. *Sometimes*: an example was found. *Eventually*: an obligation is
+    /// pending.
+    Triggered(Evidence),
+    /// The check was abandoned after exploring this many states. The monitor is not called again.
+    LimitExceeded(u32),
 }
 
-/// Watches one property. A value: cloned into snapshots, and part of a search's state.
+/// Checks one property. Monitors are cloned into snapshots and are part of the search state.
 pub trait Monitor: Send + Sync {
-    /// Looks at the world after a step.
-    fn observe(&mut self, world: &World, step: &Step) -> Signal;
-    /// A copy of it.
+    /// Examines the world after a step.
+    fn observe(&mut self, world: &World, step: &Step) -> Observation;
+    /// Clones the monitor.
     fn clone_box(&self) -> Box<dyn Monitor>;
-    /// Takes its memory into a hash.
+    /// Hashes the monitor's state.
     fn hash_into(&self, hasher: &mut StableHasher);
-    /// All of its memory as JSON, each node by its name alone, so that nodes in it can be renamed; none where the
-    /// monitor cannot say. Then a search that judges the property uses no symmetry.
-    fn plain(&self) -> Option<Value> {
+    /// Serialises the monitor's entire state for symmetry reduction, with each node id as a standalone
+    /// string. Returning `None` disables symmetry reduction in searches that check this property.
+    fn symmetry_json(&self) -> Option<Value> {
         None
     }
 }
 
-/// A monitor made of a memory and a function.
-pub struct Watch<S> {
-    memory: S,
-    look: fn(&mut S, &World, &Step) -> Signal,
-    plain: Option<fn(&S) -> Value>,
+/// A monitor built from a state and an observation function.
+pub struct FnMonitor<S> {
+    state: S,
+    observe_fn: fn(&mut S, &World, &Step) -> Observation,
+    serializer: Option<fn(&S) -> Value>,
 }
 
-impl<S: Clone + Hash + Send + Sync + 'static> Watch<S> {
-    /// A monitor that starts with `memory`.
-    pub fn boxed(memory: S, look: fn(&mut S, &World, &Step) -> Signal) -> Box<dyn Monitor> {
-        Box::new(Self { memory, look, plain: None })
+impl<S: Clone + Hash + Send + Sync + 'static> FnMonitor<S> {
+    /// Creates a monitor with the given initial state.
+    pub fn boxed(state: S, observe_fn: fn(&mut S, &World, &Step) -> Observation) -> Box<dyn Monitor> {
+        Box::new(Self { state, observe_fn, serializer: None })
     }
 
-    /// A monitor that starts with `memory`, of which `plain` tells everything, each node by its name alone.
-    pub fn told(
-        memory: S,
-        look: fn(&mut S, &World, &Step) -> Signal,
-        plain: fn(&S) -> Value,
+    /// Creates a monitor that supports symmetry reduction. The serialiser must emit the entire state, with
+    /// each node id as a standalone string.
+    pub fn with_serializer(
+        state: S,
+        observe_fn: fn(&mut S, &World, &Step) -> Observation,
+        serializer: fn(&S) -> Value,
     ) -> Box<dyn Monitor> {
-        Box::new(Self { memory, look, plain: RENAMES.then_some(plain) })
+        Box::new(Self { state, observe_fn, serializer: SYMMETRY_SUPPORTED.then_some(serializer) })
     }
 }
 
-impl<S: Clone + Hash + Serialize + Send + Sync + 'static> Watch<S> {
-    /// A monitor that starts with `memory`, which its serializer tells whole, each node by its name alone.
-    pub fn plain(memory: S, look: fn(&mut S, &World, &Step) -> Signal) -> Box<dyn Monitor> {
-        Self::told(memory, look, |memory| match serde_json::to_value(memory) {
+impl<S: Clone + Hash + Serialize + Send + Sync + 'static> FnMonitor<S> {
+    /// Creates a monitor that supports symmetry reduction through its state's `Serialize` impl, which must
+    /// emit the entire state, with each node id as a standalone string.
+    pub fn serializable(state: S, observe_fn: fn(&mut S, &World, &Step) -> Observation) -> Box<dyn Monitor> {
+        Self::with_serializer(state, observe_fn, |state| match serde_json::to_value(state) {
             Ok(value) => value,
-            Err(error) => unreachable!("a memory that JSON cannot hold: {error}"),
+            Err(error) => unreachable!("monitor state should serialise to JSON: {error}"),
         })
     }
 }
 
-impl<S: Clone + Hash + Send + Sync + 'static> Monitor for Watch<S> {
-    fn observe(&mut self, world: &World, step: &Step) -> Signal {
-        (self.look)(&mut self.memory, world, step)
+impl<S: Clone + Hash + Send + Sync + 'static> Monitor for FnMonitor<S> {
+    fn observe(&mut self, world: &World, step: &Step) -> Observation {
+        (self.observe_fn)(&mut self.state, world, step)
     }
 
     fn clone_box(&self) -> Box<dyn Monitor> {
-        Box::new(Self { memory: self.memory.clone(), look: self.look, plain: self.plain })
+        Box::new(Self { state: self.state.clone(), observe_fn: self.observe_fn, serializer: self.serializer })
     }
 
     fn hash_into(&self, hasher: &mut StableHasher) {
-        self.memory.hash(hasher);
+        self.state.hash(hasher);
     }
 
-    fn plain(&self) -> Option<Value> {
-        Some(self.plain?(&self.memory))
+    fn symmetry_json(&self) -> Option<Value> {
+        Some(self.serializer?(&self.state))
     }
 }
 
-/// What a run says of a property so far.
+/// The status of a property so far in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict {
-    /// *Always*: not broken so far. *Sometimes*: not seen yet. *Eventually*: not met yet.
-    Open,
-    /// *Eventually*: met since this step.
-    Met {
-        /// The step.
+pub enum MonitorStatus {
+    /// *Always*: not violated. *Sometimes*: no example yet. *Eventually*: not satisfied yet.
+    Undecided,
+    /// *Eventually*: satisfied since this step.
+    Satisfied {
+        /// The step number.
         step: u64,
-        /// Its time.
+        /// The step's virtual time in microseconds.
         at_us: u64,
     },
-    /// *Always*: broken at this step. *Sometimes*: first seen at this step.
-    Struck {
-        /// The step.
+    /// *Always*: violated at this step. *Sometimes*: first observed at this step.
+    Triggered {
+        /// The step number.
         step: u64,
-        /// Its time.
+        /// The step's virtual time in microseconds.
         at_us: u64,
-        /// The facts.
-        finding: Finding,
+        /// The details of the violation or example.
+        evidence: Evidence,
     },
-    /// Nobody knows: judging went beyond its bound at this step.
-    GaveUp {
-        /// The step.
+    /// Inconclusive: the monitor exceeded its work limit at this step.
+    LimitExceeded {
+        /// The step number.
         step: u64,
-        /// Its time.
+        /// The step's virtual time in microseconds.
         at_us: u64,
-        /// How many states were looked at.
+        /// The number of states explored.
         states: u32,
     },
 }
 
-impl Verdict {
-    /// The step that it is about, and its time; none while it is open.
-    pub const fn place(&self) -> Option<(u64, u64)> {
+impl MonitorStatus {
+    /// Returns the step number and time at which the status was reached, or `None` while it is undecided.
+    pub const fn step_and_time(&self) -> Option<(u64, u64)> {
         match self {
-            Self::Open => None,
-            Self::Met { step, at_us }
-            | Self::Struck { step, at_us, .. }
-            | Self::GaveUp { step, at_us, .. } => Some((*step, *at_us)),
+            Self::Undecided => None,
+            Self::Satisfied { step, at_us }
+            | Self::Triggered { step, at_us, .. }
+            | Self::LimitExceeded { step, at_us, .. } => Some((*step, *at_us)),
         }
     }
 }
 
-/// A digest of all that some properties read of one server, by [`crate::stable_hash`]. Most steps change nothing of that: a
-/// heartbeat comes, a timer is set anew.
-pub type Gist = fn(&Node) -> u64;
+/// Computes the [`crate::stable_hash`] of the server state that properties read. Most steps, such as
+/// heartbeats and timer resets, leave it unchanged.
+pub type NodeDigestFn = fn(&Node) -> u64;
 
-/// One witness for all properties of a run that have a [`Gist`]: the digest of each server after its latest step, by number.
+/// Skips properties that have a [`NodeDigestFn`] on steps that leave the digest unchanged. Holds each
+/// server's latest digest, indexed by server number.
 #[derive(Clone, Default)]
-pub(crate) struct Witness(Vec<Option<u64>>);
+pub(crate) struct ChangeFilter(Vec<Option<u64>>);
 
-impl Witness {
-    /// Shows a step to each property that it may concern. Returns whether one broke.
-    pub(crate) fn tell(&mut self, properties: &mut [Property], world: &World, step: &Step) -> bool {
-        let (mut is_news, mut has_broken) = (None, false);
+impl ChangeFilter {
+    /// Passes a step to each property that it may affect. Returns whether an invariant was violated.
+    pub(crate) fn dispatch(&mut self, properties: &mut [Property], world: &World, step: &Step) -> bool {
+        let (mut has_changed, mut has_violation) = (None, false);
         for property in properties {
-            if property
-                .gist
-                .is_none_or(|gist| *is_news.get_or_insert_with(|| self.is_news(gist, world, step)))
-            {
-                has_broken |= property.observe(world, step);
+            if property.digest_fn.is_none_or(|digest_fn| {
+                *has_changed.get_or_insert_with(|| self.digest_changed(digest_fn, world, step))
+            }) {
+                has_violation |= property.observe(world, step);
             }
         }
-        has_broken
+        has_violation
     }
 
-    fn is_news(&mut self, gist: Gist, world: &World, step: &Step) -> bool {
+    fn digest_changed(&mut self, digest_fn: NodeDigestFn, world: &World, step: &Step) -> bool {
         if step.action.is_some() {
-            // It may have changed any server.
+            // An action may have changed any server.
             self.0.clear();
             return true;
         }
         let Some(node) = step.node.filter(|id| !id.is_client()).and_then(|id| world.node(id)) else {
             return false;
         };
-        let place = usize::from(node.id.number()) - 1;
-        if place >= self.0.len() {
-            self.0.resize(place + 1, None);
+        let index = usize::from(node.id.number()) - 1;
+        if index >= self.0.len() {
+            self.0.resize(index + 1, None);
         }
-        let digest = gist(node);
-        self.0[place].replace(digest) != Some(digest)
+        let digest = digest_fn(node);
+        self.0[index].replace(digest) != Some(digest)
     }
 }
 
-/// One property of a run: its monitor, and the verdict so far.
+/// A property of a run, with its monitor and current status.
 pub struct Property {
-    /// The id under which the lab words it.
+    /// The id under which the lab defines the property's strings.
     pub id: &'static str,
-    /// When it must hold.
-    pub mode: Mode,
-    /// What the run says of it so far.
-    pub verdict: Verdict,
-    /// How often its premise held, so that nothing is safe by doing nothing.
-    pub premises: u64,
-    /// *Eventually*: whether it has been due. Some are from the start, others once somebody asks for it.
-    pub was_due: bool,
-    /// Where there is one, a run shows the monitor only actions, and steps that change this of their server. All properties
-    /// of a run that have one have the same. It changes no verdict; premises are counted in these steps alone.
-    pub gist: Option<Gist>,
+    /// The temporal kind.
+    pub kind: PropertyKind,
+    /// The status so far.
+    pub status: MonitorStatus,
+    /// The number of steps in which the premise held, used to detect vacuous passes.
+    pub premise_count: u64,
+    /// *Eventually*: whether an obligation has ever been pending, either from the start or after a request.
+    pub had_obligation: bool,
+    /// If set, the monitor sees only actions and steps that change their server's digest. All properties of a
+    /// run that set it must use the same function. Verdicts are unaffected, but premises are counted only in
+    /// those steps.
+    pub digest_fn: Option<NodeDigestFn>,
     monitor: Box<dyn Monitor>,
 }
 
@@ -210,95 +214,106 @@ impl Clone for Property {
     fn clone(&self) -> Self {
         Self {
             id: self.id,
-            mode: self.mode,
-            verdict: self.verdict.clone(),
-            premises: self.premises,
-            was_due: self.was_due,
-            gist: self.gist,
+            kind: self.kind,
+            status: self.status.clone(),
+            premise_count: self.premise_count,
+            had_obligation: self.had_obligation,
+            digest_fn: self.digest_fn,
             monitor: self.monitor.clone_box(),
         }
     }
 }
 
 impl Property {
-    /// A property at the start of a run.
-    pub fn new(id: &'static str, mode: Mode, monitor: Box<dyn Monitor>) -> Self {
-        Self { id, mode, verdict: Verdict::Open, premises: 0, was_due: true, gist: None, monitor }
+    /// Creates a property in its initial state.
+    pub fn new(id: &'static str, kind: PropertyKind, monitor: Box<dyn Monitor>) -> Self {
+        Self {
+            id,
+            kind,
+            status: MonitorStatus::Undecided,
+            premise_count: 0,
+            had_obligation: true,
+            digest_fn: None,
+            monitor,
+        }
     }
 
-    /// The same, where it reads no more of a server than this gist.
+    /// Declares that the property reads only the server state covered by the digest.
     #[must_use]
-    pub fn of_gist(self, gist: Gist) -> Self {
-        Self { gist: Some(gist), ..self }
+    pub fn with_digest(self, digest_fn: NodeDigestFn) -> Self {
+        Self { digest_fn: Some(digest_fn), ..self }
     }
 
-    /// An *eventually* property of which nothing is due before somebody asks for it.
-    pub fn once_asked(id: &'static str, monitor: Box<dyn Monitor>) -> Self {
-        Self { was_due: false, ..Self::new(id, Mode::Eventually, monitor) }
+    /// Creates an *eventually* property that has no obligation until a request is made.
+    pub fn eventually_on_request(id: &'static str, monitor: Box<dyn Monitor>) -> Self {
+        Self { had_obligation: false, ..Self::new(id, PropertyKind::Eventually, monitor) }
     }
 
-    /// Looks at the world after a step. A break, once found, stands.
+    /// Updates the status after a step and returns whether the step violated the invariant. Violations are
+    /// final.
     pub(crate) fn observe(&mut self, world: &World, step: &Step) -> bool {
-        let is_final = match self.verdict {
-            Verdict::Open => false,
-            Verdict::GaveUp { .. } => true,
-            Verdict::Met { .. } | Verdict::Struck { .. } => self.mode != Mode::Eventually,
+        let is_final = match self.status {
+            MonitorStatus::Undecided => false,
+            MonitorStatus::LimitExceeded { .. } => true,
+            MonitorStatus::Satisfied { .. } | MonitorStatus::Triggered { .. } => {
+                self.kind != PropertyKind::Eventually
+            }
         };
         if is_final {
             return false;
         }
         match self.monitor.observe(world, step) {
-            Signal::Silent => false,
-            Signal::GaveUp(states) => {
-                self.verdict = Verdict::GaveUp { step: step.number, at_us: step.at_us, states };
+            Observation::NotApplicable => false,
+            Observation::LimitExceeded(states) => {
+                self.status = MonitorStatus::LimitExceeded { step: step.number, at_us: step.at_us, states };
                 false
             }
-            Signal::Held => {
-                self.premises += 1;
-                if self.mode == Mode::Eventually && matches!(self.verdict, Verdict::Open) {
-                    self.verdict = Verdict::Met { step: step.number, at_us: step.at_us };
+            Observation::Held => {
+                self.premise_count += 1;
+                if self.kind == PropertyKind::Eventually && matches!(self.status, MonitorStatus::Undecided) {
+                    self.status = MonitorStatus::Satisfied { step: step.number, at_us: step.at_us };
                 }
                 false
             }
-            Signal::Struck(finding) => self.strike(finding, step),
+            Observation::Triggered(evidence) => self.trigger(evidence, step),
         }
     }
 
     #[cold]
-    fn strike(&mut self, finding: Finding, step: &Step) -> bool {
-        if self.mode == Mode::Eventually {
-            self.verdict = Verdict::Open;
-            self.was_due = true;
+    fn trigger(&mut self, evidence: Evidence, step: &Step) -> bool {
+        if self.kind == PropertyKind::Eventually {
+            self.status = MonitorStatus::Undecided;
+            self.had_obligation = true;
             return false;
         }
-        self.premises += 1;
-        self.verdict = Verdict::Struck { step: step.number, at_us: step.at_us, finding };
-        self.mode == Mode::Always
+        self.premise_count += 1;
+        self.status = MonitorStatus::Triggered { step: step.number, at_us: step.at_us, evidence };
+        self.kind == PropertyKind::Always
     }
 
-    /// Whether an *always* property is broken.
-    pub fn is_broken(&self) -> bool {
-        self.mode == Mode::Always && matches!(self.verdict, Verdict::Struck { .. })
+    /// Returns whether this is an *always* property that has been violated.
+    pub fn is_violated(&self) -> bool {
+        self.kind == PropertyKind::Always && matches!(self.status, MonitorStatus::Triggered { .. })
     }
 
-    /// Whether judging it went beyond its bound.
-    pub fn is_given_up(&self) -> bool {
-        matches!(self.verdict, Verdict::GaveUp { .. })
+    /// Returns whether the monitor exceeded its work limit.
+    pub fn is_limit_exceeded(&self) -> bool {
+        matches!(self.status, MonitorStatus::LimitExceeded { .. })
     }
 
-    /// Takes the monitor's memory and the verdict into a hash.
+    /// Hashes the monitor's state and the status.
     pub fn hash_into(&self, hasher: &mut StableHasher) {
-        hasher.write_u8(self.end());
+        hasher.write_u8(self.status_bits());
         self.monitor.hash_into(hasher);
     }
 
-    /// What of the verdict tells two states of a search apart.
-    pub(crate) fn end(&self) -> u8 {
-        u8::from(self.is_broken()) | u8::from(self.is_given_up()) << 1
+    /// Returns the bits of the status that distinguish search states.
+    pub(crate) fn status_bits(&self) -> u8 {
+        u8::from(self.is_violated()) | u8::from(self.is_limit_exceeded()) << 1
     }
 
-    /// The monitor's memory as JSON, where it can say.
-    pub(crate) fn plain(&self) -> Option<Value> {
-        self.monitor.plain()
+    /// Serialises the monitor's state for symmetry reduction, if supported.
+    pub(crate) fn symmetry_json(&self) -> Option<Value> {
+        self.monitor.symmetry_json()
     }
 }

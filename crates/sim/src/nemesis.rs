@@ -1,53 +1,53 @@
-//! Random faults, drawn from a seed: one nemesis for all labs.
+//! Seeded random fault injection, shared by all labs.
 
 use std::ops::Range;
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
 
-use crate::action::{Action, Deed, First, Pin, Pinned, sort_by_pin};
-use crate::hash::Draw;
-use crate::network::{Latency, Links, Shape};
-use crate::run::Plan;
+use crate::action::{Action, ActionTime, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
+use crate::hash::KeyedRandom;
+use crate::network::{Latency, LatencyDistribution, Links};
+use crate::run::SimConfig;
 
-/// A kind of fault that the nemesis may draw.
+/// A kind of fault that the nemesis can inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum FaultKind {
-    /// Crash a server, restart it later; its unfinished writes are kept or lost by draw.
+    /// Crashes a server and restarts it later. A random prefix of its pending writes survives.
     Crash,
-    /// Crash a client, restart it later.
+    /// Crashes a client and restarts it later.
     CrashClient,
-    /// Pause a node, let it go on later.
+    /// Pauses a node and resumes it later.
     Pause,
-    /// Cut the nodes into two groups, heal later.
-    Cut,
-    /// Cut one direction between two groups, heal later.
-    CutOneWay,
-    /// Lose messages on all links for a while.
+    /// Partitions the nodes into two groups and heals the partition later.
+    Partition,
+    /// Blocks one direction between two groups and heals it later.
+    OneWayPartition,
+    /// Temporarily drops messages on all links.
     Loss,
-    /// Let messages arrive twice on all links for a while.
+    /// Temporarily duplicates messages on all links.
     Duplication,
-    /// Slow links down, unevenly, for a while, so that messages overtake each other.
+    /// Temporarily raises latency and jitter, so that messages overtake each other.
     Latency,
-    /// Slow one disk down for a while.
+    /// Temporarily slows down one disk.
     SlowDisk,
-    /// Let messages fall behind on all links for a while, so that later ones overtake them.
+    /// Temporarily reorders messages on all links.
     Reordering,
-    /// Let every input of a server take time for a while.
+    /// Temporarily adds processing time to each input of a server.
     SlowProcessor,
-    /// Set a node's clock wrong for a while.
+    /// Temporarily skews a node's clock.
     Clock,
-    /// Crash a server and lose its disk; restart it later with nothing.
+    /// Crashes a server and restarts it later with an empty disk.
     LostDisk,
 }
 
 impl FaultKind {
-    /// Every kind.
+    /// All fault kinds.
     pub const ALL: [Self; 13] = [
         Self::Crash,
         Self::CrashClient,
         Self::Pause,
-        Self::Cut,
-        Self::CutOneWay,
+        Self::Partition,
+        Self::OneWayPartition,
         Self::Loss,
         Self::Duplication,
         Self::Latency,
@@ -63,8 +63,8 @@ impl FaultKind {
         Self::Crash,
         Self::CrashClient,
         Self::Pause,
-        Self::Cut,
-        Self::CutOneWay,
+        Self::Partition,
+        Self::OneWayPartition,
         Self::Loss,
         Self::Duplication,
         Self::Latency,
@@ -74,7 +74,7 @@ impl FaultKind {
         Self::Clock,
     ];
 
-    /// The same where no client crashes, or there is none.
+    /// The crash-recovery model without client crashes.
     pub const WITHOUT_CLIENTS: [Self; 11] = {
         let [crash, mut kinds @ ..] = Self::CRASH_RECOVERY;
         kinds[0] = crash;
@@ -82,60 +82,62 @@ impl FaultKind {
     };
 }
 
-/// How to draw faults.
+/// The configuration of a random fault schedule.
 #[derive(Clone, Debug)]
 pub struct Nemesis {
-    /// The seed of the faults.
+    /// The seed of the schedule.
     pub seed: u64,
-    /// The kinds to draw from; no faults where it is empty.
+    /// The kinds to choose from. If empty, no faults are generated.
     pub kinds: Vec<FaultKind>,
-    /// When faults may begin (half open), in microseconds.
+    /// The interval in which faults may start, in microseconds.
     pub window_us: Range<u64>,
-    /// Time between the beginnings of two faults, in microseconds (half open).
+    /// The time between the starts of consecutive faults, in microseconds.
     pub gap_us: Range<u64>,
-    /// How long a fault lasts, in microseconds (half open).
-    pub length_us: Range<u64>,
-    /// The longest that any node waits for anything (a timeout, a lease, a session), in microseconds: now and then a pause
-    /// lasts longer, and a message comes later. 0 where no fault is to be drawn for that.
-    pub wait_us: u64,
-    /// How many servers may be down at once.
-    pub most_down: usize,
-    /// How many faults there may be.
-    pub budget: u32,
-    /// Whether each fault is undone in the end; otherwise those that outlast the window stand.
+    /// The duration of a fault, in microseconds.
+    pub duration_us: Range<u64>,
+    /// The protocol's longest timeout, lease or session, in microseconds. Some pauses and message delays are
+    /// made to exceed it; 0 disables those.
+    pub max_timeout_us: u64,
+    /// The maximum number of servers down at once.
+    pub max_down: usize,
+    /// The maximum number of faults.
+    pub max_faults: u32,
+    /// Whether every fault is eventually repaired. If not, faults that outlast the window stay active.
     pub heals: bool,
 }
 
-/// How long a fault may last as drawn, and the shortest time between two, in microseconds (half open).
-const LENGTH_US: Range<u64> = 20_000..600_000;
-const GAP_US: Range<u64> = 20_000..400_000;
-/// One in so many pauses and slow spells outlasts every wait; the others stay short, so that there is work to disturb.
-const ONE_OUTLASTS: usize = 3;
-/// How many times the longest wait such a fault lasts at the most: waits may follow one another, as grace does a session.
-const WAITS_MAX: u64 = 3;
+/// The default duration of a fault, in microseconds.
+const DEFAULT_DURATION_US: Range<u64> = 20_000..600_000;
+const DEFAULT_GAP_US: Range<u64> = 20_000..400_000;
+/// One in this many pauses and latency faults outlasts every timeout. The rest stay short, so that there is
+/// progress to disrupt.
+const LONG_FAULT_ONE_IN: usize = 3;
+/// The maximum length of a long fault, as a multiple of the longest timeout. Timeouts can chain, as a grace
+/// period follows a session.
+const MAX_TIMEOUT_MULTIPLE: u64 = 3;
 
 impl Nemesis {
-    /// Faults of these kinds, about five a second, none before `window_us` and each undone in the end.
-    pub const fn new(seed: u64, kinds: Vec<FaultKind>, window_us: Range<u64>, most_down: usize) -> Self {
+    /// Creates a nemesis that starts about five faults per second within `window_us` and repairs them all.
+    pub const fn new(seed: u64, kinds: Vec<FaultKind>, window_us: Range<u64>, max_down: usize) -> Self {
         Self {
             seed,
             kinds,
             window_us,
-            gap_us: GAP_US,
-            length_us: LENGTH_US,
-            wait_us: 0,
-            most_down,
-            budget: u32::MAX,
+            gap_us: DEFAULT_GAP_US,
+            duration_us: DEFAULT_DURATION_US,
+            max_timeout_us: 0,
+            max_down,
+            max_faults: u32::MAX,
             heals: true,
         }
     }
 
-    /// The same where no node waits longer than this for anything, in microseconds.
-    pub fn with_wait(self, wait_us: u64) -> Self {
-        Self { wait_us, ..self }
+    /// Sets the protocol's longest timeout, in microseconds.
+    pub fn with_max_timeout(self, max_timeout_us: u64) -> Self {
+        Self { max_timeout_us, ..self }
     }
 
-    /// The same with so many faults in a thousand seconds, on average.
+    /// Sets the mean number of faults per 1,000 seconds.
     pub fn with_rate(mut self, per_thousand_s: u32) -> Self {
         let mean_us = 1_000_000_000 / u64::from(per_thousand_s.max(1));
         self.gap_us = mean_us / 10..mean_us * 19 / 10 + 1;
@@ -143,308 +145,334 @@ impl Nemesis {
     }
 }
 
-struct Drawing<'a> {
+struct FaultGenerator<'a> {
     nemesis: &'a Nemesis,
-    plan: &'a Plan,
-    count: u64,
-    actions: Vec<Pinned>,
-    /// How many faults were drawn.
-    faults: u32,
-    /// Until when each kind of fault on each node (or on the whole network) lasts.
-    busy: Vec<(FaultKind, Option<NodeId>, u64)>,
+    config: &'a SimConfig,
+    random_counter: u64,
+    actions: Vec<ScheduledAction>,
+    fault_count: u32,
+    /// The kind, target (`None` for the whole network) and end time of each generated fault.
+    reservations: Vec<(FaultKind, Option<NodeId>, u64)>,
 }
 
 impl Nemesis {
-    /// The faults for a run of `plan`, in order of time.
-    pub fn actions(&self, plan: &Plan) -> Vec<Pinned> {
-        let mut drawing =
-            Drawing { nemesis: self, plan, count: 0, actions: Vec::new(), faults: 0, busy: Vec::new() };
-        let mut at_us = self.window_us.start + drawing.number(&self.gap_us);
-        while !self.kinds.is_empty() && at_us < self.window_us.end && drawing.faults < self.budget {
-            let kind = self.kinds[drawing.below(self.kinds.len())];
-            drawing.add(kind, at_us);
-            at_us += drawing.number(&self.gap_us).max(1);
+    /// Generates the faults and repairs for a run, sorted by time.
+    pub fn actions(&self, config: &SimConfig) -> Vec<ScheduledAction> {
+        let mut generator = FaultGenerator {
+            nemesis: self,
+            config,
+            random_counter: 0,
+            actions: Vec::new(),
+            fault_count: 0,
+            reservations: Vec::new(),
+        };
+        let mut at_us = self.window_us.start + generator.in_range(&self.gap_us);
+        while !self.kinds.is_empty() && at_us < self.window_us.end && generator.fault_count < self.max_faults
+        {
+            let kind = self.kinds[generator.below(self.kinds.len())];
+            generator.add_fault(kind, at_us);
+            at_us += generator.in_range(&self.gap_us).max(1);
         }
-        sort_by_pin(&mut drawing.actions);
-        drawing.actions
+        sort_by_time(&mut generator.actions);
+        generator.actions
     }
 }
 
-impl Drawing<'_> {
-    fn draw(&mut self) -> Draw {
-        self.count += 1;
-        Draw::new(self.nemesis.seed, "nemesis", 0, self.count)
+impl FaultGenerator<'_> {
+    fn next_random(&mut self) -> KeyedRandom {
+        self.random_counter += 1;
+        KeyedRandom::new(self.nemesis.seed, "nemesis", 0, self.random_counter)
     }
 
-    fn number(&mut self, range: &Range<u64>) -> u64 {
-        self.draw().in_range(range)
+    fn in_range(&mut self, range: &Range<u64>) -> u64 {
+        self.next_random().in_range(range)
     }
 
     fn below(&mut self, count: usize) -> usize {
-        self.draw().below(count as u32) as usize
+        self.next_random().below(count as u32) as usize
     }
 
-    fn one_of(&mut self, nodes: &[NodeId]) -> Option<NodeId> {
-        let place = self.below(nodes.len());
-        nodes.get(place).copied()
+    fn choose_node(&mut self, nodes: &[NodeId]) -> Option<NodeId> {
+        let index = self.below(nodes.len());
+        nodes.get(index).copied()
     }
 
-    /// A fault, and what undoes it at its end.
-    fn strike(&mut self, at_us: u64, fault: Action, end_us: u64, cure: Action) {
+    /// Schedules a fault and its repair.
+    fn schedule_fault(&mut self, at_us: u64, fault: Action, end_us: u64, repair: Action) {
         self.push(at_us, fault);
         if self.nemesis.heals || end_us < self.nemesis.window_us.end {
-            self.push(end_us, cure);
+            self.push(end_us, repair);
         }
     }
 
     fn push(&mut self, at_us: u64, action: Action) {
-        self.actions.push(Pinned { pin: Pin { at_us, after_steps: 0 }, action });
+        self.actions.push(ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action });
     }
 
-    /// Takes a kind of fault on a node, if it is free until then.
-    fn take(&mut self, kind: FaultKind, node: Option<NodeId>, at_us: u64, end_us: u64) -> bool {
-        let is_taken =
+    /// Reserves a fault kind on a target until `end_us`. Returns `false` if such a fault is already active.
+    fn try_reserve(&mut self, kind: FaultKind, node: Option<NodeId>, at_us: u64, end_us: u64) -> bool {
+        let is_reserved =
             |&(k, n, until): &(FaultKind, Option<NodeId>, u64)| k == kind && n == node && until >= at_us;
-        if self.busy.iter().any(is_taken) {
+        if self.reservations.iter().any(is_reserved) {
             return false;
         }
-        self.busy.push((kind, node, end_us));
-        self.faults += 1;
+        self.reservations.push((kind, node, end_us));
+        self.fault_count += 1;
         true
     }
 
-    fn down_at(&self, at_us: u64) -> usize {
-        self.busy.iter().filter(|&&(kind, _, until)| kind == FaultKind::Crash && until >= at_us).count()
+    fn servers_down_at(&self, at_us: u64) -> usize {
+        self.reservations
+            .iter()
+            .filter(|&&(kind, _, until)| kind == FaultKind::Crash && until >= at_us)
+            .count()
     }
 
-    fn add(&mut self, kind: FaultKind, at_us: u64) {
-        let end_us = at_us + self.number(&self.nemesis.length_us.clone()).max(1);
+    fn add_fault(&mut self, kind: FaultKind, at_us: u64) {
+        let end_us = at_us + self.in_range(&self.nemesis.duration_us.clone()).max(1);
         match kind {
             FaultKind::Crash => self.crash_server(at_us, end_us),
             FaultKind::CrashClient => {
-                let clients = self.plan.clients.clone();
-                let victim = self.one_of(&clients);
+                let clients = self.config.clients.clone();
+                let victim = self.choose_node(&clients);
                 self.crash(kind, victim, at_us, end_us);
             }
             FaultKind::LostDisk => self.lose_disk(at_us, end_us),
             FaultKind::Pause => {
-                let end_us = self.outlasting(at_us).map_or(end_us, |long_us| at_us + long_us);
+                let end_us = self.maybe_long_duration_us(at_us).map_or(end_us, |long_us| at_us + long_us);
                 self.pause(at_us, end_us);
             }
-            FaultKind::Cut | FaultKind::CutOneWay => self.cut(kind, at_us, end_us),
+            FaultKind::Partition | FaultKind::OneWayPartition => self.partition(kind, at_us, end_us),
             FaultKind::Loss | FaultKind::Duplication | FaultKind::Reordering => {
-                self.spoil_links(kind, at_us, end_us);
+                self.degrade_links(kind, at_us, end_us);
             }
-            FaultKind::Latency => match self.outlasting(end_us) {
-                Some(late_us) => self.delay_link(at_us, end_us, late_us),
+            FaultKind::Latency => match self.maybe_long_duration_us(end_us) {
+                Some(delay_us) => self.delay_link(at_us, end_us, delay_us),
                 None => self.slow_links(at_us, end_us),
             },
             FaultKind::SlowDisk => self.slow_disk(at_us, end_us),
             FaultKind::SlowProcessor => self.slow_processor(at_us, end_us),
-            FaultKind::Clock => self.skew(at_us, end_us),
+            FaultKind::Clock => self.skew_clock(at_us, end_us),
         }
     }
 
-    /// How long something must last from `from_us` on to outlast every wait of a node, in microseconds: now and then, where
-    /// the run leaves time for it before all is healed.
-    fn outlasting(&mut self, from_us: u64) -> Option<u64> {
-        let Nemesis { wait_us, ref window_us, ref length_us, .. } = *self.nemesis;
-        let healed_us = window_us.end.saturating_add(length_us.end);
-        let most_us = healed_us.saturating_sub(from_us).min(wait_us.saturating_mul(WAITS_MAX));
-        if wait_us == 0 || most_us <= wait_us || self.below(ONE_OUTLASTS) > 0 {
+    /// Occasionally returns a duration in microseconds that exceeds every timeout, provided that it fits
+    /// between `from_us` and the final repair.
+    fn maybe_long_duration_us(&mut self, from_us: u64) -> Option<u64> {
+        let Nemesis { max_timeout_us, ref window_us, ref duration_us, .. } = *self.nemesis;
+        let healed_us = window_us.end.saturating_add(duration_us.end);
+        let max_us =
+            healed_us.saturating_sub(from_us).min(max_timeout_us.saturating_mul(MAX_TIMEOUT_MULTIPLE));
+        if max_timeout_us == 0 || max_us <= max_timeout_us || self.below(LONG_FAULT_ONE_IN) > 0 {
             return None;
         }
-        Some(self.number(&(wait_us + 1..most_us + 1)))
+        Some(self.in_range(&(max_timeout_us + 1..max_us + 1)))
     }
 
-    /// What a node takes first of all that waits at its door: as its program is written, so drawn once for each node, apart
-    /// from all other draws.
-    fn order_door(&mut self, node: NodeId, at_us: u64) {
-        let is_known =
-            |pinned: &Pinned| matches!(pinned.action, Action::First { node: known, .. } if known == node);
-        let draw = Draw::new(self.nemesis.seed, "door", u64::from(node.code()), 0);
-        let first = First::ALL[draw.below(First::ALL.len() as u32) as usize];
-        if first != First::default() && !self.actions.iter().any(is_known) {
-            self.push(at_us, Action::First { node, first });
+    /// Assigns a node's inbox order. The order models how the node is implemented, so it is chosen once per
+    /// node from a separate random stream.
+    fn assign_inbox_order(&mut self, node: NodeId, at_us: u64) {
+        let is_assigned = |scheduled: &ScheduledAction| matches!(scheduled.action, Action::SetInboxOrder { node: target, .. } if target == node);
+        let random = KeyedRandom::new(self.nemesis.seed, "door", u64::from(node.code()), 0);
+        let order = InboxOrder::ALL[random.below(InboxOrder::ALL.len() as u32) as usize];
+        if order != InboxOrder::default() && !self.actions.iter().any(is_assigned) {
+            self.push(at_us, Action::SetInboxOrder { node, order });
         }
     }
 
     fn servers(&self) -> std::sync::Arc<[NodeId]> {
-        self.plan.servers.clone()
+        self.config.servers.clone()
     }
 
-    fn any_server(&mut self) -> Option<NodeId> {
+    fn random_server(&mut self) -> Option<NodeId> {
         let servers = self.servers();
-        self.one_of(&servers)
+        self.choose_node(&servers)
     }
 
-    /// A server crashes; where there are zones, sometimes a whole one, if so many servers may be down.
+    /// Crashes a server, or occasionally a whole zone if that many servers may be down.
     fn crash_server(&mut self, at_us: u64, end_us: u64) {
-        let victim = self.any_server();
-        let zone = self.some_zone();
-        let free = self.nemesis.most_down.saturating_sub(self.down_at(at_us));
-        if let Some(zone) = zone.filter(|zone| self.servers_of(*zone).len() <= free) {
+        let victim = self.random_server();
+        let zone = self.maybe_zone();
+        let remaining = self.nemesis.max_down.saturating_sub(self.servers_down_at(at_us));
+        if let Some(zone) = zone.filter(|zone| self.servers_in_zone(*zone).len() <= remaining) {
             return self.crash_zone(zone, at_us, end_us);
         }
-        if free > 0 {
+        if remaining > 0 {
             self.crash(FaultKind::Crash, victim, at_us, end_us);
         }
     }
 
     fn crash(&mut self, kind: FaultKind, victim: Option<NodeId>, at_us: u64, end_us: u64) {
         let keep = self.below(3) as u32;
-        if let Some(node) = victim.filter(|&node| self.take(kind, Some(node), at_us, end_us)) {
-            self.strike(at_us, Action::Crash { node, keep }, end_us, Action::Restart(node));
+        if let Some(node) = victim.filter(|&node| self.try_reserve(kind, Some(node), at_us, end_us)) {
+            self.schedule_fault(at_us, Action::Crash { node, keep }, end_us, Action::Restart(node));
         }
     }
 
     fn crash_zone(&mut self, zone: u16, at_us: u64, end_us: u64) {
-        let servers = self.servers_of(zone);
-        let is_taken = |node: &NodeId| {
-            self.busy.iter().any(|&(kind, victim, until)| {
+        let servers = self.servers_in_zone(zone);
+        let is_reserved = |node: &NodeId| {
+            self.reservations.iter().any(|&(kind, victim, until)| {
                 kind == FaultKind::Crash && victim == Some(*node) && until >= at_us
             })
         };
-        if servers.is_empty() || servers.iter().any(is_taken) {
+        if servers.is_empty() || servers.iter().any(is_reserved) {
             return;
         }
-        self.busy.extend(servers.into_iter().map(|node| (FaultKind::Crash, Some(node), end_us)));
-        self.faults += 1;
-        let deed = |deed| Action::Zone { zone, deed };
-        self.strike(at_us, deed(Deed::Crash), end_us, deed(Deed::Restart));
+        self.reservations.extend(servers.into_iter().map(|node| (FaultKind::Crash, Some(node), end_us)));
+        self.fault_count += 1;
+        let node_action = |node_action| Action::Zone { zone, node_action };
+        self.schedule_fault(at_us, node_action(NodeAction::Crash), end_us, node_action(NodeAction::Restart));
     }
 
-    /// A zone, where there are several, one time in four.
-    fn some_zone(&mut self) -> Option<u16> {
-        let zones = self.plan.seats.iter().map(|seat| seat.zone).max().unwrap_or(0) + 1;
+    /// Returns a random zone with probability 1/4, if there are several.
+    fn maybe_zone(&mut self) -> Option<u16> {
+        let zones = self.config.nodes.iter().map(|node_spec| node_spec.zone).max().unwrap_or(0) + 1;
         if zones < 2 || self.below(4) > 0 {
             return None;
         }
         Some(self.below(usize::from(zones)) as u16)
     }
 
-    fn servers_of(&self, zone: u16) -> Vec<NodeId> {
-        let seats = self.plan.seats.iter().filter(|seat| seat.zone == zone && !seat.id.is_client());
-        seats.map(|seat| seat.id).collect()
+    fn servers_in_zone(&self, zone: u16) -> Vec<NodeId> {
+        let node_specs =
+            self.config.nodes.iter().filter(|node_spec| node_spec.zone == zone && !node_spec.id.is_client());
+        node_specs.map(|node_spec| node_spec.id).collect()
     }
 
     fn lose_disk(&mut self, at_us: u64, end_us: u64) {
-        let victim = self.any_server().filter(|_| self.down_at(at_us) < self.nemesis.most_down);
-        if let Some(node) = victim.filter(|&node| self.take(FaultKind::Crash, Some(node), at_us, end_us)) {
+        let victim = self.random_server().filter(|_| self.servers_down_at(at_us) < self.nemesis.max_down);
+        if let Some(node) =
+            victim.filter(|&node| self.try_reserve(FaultKind::Crash, Some(node), at_us, end_us))
+        {
             self.push(at_us, Action::Wipe(node));
-            self.strike(at_us, Action::Crash { node, keep: 0 }, end_us, Action::Restart(node));
+            self.schedule_fault(at_us, Action::Crash { node, keep: 0 }, end_us, Action::Restart(node));
         }
     }
 
     fn pause(&mut self, at_us: u64, end_us: u64) {
-        let all: Vec<NodeId> = self.plan.servers.iter().chain(self.plan.clients.iter()).copied().collect();
-        let victim = self.one_of(&all);
-        if let Some(node) = victim.filter(|&node| self.take(FaultKind::Pause, Some(node), at_us, end_us)) {
-            self.order_door(node, at_us);
-            self.strike(at_us, Action::Pause(node), end_us, Action::Resume(node));
+        let all: Vec<NodeId> =
+            self.config.servers.iter().chain(self.config.clients.iter()).copied().collect();
+        let victim = self.choose_node(&all);
+        if let Some(node) =
+            victim.filter(|&node| self.try_reserve(FaultKind::Pause, Some(node), at_us, end_us))
+        {
+            self.assign_inbox_order(node, at_us);
+            self.schedule_fault(at_us, Action::Pause(node), end_us, Action::Resume(node));
         }
     }
 
-    fn cut(&mut self, kind: FaultKind, at_us: u64, end_us: u64) {
-        let all: Vec<NodeId> = self.plan.servers.iter().chain(self.plan.clients.iter()).copied().collect();
-        let one_way = kind == FaultKind::CutOneWay;
-        let zone = self.some_zone();
+    fn partition(&mut self, kind: FaultKind, at_us: u64, end_us: u64) {
+        let all: Vec<NodeId> =
+            self.config.servers.iter().chain(self.config.clients.iter()).copied().collect();
+        let one_way = kind == FaultKind::OneWayPartition;
+        let zone = self.maybe_zone();
         let (mut from, mut to) = (Vec::new(), Vec::new());
         for &node in &all {
             if self.below(2) == 0 { from.push(node) } else { to.push(node) }
         }
-        // Healing takes all cuts away, so cuts of both kinds share one place in time.
+        // Healing removes all partitions, so one-way and two-way partitions must not overlap.
         let is_split = zone.is_some() || (!from.is_empty() && !to.is_empty());
-        if is_split && self.take(FaultKind::Cut, None, at_us, end_us) {
+        if is_split && self.try_reserve(FaultKind::Partition, None, at_us, end_us) {
             let fault = match zone {
-                Some(zone) => Action::Zone { zone, deed: Deed::Cut { one_way } },
-                None => Action::Cut { from, to, one_way },
+                Some(zone) => Action::Zone { zone, node_action: NodeAction::Partition { one_way } },
+                None => Action::Partition { from, to, one_way },
             };
-            self.strike(at_us, fault, end_us, Action::Heal);
+            self.schedule_fault(at_us, fault, end_us, Action::Heal);
         }
     }
 
-    fn spoil_links(&mut self, kind: FaultKind, at_us: u64, end_us: u64) {
-        let parts_ppm = self.number(&(10_000..300_000)) as u32;
+    fn degrade_links(&mut self, kind: FaultKind, at_us: u64, end_us: u64) {
+        let parts_ppm = self.in_range(&(10_000..300_000)) as u32;
         let links = Links::All;
-        let set = |parts_ppm| match kind {
-            FaultKind::Loss => Action::Loss { links, parts_ppm },
-            FaultKind::Duplication => Action::Duplication { links, parts_ppm },
-            _ => Action::Reordering { links, parts_ppm },
+        let set = |probability_ppm| match kind {
+            FaultKind::Loss => Action::Loss { links, probability_ppm },
+            FaultKind::Duplication => Action::Duplication { links, probability_ppm },
+            _ => Action::Reordering { links, probability_ppm },
         };
-        let network = &self.plan.network;
-        let usual_ppm = match kind {
+        let network = &self.config.network;
+        let baseline_ppm = match kind {
             FaultKind::Loss => network.loss_ppm,
             FaultKind::Duplication => network.duplicate_ppm,
             _ => network.reorder_ppm,
         };
-        if self.take(kind, None, at_us, end_us) {
-            self.strike(at_us, set(parts_ppm), end_us, set(usual_ppm));
+        if self.try_reserve(kind, None, at_us, end_us) {
+            self.schedule_fault(at_us, set(parts_ppm), end_us, set(baseline_ppm));
         }
     }
 
     fn slow_links(&mut self, at_us: u64, end_us: u64) {
-        let usual = self.plan.network.latency.clone();
-        let range_us = usual.range_us.clone();
-        let low_us = self.number(&(range_us.start..range_us.end.max(range_us.start + 1)));
-        let most_us = range_us.end.saturating_mul(8).max(range_us.end + 1);
-        let high_us = low_us + self.number(&(range_us.end..most_us));
-        let shape = Shape::ALL[self.below(Shape::ALL.len())];
-        if self.take(FaultKind::Latency, None, at_us, end_us) {
+        let baseline = self.config.network.latency.clone();
+        let range_us = baseline.range_us.clone();
+        let low_us = self.in_range(&(range_us.start..range_us.end.max(range_us.start + 1)));
+        let max_us = range_us.end.saturating_mul(8).max(range_us.end + 1);
+        let high_us = low_us + self.in_range(&(range_us.end..max_us));
+        let distribution = LatencyDistribution::ALL[self.below(LatencyDistribution::ALL.len())];
+        if self.try_reserve(FaultKind::Latency, None, at_us, end_us) {
             let set = |latency| Action::Latency { links: Links::All, latency };
-            self.strike(at_us, set(Latency { shape, range_us: low_us..high_us }), end_us, set(usual));
+            self.schedule_fault(
+                at_us,
+                set(Latency { distribution, range_us: low_us..high_us }),
+                end_us,
+                set(baseline),
+            );
         }
     }
 
-    /// What one node says to another for a moment comes so much later: when nobody waits for it any more.
-    fn delay_link(&mut self, at_us: u64, end_us: u64, late_us: u64) {
-        let Some(server) = self.any_server() else { return };
-        let nodes = self.plan.servers.iter().chain(self.plan.clients.iter()).copied();
+    /// Briefly delays one link by `delay_us`, so that its messages arrive after every timeout has expired.
+    fn delay_link(&mut self, at_us: u64, end_us: u64, delay_us: u64) {
+        let Some(server) = self.random_server() else { return };
+        let nodes = self.config.servers.iter().chain(self.config.clients.iter()).copied();
         let others: Vec<NodeId> = nodes.filter(|&node| node != server).collect();
-        let Some(other) = self.one_of(&others) else { return };
+        let Some(other) = self.choose_node(&others) else { return };
         let (from, to) = if self.below(2) == 0 { (server, other) } else { (other, server) };
-        if self.take(FaultKind::Latency, None, at_us, end_us) {
+        if self.try_reserve(FaultKind::Latency, None, at_us, end_us) {
             let set = |latency| Action::Latency { links: Links::One { from, to }, latency };
-            let usual = self.plan.network.latency.clone();
-            self.strike(at_us, set(Latency::uniform(late_us..late_us)), end_us, set(usual));
+            let baseline = self.config.network.latency.clone();
+            self.schedule_fault(at_us, set(Latency::uniform(delay_us..delay_us)), end_us, set(baseline));
         }
     }
 
     fn slow_disk(&mut self, at_us: u64, end_us: u64) {
-        let usual = self.plan.disk.force_us.clone();
-        let high_us = self.number(&(1_000..100_000));
-        let victim = self.any_server();
-        if let Some(node) = victim.filter(|&node| self.take(FaultKind::SlowDisk, Some(node), at_us, end_us)) {
+        let baseline = self.config.disk.force_us.clone();
+        let high_us = self.in_range(&(1_000..100_000));
+        let victim = self.random_server();
+        if let Some(node) =
+            victim.filter(|&node| self.try_reserve(FaultKind::SlowDisk, Some(node), at_us, end_us))
+        {
             let set =
                 |range_us: Range<u64>| Action::Disk { node, low_us: range_us.start, high_us: range_us.end };
-            self.strike(at_us, set(high_us / 4..high_us), end_us, set(usual));
+            self.schedule_fault(at_us, set(high_us / 4..high_us), end_us, set(baseline));
         }
     }
 
     fn slow_processor(&mut self, at_us: u64, end_us: u64) {
-        let high_us = self.number(&(1_000..50_000));
-        let victim = self.any_server();
-        let is_free = |this: &mut Self, node| this.take(FaultKind::SlowProcessor, Some(node), at_us, end_us);
-        if let Some(node) = victim.filter(|&node| is_free(self, node)) {
-            self.order_door(node, at_us);
+        let high_us = self.in_range(&(1_000..50_000));
+        let victim = self.random_server();
+        let reserve =
+            |this: &mut Self, node| this.try_reserve(FaultKind::SlowProcessor, Some(node), at_us, end_us);
+        if let Some(node) = victim.filter(|&node| reserve(self, node)) {
+            self.assign_inbox_order(node, at_us);
             let set = |low_us, high_us| Action::Processor { node, low_us, high_us };
-            self.strike(at_us, set(high_us / 4, high_us), end_us, set(0, 0));
+            self.schedule_fault(at_us, set(high_us / 4, high_us), end_us, set(0, 0));
         }
     }
 
-    /// A clock is wrong from the start, or jumps while it runs.
-    fn skew(&mut self, at_us: u64, end_us: u64) {
-        let offset_us = self.number(&(0..2_000_000)) as i64 - 1_000_000;
-        let rate_ppm = self.number(&(0..200_000)) as i32 - 100_000;
+    /// Either gives a server's clock an offset and drift, or steps it.
+    fn skew_clock(&mut self, at_us: u64, end_us: u64) {
+        let offset_us = self.in_range(&(0..2_000_000)) as i64 - 1_000_000;
+        let rate_ppm = self.in_range(&(0..200_000)) as i32 - 100_000;
         let jumps = self.below(2) == 0;
-        let victim = self.any_server();
-        if let Some(node) = victim.filter(|&node| self.take(FaultKind::Clock, Some(node), at_us, end_us)) {
+        let victim = self.random_server();
+        if let Some(node) =
+            victim.filter(|&node| self.try_reserve(FaultKind::Clock, Some(node), at_us, end_us))
+        {
             let fault = if jumps {
                 Action::StepClock { node, by_us: offset_us }
             } else {
                 Action::Clock { node, offset_us, rate_ppm }
             };
-            self.strike(at_us, fault, end_us, Action::Clock { node, offset_us: 0, rate_ppm: 0 });
+            self.schedule_fault(at_us, fault, end_us, Action::Clock { node, offset_us: 0, rate_ppm: 0 });
         }
     }
 }
@@ -454,7 +482,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_crash_recovery_model_is_all_but_lost_disks() {
+    fn crash_recovery_excludes_only_disk_loss() {
         let rest = FaultKind::ALL.iter().filter(|kind| **kind != FaultKind::LostDisk);
         assert!(rest.eq(FaultKind::CRASH_RECOVERY.iter()));
     }

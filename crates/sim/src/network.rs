@@ -1,98 +1,99 @@
-//! The network: links with latency, loss and cuts, and the messages in flight on them.
+//! The network model: link latency, loss, partitions and in-flight messages.
 
 use std::ops::Range;
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
 
-use crate::action::MessageName;
+use crate::action::MessageId;
 use crate::erased::Payload;
-use crate::hash::{Draw, Draws};
+use crate::hash::{KeyedRandom, RandomStream};
 
-/// The shape of a latency's distribution over its range.
+/// The probability distribution of a link's latency.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Shape {
-    /// Every value of the range is as likely as any other.
+pub enum LatencyDistribution {
+    /// Uniform over the range.
     #[default]
     Uniform,
-    /// The range's start, and an exponential part on top whose mean is the range's width.
+    /// The start of the range plus an exponential variate whose mean is the range's width.
     Exponential,
-    /// The range's start, and a heavy tail on top: a Lomax (Pareto type II) distribution of shape 2, whose mean is the
-    /// range's width and whose variance has no bound.
-    Heavy,
+    /// The start of the range plus a heavy-tailed Lomax (Pareto type II) variate of shape 2, whose mean is
+    /// the range's width and whose variance is infinite.
+    HeavyTailed,
 }
 
-impl Shape {
-    /// Every shape.
-    pub const ALL: [Self; 3] = [Self::Uniform, Self::Exponential, Self::Heavy];
+impl LatencyDistribution {
+    /// All distributions.
+    pub const ALL: [Self; 3] = [Self::Uniform, Self::Exponential, Self::HeavyTailed];
 
-    /// The word for it in run texts.
+    /// Returns the keyword used in run specs.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Uniform => "uniform",
             Self::Exponential => "exponential",
-            Self::Heavy => "heavy",
+            Self::HeavyTailed => "heavy",
         }
     }
 }
 
-/// How long a message takes on a link, one way, in microseconds.
+/// The one-way latency of a link.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Latency {
-    /// How the draws are spread.
-    pub shape: Shape,
-    /// The least, and where the uniform shape ends (half open) or the others have their mean. An empty range stands
-    /// for a constant: its start.
+    /// The distribution to sample from.
+    pub distribution: LatencyDistribution,
+    /// The range in microseconds. Its start is the minimum. Its end is the exclusive maximum of the uniform
+    /// distribution and the mean of the others. An empty range gives a constant latency equal to its start.
     pub range_us: Range<u64>,
 }
 
-/// A draw with a tail ends here, in widths of the range: one message in some millions would take longer.
-const TAIL_WIDTHS_MAX: u64 = 1_000;
+/// The cap on tail samples, in range widths. At most about one sample in a million would exceed it.
+const MAX_TAIL_WIDTHS: u64 = 1_000;
 
 impl Latency {
-    /// Uniform in a half-open range.
+    /// Creates a latency that is uniform over `range_us`.
     pub const fn uniform(range_us: Range<u64>) -> Self {
-        Self { shape: Shape::Uniform, range_us }
+        Self { distribution: LatencyDistribution::Uniform, range_us }
     }
 
-    pub(crate) fn draw(&self, draw: Draw) -> u64 {
+    pub(crate) fn sample(&self, random: KeyedRandom) -> u64 {
         let (start_us, width_us) =
             (self.range_us.start, self.range_us.end.saturating_sub(self.range_us.start));
-        match self.shape {
-            Shape::Uniform => draw.in_range(&self.range_us),
-            Shape::Exponential => start_us + exponential(draw.bits(), width_us),
-            Shape::Heavy => start_us + lomax(draw.bits(), width_us),
+        match self.distribution {
+            LatencyDistribution::Uniform => random.in_range(&self.range_us),
+            LatencyDistribution::Exponential => start_us + exponential(random.bits(), width_us),
+            LatencyDistribution::HeavyTailed => start_us + lomax(random.bits(), width_us),
         }
     }
 }
 
-/// An exponential draw with this mean from 64 random bits, by inversion: −ln(u) · mean.
+/// Samples an exponential distribution from 64 random bits by inversion: −ln(u) · mean.
 ///
-/// `libm` computes the same bits on every platform, which std does not promise.
+/// Uses `libm`, which unlike std guarantees identical results on every platform.
 fn exponential(bits: u64, mean: u64) -> u64 {
     let u = ((bits >> 11) + 1) as f64 / (1_u64 << 53) as f64;
-    ((-libm::log(u) * mean as f64) as u64).min(mean.saturating_mul(TAIL_WIDTHS_MAX))
+    ((-libm::log(u) * mean as f64) as u64).min(mean.saturating_mul(MAX_TAIL_WIDTHS))
 }
 
-/// A Lomax draw of shape 2 with this mean (its scale) from 64 random bits, by inversion: (1/√u − 1) · mean.
+/// Samples a Lomax distribution of shape 2 and scale `mean` from 64 random bits by inversion: (1/√u − 1) ·
+/// mean.
 fn lomax(bits: u64, mean: u64) -> u64 {
     let u = ((bits >> 11) + 1) as f64 / (1_u64 << 53) as f64;
-    (((1.0 / libm::sqrt(u) - 1.0) * mean as f64) as u64).min(mean.saturating_mul(TAIL_WIDTHS_MAX))
+    (((1.0 / libm::sqrt(u) - 1.0) * mean as f64) as u64).min(mean.saturating_mul(MAX_TAIL_WIDTHS))
 }
 
-/// Which links an action is about.
+/// The links that an action applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Links {
-    /// All that have no setting of their own.
+    /// All links without an override.
     All,
-    /// One, one way.
+    /// One directed link.
     One {
         /// The sender.
         from: NodeId,
         /// The receiver.
         to: NodeId,
     },
-    /// All from one zone to another (or within one), one way.
+    /// All directed links from one zone to another, or within one zone.
     Zones {
         /// The senders' zone, from 0.
         from: u16,
@@ -102,333 +103,338 @@ pub enum Links {
 }
 
 impl Links {
-    /// The nodes that are named.
+    /// Returns the nodes referred to explicitly.
     pub fn nodes(self) -> Vec<NodeId> {
         if let Self::One { from, to } = self { vec![from, to] } else { Vec::new() }
     }
 
-    /// The zones that are named.
+    /// Returns the zones referred to explicitly.
     pub fn zones(self) -> Vec<u16> {
         if let Self::Zones { from, to } = self { vec![from, to] } else { Vec::new() }
     }
 }
 
-/// What all links of a run are like, until an action says otherwise.
+/// The default behaviour of all links.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NetworkPlan {
+pub struct NetworkConfig {
     /// One-way latency.
     pub latency: Latency,
-    /// Chances in a million that a message is lost.
+    /// The probability of message loss, in parts per million.
     pub loss_ppm: u32,
-    /// Chances in a million that a message arrives twice.
+    /// The probability of duplicate delivery, in parts per million.
     pub duplicate_ppm: u32,
-    /// Chances in a million that a message falls behind, so that later ones overtake it.
+    /// The probability that a message is delayed so that later ones overtake it, in parts per million.
     pub reorder_ppm: u32,
-    /// Whether messages on one link keep their order.
+    /// Whether each link delivers messages in order.
     pub fifo: bool,
 }
 
-/// What became of a message that will not arrive.
+/// The outcome scheduled for an in-flight message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Fate {
-    /// It will arrive.
+pub enum DeliveryOutcome {
+    /// The message will be delivered.
     Arrive,
-    /// The link loses it on the way.
+    /// The message is dropped by a lossy link.
     Lost,
-    /// It dies where the cut is.
-    Cut,
+    /// The message is dropped by a partition.
+    Partitioned,
 }
 
-/// A message on its way.
+/// A message that has been sent but not yet handled or dropped.
 #[derive(Clone, Debug)]
-pub struct Flight {
-    /// Its number in the run, from 1, in the order of sending.
+pub struct InFlightMessage {
+    /// The 1-based id, assigned in send order across the run.
     pub id: u64,
     /// The sender.
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
-    /// The how-manieth message on this link it is, from 1.
+    /// The 1-based sequence number on its link.
     pub ordinal: u64,
-    /// What it says.
+    /// The message content.
     pub body: Payload,
-    /// When it left.
+    /// The send time in microseconds.
     pub sent_us: u64,
-    /// When it arrives, if nothing stops it.
+    /// The scheduled arrival time in microseconds.
     pub arrives_us: u64,
-    /// Whether it will arrive.
-    pub fate: Fate,
-    /// Whether a person holds it: it does not move until it is released.
+    /// Whether the message will be delivered or dropped.
+    pub outcome: DeliveryOutcome,
+    /// Whether an action has held the message until it is released.
     pub held: bool,
-    /// Whether it has arrived at a node that is paused, and waits there.
+    /// Whether the message has arrived and is queued at a paused node.
     pub waiting: bool,
-    /// Whether somebody made it as late as it is: the run's settings alone did not.
+    /// Whether an action, rather than the run's config alone, determined its latency.
     pub(crate) is_delayed: bool,
-    /// Distinguishes this plan for the message from earlier ones, and from those of other messages that had its place:
-    /// they are still in the queue.
-    pub(crate) plan: u32,
+    /// Distinguishes the message's current queue event from stale ones, including those of earlier messages
+    /// in the same slot.
+    pub(crate) generation: u32,
 }
 
-impl Flight {
-    /// Its name in run texts.
-    pub fn name(&self) -> MessageName {
-        MessageName { from: self.from, to: self.to, ordinal: self.ordinal }
+impl InFlightMessage {
+    /// Returns the id by which run specs refer to the message.
+    pub fn message_id(&self) -> MessageId {
+        MessageId { from: self.from, to: self.to, ordinal: self.ordinal }
     }
 
-    /// The middle of its way, in time: where cuts and losses strike.
-    pub(crate) fn middle_us(&self) -> u64 {
+    /// Returns the time halfway through transit, when partitions and losses take effect.
+    pub(crate) fn midpoint_us(&self) -> u64 {
         self.sent_us + (self.arrives_us - self.sent_us) / 2
     }
 }
 
-/// A message that was lost a moment ago, kept for the picture.
+/// A recently dropped message, retained for rendering.
 #[derive(Clone, Debug)]
-pub struct LostFlight {
-    /// The message as it flew.
-    pub flight: Flight,
-    /// When it was lost.
+pub struct DroppedMessage {
+    /// The message as it was in flight.
+    pub message: InFlightMessage,
+    /// The time of the drop in microseconds.
     pub lost_us: u64,
-    /// How far it had come, in thousandths of the way.
+    /// The distance travelled, in thousandths of the link.
     pub progress_permille: u16,
 }
 
-/// A cut that stands.
+/// An active network partition.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Cut {
-    /// Its number, from 1.
+pub struct NetworkPartition {
+    /// The 1-based id.
     pub id: u32,
-    /// One side.
+    /// The first group.
     pub from: Vec<NodeId>,
-    /// The other side.
+    /// The second group.
     pub to: Vec<NodeId>,
-    /// Whether only messages from the first side to the second are stopped.
+    /// Whether only messages from `from` to `to` are blocked.
     pub one_way: bool,
-    /// Since when.
+    /// The start time in microseconds.
     pub since_us: u64,
 }
 
-impl Cut {
-    /// Whether it stops messages from one node to another.
-    pub fn stops(&self, from: NodeId, to: NodeId) -> bool {
+impl NetworkPartition {
+    /// Returns whether the partition blocks messages from `from` to `to`.
+    pub fn blocks(&self, from: NodeId, to: NodeId) -> bool {
         let across = |a: &[NodeId], b: &[NodeId]| a.contains(&from) && b.contains(&to);
         across(&self.from, &self.to) || (!self.one_way && across(&self.to, &self.from))
     }
 }
 
-/// One node's sending end of a link, made when it is first used or changed.
+/// The sender's state for one link, created when the link is first used or configured.
 #[derive(Clone, Debug)]
-pub(crate) struct LinkEnd {
+pub(crate) struct OutgoingLink {
     pub(crate) to: NodeId,
-    /// Messages sent so far; also the count of the link's draws.
+    /// The number of messages sent, which is also the counter of the link's random streams.
     pub(crate) sent: u64,
-    /// The latest arrival so far, for links that keep order.
+    /// The latest scheduled arrival, used by FIFO links.
     pub(crate) last_arrival_us: u64,
-    /// What is set for this link alone; most links have nothing.
-    pub(crate) own: Option<Box<LinkPlan>>,
-    latency_draws: Option<Draws>,
+    /// Per-link overrides, boxed because most links have none.
+    pub(crate) overrides: Option<Box<LinkConfig>>,
+    latency_stream: Option<RandomStream>,
 }
 
-/// What is set for one link alone, where it differs from the network's.
+/// Per-link overrides of the network config.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct LinkPlan {
-    /// How long messages take.
+pub struct LinkConfig {
+    /// The one-way latency.
     pub latency: Option<Latency>,
-    /// Chances in a million that a message is lost.
+    /// The probability of message loss, in parts per million.
     pub loss_ppm: Option<u32>,
-    /// Chances in a million that a message arrives twice.
+    /// The probability of duplicate delivery, in parts per million.
     pub duplicate_ppm: Option<u32>,
-    /// Chances in a million that a message falls behind.
+    /// The probability of reordering, in parts per million.
     pub reorder_ppm: Option<u32>,
 }
 
-impl LinkEnd {
+impl OutgoingLink {
     pub(crate) fn new(to: NodeId) -> Self {
-        Self { to, sent: 0, last_arrival_us: 0, own: None, latency_draws: None }
+        Self { to, sent: 0, last_arrival_us: 0, overrides: None, latency_stream: None }
     }
 
-    /// The link's draws of latency; `place` is the link's.
-    pub(crate) fn latency_draws(&mut self, seed: u64, place: u64) -> Draws {
-        *self.latency_draws.get_or_insert_with(|| Draws::new(seed, "latency", place))
+    /// Returns the link's random stream for latencies, creating it on first use.
+    pub(crate) fn latency_stream(&mut self, seed: u64, stream_id: u64) -> RandomStream {
+        *self.latency_stream.get_or_insert_with(|| RandomStream::new(seed, "latency", stream_id))
     }
 }
 
-/// Link ends in one shared piece, at the most.
-const PIECE: usize = 16;
+/// The maximum number of links per shared chunk.
+const CHUNK_LEN: usize = 16;
 
-/// The links on which a node has ever sent, by receiver, in shared pieces: in a world of a thousand nodes a node has
-/// a thousand of them, and a step after a snapshot copies one piece.
+/// A node's outgoing links, sorted by receiver and stored in copy-on-write chunks. With a thousand nodes each
+/// has a thousand links, yet a step after a snapshot copies only one chunk.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct LinkEnds {
-    /// All of them, as long as they fit into one piece: to share so few costs each message more than it saves a snapshot.
-    few: Vec<LinkEnd>,
-    pieces: Vec<Arc<Vec<LinkEnd>>>,
+pub(crate) struct OutgoingLinks {
+    /// All links, while they fit in one chunk. Sharing so few would cost more per message than it saves per
+    /// snapshot.
+    inline: Vec<OutgoingLink>,
+    chunks: Vec<Arc<Vec<OutgoingLink>>>,
 }
 
-impl LinkEnds {
-    pub(crate) fn iter(&self) -> impl Iterator<Item = &LinkEnd> {
-        self.few.iter().chain(self.pieces.iter().flat_map(|piece| piece.iter()))
+impl OutgoingLinks {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &OutgoingLink> {
+        self.inline.iter().chain(self.chunks.iter().flat_map(|chunk| chunk.iter()))
     }
 
-    /// Takes away what is set for single links.
-    pub(crate) fn clear_own(&mut self) {
-        self.few.iter_mut().for_each(|link| link.own = None);
-        for piece in self.pieces.iter_mut().filter(|piece| piece.iter().any(|link| link.own.is_some())) {
-            Arc::make_mut(piece).iter_mut().for_each(|link| link.own = None);
+    /// Removes all per-link overrides.
+    pub(crate) fn clear_overrides(&mut self) {
+        self.inline.iter_mut().for_each(|link| link.overrides = None);
+        for chunk in self.chunks.iter_mut().filter(|chunk| chunk.iter().any(|link| link.overrides.is_some()))
+        {
+            Arc::make_mut(chunk).iter_mut().for_each(|link| link.overrides = None);
         }
     }
 
-    /// About how many bytes they take up that an earlier list of the same links does not share with them.
-    pub(crate) fn weight_beside(&self, earlier: Option<&Self>) -> usize {
-        let first = |piece: &Arc<Vec<LinkEnd>>| piece.first().map(|end| end.to);
-        // Most often a piece stands where it stood; behind a piece that was split, it stands further on.
-        let is_shared = |place: usize, piece: &Arc<Vec<LinkEnd>>, ends: &Self| {
-            let is_it = |place: usize| ends.pieces.get(place).is_some_and(|other| Arc::ptr_eq(other, piece));
-            is_it(place) || is_it(ends.pieces.partition_point(|other| first(other) < first(piece)))
+    /// Estimates the bytes not shared with an earlier version of the same links.
+    pub(crate) fn unshared_bytes(&self, earlier: Option<&Self>) -> usize {
+        let first = |chunk: &Arc<Vec<OutgoingLink>>| chunk.first().map(|link| link.to);
+        // A chunk usually keeps its index, but shifts when an earlier chunk is split.
+        let is_shared = |index: usize, chunk: &Arc<Vec<OutgoingLink>>, links: &Self| {
+            let matches_at =
+                |index: usize| links.chunks.get(index).is_some_and(|other| Arc::ptr_eq(other, chunk));
+            matches_at(index) || matches_at(links.chunks.partition_point(|other| first(other) < first(chunk)))
         };
-        let pieces = self.pieces.iter().enumerate();
-        let own = pieces.filter(|&(place, piece)| !earlier.is_some_and(|ends| is_shared(place, piece, ends)));
-        let own: usize = own.map(|(_, piece)| piece.len()).sum();
-        self.pieces.len() * size_of::<Arc<Vec<LinkEnd>>>() + (self.few.len() + own) * size_of::<LinkEnd>()
+        let chunks = self.chunks.iter().enumerate();
+        let unshared =
+            chunks.filter(|&(index, chunk)| !earlier.is_some_and(|links| is_shared(index, chunk, links)));
+        let unshared: usize = unshared.map(|(_, chunk)| chunk.len()).sum();
+        self.chunks.len() * size_of::<Arc<Vec<OutgoingLink>>>()
+            + (self.inline.len() + unshared) * size_of::<OutgoingLink>()
     }
 
-    /// The link to a node, made if there is none yet.
-    pub(crate) fn to(&mut self, to: NodeId) -> &mut LinkEnd {
-        if self.pieces.is_empty() {
-            let place = self.few.iter().filter(|link| link.to < to).count();
-            let is_there = self.few.get(place).is_some_and(|link| link.to == to);
-            if is_there || self.few.len() < PIECE {
-                if !is_there {
-                    self.few.insert(place, LinkEnd::new(to));
+    /// Returns the link to a node, creating it if necessary.
+    pub(crate) fn get_or_insert(&mut self, to: NodeId) -> &mut OutgoingLink {
+        if self.chunks.is_empty() {
+            let index = self.inline.iter().filter(|link| link.to < to).count();
+            let exists = self.inline.get(index).is_some_and(|link| link.to == to);
+            if exists || self.inline.len() < CHUNK_LEN {
+                if !exists {
+                    self.inline.insert(index, OutgoingLink::new(to));
                 }
-                return &mut self.few[place];
+                return &mut self.inline[index];
             }
-            self.pieces.push(Arc::new(std::mem::take(&mut self.few)));
+            self.chunks.push(Arc::new(std::mem::take(&mut self.inline)));
         }
-        let mut piece =
-            self.pieces.partition_point(|piece| piece.first().is_some_and(|first| first.to <= to)).max(1) - 1;
-        let place = match self.pieces[piece].binary_search_by_key(&to, |link| link.to) {
-            Ok(place) => place,
-            Err(mut place) => {
-                if self.pieces[piece].len() == PIECE {
-                    let second = Arc::make_mut(&mut self.pieces[piece]).split_off(PIECE / 2);
-                    self.pieces.insert(piece + 1, Arc::new(second));
-                    if place > PIECE / 2 {
-                        piece += 1;
-                        place -= PIECE / 2;
+        let mut chunk =
+            self.chunks.partition_point(|chunk| chunk.first().is_some_and(|first| first.to <= to)).max(1) - 1;
+        let index = match self.chunks[chunk].binary_search_by_key(&to, |link| link.to) {
+            Ok(index) => index,
+            Err(mut index) => {
+                if self.chunks[chunk].len() == CHUNK_LEN {
+                    let second = Arc::make_mut(&mut self.chunks[chunk]).split_off(CHUNK_LEN / 2);
+                    self.chunks.insert(chunk + 1, Arc::new(second));
+                    if index > CHUNK_LEN / 2 {
+                        chunk += 1;
+                        index -= CHUNK_LEN / 2;
                     }
                 }
-                Arc::make_mut(&mut self.pieces[piece]).insert(place, LinkEnd::new(to));
-                place
+                Arc::make_mut(&mut self.chunks[chunk]).insert(index, OutgoingLink::new(to));
+                index
             }
         };
-        &mut Arc::make_mut(&mut self.pieces[piece])[place]
+        &mut Arc::make_mut(&mut self.chunks[chunk])[index]
     }
 }
 
-impl LinkPlan {
-    /// Whether it makes the link another than the network's links are.
-    pub fn differs_from(&self, network: &NetworkPlan) -> bool {
-        let differs = |own: Option<u32>, usual: u32| own.is_some_and(|own| own != usual);
-        self.latency.as_ref().is_some_and(|own| *own != network.latency)
+impl LinkConfig {
+    /// Returns whether any override differs from the network config.
+    pub fn differs_from(&self, network: &NetworkConfig) -> bool {
+        let differs = |value: Option<u32>, baseline: u32| value.is_some_and(|value| value != baseline);
+        self.latency.as_ref().is_some_and(|value| *value != network.latency)
             || differs(self.loss_ppm, network.loss_ppm)
             || differs(self.duplicate_ppm, network.duplicate_ppm)
             || differs(self.reorder_ppm, network.reorder_ppm)
     }
 }
 
-/// The place of a directed link among the places of draws.
-pub(crate) fn link_place(from: NodeId, to: NodeId) -> u64 {
+/// Returns the random stream id of a directed link.
+pub(crate) fn link_stream_id(from: NodeId, to: NodeId) -> u64 {
     (1 << 32) | (u64::from(from.code()) << 16) | u64::from(to.code())
 }
 
-/// What a message takes up on the heap, in bytes: a guess.
+/// The estimated heap size of a message body.
 const BODY_BYTES: usize = 96;
 
-/// The messages in flight: a slab, so that the queue can point at them.
+/// The in-flight messages, stored in a slab so that queue events can refer to them by slot.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Flights {
-    slots: Vec<Option<Flight>>,
+pub(crate) struct InFlightMessages {
+    slots: Vec<Option<InFlightMessage>>,
     free: Vec<u32>,
-    /// The number of the newest plan.
-    plans: u32,
+    /// The most recently allocated generation.
+    last_generation: u32,
 }
 
-impl Flights {
-    /// Gives a message a place and its first plan, and returns both.
-    pub(crate) fn add(&mut self, mut flight: Flight) -> (u32, u32) {
-        flight.plan = self.next_plan();
-        let plan = flight.plan;
+impl InFlightMessages {
+    /// Inserts a message and returns its slot and generation.
+    pub(crate) fn insert(&mut self, mut message: InFlightMessage) -> (u32, u32) {
+        message.generation = self.next_generation();
+        let generation = message.generation;
         match self.free.pop() {
             Some(slot) => {
-                self.slots[slot as usize] = Some(flight);
-                (slot, plan)
+                self.slots[slot as usize] = Some(message);
+                (slot, generation)
             }
             None => {
-                self.slots.push(Some(flight));
-                ((self.slots.len() - 1) as u32, plan)
+                self.slots.push(Some(message));
+                ((self.slots.len() - 1) as u32, generation)
             }
         }
     }
 
-    /// A number for a plan. No plan waits in the queue for so long that the numbers come round.
-    fn next_plan(&mut self) -> u32 {
-        self.plans = self.plans.wrapping_add(1);
-        self.plans
+    /// Allocates a generation. No event stays queued long enough for the counter to wrap around.
+    fn next_generation(&mut self) -> u32 {
+        self.last_generation = self.last_generation.wrapping_add(1);
+        self.last_generation
     }
 
-    /// Makes what is planned for a message void, and returns the number of its new plan.
-    pub(crate) fn replan(&mut self, slot: u32) -> u32 {
-        let plan = self.next_plan();
-        if let Some(flight) = self.get_mut(slot) {
-            flight.plan = plan;
+    /// Invalidates a message's queued event and returns its new generation.
+    pub(crate) fn bump_generation(&mut self, slot: u32) -> u32 {
+        let generation = self.next_generation();
+        if let Some(message) = self.get_mut(slot) {
+            message.generation = generation;
         }
-        plan
+        generation
     }
 
-    /// Whether the message at `slot` still follows `plan`.
-    pub(crate) fn planned(&self, slot: u32, plan: u32) -> bool {
-        matches!(&self.slots[slot as usize], Some(flight) if flight.plan == plan)
+    /// Returns whether the message in `slot` still has the given generation.
+    pub(crate) fn is_current(&self, slot: u32, generation: u32) -> bool {
+        matches!(&self.slots[slot as usize], Some(message) if message.generation == generation)
     }
 
-    pub(crate) fn get(&self, slot: u32) -> Option<&Flight> {
+    pub(crate) fn get(&self, slot: u32) -> Option<&InFlightMessage> {
         self.slots[slot as usize].as_ref()
     }
 
-    pub(crate) fn get_mut(&mut self, slot: u32) -> Option<&mut Flight> {
+    pub(crate) fn get_mut(&mut self, slot: u32) -> Option<&mut InFlightMessage> {
         self.slots[slot as usize].as_mut()
     }
 
-    pub(crate) fn remove(&mut self, slot: u32) -> Option<Flight> {
-        let flight = self.slots[slot as usize].take();
-        if flight.is_some() {
+    pub(crate) fn remove(&mut self, slot: u32) -> Option<InFlightMessage> {
+        let message = self.slots[slot as usize].take();
+        if message.is_some() {
             self.free.push(slot);
         }
-        flight
+        message
     }
 
-    /// About how many bytes the flights take up.
-    pub(crate) fn weight(&self) -> usize {
-        self.slots.len() * (size_of::<Option<Flight>>() + BODY_BYTES)
+    /// Estimates memory use in bytes.
+    pub(crate) fn estimated_bytes(&self) -> usize {
+        self.slots.len() * (size_of::<Option<InFlightMessage>>() + BODY_BYTES)
     }
 
-    /// Every place, used or not.
-    pub(crate) fn places(&self) -> impl ExactSizeIterator<Item = Option<&Flight>> {
+    /// Iterates over all slots, including empty ones.
+    pub(crate) fn slots(&self) -> impl ExactSizeIterator<Item = Option<&InFlightMessage>> {
         self.slots.iter().map(Option::as_ref)
     }
 
-    pub(crate) fn iter(&self) -> impl Iterator<Item = &Flight> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &InFlightMessage> {
         self.slots.iter().flatten()
     }
 
-    pub(crate) fn slots_mut(&mut self) -> impl Iterator<Item = (u32, &mut Flight)> {
-        self.slots.iter_mut().enumerate().filter_map(|(slot, held)| Some((slot as u32, held.as_mut()?)))
+    pub(crate) fn slots_mut(&mut self) -> impl Iterator<Item = (u32, &mut InFlightMessage)> {
+        self.slots.iter_mut().enumerate().filter_map(|(slot, entry)| Some((slot as u32, entry.as_mut()?)))
     }
 
     pub(crate) fn find(&self, from: NodeId, to: NodeId, ordinal: u64) -> Option<u32> {
         self.slots
             .iter()
-            .position(|held| {
-                matches!(held, Some(flight) if flight.from == from && flight.to == to && flight.ordinal == ordinal)
+            .position(|entry| {
+                matches!(entry, Some(message) if message.from == from && message.to == to && message.ordinal == ordinal)
             })
             .map(|slot| slot as u32)
     }
@@ -438,36 +444,36 @@ impl Flights {
 mod tests {
     use super::*;
 
-    /// A node with a link to each of 100 others, made in an order far from theirs; each has sent its receiver's number.
-    fn hundred() -> LinkEnds {
-        let mut links = LinkEnds::default();
+    /// Creates links to 100 servers in scrambled order, with `sent` set to the receiver's number.
+    fn hundred_links() -> OutgoingLinks {
+        let mut links = OutgoingLinks::default();
         for step in 0..100 {
             let number = step * 37 % 100 + 1;
-            links.to(NodeId::server(number)).sent = u64::from(number);
+            links.get_or_insert(NodeId::server(number)).sent = u64::from(number);
         }
         links
     }
 
     #[test]
-    fn links_are_found_again_in_order() {
-        let mut links = hundred();
+    fn links_stay_sorted_by_receiver() {
+        let mut links = hundred_links();
         let found: Vec<(NodeId, u64)> = links.iter().map(|link| (link.to, link.sent)).collect();
-        let wanted: Vec<(NodeId, u64)> =
+        let expected: Vec<(NodeId, u64)> =
             (1..=100).map(|number| (NodeId::server(number), u64::from(number))).collect();
-        assert_eq!(found, wanted);
-        assert_eq!(links.to(NodeId::server(41)).sent, 41);
-        assert!(links.pieces.iter().all(|piece| piece.len() <= PIECE));
+        assert_eq!(found, expected);
+        assert_eq!(links.get_or_insert(NodeId::server(41)).sent, 41);
+        assert!(links.chunks.iter().all(|chunk| chunk.len() <= CHUNK_LEN));
     }
 
     #[test]
-    fn a_step_after_a_snapshot_copies_one_piece() {
-        let snapshot = hundred();
+    fn write_after_snapshot_copies_one_chunk() {
+        let snapshot = hundred_links();
         let mut links = snapshot.clone();
-        let shared = links.weight_beside(Some(&snapshot));
-        links.to(NodeId::server(41)).sent += 1;
-        let more = links.weight_beside(Some(&snapshot)) - shared;
-        assert!((1..=PIECE * size_of::<LinkEnd>()).contains(&more), "{more}");
-        assert!(links.weight_beside(None) > shared + more);
+        let shared = links.unshared_bytes(Some(&snapshot));
+        links.get_or_insert(NodeId::server(41)).sent += 1;
+        let copied_bytes = links.unshared_bytes(Some(&snapshot)) - shared;
+        assert!((1..=CHUNK_LEN * size_of::<OutgoingLink>()).contains(&copied_bytes), "{copied_bytes}");
+        assert!(links.unshared_bytes(None) > shared + copied_bytes);
         assert_eq!(
             snapshot.iter().find(|link| link.to == NodeId::server(41)).map(|link| link.sent),
             Some(41)

@@ -1,120 +1,119 @@
-//! One node of the world: its machine, clock, timers, disk, and what waits at its doors.
+//! A simulated node: its state machine, clock, timers, disk, inbox and outbox.
 
 use std::any::Any;
 use std::collections::VecDeque;
 use std::ops::Range;
 
-use faultscope_protocol::{Door, NodeId};
+use faultscope_core::{Environment, NodeId};
 use serde_json::Value;
 
-use crate::action::First;
+use crate::action::InboxOrder;
 use crate::erased::{ErasedEffect, ErasedInput, Machine, Payload, TimerSlot};
-use crate::hash::{Draw, Draws};
-use crate::network::{LinkEnd, LinkEnds, LinkPlan};
+use crate::hash::{KeyedRandom, RandomStream};
+use crate::network::{LinkConfig, OutgoingLink, OutgoingLinks};
 
-/// Whether a node runs.
+/// The lifecycle state of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Status {
-    /// It has a seat and has not booted yet.
+    /// Configured but not yet booted.
     Absent,
-    /// It runs.
+    /// Running.
     Up,
-    /// It stands still: what reaches it waits at its door until it goes on, and its clock runs on.
+    /// Suspended. Inputs queue in its inbox until it resumes, and its clock keeps running.
     Paused,
-    /// It crashed: volatile state, timers and waiting inputs are gone.
+    /// Crashed. Volatile state, timers and queued inputs are lost.
     Down,
 }
 
-/// How a node's wall clock differs from virtual time.
+/// The deviation of a node's wall clock from virtual time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClockSkew {
-    /// Added to virtual time, in microseconds.
+    /// The offset from virtual time at `since_us`, in microseconds.
     pub offset_us: i64,
-    /// How much faster the clock runs, in millionths; timers run at the same rate.
+    /// The drift in parts per million; positive is fast. It also applies to timers.
     pub rate_ppm: i32,
-    /// Since when it runs like this; the offset is what it was then.
+    /// The virtual time at which this skew took effect.
     pub since_us: u64,
 }
 
 impl ClockSkew {
-    /// What a wall clock of this skew shows, in microseconds.
+    /// Returns the wall clock reading at virtual time `now_us`, in microseconds.
     pub fn wall_us(self, now_us: u64) -> u64 {
-        if !self.is_off() {
+        if !self.is_skewed() {
             return now_us;
         }
         (i128::from(now_us) + self.ahead_us(now_us)).max(0) as u64
     }
 
-    /// How far the clock is ahead of virtual time, in microseconds.
+    /// Returns how far the clock is ahead of virtual time, in microseconds.
     fn ahead_us(self, now_us: u64) -> i128 {
         let drift = i128::from(now_us.saturating_sub(self.since_us)) * i128::from(self.rate_ppm) / 1_000_000;
         drift + i128::from(self.offset_us)
     }
 
-    /// The same clock after a jump.
+    /// Returns the skew after the clock jumps by `by_us`.
     pub(crate) fn stepped(self, now_us: u64, by_us: i64) -> Self {
         let ahead_us = self.ahead_us(now_us) + i128::from(by_us);
         let limit = i128::from(i64::MAX);
         Self { offset_us: ahead_us.clamp(-limit, limit) as i64, since_us: now_us, ..self }
     }
 
-    /// Whether it differs from virtual time, or will.
-    pub fn is_off(self) -> bool {
+    /// Returns whether the clock has an offset or a drift.
+    pub fn is_skewed(self) -> bool {
         self.offset_us != 0 || self.rate_ppm != 0
     }
 
-    /// How long a timer of `after_us` on this clock takes in virtual time.
-    pub(crate) fn true_us(self, after_us: u64) -> u64 {
+    /// Converts a timer duration on this clock to virtual time.
+    pub(crate) fn to_virtual_us(self, after_us: u64) -> u64 {
         if self.rate_ppm == 0 {
-            return after_us.min(TIMER_MAX_US);
+            return after_us.min(MAX_TIMER_US);
         }
         let rate = (1_000_000 + i128::from(self.rate_ppm)).max(1);
-        (i128::from(after_us) * 1_000_000 / rate).min(i128::from(TIMER_MAX_US)) as u64
+        (i128::from(after_us) * 1_000_000 / rate).min(i128::from(MAX_TIMER_US)) as u64
     }
 }
 
-/// No timer takes longer, in microseconds of virtual time.
-const TIMER_MAX_US: u64 = (u32::MAX as u64) << 16;
+/// The cap on timer durations, in microseconds of virtual time.
+const MAX_TIMER_US: u64 = (u32::MAX as u64) << 16;
 
-/// What all disks of a run are like, until an action says otherwise.
+/// The write latency of a disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DiskPlan {
-    /// How long a forced write takes, in microseconds (half open); 0..0 for a disk that is never slower than
-    /// the code.
+pub struct DiskConfig {
+    /// The latency of a forced write in microseconds; 0..0 is instantaneous.
     pub force_us: Range<u64>,
-    /// After how long an unforced write reaches the disk by itself, in microseconds.
+    /// The delay until an unforced write becomes durable, in microseconds.
     pub lazy_us: u64,
 }
 
-/// A timer that runs.
+/// A timer that has been set and has not fired.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ArmedTimer {
     pub(crate) slot: TimerSlot,
     pub(crate) generation: u32,
-    /// When it was set.
+    /// The virtual time at which the timer was set.
     pub set_us: u64,
-    /// When it runs out.
+    /// The virtual time at which the timer expires.
     pub fires_us: u64,
 }
 
 /// A write that is not durable yet.
 #[derive(Clone, Debug)]
 pub struct PendingWrite {
-    /// Its number on this node, from 1.
+    /// The 1-based id, unique per node.
     pub id: u64,
-    /// Whether sends wait for it.
+    /// Whether later outputs wait until the write is durable.
     pub force: bool,
-    /// When it was asked for.
-    pub asked_us: u64,
-    /// When it becomes durable.
-    pub done_us: u64,
-    /// Whether somebody made the disk another than the run's settings do when it was asked for.
+    /// The virtual time at which the write was issued.
+    pub issued_us: u64,
+    /// The virtual time at which the write becomes durable.
+    pub durable_at_us: u64,
+    /// Whether an action had overridden the disk's config when the write was issued.
     pub(crate) is_delayed: bool,
-    /// The whole stable state, as it will be.
+    /// The complete stable state being written.
     pub stable: Payload,
 }
 
-/// An effect that waits behind a forced write.
+/// An output held back until a forced write is durable.
 #[derive(Clone)]
 pub(crate) enum Outgoing {
     Send { to: NodeId, body: Payload },
@@ -122,106 +121,106 @@ pub(crate) enum Outgoing {
     Note(Payload),
 }
 
-/// What a machine's state takes up beside an earlier one, in bytes: a guess that benches confirm. Machines keep what
-/// grows in structures that share.
+/// The estimated bytes of machine state not shared with an earlier snapshot, confirmed by benchmarks.
+/// Machines keep growing data in persistent structures.
 const MACHINE_BYTES: usize = 2_048;
 
-/// How far a node has come with the draws of one label.
+/// A node's position in the random stream for one label.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct LabelDraws {
+pub(crate) struct LabeledStream {
     label: &'static str,
-    draws: Draws,
+    stream: RandomStream,
     next: u64,
 }
 
-/// What waits at the door of a paused node, or of a busy processor.
+/// An input queued at a paused or busy node.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Deferred {
-    Message { slot: u32, plan: u32 },
+pub(crate) enum QueuedInput {
+    Message { slot: u32, generation: u32 },
     Timer { slot: TimerSlot, generation: u32 },
     Durable { write: u64 },
-    Load,
+    Workload,
 }
 
-impl Deferred {
-    /// Whether it is taken before what is not so, where `first` is.
-    pub(crate) const fn is_first(&self, first: First) -> bool {
-        match first {
-            First::Oldest => true,
-            First::Timers => matches!(self, Self::Timer { .. }),
-            First::Messages => !matches!(self, Self::Timer { .. }),
+impl QueuedInput {
+    /// Returns whether this input has priority under the given inbox order.
+    pub(crate) const fn has_priority(&self, order: InboxOrder) -> bool {
+        match order {
+            InboxOrder::Oldest => true,
+            InboxOrder::Timers => matches!(self, Self::Timer { .. }),
+            InboxOrder::Messages => !matches!(self, Self::Timer { .. }),
         }
     }
 }
 
-/// What a search learns of a machine at its door.
+/// Records a machine's nondeterministic choices and clock reads during a search.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Tape {
-    /// Whether a search stands behind the door: nothing is drawn.
-    pub(crate) is_on: bool,
+pub(crate) struct ChoiceLog {
+    /// Whether a search controls the machine's choices, in which case no randomness is used.
+    pub(crate) is_recording: bool,
     reads_clock: bool,
-    /// What was chosen, and out of how many.
-    asked: Vec<(u32, u32)>,
+    /// Each choice made, with its number of alternatives.
+    choices: Vec<(u32, u32)>,
 }
 
-impl Tape {
-    /// The door of a machine that is searched.
-    pub(crate) fn searched() -> Self {
-        Self { is_on: true, ..Self::default() }
+impl ChoiceLog {
+    /// Creates a log that records.
+    pub(crate) fn recording() -> Self {
+        Self { is_recording: true, ..Self::default() }
     }
 
-    pub(crate) fn is_blank(&self) -> bool {
-        !self.reads_clock && self.asked.is_empty()
+    pub(crate) fn is_empty(&self) -> bool {
+        !self.reads_clock && self.choices.is_empty()
     }
 
     pub(crate) fn take(&mut self) -> (Vec<(u32, u32)>, bool) {
-        (std::mem::take(&mut self.asked), std::mem::take(&mut self.reads_clock))
+        (std::mem::take(&mut self.choices), std::mem::take(&mut self.reads_clock))
     }
 }
 
-/// A node of the world, as pictures, properties and exports see it.
+/// A simulated node, as seen by renderers, monitors and exporters.
 pub struct Node {
-    /// Its name.
+    /// The node's id.
     pub id: NodeId,
-    /// The rack or site that it stands in.
+    /// The node's rack or site.
     pub zone: u16,
-    /// Whether it runs.
+    /// The lifecycle state.
     pub status: Status,
-    /// Since when it has this status.
+    /// The virtual time of the last status change.
     pub since_us: u64,
-    /// How its clock differs from virtual time.
+    /// The deviation of the node's clock from virtual time.
     pub clock: ClockSkew,
     pub(crate) machine: Box<dyn Machine>,
     pub(crate) timers: Vec<ArmedTimer>,
     pub(crate) next_generation: u32,
     pub(crate) incarnation: u32,
-    /// What the disk holds for good.
+    /// The durable contents of the disk.
     pub(crate) durable: Option<Payload>,
     pub(crate) writes: VecDeque<PendingWrite>,
     pub(crate) next_write: u64,
     pub(crate) last_forced: u64,
-    pub(crate) disk: Option<DiskPlan>,
-    /// How long an input takes, in microseconds, where the processor is slow.
+    pub(crate) disk: Option<DiskConfig>,
+    /// The processing time per input in microseconds, if the processor is slow.
     pub(crate) processor_us: Option<Range<u64>>,
-    /// Until when a slow processor is busy.
+    /// The time at which a slow processor finishes its current input.
     pub(crate) busy_until_us: u64,
-    /// Whether an event will take the next input from the door of a busy processor.
-    pub(crate) will_work: bool,
-    /// How many inputs a slow processor has taken: the count of its draws.
-    pub(crate) worked: u64,
+    /// Whether an event is scheduled to take the next input from the inbox.
+    pub(crate) is_dequeue_scheduled: bool,
+    /// The number of inputs that a slow processor has handled; the counter of its random stream.
+    pub(crate) inputs_processed: u64,
     pub(crate) outbox: VecDeque<(u64, Outgoing)>,
-    pub(crate) door: VecDeque<Deferred>,
-    /// What is taken first of all that waits there; within that, and behind it, what came first.
-    pub(crate) first: First,
-    pub(crate) links: LinkEnds,
-    pub(crate) draws: Vec<LabelDraws>,
-    /// Choices that the run's text fixes, in order, before any is drawn.
-    pub(crate) picks: VecDeque<u32>,
-    pub(crate) tape: Tape,
-    /// How many commands of the client load this node was given.
-    pub(crate) loaded: u64,
-    /// The command of the client load that is not answered yet.
-    pub(crate) load_op: Option<u64>,
+    pub(crate) inbox: VecDeque<QueuedInput>,
+    /// The priority of queued inputs. Ties are handled in arrival order.
+    pub(crate) inbox_order: InboxOrder,
+    pub(crate) links: OutgoingLinks,
+    pub(crate) streams: Vec<LabeledStream>,
+    /// Choices fixed by the run spec, consumed in order before any random choice.
+    pub(crate) forced_choices: VecDeque<u32>,
+    pub(crate) choice_log: ChoiceLog,
+    /// The number of workload commands issued to this node.
+    pub(crate) workload_issued: u64,
+    /// The workload command awaiting a reply.
+    pub(crate) workload_op: Option<u64>,
 }
 
 impl Clone for Node {
@@ -243,17 +242,17 @@ impl Clone for Node {
             disk: self.disk.clone(),
             processor_us: self.processor_us.clone(),
             busy_until_us: self.busy_until_us,
-            will_work: self.will_work,
-            worked: self.worked,
+            is_dequeue_scheduled: self.is_dequeue_scheduled,
+            inputs_processed: self.inputs_processed,
             outbox: self.outbox.clone(),
-            door: self.door.clone(),
-            first: self.first,
+            inbox: self.inbox.clone(),
+            inbox_order: self.inbox_order,
             links: self.links.clone(),
-            draws: self.draws.clone(),
-            picks: self.picks.clone(),
-            tape: self.tape.clone(),
-            loaded: self.loaded,
-            load_op: self.load_op,
+            streams: self.streams.clone(),
+            forced_choices: self.forced_choices.clone(),
+            choice_log: self.choice_log.clone(),
+            workload_issued: self.workload_issued,
+            workload_op: self.workload_op,
         }
     }
 }
@@ -277,132 +276,133 @@ impl Node {
             disk: None,
             processor_us: None,
             busy_until_us: 0,
-            will_work: false,
-            worked: 0,
+            is_dequeue_scheduled: false,
+            inputs_processed: 0,
             outbox: VecDeque::new(),
-            door: VecDeque::new(),
-            first: First::default(),
-            links: LinkEnds::default(),
-            draws: Vec::new(),
-            picks: VecDeque::new(),
-            tape: Tape::default(),
-            loaded: 0,
-            load_op: None,
+            inbox: VecDeque::new(),
+            inbox_order: InboxOrder::default(),
+            links: OutgoingLinks::default(),
+            streams: Vec::new(),
+            forced_choices: VecDeque::new(),
+            choice_log: ChoiceLog::default(),
+            workload_issued: 0,
+            workload_op: None,
         }
     }
 
-    /// About how many bytes this node takes up that its earlier self does not share with it.
-    pub(crate) fn weight_beside(&self, earlier: Option<&Self>) -> usize {
+    /// Estimates the bytes not shared with an earlier snapshot of this node.
+    pub(crate) fn unshared_bytes(&self, earlier: Option<&Self>) -> usize {
         size_of::<Self>()
             + MACHINE_BYTES
-            + self.links.weight_beside(earlier.map(|node| &node.links))
+            + self.links.unshared_bytes(earlier.map(|node| &node.links))
             + self.timers.len() * size_of::<ArmedTimer>()
-            + self.draws.len() * size_of::<LabelDraws>()
+            + self.streams.len() * size_of::<LabeledStream>()
             + self.writes.len() * (size_of::<PendingWrite>() + MACHINE_BYTES)
             + self.outbox.len() * size_of::<(u64, Outgoing)>()
-            + self.door.len() * size_of::<Deferred>()
+            + self.inbox.len() * size_of::<QueuedInput>()
     }
 
-    /// The machine itself, if the node has one now and it is an `M`.
+    /// Returns the protocol state, if the node has one and it is an `M`.
     pub fn machine<M: Any>(&self) -> Option<&M> {
         self.machine.state()?.downcast_ref()
     }
 
-    /// The knobs, if they are an `S`.
-    pub fn setup<S: Any>(&self) -> Option<&S> {
-        self.machine.setup().downcast_ref()
+    /// Returns the protocol parameters, if they are an `S`.
+    pub fn params<S: Any>(&self) -> Option<&S> {
+        self.machine.params().downcast_ref()
     }
 
-    /// What the node is called to do, as the lab numbers its roles.
+    /// Returns the node's lab-defined role.
     pub fn role(&self) -> u8 {
         self.machine.role()
     }
 
-    /// What a restart would find, if it is an `S`; none before the first durable write.
+    /// Returns the state that a restart would recover, if it is an `S`, or `None` before the first durable
+    /// write.
     pub fn durable<S: Any>(&self) -> Option<&S> {
         self.durable.as_ref()?.get()
     }
 
-    /// Writes that are not durable yet, oldest first.
+    /// Returns the writes that are not durable yet, oldest first.
     pub fn pending_writes(&self) -> impl ExactSizeIterator<Item = &PendingWrite> {
         self.writes.iter()
     }
 
-    /// The newest stable state that was handed to the disk, durable or not, if it is an `S`.
+    /// Returns the most recently written stable state, durable or not, if it is an `S`.
     pub fn newest_stable<S: Any>(&self) -> Option<&S> {
         self.writes.back().map_or(self.durable.as_ref(), |write| Some(&write.stable))?.get()
     }
 
-    /// The timers that run, in the order of their slots.
+    /// Returns the armed timers, in the order in which they were first set.
     pub fn timers(&self) -> impl ExactSizeIterator<Item = &ArmedTimer> {
         self.timers.iter()
     }
 
-    /// The name of a timer that runs on this node.
+    /// Returns the name of one of this node's armed timers.
     pub fn timer_name(&self, timer: &ArmedTimer) -> &'static str {
         self.machine.timer_name(timer.slot)
     }
 
-    /// The value of a timer that runs on this node, as JSON.
+    /// Serialises one of this node's armed timers to JSON.
     pub fn timer_value(&self, timer: &ArmedTimer) -> Value {
         self.machine.timer_value(timer.slot)
     }
 
-    /// Whether the disk held something once and holds nothing now.
+    /// Returns whether the disk was written to and has since been erased.
     pub fn has_lost_disk(&self) -> bool {
         self.durable.is_none() && self.writes.is_empty() && self.next_write > 1
     }
 
-    /// How long each input takes, in microseconds (half open), if the processor is slow.
+    /// Returns the processing time per input in microseconds, if the processor is slow.
     pub fn slow_processor_us(&self) -> Option<&Range<u64>> {
         self.processor_us.as_ref()
     }
 
-    /// Until when a slow processor is busy, in microseconds; a time that is past if it is not.
+    /// Returns the time at which the processor becomes idle, which is in the past if it already is.
     pub fn busy_until_us(&self) -> u64 {
         self.busy_until_us
     }
 
-    /// How its disk differs from the run's, if it does.
-    pub fn own_disk(&self) -> Option<&DiskPlan> {
+    /// Returns the node's override of the run's disk config, if any.
+    pub fn disk_override(&self) -> Option<&DiskConfig> {
         self.disk.as_ref()
     }
 
-    /// What is set for its links alone, by receiver.
-    pub fn own_links(&self) -> impl Iterator<Item = (NodeId, &LinkPlan)> {
-        self.links.iter().filter_map(|link| Some((link.to, link.own.as_deref()?)))
+    /// Returns the overrides on outgoing links, sorted by receiver.
+    pub fn link_overrides(&self) -> impl Iterator<Item = (NodeId, &LinkConfig)> {
+        self.links.iter().filter_map(|link| Some((link.to, link.overrides.as_deref()?)))
     }
 
-    /// How many inputs wait at the door of a paused node, or of a busy processor.
+    /// Returns the number of inputs queued while the node is paused or busy.
     pub fn waiting_inputs(&self) -> usize {
-        self.door.len()
+        self.inbox.len()
     }
 
-    /// What it takes first of all that waits at its door.
-    pub fn takes_first(&self) -> First {
-        self.first
+    /// Returns the order in which queued inputs are handled.
+    pub fn inbox_order(&self) -> InboxOrder {
+        self.inbox_order
     }
 
-    /// Takes the next input from the door.
-    pub(crate) fn take_from_door(&mut self) -> Option<Deferred> {
-        let first = self.door.iter().position(|waiting| waiting.is_first(self.first));
-        self.door.remove(first.unwrap_or(0))
+    /// Removes and returns the next queued input.
+    pub(crate) fn pop_inbox(&mut self) -> Option<QueuedInput> {
+        let first = self.inbox.iter().position(|queued| queued.has_priority(self.inbox_order));
+        self.inbox.remove(first.unwrap_or(0))
     }
 
-    /// How many sends, replies and notes wait behind a forced write.
+    /// Returns the number of sends, replies and notes waiting for a forced write.
     pub fn waiting_outputs(&self) -> usize {
         self.outbox.len()
     }
 
-    /// An estimate of the memory that it takes by itself.
-    pub(crate) fn bytes(&self) -> u32 {
-        let links = self.links.weight_beside(None);
+    /// Estimates memory use in bytes, ignoring sharing.
+    pub(crate) fn estimated_bytes(&self) -> u32 {
+        let links = self.links.unshared_bytes(None);
         let timers = self.timers.capacity() * size_of::<ArmedTimer>();
-        (size_of::<Self>() + links + timers) as u32 + self.machine.bytes()
+        (size_of::<Self>() + links + timers) as u32 + self.machine.estimated_bytes()
     }
 
-    /// How often it has crashed.
-    pub fn crashes(&self) -> u32 {
+    /// Returns the number of times the node has crashed.
+    pub fn crash_count(&self) -> u32 {
         self.incarnation
     }
 
@@ -417,27 +417,27 @@ impl Node {
     }
 
     pub(crate) fn disarm(&mut self, slot: TimerSlot) {
-        if let Some(place) = self.timers.iter().position(|timer| timer.slot == slot) {
-            self.timers.remove(place);
+        if let Some(index) = self.timers.iter().position(|timer| timer.slot == slot) {
+            self.timers.remove(index);
         }
     }
 
-    /// Whether the timer at `slot` still runs as it was set then.
+    /// Returns whether the timer in `slot` is still armed with this generation.
     pub(crate) fn is_armed(&self, slot: TimerSlot, generation: u32) -> bool {
         self.timers.iter().any(|timer| timer.slot == slot && timer.generation == generation)
     }
 
-    pub(crate) fn link(&mut self, to: NodeId) -> &mut LinkEnd {
-        self.links.to(to)
+    pub(crate) fn link(&mut self, to: NodeId) -> &mut OutgoingLink {
+        self.links.get_or_insert(to)
     }
 
-    /// The timers that were due before `by_us`, and still wait at the door.
-    pub(crate) fn overdue(&self, by_us: u64) -> impl Iterator<Item = &ArmedTimer> {
+    /// Returns the unhandled timers that expired before `by_us`.
+    pub(crate) fn overdue_timers(&self, by_us: u64) -> impl Iterator<Item = &ArmedTimer> {
         self.timers.iter().filter(move |timer| timer.fires_us < by_us)
     }
 
-    /// Lets the machine handle an input, or boot where there is none, with the world's time and draws at its door.
-    /// Timers that were due before `by_us` are overdue.
+    /// Passes an input to the state machine, or boots it if `input` is `None`. Timers that expired before
+    /// `by_us` are reported as overdue.
     pub(crate) fn run_machine(
         &mut self,
         seed: u64,
@@ -446,92 +446,101 @@ impl Node {
         input: Option<ErasedInput<'_>>,
         effects: &mut EffectList,
     ) {
-        let mut door = NodeDoor {
+        let mut env = NodeEnvironment {
             seed,
-            place: u64::from(self.id.code()),
+            stream_id: u64::from(self.id.code()),
             wall_us: self.clock.wall_us(now_us),
-            draws: &mut self.draws,
-            picks: &mut self.picks,
-            tape: &mut self.tape,
+            streams: &mut self.streams,
+            forced_choices: &mut self.forced_choices,
+            choice_log: &mut self.choice_log,
         };
         let timers = &self.timers;
-        let is_over = |slot| timers.iter().any(|timer| timer.slot == slot && timer.fires_us < by_us);
+        let is_overdue = |slot| timers.iter().any(|timer| timer.slot == slot && timer.fires_us < by_us);
         match input {
-            Some(input) => self.machine.handle(input, &is_over, &mut door, effects),
-            None => self.machine.boot(self.durable.as_ref(), &mut door, effects),
+            Some(input) => self.machine.handle(input, &is_overdue, &mut env, effects),
+            None => self.machine.boot(self.durable.as_ref(), &mut env, effects),
         }
     }
 
-    /// The door of a client's program, which makes the commands of its load: what it draws is the run's, and no pick
-    /// or search changes it.
-    pub(crate) fn with_door<R>(&mut self, seed: u64, now_us: u64, run: impl FnOnce(&mut dyn Door) -> R) -> R {
-        let mut door = NodeDoor {
+    /// Calls `run` with the environment of the client's workload generator. Its randomness depends only on
+    /// the run's seed, never on forced choices or a search.
+    pub(crate) fn with_workload_env<R>(
+        &mut self,
+        seed: u64,
+        now_us: u64,
+        run: impl FnOnce(&mut dyn Environment) -> R,
+    ) -> R {
+        let mut env = NodeEnvironment {
             seed,
-            place: u64::from(self.id.code()),
+            stream_id: u64::from(self.id.code()),
             wall_us: self.clock.wall_us(now_us),
-            draws: &mut self.draws,
-            picks: &mut VecDeque::new(),
-            tape: &mut Tape::default(),
+            streams: &mut self.streams,
+            forced_choices: &mut VecDeque::new(),
+            choice_log: &mut ChoiceLog::default(),
         };
-        run(&mut door)
+        run(&mut env)
     }
 
-    /// Where an effect of now would have to wait: the number of the last forced write that is not durable.
+    /// Returns the id of the last pending forced write, which new outputs must wait for.
     pub(crate) fn barrier(&self) -> Option<u64> {
         let first = self.writes.front()?.id;
         (self.last_forced >= first).then_some(self.last_forced)
     }
 }
 
-struct NodeDoor<'a> {
+struct NodeEnvironment<'a> {
     seed: u64,
-    place: u64,
+    stream_id: u64,
     wall_us: u64,
-    draws: &'a mut Vec<LabelDraws>,
-    picks: &'a mut VecDeque<u32>,
-    tape: &'a mut Tape,
+    streams: &'a mut Vec<LabeledStream>,
+    forced_choices: &'a mut VecDeque<u32>,
+    choice_log: &'a mut ChoiceLog,
 }
 
-impl NodeDoor<'_> {
-    fn draw(&mut self, label: &'static str) -> Draw {
-        // Most often it is the very same text; where equal texts lie in two places, they are still one label.
-        let is_it = |known: &LabelDraws| std::ptr::eq(known.label, label) || known.label == label;
-        let place = self.draws.iter().position(is_it).unwrap_or_else(|| {
-            self.draws.push(LabelDraws { label, draws: Draws::new(self.seed, label, self.place), next: 0 });
-            self.draws.len() - 1
+impl NodeEnvironment<'_> {
+    fn next_random(&mut self, label: &'static str) -> KeyedRandom {
+        // Pointer equality is the fast path; equal strings at different addresses are still the same label.
+        let has_label = |entry: &LabeledStream| std::ptr::eq(entry.label, label) || entry.label == label;
+        let index = self.streams.iter().position(has_label).unwrap_or_else(|| {
+            self.streams.push(LabeledStream {
+                label,
+                stream: RandomStream::new(self.seed, label, self.stream_id),
+                next: 0,
+            });
+            self.streams.len() - 1
         });
-        let known = &mut self.draws[place];
-        let count = known.next;
-        known.next += 1;
-        known.draws.at(count)
+        let entry = &mut self.streams[index];
+        let count = entry.next;
+        entry.next += 1;
+        entry.stream.at(count)
     }
 }
 
-impl Door for NodeDoor<'_> {
+impl Environment for NodeEnvironment<'_> {
     fn now_us(&mut self) -> u64 {
-        self.tape.reads_clock |= self.tape.is_on;
+        self.choice_log.reads_clock |= self.choice_log.is_recording;
         self.wall_us
     }
 
     fn delay_us(&mut self, label: &'static str, range_us: Range<u64>) -> u64 {
-        if self.tape.is_on {
+        if self.choice_log.is_recording {
             return range_us.start;
         }
-        self.draw(label).in_range(&range_us)
+        self.next_random(label).in_range(&range_us)
     }
 
     fn choose(&mut self, label: &'static str, count: u32) -> u32 {
-        match self.picks.pop_front().filter(|&pick| pick < count) {
-            pick if self.tape.is_on => {
+        match self.forced_choices.pop_front().filter(|&pick| pick < count) {
+            pick if self.choice_log.is_recording => {
                 let pick = pick.unwrap_or(0);
-                self.tape.asked.push((pick, count));
+                self.choice_log.choices.push((pick, count));
                 pick
             }
             Some(pick) => pick,
-            None => self.draw(label).below(count),
+            None => self.next_random(label).below(count),
         }
     }
 }
 
-/// The effects that a machine asked for, in order; reused from step to step.
+/// A machine's effects in order. The buffer is reused between steps.
 pub(crate) type EffectList = Vec<ErasedEffect>;

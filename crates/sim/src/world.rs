@@ -1,41 +1,43 @@
-//! The world at one moment, and how it takes a step.
+//! The simulated world and its event loop.
 //!
-//! A world is a value: cloning it is how snapshots, branches and seeks work. Nodes sit behind `Arc`, so a clone
-//! costs little and a step copies only the node that it changes.
+//! Snapshots, branches and seeking all work by cloning the world. Nodes are stored in `Arc`s, so a clone is
+//! cheap and a step copies only the node that it changes.
 
-mod choice;
 mod faults;
+mod search_support;
 
-pub(crate) use choice::FlightDigest;
-pub use faults::Standing;
-
-use faultscope_protocol::ordered::Map;
 use std::cmp::{Ordering, Reverse};
 use std::collections::{BinaryHeap, VecDeque};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
+pub use faults::ActiveFault;
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
+pub(crate) use search_support::MessageDigest;
 
 use crate::action::Action;
 use crate::erased::{ErasedEffect, ErasedInput, Payload, TimerSlot};
-use crate::hash::{Draw, StableHasher};
-use crate::network::{Cut, Fate, Flight, Flights, LostFlight, NetworkPlan, link_place};
-use crate::node::{Deferred, EffectList, Node, Outgoing, PendingWrite, Status};
-use crate::run::{Plan, SeatPlan};
+use crate::hash::{KeyedRandom, StableHasher};
+use crate::network::{
+    DeliveryOutcome, DroppedMessage, InFlightMessage, InFlightMessages, NetworkConfig, NetworkPartition,
+    link_stream_id,
+};
+use crate::node::{EffectList, Node, Outgoing, PendingWrite, QueuedInput, Status};
+use crate::run::{NodeSpec, SimConfig};
 
-/// What a step was.
+/// The kind of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Kind {
+pub enum StepKind {
     /// A node started for the first time.
     Boot,
     /// A message arrived.
     Deliver,
-    /// A timer ran out.
+    /// A timer fired.
     Timer,
-    /// A node was given a command.
+    /// A node received a command.
     Command,
-    /// A command was answered.
+    /// A node replied to a command.
     Reply,
     /// A write became durable.
     Durable,
@@ -43,18 +45,18 @@ pub enum Kind {
     Lost,
     /// A node crashed.
     Crash,
-    /// A node started again.
+    /// A node restarted after a crash.
     Restart,
-    /// A node stood still.
+    /// A node was paused.
     Pause,
-    /// A paused node went on.
+    /// A paused node resumed.
     Resume,
-    /// Anything else that was done to the world.
+    /// Any other action was applied.
     Fault,
 }
 
-impl Kind {
-    /// The word for it in traces.
+impl StepKind {
+    /// Returns the name used in traces.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Boot => "boot",
@@ -73,54 +75,54 @@ impl Kind {
     }
 }
 
-/// A message that a step sent.
+/// A message sent during a step.
 #[derive(Clone, Debug)]
-pub struct Sent {
-    /// Its number in the run.
+pub struct SentMessage {
+    /// The message's id within the run.
     pub id: u64,
     /// The sender.
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
-    /// Its ordinal on the link.
+    /// The 1-based sequence number on its link.
     pub ordinal: u64,
-    /// What it says.
+    /// The message content.
     pub body: Payload,
-    /// What that weighs in a plain binary encoding, in bytes: integers in their own width, one byte for which of its kinds
-    /// a value is, four for a length, texts letter by letter; no headers, nothing packed.
+    /// The size of the body in a simple binary encoding without headers or compression: integers at their own
+    /// width, one byte per enum discriminant, four per length, and the bytes of each string.
     pub bytes: u32,
 }
 
-/// One step of a run: what happened, and what came of it.
+/// One step of a run: an event or action and its effects.
 #[derive(Clone, Debug)]
 pub struct Step {
-    /// Its number, from 1.
+    /// The 1-based step number.
     pub number: u64,
-    /// Its virtual time.
+    /// The virtual time in microseconds.
     pub at_us: u64,
-    /// What it was.
-    pub kind: Kind,
-    /// The node that it happened to, if it was one.
+    /// The kind of step.
+    pub kind: StepKind,
+    /// The node at which the step occurred, if any.
     pub node: Option<NodeId>,
-    /// The number of the message that was delivered or lost.
+    /// The id of the message that was delivered or lost.
     pub message: Option<u64>,
     /// The sender of that message.
     pub from: Option<NodeId>,
     /// The message, command or reply.
     pub body: Option<Payload>,
-    /// The name of the timer that ran out.
+    /// The name of the timer that fired.
     pub timer: Option<&'static str>,
-    /// The number that pairs a command with its reply.
+    /// The operation id that pairs a command with its reply.
     pub op: Option<u64>,
-    /// When the command was given that a reply answers, in microseconds.
+    /// For a reply, the time at which the command was issued, in microseconds.
     pub called_us: Option<u64>,
-    /// What was done, if a person or a script did it.
+    /// The external action that caused the step, if any.
     pub action: Option<Action>,
-    /// The messages that left in this step.
-    pub sent: Vec<Sent>,
-    /// What the machine remarked.
+    /// The messages sent in this step.
+    pub sent: Vec<SentMessage>,
+    /// The notes emitted in this step.
     pub notes: Vec<Payload>,
-    /// How many writes were asked for.
+    /// The number of disk writes issued.
     pub writes: u32,
 }
 
@@ -129,7 +131,7 @@ impl Default for Step {
         Self {
             number: 0,
             at_us: 0,
-            kind: Kind::Boot,
+            kind: StepKind::Boot,
             node: None,
             message: None,
             from: None,
@@ -146,10 +148,10 @@ impl Default for Step {
 }
 
 impl Step {
-    fn begin(&mut self, number: u64, at_us: u64) {
+    fn reset(&mut self, number: u64, at_us: u64) {
         self.number = number;
         self.at_us = at_us;
-        self.kind = Kind::Fault;
+        self.kind = StepKind::Fault;
         self.node = None;
         self.message = None;
         self.from = None;
@@ -163,106 +165,106 @@ impl Step {
         self.writes = 0;
     }
 
-    /// Takes the step into a hash, and weighs its messages on the way.
+    /// Hashes the step, and records the size of each sent message as a side effect.
     fn hash_into(&mut self, hasher: &mut StableHasher) {
         let node = self.node.map_or(0, NodeId::code);
-        hasher.word(self.at_us);
-        hasher.word(self.kind as u64 | u64::from(node) << 8 | u64::from(self.writes) << 24);
-        // A step has the number of a message or that of a command; its kind says which.
-        hasher.word(self.message.or(self.op).unwrap_or(0));
+        hasher.write_word(self.at_us);
+        hasher.write_word(self.kind as u64 | u64::from(node) << 8 | u64::from(self.writes) << 24);
+        // A step has either a message id or an operation id; its kind disambiguates.
+        hasher.write_word(self.message.or(self.op).unwrap_or(0));
         if let Some(action) = &self.action {
             action.hash(hasher);
         }
-        if let (Kind::Command | Kind::Reply, Some(body)) = (self.kind, &self.body) {
+        if let (StepKind::Command | StepKind::Reply, Some(body)) = (self.kind, &self.body) {
             body.hash_into(hasher);
         }
         for sent in &mut self.sent {
-            hasher.word(sent.id << 16 | u64::from(sent.to.code()));
-            sent.bytes = hasher.bytes_of(|hasher| sent.body.hash_into(hasher)) as u32;
+            hasher.write_word(sent.id << 16 | u64::from(sent.to.code()));
+            sent.bytes = hasher.measure_bytes(|hasher| sent.body.hash_into(hasher)) as u32;
         }
-        for note in self.notes.iter().filter(|note| !note.is_aside()) {
+        for note in self.notes.iter().filter(|note| !note.skips_fingerprint()) {
             note.hash_into(hasher);
         }
     }
 }
 
-/// A command that is not answered yet.
+/// A command that has no reply yet.
 #[derive(Clone, Debug)]
-pub struct OpenCommand {
-    /// The node that has it.
+pub struct PendingCommand {
+    /// The node that received the command.
     pub node: NodeId,
-    /// When it was given.
+    /// The time at which the command was issued, in microseconds.
     pub called_us: u64,
-    /// What was asked.
+    /// The command itself.
     pub body: Payload,
-    /// Which life of the node was asked: a crash ends it, and with it whoever waits for an answer.
+    /// The incarnation that received the command. After a crash, the command will never get a reply.
     incarnation: u32,
 }
 
-/// The world at one moment.
+/// The state of all nodes, the network and the event queue at one instant.
 #[derive(Clone)]
 pub struct World {
-    plan: Arc<Plan>,
+    config: Arc<SimConfig>,
     now_us: u64,
     steps: u64,
     steps_at_now: u32,
     servers: Vec<Arc<Node>>,
     clients: Vec<Arc<Node>>,
-    agenda: Agenda,
-    flights: Flights,
+    events: EventQueue,
+    messages_in_flight: InFlightMessages,
     next_message: u64,
     next_op: u64,
-    open_commands: Map<u64, OpenCommand>,
-    replies: Map<u64, (NodeId, u64, Payload)>,
-    network: NetworkPlan,
-    cuts: Vec<Cut>,
-    next_cut: u32,
-    lost: VecDeque<LostFlight>,
+    pending_commands: VecMap<u64, PendingCommand>,
+    replies: VecMap<u64, (NodeId, u64, Payload)>,
+    network: NetworkConfig,
+    partitions: Vec<NetworkPartition>,
+    next_partition_id: u32,
+    recently_dropped: VecDeque<DroppedMessage>,
     messages_lost: u64,
-    disturbed_us: u64,
+    last_intervention_us: u64,
     fingerprint: StableHasher,
-    /// Since when nothing happens by itself, in microseconds, if that is so.
+    /// The time at which manual scheduling began, if it is in effect.
     manual_since_us: Option<u64>,
 }
 
-/// What is to come.
+/// The priority queue of future events.
 #[derive(Clone, Default)]
-struct Agenda {
-    queue: BinaryHeap<Reverse<Event>>,
-    next_event: u64,
+struct EventQueue {
+    heap: BinaryHeap<Reverse<Event>>,
+    next_sequence: u64,
 }
 
-impl Agenda {
-    /// Puts an event on the agenda. Where nothing happens by itself it only uses up its number.
-    fn add(&mut self, at_us: u64, what: What, is_manual: bool) {
+impl EventQueue {
+    /// Schedules an event. Under manual scheduling, only consumes a sequence number.
+    fn push(&mut self, at_us: u64, kind: EventKind, is_manual: bool) {
         if !is_manual {
-            self.queue.push(Reverse(Event { at_us, number: self.next_event, what }));
+            self.heap.push(Reverse(Event { at_us, sequence: self.next_sequence, kind }));
         }
-        self.next_event += 1;
+        self.next_sequence += 1;
     }
 }
 
-/// Events come in the order of their times, and at one time in the order in which they were scheduled.
+/// A scheduled event, ordered by time and then by scheduling order.
 #[derive(Clone, Copy, Debug)]
 struct Event {
     at_us: u64,
-    number: u64,
-    what: What,
+    sequence: u64,
+    kind: EventKind,
 }
 
 impl Event {
-    /// Time and number as one number, which compares without a branch.
-    const fn place(&self) -> u128 {
-        (self.at_us as u128) << 64 | self.number as u128
+    /// Packs the time and sequence number into one integer for branchless comparison.
+    const fn sort_key(&self) -> u128 {
+        (self.at_us as u128) << 64 | self.sequence as u128
     }
 }
 
-// An event is moved several times on its way through the heap.
+// Keep events small: the heap moves each one several times.
 const _: () = assert!(size_of::<Event>() == 32);
 
 impl PartialEq for Event {
     fn eq(&self, other: &Self) -> bool {
-        self.place() == other.place()
+        self.sort_key() == other.sort_key()
     }
 }
 
@@ -276,247 +278,254 @@ impl PartialOrd for Event {
 
 impl Ord for Event {
     fn cmp(&self, other: &Self) -> Ordering {
-        self.place().cmp(&other.place())
+        self.sort_key().cmp(&other.sort_key())
     }
 }
 
 #[derive(Clone, Copy, Debug)]
-enum What {
+enum EventKind {
     Boot(NodeId),
-    Deliver { slot: u32, plan: u32 },
-    Vanish { slot: u32, plan: u32 },
+    Deliver { slot: u32, generation: u32 },
+    Drop { slot: u32, generation: u32 },
     Timer { node: NodeId, slot: TimerSlot, generation: u32 },
     Durable { node: NodeId, incarnation: u32, write: u64 },
     Reply { number: u64 },
-    Load { node: NodeId, incarnation: u32, number: u64 },
-    Work { node: NodeId, incarnation: u32 },
+    Workload { node: NodeId, incarnation: u32, number: u64 },
+    Dequeue { node: NodeId, incarnation: u32 },
 }
 
-/// How many lost messages a picture may still show.
-const LOST_KEPT: usize = 64;
+/// The number of recently dropped messages retained for rendering.
+const MAX_RECENTLY_DROPPED: usize = 64;
 
 impl World {
-    pub(crate) fn new(plan: Arc<Plan>) -> Self {
+    pub(crate) fn new(config: Arc<SimConfig>) -> Self {
         let mut world = Self {
             now_us: 0,
             steps: 0,
             steps_at_now: 0,
             servers: Vec::new(),
             clients: Vec::new(),
-            agenda: Agenda::default(),
-            flights: Flights::default(),
+            events: EventQueue::default(),
+            messages_in_flight: InFlightMessages::default(),
             next_message: 1,
             next_op: 1,
-            open_commands: Map::new(),
-            replies: Map::new(),
-            network: plan.network.clone(),
-            cuts: Vec::new(),
-            next_cut: 1,
-            lost: VecDeque::new(),
+            pending_commands: VecMap::new(),
+            replies: VecMap::new(),
+            network: config.network.clone(),
+            partitions: Vec::new(),
+            next_partition_id: 1,
+            recently_dropped: VecDeque::new(),
             messages_lost: 0,
-            disturbed_us: 0,
-            fingerprint: StableHasher::new(plan.seed),
-            manual_since_us: plan.manual.then_some(0),
-            plan,
+            last_intervention_us: 0,
+            fingerprint: StableHasher::new(config.seed),
+            manual_since_us: config.manual.then_some(0),
+            config,
         };
-        for seat in &world.plan.clone().seats {
-            world.seat(seat);
-            world.schedule(0, What::Boot(seat.id));
+        for node_spec in &world.config.clone().nodes {
+            world.add_node(node_spec);
+            world.schedule(0, EventKind::Boot(node_spec.id));
         }
         world
     }
 
-    fn seat(&mut self, seat: &SeatPlan) {
-        let plan = &self.plan;
-        let machine = plan.factory.create(seat, &plan.servers, &plan.clients);
-        let node = Arc::new(Node::new(seat.id, seat.zone, machine));
-        if seat.id.is_client() { self.clients.push(node) } else { self.servers.push(node) }
+    fn add_node(&mut self, node_spec: &NodeSpec) {
+        let config = &self.config;
+        let machine = config.factory.create(node_spec, &config.servers, &config.clients);
+        let node = Arc::new(Node::new(node_spec.id, node_spec.zone, machine));
+        if node_spec.id.is_client() { self.clients.push(node) } else { self.servers.push(node) }
     }
 
-    /// Virtual time in microseconds.
+    /// Returns the virtual time in microseconds.
     pub fn now_us(&self) -> u64 {
         self.now_us
     }
 
-    /// How many steps were played.
+    /// Returns the number of steps executed.
     pub fn steps(&self) -> u64 {
         self.steps
     }
 
-    /// How many steps were played at this very instant.
+    /// Returns the number of steps executed at `at_us` if that is the current time, and 0 otherwise.
     pub fn steps_at(&self, at_us: u64) -> u32 {
         if at_us == self.now_us { self.steps_at_now } else { 0 }
     }
 
-    /// A 64-bit hash of all steps so far, equal on all platforms.
+    /// Returns a platform-independent hash of all steps so far.
     pub fn fingerprint(&self) -> u64 {
         self.fingerprint.finish()
     }
 
-    /// What the run started from.
-    pub fn plan(&self) -> &Plan {
-        &self.plan
+    /// Returns the run's initial configuration.
+    pub fn config(&self) -> &SimConfig {
+        &self.config
     }
 
-    /// All nodes: servers by number, then clients by number.
+    /// Returns all nodes: servers, then clients, each sorted by number.
     pub fn nodes(&self) -> impl Iterator<Item = &Node> {
         self.servers.iter().chain(&self.clients).map(AsRef::as_ref)
     }
 
-    /// The servers, by number.
+    /// Returns the servers, sorted by number.
     pub fn servers(&self) -> impl ExactSizeIterator<Item = &Node> {
         self.servers.iter().map(AsRef::as_ref)
     }
 
-    /// The clients, by number.
+    /// Returns the clients, sorted by number.
     pub fn clients(&self) -> impl ExactSizeIterator<Item = &Node> {
         self.clients.iter().map(AsRef::as_ref)
     }
 
-    /// One node.
+    /// Returns the node with the given id.
     pub fn node(&self, id: NodeId) -> Option<&Node> {
-        let class = if id.is_client() { &self.clients } else { &self.servers };
-        class.get(usize::from(id.number()) - 1).map(AsRef::as_ref)
+        let group = if id.is_client() { &self.clients } else { &self.servers };
+        group.get(usize::from(id.number()) - 1).map(AsRef::as_ref)
     }
 
-    /// The messages in flight, in no order that means anything.
-    pub fn flights(&self) -> impl Iterator<Item = &Flight> {
-        self.flights.iter()
+    /// Returns the in-flight messages in unspecified order.
+    pub fn messages_in_flight(&self) -> impl Iterator<Item = &InFlightMessage> {
+        self.messages_in_flight.iter()
     }
 
-    /// A message in flight, by its number in the run.
-    pub fn flight(&self, id: u64) -> Option<&Flight> {
-        self.flights.iter().find(|flight| flight.id == id)
+    /// Returns the in-flight message with the given id.
+    pub fn message_in_flight(&self, id: u64) -> Option<&InFlightMessage> {
+        self.messages_in_flight.iter().find(|message| message.id == id)
     }
 
-    /// Messages that were lost not long ago, oldest first.
-    pub fn lost(&self) -> impl Iterator<Item = &LostFlight> {
-        self.lost.iter()
+    /// Returns the recently dropped messages, oldest first.
+    pub fn recently_dropped(&self) -> impl Iterator<Item = &DroppedMessage> {
+        self.recently_dropped.iter()
     }
 
-    /// How many messages were sent so far.
+    /// Returns the number of messages sent so far.
     pub fn messages_sent(&self) -> u64 {
         self.next_message - 1
     }
 
-    /// How many messages were lost so far.
+    /// Returns the number of messages lost so far.
     pub fn messages_lost(&self) -> u64 {
         self.messages_lost
     }
 
-    /// The cuts that stand.
-    pub fn cuts(&self) -> &[Cut] {
-        &self.cuts
+    /// Returns the active partitions.
+    pub fn partitions(&self) -> &[NetworkPartition] {
+        &self.partitions
     }
 
-    /// What all links are like now that have nothing of their own.
-    pub fn network(&self) -> &NetworkPlan {
+    /// Returns the current config of links without overrides.
+    pub fn network(&self) -> &NetworkConfig {
         &self.network
     }
 
-    /// Whether messages from one node to another are stopped by a cut.
-    pub fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
-        self.cuts.iter().any(|cut| cut.stops(from, to))
+    /// Returns whether a partition blocks messages from `from` to `to`.
+    pub fn is_partitioned(&self, from: NodeId, to: NodeId) -> bool {
+        self.partitions.iter().any(|partition| partition.blocks(from, to))
     }
 
-    /// When the world was last interfered with: any action but a command counts, and the end of a message's way or of a write
-    /// that an action made late; as long as one is under way, it is now. Microseconds of virtual time; 0 where nobody did.
-    pub fn disturbed_us(&self) -> u64 {
-        let is_late = |flight: &Flight| flight.is_delayed && flight.fate == Fate::Arrive;
+    /// Returns the virtual time of the last intervention in microseconds, or 0 if there was none.
+    ///
+    /// Every action except a command counts, as does the completion of a message or write that an action
+    /// delayed. While one of those is outstanding, this is the current time.
+    pub fn last_intervention_us(&self) -> u64 {
+        let is_late =
+            |message: &InFlightMessage| message.is_delayed && message.outcome == DeliveryOutcome::Arrive;
         let writes_late = |node: &Node| node.writes.iter().any(|write| write.is_delayed);
-        let is_now = self.flights().any(is_late) || self.nodes().any(writes_late);
-        if is_now { self.now_us } else { self.disturbed_us }
+        let is_ongoing = self.messages_in_flight().any(is_late) || self.nodes().any(writes_late);
+        if is_ongoing { self.now_us } else { self.last_intervention_us }
     }
 
-    /// The commands that are not answered yet, by their number.
-    pub fn open_commands(&self) -> impl Iterator<Item = (u64, &OpenCommand)> {
-        self.open_commands.iter().map(|(&op, open)| (op, open))
+    /// Returns the commands without a reply, sorted by operation id.
+    pub fn pending_commands(&self) -> impl Iterator<Item = (u64, &PendingCommand)> {
+        self.pending_commands.iter().map(|(&op, pending)| (op, pending))
     }
 
-    /// The open commands that their nodes still know of, oldest first: a crash makes a node forget what it was asked.
-    pub fn waiting_commands(&self) -> impl Iterator<Item = &OpenCommand> {
-        let is_known = |open: &&OpenCommand| {
-            self.node(open.node).is_some_and(|node| node.incarnation == open.incarnation)
+    /// Returns the pending commands whose nodes have not crashed since receiving them, oldest first.
+    pub fn live_commands(&self) -> impl Iterator<Item = &PendingCommand> {
+        let is_live = |pending: &&PendingCommand| {
+            self.node(pending.node).is_some_and(|node| node.incarnation == pending.incarnation)
         };
-        self.open_commands.values().filter(is_known)
+        self.pending_commands.values().filter(is_live)
     }
 
-    /// Whether nothing is left to happen by itself.
-    pub fn is_still(&self) -> bool {
+    /// Returns whether no event will occur without a further action.
+    pub fn is_quiescent(&self) -> bool {
         if self.is_manual() {
             return self.replies.is_empty();
         }
-        !self.agenda.queue.iter().any(|Reverse(event)| self.is_live(event.what))
+        !self.events.heap.iter().any(|Reverse(event)| self.is_live(event.kind))
     }
 
-    /// About how many bytes this world takes up that an earlier one of the same run does not share with it.
-    pub(crate) fn weight_beside(&self, earlier: &Self) -> usize {
+    /// Estimates the bytes not shared with an earlier world of the same run.
+    pub(crate) fn unshared_bytes(&self, earlier: &Self) -> usize {
         let nodes = self.servers.len() + self.clients.len();
-        let changed = |now: &[Arc<Node>], then: &[Arc<Node>]| -> usize {
-            let is_shared = |place: usize| then.get(place).is_some_and(|then| Arc::ptr_eq(&now[place], then));
-            let own = (0..now.len()).filter(|&place| !is_shared(place));
-            own.map(|place| now[place].weight_beside(then.get(place).map(AsRef::as_ref))).sum()
+        let changed = |current: &[Arc<Node>], previous: &[Arc<Node>]| -> usize {
+            let is_shared = |index: usize| {
+                previous.get(index).is_some_and(|previous| Arc::ptr_eq(&current[index], previous))
+            };
+            let unshared = (0..current.len()).filter(|&index| !is_shared(index));
+            unshared.map(|index| current[index].unshared_bytes(previous.get(index).map(AsRef::as_ref))).sum()
         };
         size_of::<Self>()
             + nodes * size_of::<Arc<Node>>()
-            + self.agenda.queue.len() * size_of::<Event>()
-            + self.flights.weight()
-            + self.lost.len() * size_of::<LostFlight>()
+            + self.events.heap.len() * size_of::<Event>()
+            + self.messages_in_flight.estimated_bytes()
+            + self.recently_dropped.len() * size_of::<DroppedMessage>()
             + changed(&self.servers, &earlier.servers)
             + changed(&self.clients, &earlier.clients)
     }
 
-    /// When the next event comes by itself; none where nothing is left to happen, or the schedule is manual.
+    /// Returns the time of the next event, or `None` if there is none. Under manual scheduling, only replies
+    /// are events.
     pub fn next_event_us(&mut self) -> Option<u64> {
         if self.is_manual() {
             return (!self.replies.is_empty()).then_some(self.now_us);
         }
-        while let Some(Reverse(event)) = self.agenda.queue.peek() {
-            if self.is_live(event.what) {
+        while let Some(Reverse(event)) = self.events.heap.peek() {
+            if self.is_live(event.kind) {
                 return Some(event.at_us);
             }
-            self.agenda.queue.pop();
+            self.events.heap.pop();
         }
         None
     }
 
-    /// Whether nothing happens by itself now: every delivery, timer and write is an action. Only answers to commands
-    /// leave by themselves.
+    /// Returns whether scheduling is manual: every delivery, timer and write completion requires an action,
+    /// and only replies are automatic.
     pub fn is_manual(&self) -> bool {
-        self.manual_since_us.is_some() && self.steps >= self.plan.seats.len() as u64
+        self.manual_since_us.is_some() && self.steps >= self.config.nodes.len() as u64
     }
 
-    /// A timer that was due before this is overdue. Where nothing happens by itself, no time is over before it is said.
+    /// Returns the time before which an expiry makes a timer overdue. It stops advancing under manual
+    /// scheduling, where timers expire only by action.
     pub(crate) fn overdue_by_us(&self) -> u64 {
         self.manual_since_us.unwrap_or(self.now_us)
     }
 
-    /// Plays the event that [`World::next_event_us`] told of. Returns whether it was a step: an event that reaches
-    /// a paused node is none, it waits at the door.
+    /// Executes the event reported by [`World::next_event_us`]. Returns `false` if the event was only queued
+    /// in an inbox, which is not a step.
     pub(crate) fn play_event(&mut self, step: &mut Step, effects: &mut EffectList) -> bool {
-        let Some((at_us, what)) = self.take_event() else { return false };
-        self.move_to(at_us);
-        self.begin(step);
-        self.run_event(what, step, effects);
-        self.finish(step);
+        let Some((at_us, kind)) = self.pop_event() else { return false };
+        self.set_time(at_us);
+        self.begin_step(step);
+        self.run_event(kind, step, effects);
+        self.finish_step(step);
         true
     }
 
-    /// Takes the next event; none where it only comes to a door.
-    fn take_event(&mut self) -> Option<(u64, What)> {
+    /// Pops the next event, or returns `None` if it is queued in an inbox instead.
+    fn pop_event(&mut self) -> Option<(u64, EventKind)> {
         if self.is_manual() {
-            return self.replies.keys().next().map(|&number| (self.now_us, What::Reply { number }));
+            return self.replies.keys().next().map(|&number| (self.now_us, EventKind::Reply { number }));
         }
-        let Reverse(event) = self.agenda.queue.pop()?;
-        let what = match event.what {
-            What::Work { node, .. } => self.work(event.at_us, node)?,
-            what if self.defers(event.at_us, what) => return None,
-            what => what,
+        let Reverse(event) = self.events.heap.pop()?;
+        let kind = match event.kind {
+            EventKind::Dequeue { node, .. } => self.dequeue_input(event.at_us, node)?,
+            kind if self.try_defer(event.at_us, kind) => return None,
+            kind => kind,
         };
-        Some((event.at_us, what))
+        Some((event.at_us, kind))
     }
 
-    /// Does `action` at `at_us`, which is not before now.
+    /// Applies `action` at `at_us`, or at the current time if that is later.
     pub(crate) fn play_action(
         &mut self,
         at_us: u64,
@@ -524,152 +533,167 @@ impl World {
         step: &mut Step,
         effects: &mut EffectList,
     ) {
-        self.move_to(at_us.max(self.now_us));
-        self.begin(step);
-        if !matches!(action, Action::Do { .. } | Action::Load(_)) {
-            self.disturbed_us = self.now_us;
+        self.set_time(at_us.max(self.now_us));
+        self.begin_step(step);
+        if !matches!(action, Action::Command { .. } | Action::Load(_)) {
+            self.last_intervention_us = self.now_us;
         }
         step.node = action.node().filter(|&id| self.node(id).is_some());
         step.action = Some(action.clone());
         self.run_action(action, step, effects);
-        self.finish(step);
+        self.finish_step(step);
     }
 
-    pub(crate) fn move_to(&mut self, at_us: u64) {
+    pub(crate) fn set_time(&mut self, at_us: u64) {
         if at_us != self.now_us {
             self.now_us = at_us;
             self.steps_at_now = 0;
         }
     }
 
-    fn begin(&mut self, step: &mut Step) {
+    fn begin_step(&mut self, step: &mut Step) {
         self.steps += 1;
         self.steps_at_now += 1;
-        step.begin(self.steps, self.now_us);
+        step.reset(self.steps, self.now_us);
     }
 
-    fn finish(&mut self, step: &mut Step) {
+    fn finish_step(&mut self, step: &mut Step) {
         step.hash_into(&mut self.fingerprint);
     }
 
-    fn schedule(&mut self, at_us: u64, what: What) {
+    fn schedule(&mut self, at_us: u64, kind: EventKind) {
         let is_manual = self.is_manual();
-        self.agenda.add(at_us, what, is_manual);
+        self.events.push(at_us, kind, is_manual);
     }
 
     fn node_mut(&mut self, id: NodeId) -> Option<&mut Node> {
-        let class = if id.is_client() { &mut self.clients } else { &mut self.servers };
-        class.get_mut(usize::from(id.number()) - 1).map(Arc::make_mut)
+        let group = if id.is_client() { &mut self.clients } else { &mut self.servers };
+        group.get_mut(usize::from(id.number()) - 1).map(Arc::make_mut)
     }
 
     fn status(&self, id: NodeId) -> Status {
         self.node(id).map_or(Status::Absent, |node| node.status)
     }
 
-    /// Whether an event of the queue still stands: timers are reset, messages replanned, nodes crash.
-    fn is_live(&self, what: What) -> bool {
-        match what {
-            What::Boot(_) => true,
-            What::Reply { number } => self.replies.contains_key(&number),
-            What::Work { node, incarnation } => {
-                self.node(node).is_some_and(|node| node.incarnation == incarnation && node.will_work)
+    /// Returns whether a queued event is still valid. Timer resets, rescheduled messages and crashes leave
+    /// stale ones.
+    fn is_live(&self, kind: EventKind) -> bool {
+        match kind {
+            EventKind::Boot(_) => true,
+            EventKind::Reply { number } => self.replies.contains_key(&number),
+            EventKind::Dequeue { node, incarnation } => self
+                .node(node)
+                .is_some_and(|node| node.incarnation == incarnation && node.is_dequeue_scheduled),
+            EventKind::Deliver { slot, generation } | EventKind::Drop { slot, generation } => {
+                self.messages_in_flight.is_current(slot, generation)
             }
-            What::Deliver { slot, plan } | What::Vanish { slot, plan } => self.flights.planned(slot, plan),
-            What::Timer { node, slot, generation } => {
+            EventKind::Timer { node, slot, generation } => {
                 self.node(node).is_some_and(|node| node.is_armed(slot, generation))
             }
-            What::Durable { node, incarnation, write } => self.node(node).is_some_and(|node| {
+            EventKind::Durable { node, incarnation, write } => self.node(node).is_some_and(|node| {
                 node.incarnation == incarnation && node.writes.front().is_some_and(|first| first.id <= write)
             }),
-            What::Load { node, incarnation, number } => self.node(node).is_some_and(|node| {
-                node.incarnation == incarnation && node.loaded == number && node.status != Status::Down
+            EventKind::Workload { node, incarnation, number } => self.node(node).is_some_and(|node| {
+                node.incarnation == incarnation
+                    && node.workload_issued == number
+                    && node.status != Status::Down
             }),
         }
     }
 
-    /// Lets an event of `at_us` wait at the door of a paused node, or of one whose processor is slow. Returns whether
-    /// it does.
-    fn defers(&mut self, at_us: u64, what: What) -> bool {
-        let (id, deferred) = match what {
-            What::Deliver { slot, plan } => {
-                let Some(flight) = self.flights.get(slot) else { return false };
-                (flight.to, Deferred::Message { slot, plan })
+    /// Queues the event in its node's inbox if the node is paused or has a slow processor. Returns whether it
+    /// did.
+    fn try_defer(&mut self, at_us: u64, kind: EventKind) -> bool {
+        let (id, deferred) = match kind {
+            EventKind::Deliver { slot, generation } => {
+                let Some(message) = self.messages_in_flight.get(slot) else { return false };
+                (message.to, QueuedInput::Message { slot, generation })
             }
-            What::Timer { node, slot, generation } => (node, Deferred::Timer { slot, generation }),
-            What::Durable { node, write, .. } => (node, Deferred::Durable { write }),
-            What::Load { node, .. } => (node, Deferred::Load),
-            What::Boot(_) | What::Vanish { .. } | What::Reply { .. } | What::Work { .. } => return false,
+            EventKind::Timer { node, slot, generation } => (node, QueuedInput::Timer { slot, generation }),
+            EventKind::Durable { node, write, .. } => (node, QueuedInput::Durable { write }),
+            EventKind::Workload { node, .. } => (node, QueuedInput::Workload),
+            EventKind::Boot(_)
+            | EventKind::Drop { .. }
+            | EventKind::Reply { .. }
+            | EventKind::Dequeue { .. } => return false,
         };
         let Some(node) = self.node(id) else { return false };
         let is_paused = node.status == Status::Paused;
-        // What the disk did is no work of the processor.
+        // Write completions take no processor time.
         let is_slow = node.status == Status::Up
-            && (node.processor_us.is_some() || node.will_work)
-            && !matches!(deferred, Deferred::Durable { .. });
+            && (node.processor_us.is_some() || node.is_dequeue_scheduled)
+            && !matches!(deferred, QueuedInput::Durable { .. });
         if !is_paused && !is_slow {
             return false;
         }
-        if let What::Deliver { slot, .. } = what
-            && let Some(flight) = self.flights.get_mut(slot)
+        if let EventKind::Deliver { slot, .. } = kind
+            && let Some(message) = self.messages_in_flight.get_mut(slot)
         {
-            flight.waiting = true;
+            message.waiting = true;
         }
         if let Some(node) = self.node_mut(id) {
-            node.door.push_back(deferred);
+            node.inbox.push_back(deferred);
         }
         if is_slow {
-            self.plan_work(at_us, id);
+            self.schedule_dequeue(at_us, id);
         }
         true
     }
 
-    /// Lets a slow processor take the next input from the door, if it is not busy with one.
-    fn plan_work(&mut self, at_us: u64, id: NodeId) {
-        let seed = self.plan.seed;
-        let Some(node) = self.node_mut(id).filter(|node| !node.will_work && !node.door.is_empty()) else {
+    /// Schedules a slow processor's next input, unless it is already busy.
+    fn schedule_dequeue(&mut self, at_us: u64, id: NodeId) {
+        let seed = self.config.seed;
+        let Some(node) =
+            self.node_mut(id).filter(|node| !node.is_dequeue_scheduled && !node.inbox.is_empty())
+        else {
             return;
         };
-        let took_us = node.processor_us.as_ref().map_or(0, |range_us| {
-            Draw::new(seed, "processor", u64::from(id.code()), node.worked).in_range(range_us)
+        let duration_us = node.processor_us.as_ref().map_or(0, |range_us| {
+            KeyedRandom::new(seed, "processor", u64::from(id.code()), node.inputs_processed)
+                .in_range(range_us)
         });
-        node.worked += 1;
-        node.will_work = true;
-        node.busy_until_us = at_us.saturating_add(took_us);
+        node.inputs_processed += 1;
+        node.is_dequeue_scheduled = true;
+        node.busy_until_us = at_us.saturating_add(duration_us);
         let (at_us, incarnation) = (node.busy_until_us, node.incarnation);
-        self.schedule(at_us, What::Work { node: id, incarnation });
+        self.schedule(at_us, EventKind::Dequeue { node: id, incarnation });
     }
 
-    /// The input that a slow processor has worked off, if one still stands.
-    fn work(&mut self, at_us: u64, id: NodeId) -> Option<What> {
+    /// Returns the next valid input from a slow processor's inbox.
+    fn dequeue_input(&mut self, at_us: u64, id: NodeId) -> Option<EventKind> {
         let node = self.node_mut(id)?;
-        node.will_work = false;
+        node.is_dequeue_scheduled = false;
         if node.status != Status::Up {
             return None;
         }
         loop {
             let node = self.node_mut(id)?;
-            let what = node.take_from_door()?.revived(id, node.incarnation, node.loaded);
-            if self.is_live(what) {
-                self.plan_work(at_us, id);
-                return Some(what);
+            let kind = node.pop_inbox()?.into_event(id, node.incarnation, node.workload_issued);
+            if self.is_live(kind) {
+                self.schedule_dequeue(at_us, id);
+                return Some(kind);
             }
         }
     }
 
-    fn run_event(&mut self, what: What, step: &mut Step, effects: &mut EffectList) {
-        match what {
-            What::Boot(id) => self.boot(id, Kind::Boot, step, effects),
-            What::Deliver { slot, .. } => self.deliver(slot, step, effects),
-            What::Vanish { slot, .. } => self.lose(slot, step),
-            What::Timer { node, slot, .. } => self.fire(node, slot, step, effects),
-            What::Durable { node, write, .. } => self.make_durable(node, write, step),
-            What::Reply { number } => self.answer(number, step),
-            What::Load { node, number, .. } => self.load(node, number, step, effects),
-            What::Work { .. } => unreachable!("work is taken from the door before it is run"),
+    fn run_event(&mut self, kind: EventKind, step: &mut Step, effects: &mut EffectList) {
+        match kind {
+            EventKind::Boot(id) => self.boot(id, StepKind::Boot, step, effects),
+            EventKind::Deliver { slot, .. } => self.deliver(slot, step, effects),
+            EventKind::Drop { slot, .. } => self.drop_message(slot, step),
+            EventKind::Timer { node, slot, .. } => self.fire_timer(node, slot, step, effects),
+            EventKind::Durable { node, write, .. } => self.make_durable(node, write, step),
+            EventKind::Reply { number } => self.emit_reply(number, step),
+            EventKind::Workload { node, number, .. } => {
+                self.issue_workload_command(node, number, step, effects)
+            }
+            EventKind::Dequeue { .. } => {
+                unreachable!("dequeue events are resolved to inputs before dispatch")
+            }
         }
     }
 
-    fn boot(&mut self, id: NodeId, kind: Kind, step: &mut Step, effects: &mut EffectList) {
+    fn boot(&mut self, id: NodeId, kind: StepKind, step: &mut Step, effects: &mut EffectList) {
         step.kind = kind;
         step.node = Some(id);
         let now_us = self.now_us;
@@ -678,19 +702,22 @@ impl World {
             node.since_us = now_us;
         }
         self.run_machine(id, None, step, effects);
-        self.schedule_load(id);
+        self.schedule_workload(id);
     }
 
     fn deliver(&mut self, slot: u32, step: &mut Step, effects: &mut EffectList) {
-        let Some(to) = self.flights.get(slot).map(|flight| flight.to) else { return };
+        let Some(to) = self.messages_in_flight.get(slot).map(|message| message.to) else { return };
         if self.status(to) != Status::Up {
-            return self.lose(slot, step);
+            return self.drop_message(slot, step);
         }
-        let Some(Flight { id, from, body, is_delayed, .. }) = self.flights.remove(slot) else { return };
+        let Some(InFlightMessage { id, from, body, is_delayed, .. }) = self.messages_in_flight.remove(slot)
+        else {
+            return;
+        };
         if is_delayed {
-            self.disturbed_us = self.now_us;
+            self.last_intervention_us = self.now_us;
         }
-        step.kind = Kind::Deliver;
+        step.kind = StepKind::Deliver;
         step.node = Some(to);
         step.message = Some(id);
         step.from = Some(from);
@@ -698,25 +725,25 @@ impl World {
         step.body = Some(body);
     }
 
-    fn lose(&mut self, slot: u32, step: &mut Step) {
-        let Some(flight) = self.flights.remove(slot) else { return };
-        step.kind = Kind::Lost;
-        step.node = Some(flight.to);
-        step.message = Some(flight.id);
-        step.from = Some(flight.from);
-        step.body = Some(flight.body.clone());
-        let way_us = (flight.arrives_us - flight.sent_us).max(1);
-        let gone_us = self.now_us.saturating_sub(flight.sent_us).min(way_us);
-        let progress_permille = (u128::from(gone_us) * 1000 / u128::from(way_us)) as u16;
+    fn drop_message(&mut self, slot: u32, step: &mut Step) {
+        let Some(message) = self.messages_in_flight.remove(slot) else { return };
+        step.kind = StepKind::Lost;
+        step.node = Some(message.to);
+        step.message = Some(message.id);
+        step.from = Some(message.from);
+        step.body = Some(message.body.clone());
+        let transit_us = (message.arrives_us - message.sent_us).max(1);
+        let elapsed_us = self.now_us.saturating_sub(message.sent_us).min(transit_us);
+        let progress_permille = (u128::from(elapsed_us) * 1000 / u128::from(transit_us)) as u16;
         self.messages_lost += 1;
-        if self.lost.len() == LOST_KEPT {
-            self.lost.pop_front();
+        if self.recently_dropped.len() == MAX_RECENTLY_DROPPED {
+            self.recently_dropped.pop_front();
         }
-        self.lost.push_back(LostFlight { flight, lost_us: self.now_us, progress_permille });
+        self.recently_dropped.push_back(DroppedMessage { message, lost_us: self.now_us, progress_permille });
     }
 
-    fn fire(&mut self, id: NodeId, slot: TimerSlot, step: &mut Step, effects: &mut EffectList) {
-        step.kind = Kind::Timer;
+    fn fire_timer(&mut self, id: NodeId, slot: TimerSlot, step: &mut Step, effects: &mut EffectList) {
+        step.kind = StepKind::Timer;
         step.node = Some(id);
         if let Some(node) = self.node_mut(id) {
             step.timer = Some(node.machine.timer_name(slot));
@@ -726,12 +753,15 @@ impl World {
     }
 
     fn make_durable(&mut self, id: NodeId, write: u64, step: &mut Step) {
-        step.kind = Kind::Durable;
+        step.kind = StepKind::Durable;
         step.node = Some(id);
-        if self.node(id).is_some_and(|node| node.writes.iter().any(|it| it.id <= write && it.is_delayed)) {
-            self.disturbed_us = self.now_us;
+        if self
+            .node(id)
+            .is_some_and(|node| node.writes.iter().any(|pending| pending.id <= write && pending.is_delayed))
+        {
+            self.last_intervention_us = self.now_us;
         }
-        let Some((node, mut around)) = self.node_and_around(id) else { return };
+        let Some((node, mut context)) = self.node_with_context(id) else { return };
         while let Some(first) = node.writes.front() {
             if first.id > write {
                 break;
@@ -740,66 +770,73 @@ impl World {
         }
         while node.outbox.front().is_some_and(|(barrier, _)| *barrier <= write) {
             if let Some((_, outgoing)) = node.outbox.pop_front() {
-                around.let_out(node, outgoing, step);
+                context.emit(node, outgoing, step);
             }
         }
     }
 
-    fn answer(&mut self, number: u64, step: &mut Step) {
-        step.kind = Kind::Reply;
+    fn emit_reply(&mut self, number: u64, step: &mut Step) {
+        step.kind = StepKind::Reply;
         let Some((id, op, body)) = self.replies.remove(&number) else { return };
         step.node = Some(id);
         step.op = Some(op);
         step.body = Some(body);
-        step.called_us = self.open_commands.remove(&op).map(|open| open.called_us);
+        step.called_us = self.pending_commands.remove(&op).map(|pending| pending.called_us);
         if let Some(node) = self.node_mut(id)
-            && node.load_op == Some(op)
+            && node.workload_op == Some(op)
         {
-            node.load_op = None;
-            self.schedule_load(id);
+            node.workload_op = None;
+            self.schedule_workload(id);
         }
     }
 
-    fn schedule_load(&mut self, id: NodeId) {
+    fn schedule_workload(&mut self, id: NodeId) {
         let Some(node) = self.node(id).filter(|node| node.id.is_client()) else { return };
-        let (number, incarnation) = (node.loaded, node.incarnation);
-        let Some(range_us) = self.plan.factory.load_after_us(number) else { return };
-        let draw = Draw::new(self.plan.seed, "load", u64::from(id.code()), number);
-        let at_us = self.now_us + draw.in_range(&range_us);
-        self.schedule(at_us, What::Load { node: id, incarnation, number });
+        let (number, incarnation) = (node.workload_issued, node.incarnation);
+        let Some(range_us) = self.config.factory.workload_delay_us(number) else { return };
+        let random = KeyedRandom::new(self.config.seed, "load", u64::from(id.code()), number);
+        let at_us = self.now_us + random.in_range(&range_us);
+        self.schedule(at_us, EventKind::Workload { node: id, incarnation, number });
     }
 
-    fn load(&mut self, id: NodeId, number: u64, step: &mut Step, effects: &mut EffectList) {
-        let (seed, now_us, plan) = (self.plan.seed, self.now_us, self.plan.clone());
+    fn issue_workload_command(&mut self, id: NodeId, number: u64, step: &mut Step, effects: &mut EffectList) {
+        let (seed, now_us, config) = (self.config.seed, self.now_us, self.config.clone());
         let Some(node) = self.node_mut(id) else { return };
-        node.loaded = number + 1;
-        let Some(body) = node.with_door(seed, now_us, |door| plan.factory.load_command(id, number, door))
+        node.workload_issued = number + 1;
+        let Some(body) =
+            node.with_workload_env(seed, now_us, |env| config.factory.workload_command(id, number, env))
         else {
             return;
         };
-        let op = self.command(id, body, step, effects);
+        let op = self.submit_command(id, body, step, effects);
         if let Some(node) = self.node_mut(id) {
-            node.load_op = Some(op);
+            node.workload_op = Some(op);
         }
     }
 
-    /// Gives a node that is up a command.
-    fn command(&mut self, id: NodeId, body: Payload, step: &mut Step, effects: &mut EffectList) -> u64 {
+    /// Submits a command to a running node and returns its operation id.
+    fn submit_command(
+        &mut self,
+        id: NodeId,
+        body: Payload,
+        step: &mut Step,
+        effects: &mut EffectList,
+    ) -> u64 {
         let op = self.next_op;
         self.next_op += 1;
-        step.kind = Kind::Command;
+        step.kind = StepKind::Command;
         step.node = Some(id);
         step.op = Some(op);
         step.body = Some(body.clone());
         let incarnation = self.node(id).map_or(0, |node| node.incarnation);
-        let open = OpenCommand { node: id, called_us: self.now_us, body: body.clone(), incarnation };
-        self.open_commands.insert(op, open);
+        let pending = PendingCommand { node: id, called_us: self.now_us, body: body.clone(), incarnation };
+        self.pending_commands.insert(op, pending);
         self.run_machine(id, Some(ErasedInput::Command { op, body: &body }), step, effects);
         op
     }
 
-    /// Runs the machine of a node (boots it, where there is no input), and carries out what it asked for, in order;
-    /// what stands behind a forced write waits for it.
+    /// Passes an input to a node's state machine, or boots it if `input` is `None`, and applies the effects
+    /// in order. Outputs that follow a forced write wait until it is durable.
     fn run_machine(
         &mut self,
         id: NodeId,
@@ -807,106 +844,110 @@ impl World {
         step: &mut Step,
         effects: &mut EffectList,
     ) {
-        let (seed, now_us, by_us) = (self.plan.seed, self.now_us, self.overdue_by_us());
-        let Some((node, mut around)) = self.node_and_around(id) else { return };
+        let (seed, now_us, by_us) = (self.config.seed, self.now_us, self.overdue_by_us());
+        let Some((node, mut context)) = self.node_with_context(id) else { return };
         node.run_machine(seed, now_us, by_us, input, effects);
         if effects.is_empty() {
             return;
         }
         for effect in effects.drain(..) {
             match effect {
-                ErasedEffect::SetTimer { slot, after_us } => around.set_timer(node, slot, after_us),
+                ErasedEffect::SetTimer { slot, after_us } => context.set_timer(node, slot, after_us),
                 ErasedEffect::CancelTimer(slot) => node.disarm(slot),
                 ErasedEffect::Persist { stable, force } => {
                     step.writes += 1;
-                    around.write(node, stable, force);
+                    context.write(node, stable, force);
                 }
-                ErasedEffect::Send { to, body } => around.put_out(node, Outgoing::Send { to, body }, step),
-                ErasedEffect::Reply { op, body } => around.put_out(node, Outgoing::Reply { op, body }, step),
-                ErasedEffect::Note(note) => around.put_out(node, Outgoing::Note(note), step),
+                ErasedEffect::Send { to, body } => {
+                    context.emit_or_buffer(node, Outgoing::Send { to, body }, step)
+                }
+                ErasedEffect::Reply { op, body } => {
+                    context.emit_or_buffer(node, Outgoing::Reply { op, body }, step)
+                }
+                ErasedEffect::Note(note) => context.emit_or_buffer(node, Outgoing::Note(note), step),
             }
         }
     }
 
-    /// A node, and apart from it all that its effects reach.
-    fn node_and_around(&mut self, id: NodeId) -> Option<(&mut Node, Around<'_>)> {
+    /// Borrows a node together with the rest of the state that its effects touch.
+    fn node_with_context(&mut self, id: NodeId) -> Option<(&mut Node, EffectContext<'_>)> {
         let is_manual = self.is_manual();
-        let class = if id.is_client() { &mut self.clients } else { &mut self.servers };
-        let node = class.get_mut(usize::from(id.number()) - 1).map(Arc::make_mut)?;
-        let around = Around {
-            plan: &self.plan,
+        let group = if id.is_client() { &mut self.clients } else { &mut self.servers };
+        let node = group.get_mut(usize::from(id.number()) - 1).map(Arc::make_mut)?;
+        let context = EffectContext {
+            config: &self.config,
             now_us: self.now_us,
             is_manual,
-            agenda: &mut self.agenda,
-            flights: &mut self.flights,
+            events: &mut self.events,
+            messages_in_flight: &mut self.messages_in_flight,
             next_message: &mut self.next_message,
             replies: &mut self.replies,
             network: &self.network,
-            cuts: &self.cuts,
+            partitions: &self.partitions,
         };
-        Some((node, around))
+        Some((node, context))
     }
 
-    /// A second arrival of a message in flight.
-    fn fly_copy(&mut self, flight: &Flight) {
-        // The sender is a node of this world: there is no flight of anybody else.
-        if let Some((_, mut around)) = self.node_and_around(flight.from) {
-            around.fly_copy(flight);
+    /// Schedules a second delivery of an in-flight message.
+    fn transmit_duplicate(&mut self, message: &InFlightMessage) {
+        // The lookup cannot fail: every sender is a node of this world.
+        if let Some((_, mut context)) = self.node_with_context(message.from) {
+            context.transmit_duplicate(message);
         }
     }
 }
 
-/// The world around one node: all that the node's effects reach. It is borrowed apart from the node, so that a step
-/// takes the node into its hands once.
-struct Around<'a> {
-    plan: &'a Plan,
+/// The world state that a node's effects touch. Borrowing it separately from the node lets a step call
+/// `Arc::make_mut` only once.
+struct EffectContext<'a> {
+    config: &'a SimConfig,
     now_us: u64,
     is_manual: bool,
-    agenda: &'a mut Agenda,
-    flights: &'a mut Flights,
+    events: &'a mut EventQueue,
+    messages_in_flight: &'a mut InFlightMessages,
     next_message: &'a mut u64,
-    replies: &'a mut Map<u64, (NodeId, u64, Payload)>,
-    network: &'a NetworkPlan,
-    cuts: &'a [Cut],
+    replies: &'a mut VecMap<u64, (NodeId, u64, Payload)>,
+    network: &'a NetworkConfig,
+    partitions: &'a [NetworkPartition],
 }
 
-impl Around<'_> {
-    fn schedule(&mut self, at_us: u64, what: What) {
-        self.agenda.add(at_us, what, self.is_manual);
+impl EffectContext<'_> {
+    fn schedule(&mut self, at_us: u64, kind: EventKind) {
+        self.events.push(at_us, kind, self.is_manual);
     }
 
     fn set_timer(&mut self, node: &mut Node, slot: TimerSlot, after_us: u64) {
         let now_us = self.now_us;
-        let fires_us = now_us.saturating_add(node.clock.true_us(after_us));
+        let fires_us = now_us.saturating_add(node.clock.to_virtual_us(after_us));
         let generation = node.arm(slot, now_us, fires_us);
-        self.schedule(fires_us, What::Timer { node: node.id, slot, generation });
+        self.schedule(fires_us, EventKind::Timer { node: node.id, slot, generation });
     }
 
     fn write(&mut self, node: &mut Node, stable: Payload, force: bool) {
-        let (seed, now_us, id) = (self.plan.seed, self.now_us, node.id);
-        let disk = node.disk.as_ref().unwrap_or(&self.plan.disk);
+        let (seed, now_us, id) = (self.config.seed, self.now_us, node.id);
+        let disk = node.disk.as_ref().unwrap_or(&self.config.disk);
         let write = node.next_write;
-        let took_us = if force {
-            Draw::new(seed, "disk", u64::from(id.code()), write).in_range(&disk.force_us)
+        let duration_us = if force {
+            KeyedRandom::new(seed, "disk", u64::from(id.code()), write).in_range(&disk.force_us)
         } else {
             disk.lazy_us
         };
         node.next_write += 1;
-        if took_us == 0 && node.writes.iter().all(|earlier| !earlier.force) {
-            // A disk that is never slower than the code; a forced write takes the unforced ones before it along.
+        if duration_us == 0 && node.writes.iter().all(|earlier| !earlier.force) {
+            // The write is instantaneous, and also flushes earlier unforced writes.
             node.writes.clear();
             node.durable = Some(stable);
             return;
         }
         let queued_us =
-            node.writes.back().filter(|last| last.force || !force).map_or(now_us, |last| last.done_us);
-        let done_us = queued_us.max(now_us) + took_us;
-        let is_delayed = *disk != self.plan.disk;
+            node.writes.back().filter(|last| last.force || !force).map_or(now_us, |last| last.durable_at_us);
+        let durable_at_us = queued_us.max(now_us) + duration_us;
+        let is_delayed = *disk != self.config.disk;
         node.writes.push_back(PendingWrite {
             id: write,
             force,
-            asked_us: now_us,
-            done_us,
+            issued_us: now_us,
+            durable_at_us,
             is_delayed,
             stable,
         });
@@ -914,66 +955,72 @@ impl Around<'_> {
             node.last_forced = write;
         }
         let incarnation = node.incarnation;
-        self.schedule(done_us, What::Durable { node: id, incarnation, write });
+        self.schedule(durable_at_us, EventKind::Durable { node: id, incarnation, write });
     }
 
-    fn put_out(&mut self, node: &mut Node, outgoing: Outgoing, step: &mut Step) {
+    fn emit_or_buffer(&mut self, node: &mut Node, outgoing: Outgoing, step: &mut Step) {
         match node.barrier() {
             Some(barrier) => node.outbox.push_back((barrier, outgoing)),
-            None => self.let_out(node, outgoing, step),
+            None => self.emit(node, outgoing, step),
         }
     }
 
-    fn let_out(&mut self, node: &mut Node, outgoing: Outgoing, step: &mut Step) {
+    fn emit(&mut self, node: &mut Node, outgoing: Outgoing, step: &mut Step) {
         match outgoing {
             Outgoing::Send { to, body } => self.send(node, to, body, step),
             Outgoing::Reply { op, body } => {
-                let number = self.agenda.next_event;
+                let number = self.events.next_sequence;
                 self.replies.insert(number, (node.id, op, body));
-                self.schedule(self.now_us, What::Reply { number });
+                self.schedule(self.now_us, EventKind::Reply { number });
             }
             Outgoing::Note(note) => step.notes.push(note),
         }
     }
 
     fn send(&mut self, node: &mut Node, to: NodeId, body: Payload, step: &mut Step) {
-        let (seed, now_us, from) = (self.plan.seed, self.now_us, node.id);
+        let (seed, now_us, from) = (self.config.seed, self.now_us, node.id);
         let network = self.network;
         let is_manual = self.is_manual;
-        let place = link_place(from, to);
+        let stream_id = link_stream_id(from, to);
         let link = node.link(to);
         link.sent += 1;
         let ordinal = link.sent;
-        let draws = link.latency_draws(seed, place);
-        let own = link.own.as_deref();
-        let chance = |purpose: &str, own_ppm: Option<u32>, parts_ppm: u32| {
-            let parts_ppm = own_ppm.unwrap_or(parts_ppm);
-            !is_manual && parts_ppm > 0 && Draw::new(seed, purpose, place, ordinal).chance_ppm(parts_ppm)
+        let stream = link.latency_stream(seed, stream_id);
+        let overrides = link.overrides.as_deref();
+        let chance = |purpose: &str, override_ppm: Option<u32>, probability_ppm: u32| {
+            let probability_ppm = override_ppm.unwrap_or(probability_ppm);
+            !is_manual
+                && probability_ppm > 0
+                && KeyedRandom::new(seed, purpose, stream_id, ordinal).chance_ppm(probability_ppm)
         };
-        let latency = own.and_then(|own| own.latency.as_ref()).unwrap_or(&network.latency);
-        let mut arrives_us = now_us + latency.draw(draws.at(ordinal));
-        let is_lost = chance("loss", own.and_then(|own| own.loss_ppm), network.loss_ppm);
-        let is_doubled = chance("duplicate", own.and_then(|own| own.duplicate_ppm), network.duplicate_ppm);
-        if chance("reorder", own.and_then(|own| own.reorder_ppm), network.reorder_ppm) {
-            // Behind by up to three times its own way, so that what is sent meanwhile overtakes it; even on a link
-            // that keeps order otherwise.
-            let behind_us = 1..(arrives_us - now_us).saturating_mul(3) + 2;
-            arrives_us += Draw::new(seed, "behind", place, ordinal).in_range(&behind_us);
+        let latency = overrides.and_then(|overrides| overrides.latency.as_ref()).unwrap_or(&network.latency);
+        let mut arrives_us = now_us + latency.sample(stream.at(ordinal));
+        let is_lost = chance("loss", overrides.and_then(|overrides| overrides.loss_ppm), network.loss_ppm);
+        let is_duplicated = chance(
+            "duplicate",
+            overrides.and_then(|overrides| overrides.duplicate_ppm),
+            network.duplicate_ppm,
+        );
+        if chance("reorder", overrides.and_then(|overrides| overrides.reorder_ppm), network.reorder_ppm) {
+            // Add up to three times the latency so that later messages overtake this one, even on a FIFO
+            // link.
+            let extra_delay_us = 1..(arrives_us - now_us).saturating_mul(3) + 2;
+            arrives_us += KeyedRandom::new(seed, "behind", stream_id, ordinal).in_range(&extra_delay_us);
         } else if network.fifo {
             arrives_us = arrives_us.max(link.last_arrival_us);
             link.last_arrival_us = arrives_us;
         }
         let id = *self.next_message;
         *self.next_message += 1;
-        step.sent.push(Sent { id, from, to, ordinal, body: body.clone(), bytes: 0 });
-        let fate = if is_lost {
-            Fate::Lost
-        } else if self.cuts.iter().any(|cut| cut.stops(from, to)) {
-            Fate::Cut
+        step.sent.push(SentMessage { id, from, to, ordinal, body: body.clone(), bytes: 0 });
+        let outcome = if is_lost {
+            DeliveryOutcome::Lost
+        } else if self.partitions.iter().any(|partition| partition.blocks(from, to)) {
+            DeliveryOutcome::Partitioned
         } else {
-            Fate::Arrive
+            DeliveryOutcome::Arrive
         };
-        let flight = Flight {
+        let message = InFlightMessage {
             id,
             from,
             to,
@@ -981,44 +1028,44 @@ impl Around<'_> {
             body,
             sent_us: now_us,
             arrives_us,
-            fate,
+            outcome,
             held: false,
             waiting: false,
-            is_delayed: *latency != self.plan.network.latency,
-            plan: 0,
+            is_delayed: *latency != self.config.network.latency,
+            generation: 0,
         };
-        if is_doubled {
-            self.fly_copy(&flight);
+        if is_duplicated {
+            self.transmit_duplicate(&message);
         }
-        self.fly(flight);
+        self.transmit(message);
     }
 
-    fn fly(&mut self, flight: Flight) {
-        let (arrives_us, middle_us, fate) = (flight.arrives_us, flight.middle_us(), flight.fate);
-        let (slot, plan) = self.flights.add(flight);
-        match fate {
-            Fate::Arrive => self.schedule(arrives_us, What::Deliver { slot, plan }),
-            Fate::Lost | Fate::Cut => {
-                self.schedule(middle_us.max(self.now_us), What::Vanish { slot, plan });
+    fn transmit(&mut self, message: InFlightMessage) {
+        let (arrives_us, midpoint_us, outcome) = (message.arrives_us, message.midpoint_us(), message.outcome);
+        let (slot, generation) = self.messages_in_flight.insert(message);
+        match outcome {
+            DeliveryOutcome::Arrive => self.schedule(arrives_us, EventKind::Deliver { slot, generation }),
+            DeliveryOutcome::Lost | DeliveryOutcome::Partitioned => {
+                self.schedule(midpoint_us.max(self.now_us), EventKind::Drop { slot, generation });
             }
         }
     }
 
-    /// A second arrival of the same message, half as late again. It shares the number: it is the same message.
-    fn fly_copy(&mut self, flight: &Flight) {
-        let late_us = (flight.arrives_us - flight.sent_us) / 2 + 1;
-        self.fly(Flight { arrives_us: flight.arrives_us + late_us, ..flight.clone() });
+    /// Schedules a duplicate with the same id and 1.5 times the latency.
+    fn transmit_duplicate(&mut self, message: &InFlightMessage) {
+        let extra_delay_us = (message.arrives_us - message.sent_us) / 2 + 1;
+        self.transmit(InFlightMessage { arrives_us: message.arrives_us + extra_delay_us, ..message.clone() });
     }
 }
 
-impl Deferred {
-    /// The event that it was before it came to the door of `node`.
-    fn revived(self, node: NodeId, incarnation: u32, loaded: u64) -> What {
+impl QueuedInput {
+    /// Converts a queued input of `node` back into an event.
+    fn into_event(self, node: NodeId, incarnation: u32, workload_issued: u64) -> EventKind {
         match self {
-            Self::Message { slot, plan } => What::Deliver { slot, plan },
-            Self::Timer { slot, generation } => What::Timer { node, slot, generation },
-            Self::Durable { write } => What::Durable { node, incarnation, write },
-            Self::Load => What::Load { node, incarnation, number: loaded },
+            Self::Message { slot, generation } => EventKind::Deliver { slot, generation },
+            Self::Timer { slot, generation } => EventKind::Timer { node, slot, generation },
+            Self::Durable { write } => EventKind::Durable { node, incarnation, write },
+            Self::Workload => EventKind::Workload { node, incarnation, number: workload_issued },
         }
     }
 }

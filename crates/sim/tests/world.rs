@@ -1,19 +1,20 @@
-//! The simulator under a toy protocol: a counter that is written to disk before it is told to the next node.
+//! Tests the simulator with a toy protocol in which each server persists a counter and then broadcasts it.
 
-#[path = "world/door.rs"]
-mod door;
-#[path = "world/palette.rs"]
-mod palette;
+#[path = "world/faults.rs"]
+mod faults;
+#[path = "world/inbox.rs"]
+mod inbox;
 #[path = "world/search.rs"]
 mod search;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use faultscope_protocol::{Command, Effects, Input, Message, NodeId, Note, Outcome, Protocol, Reply, Timer};
+use faultscope_core::{Command, Effects, Input, Message, NodeId, Note, Outcome, Protocol, Reply, Timer};
 use faultscope_sim::{
-    Action, BadCommand, DiskPlan, FaultKind, Kind, Latency, Load, Mode, Nemesis, NetworkPlan, Pin, Pinned,
-    Plan, Property, Run, SeatPlan, Signal, Status, Step, TypedFactory, Watch, World,
+    Action, ActionTime, ClientWorkload, DiskConfig, FaultKind, FnMonitor, Latency, Nemesis, NetworkConfig,
+    NodeSpec, Observation, ParseCommandError, Property, PropertyKind, Run, ScheduledAction, SimConfig,
+    Status, Step, StepKind, TypedFactory, World,
 };
 use serde::Serialize;
 
@@ -24,13 +25,13 @@ struct Toy {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-enum Say {
+enum ToyMessage {
     Count { value: u64 },
     Ask { op: u64 },
     Done { op: u64 },
 }
 
-impl Message for Say {
+impl Message for ToyMessage {
     fn name(&self) -> &'static str {
         match self {
             Self::Count { .. } => "Count",
@@ -44,12 +45,12 @@ impl Message for Say {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-enum Tick {
+enum ToyTimer {
     Beat,
     Retry(u64),
 }
 
-impl Timer for Tick {
+impl Timer for ToyTimer {
     fn name(&self) -> &'static str {
         match self {
             Self::Beat => "beat",
@@ -59,11 +60,11 @@ impl Timer for Tick {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-enum Do {
+enum ToyCommand {
     Add,
 }
 
-impl Command for Do {
+impl Command for ToyCommand {
     fn name(&self) -> &'static str {
         "add"
     }
@@ -79,12 +80,12 @@ impl Reply for Added {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-enum Remark {
+enum ToyNote {
     Counted,
     Overdue,
 }
 
-impl Note for Remark {
+impl Note for ToyNote {
     fn name(&self) -> &'static str {
         match self {
             Self::Counted => "counted",
@@ -93,137 +94,144 @@ impl Note for Remark {
     }
 }
 
-/// The setup of a toy that looks at its clock at every beat.
-const LOOKS_AT_ITS_CLOCK: u64 = 1;
-/// The setup of a toy that heeds servers of smaller numbers only: its servers are not alike.
-const HEEDS_THE_FIRST: u64 = 2;
-/// The setup of a toy that remarks, with every number that it hears, whether its own beat is overdue.
-const KEEPS_ITS_DEADLINE: u64 = 3;
+/// Makes the toy read its clock on every heartbeat.
+const READS_CLOCK: u64 = 1;
+/// Makes the toy ignore higher-numbered servers, which breaks symmetry.
+const IGNORES_HIGHER_IDS: u64 = 2;
+/// Makes the toy emit a note when it receives a count while its heartbeat is overdue.
+const NOTES_OVERDUE: u64 = 3;
 
 impl Protocol for Toy {
-    type Message = Say;
-    type Timer = Tick;
-    type Command = Do;
+    type Message = ToyMessage;
+    type Timer = ToyTimer;
+    type Command = ToyCommand;
     type Reply = Added;
-    type Note = Remark;
-    type Setup = u64;
+    type Note = ToyNote;
+    type Params = u64;
     type Stable = u64;
 
     fn boot(stable: u64, fx: &mut Effects<'_, Self>) -> Self {
         if !fx.id().is_client() {
             let after_us = fx.delay_us("beat", 20_000..30_000);
-            fx.set_timer(Tick::Beat, after_us);
+            fx.set_timer(ToyTimer::Beat, after_us);
         }
         Self { count: stable, waiting: Vec::new() }
     }
 
     fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
         match input {
-            Input::Timer(Tick::Beat) => {
-                if *fx.setup() == LOOKS_AT_ITS_CLOCK {
+            Input::Timer(ToyTimer::Beat) => {
+                if *fx.params() == READS_CLOCK {
                     fx.now_us();
                 }
                 self.count += 1;
                 fx.persist_forced(self.count);
-                for peer in fx.seat().peers() {
-                    fx.send(peer, Say::Count { value: self.count });
+                for peer in fx.node_config().peers() {
+                    fx.send(peer, ToyMessage::Count { value: self.count });
                 }
-                fx.note(Remark::Counted);
+                fx.note(ToyNote::Counted);
                 let after_us = fx.delay_us("beat", 20_000..30_000);
-                fx.set_timer(Tick::Beat, after_us);
+                fx.set_timer(ToyTimer::Beat, after_us);
             }
-            Input::Timer(Tick::Retry(op)) => self.ask(op, fx),
-            Input::Message { from, body: Say::Count { .. } }
-                if *fx.setup() == HEEDS_THE_FIRST && from > fx.id() => {}
-            Input::Message { body: Say::Count { value }, .. } => {
-                if *fx.setup() == KEEPS_ITS_DEADLINE && fx.is_overdue(&Tick::Beat) {
-                    fx.note(Remark::Overdue);
+            Input::Timer(ToyTimer::Retry(op)) => self.send_request(op, fx),
+            Input::Message { from, body: ToyMessage::Count { .. } }
+                if *fx.params() == IGNORES_HIGHER_IDS && from > fx.id() => {}
+            Input::Message { body: ToyMessage::Count { value }, .. } => {
+                if *fx.params() == NOTES_OVERDUE && fx.is_overdue(&ToyTimer::Beat) {
+                    fx.note(ToyNote::Overdue);
                 }
                 self.count = self.count.max(value);
             }
-            Input::Message { from, body: Say::Ask { op } } => fx.send(from, Say::Done { op }),
-            Input::Message { body: Say::Done { op }, .. } => {
-                if self.waiting.iter().any(|&(known, _)| known == op) {
-                    self.waiting.retain(|&(known, _)| known != op);
-                    fx.cancel_timer(Tick::Retry(op));
+            Input::Message { from, body: ToyMessage::Ask { op } } => fx.send(from, ToyMessage::Done { op }),
+            Input::Message { body: ToyMessage::Done { op }, .. } => {
+                if self.waiting.iter().any(|&(pending, _)| pending == op) {
+                    self.waiting.retain(|&(pending, _)| pending != op);
+                    fx.cancel_timer(ToyTimer::Retry(op));
                     fx.reply(op, Added);
                 }
             }
-            Input::Command { op, body: Do::Add } => {
+            Input::Command { op, body: ToyCommand::Add } => {
                 self.waiting.push((op, 0));
-                self.ask(op, fx);
+                self.send_request(op, fx);
             }
         }
     }
 }
 
 impl Toy {
-    fn ask(&mut self, op: u64, fx: &mut Effects<'_, Self>) {
-        let servers = &fx.seat().servers;
-        let place = fx.choose("server", servers.len() as u32);
-        fx.send(servers[place as usize], Say::Ask { op });
-        fx.set_timer(Tick::Retry(op), 80_000);
+    fn send_request(&mut self, op: u64, fx: &mut Effects<'_, Self>) {
+        let servers = &fx.node_config().servers;
+        let index = fx.choose("server", servers.len() as u32);
+        fx.send(servers[index as usize], ToyMessage::Ask { op });
+        fx.set_timer(ToyTimer::Retry(op), 80_000);
     }
 }
 
-fn monotone(seen: &mut Vec<u64>, world: &World, step: &Step) -> Signal {
+fn monotone(seen: &mut Vec<u64>, world: &World, step: &Step) -> Observation {
     let Some(node) = step.node.filter(|id| !id.is_client()).and_then(|id| world.node(id)) else {
-        return Signal::Silent;
+        return Observation::NotApplicable;
     };
-    let place = usize::from(node.id.number());
-    seen.resize(seen.len().max(place + 1), 0);
+    let index = usize::from(node.id.number());
+    seen.resize(seen.len().max(index + 1), 0);
     match node.machine::<Toy>() {
-        Some(toy) if toy.count < seen[place] => Signal::Struck(vec![("node", node.id.to_string())]),
+        Some(toy) if toy.count < seen[index] => Observation::Triggered(vec![("node", node.id.to_string())]),
         Some(toy) => {
-            seen[place] = toy.count;
-            Signal::Held
+            seen[index] = toy.count;
+            Observation::Held
         }
-        None => Signal::Silent,
+        None => Observation::NotApplicable,
     }
 }
 
-fn plan(seed: u64, servers: u16, disk_us: std::ops::Range<u64>) -> Plan {
+fn toy_config(seed: u64, servers: u16, disk_us: std::ops::Range<u64>) -> SimConfig {
     let servers: Arc<[NodeId]> = (1..=servers).map(NodeId::server).collect();
     let clients: Arc<[NodeId]> = [NodeId::client(1)].into();
-    Plan {
+    SimConfig {
         seed,
-        seats: servers.iter().chain(clients.iter()).map(|&id| SeatPlan { id, role: 0, zone: 0 }).collect(),
+        nodes: servers.iter().chain(clients.iter()).map(|&id| NodeSpec { id, role: 0, zone: 0 }).collect(),
         servers,
         clients,
         max_servers: 9,
         factory: Arc::new(TypedFactory::<Toy> {
-            setup: Arc::new(0),
-            load: Some(Load {
+            params: Arc::new(0),
+            workload: Some(ClientWorkload {
                 start_us: 0..1_000,
                 think_us: 5_000..9_000,
                 count: u64::MAX,
-                make: |_, _, _, _| Do::Add,
+                make: |_, _, _, _| ToyCommand::Add,
             }),
-            command: |words| match words {
-                ["add"] => Ok(Do::Add),
-                _ => Err(BadCommand::Unknown { word: words.concat(), known: vec!["add"] }),
+            parse_command: |tokens| match tokens {
+                ["add"] => Ok(ToyCommand::Add),
+                _ => Err(ParseCommandError::Unknown { word: tokens.concat(), known: vec!["add"] }),
             },
         }),
-        network: NetworkPlan {
+        network: NetworkConfig {
             latency: Latency::uniform(2_000..9_000),
             loss_ppm: 0,
             duplicate_ppm: 0,
             reorder_ppm: 0,
             fifo: false,
         },
-        disk: DiskPlan { force_us: disk_us, lazy_us: 50_000 },
+        disk: DiskConfig { force_us: disk_us, lazy_us: 50_000 },
         manual: false,
-        properties: vec![Property::new("monotone", Mode::Always, Watch::boxed(Vec::new(), monotone))],
+        properties: vec![Property::new(
+            "monotone",
+            PropertyKind::Always,
+            FnMonitor::boxed(Vec::new(), monotone),
+        )],
         symmetry: Vec::new(),
     }
 }
 
-fn at(at_us: u64, action: &str) -> Pinned {
-    Pinned { pin: Pin { at_us, after_steps: 0 }, action: Action::from_words(action).expect(action) }
+fn at(at_us: u64, action: &str) -> ScheduledAction {
+    ScheduledAction {
+        time: ActionTime { at_us, after_steps: 0 },
+        action: Action::parse(action).expect(action),
+    }
 }
 
-fn run(seed: u64, actions: Vec<Pinned>, until_us: u64) -> Run {
-    let mut run = Run::new(Arc::new(plan(seed, 3, 1_000..3_000)), actions);
+fn run(seed: u64, actions: Vec<ScheduledAction>, until_us: u64) -> Run {
+    let mut run = Run::new(Arc::new(toy_config(seed, 3, 1_000..3_000)), actions);
     run.play_until(until_us, u64::MAX);
     run
 }
@@ -235,30 +243,30 @@ fn steps(run: &Run) -> Vec<Step> {
 }
 
 #[test]
-fn the_same_run_twice_and_any_moment_again() {
+fn runs_and_seeks_are_deterministic() {
     for seed in 0..20 {
-        let plan = plan(seed, 3, 1_000..3_000);
+        let config = toy_config(seed, 3, 1_000..3_000);
         let nemesis = Nemesis {
             gap_us: 20_000..150_000,
-            length_us: 50_000..400_000,
+            duration_us: 50_000..400_000,
             ..Nemesis::new(seed, FaultKind::ALL.to_vec(), 100_000..4_000_000, 3)
         };
-        let actions = nemesis.actions(&plan);
+        let actions = nemesis.actions(&config);
         assert!(actions.len() > 20);
         let first = run(seed, actions.clone(), 5_000_000);
         let second = run(seed, actions, 5_000_000);
         assert_eq!(first.head().world.fingerprint(), second.head().world.fingerprint());
         assert!(first.len() > 2_000);
-        let mut prints = Vec::new();
-        first.replay(1, first.len(), |moment, _| prints.push(moment.world.fingerprint()));
-        for place in (0..prints.len()).step_by(97) {
-            assert_eq!(first.moment(place as u64 + 1).world.fingerprint(), prints[place]);
+        let mut fingerprints = Vec::new();
+        first.replay(1, first.len(), |sim_state, _| fingerprints.push(sim_state.world.fingerprint()));
+        for index in (0..fingerprints.len()).step_by(97) {
+            assert_eq!(first.state_after(index as u64 + 1).world.fingerprint(), fingerprints[index]);
         }
     }
 }
 
 #[test]
-fn a_forced_write_holds_back_what_comes_after_it() {
+fn forced_write_delays_later_sends() {
     let run = run(1, Vec::new(), 1_000_000);
     let mut is_writing = [false; 4];
     let mut released = 0;
@@ -266,7 +274,7 @@ fn a_forced_write_holds_back_what_comes_after_it() {
         let Some(node) = step.node.filter(|id| !id.is_client()) else { continue };
         let writing = &mut is_writing[usize::from(node.number())];
         match step.kind {
-            Kind::Durable => {
+            StepKind::Durable => {
                 released += step.sent.len();
                 *writing = false;
             }
@@ -280,60 +288,69 @@ fn a_forced_write_holds_back_what_comes_after_it() {
 }
 
 #[test]
-fn a_crash_keeps_or_loses_the_unfinished_write_as_it_is_told() {
-    let quiet = run(3, Vec::new(), 200_000);
-    let writing = steps(&quiet).into_iter().find(|step| step.writes > 0).expect("a write");
+fn crash_keeps_the_requested_pending_writes() {
+    let fault_free = run(3, Vec::new(), 200_000);
+    let writing = steps(&fault_free).into_iter().find(|step| step.writes > 0).expect("a write");
     let (node, at_us) = (writing.node.expect("a node"), writing.at_us);
     for (keep, expected) in [(0, 0), (1, 1)] {
-        let crash = Pinned { pin: Pin { at_us, after_steps: 9 }, action: Action::Crash { node, keep } };
+        let crash = ScheduledAction {
+            time: ActionTime { at_us, after_steps: 9 },
+            action: Action::Crash { node, keep },
+        };
         let run = run(3, vec![crash, at(at_us + 1, &format!("restart.{node}"))], at_us + 1);
         let found = run.head().world.node(node).and_then(|node| node.machine::<Toy>()).map(|toy| toy.count);
         assert_eq!(found, Some(expected));
         let lost_sends =
             steps(&run).iter().filter(|step| step.node == Some(node)).all(|step| step.sent.is_empty());
-        assert!(lost_sends, "what waited behind the write is gone either way");
+        assert!(lost_sends, "sends waiting for the write should be lost either way");
     }
 }
 
 #[test]
-fn the_monitor_sees_a_node_forget_and_the_verdict_is_found_again() {
-    // The toy counts in memory what peers tell it and does not write that down: a crash takes it back.
+fn violation_is_detected_and_reproduced_by_seeking() {
+    // The toy does not persist counts received from peers, so a crash rolls its counter back.
     let slow = at(1_000, "disk.n1.90000000-90000001");
     let actions = vec![slow, at(400_000, "crash.n1"), at(410_000, "restart.n1")];
     let run = run(5, actions, 600_000);
-    let broken = run.head().properties[0].is_broken();
-    assert!(broken);
-    let step =
-        run.index().iter().position(faultscope_sim::IndexEntry::has_broken).expect("a mark") as u64 + 1;
-    assert!(!run.moment(step - 1).properties[0].is_broken());
-    assert!(run.moment(step).properties[0].is_broken());
+    let is_violated = run.head().properties[0].is_violated();
+    assert!(is_violated);
+    let step = run
+        .index()
+        .iter()
+        .position(faultscope_sim::IndexEntry::has_violation)
+        .expect("the index should flag the violation") as u64
+        + 1;
+    assert!(!run.state_after(step - 1).properties[0].is_violated());
+    assert!(run.state_after(step).properties[0].is_violated());
 }
 
 #[test]
-fn cuts_stop_messages_in_the_middle_and_healing_saves_those_before_it() {
-    let cut = run(2, vec![at(100_000, "cut.n1")], 600_000);
+fn partition_drops_messages_at_midpoint_unless_healed() {
+    let partitioned = run(2, vec![at(100_000, "cut.n1")], 600_000);
     let crossing = |step: &Step| step.node == Some(NodeId::server(1)) || step.from == Some(NodeId::server(1));
-    let late = steps(&cut);
-    assert!(late.iter().any(|step| step.kind == Kind::Lost && crossing(step)));
-    assert!(!late.iter().any(|step| step.at_us > 110_000 && step.kind == Kind::Deliver && crossing(step)));
-    let healed = run(2, vec![at(100_000, "cut.n1"), at(100_001, "heal")], 600_000);
-    assert!(!steps(&healed).iter().any(|step| step.kind == Kind::Lost && step.at_us > 105_000));
-    let one_way = run(2, vec![at(100_000, "oneway.n1")], 600_000);
-    let heard = steps(&one_way);
+    let late = steps(&partitioned);
+    assert!(late.iter().any(|step| step.kind == StepKind::Lost && crossing(step)));
     assert!(
-        heard
+        !late.iter().any(|step| step.at_us > 110_000 && step.kind == StepKind::Deliver && crossing(step))
+    );
+    let healed = run(2, vec![at(100_000, "cut.n1"), at(100_001, "heal")], 600_000);
+    assert!(!steps(&healed).iter().any(|step| step.kind == StepKind::Lost && step.at_us > 105_000));
+    let one_way = run(2, vec![at(100_000, "oneway.n1")], 600_000);
+    let one_way_steps = steps(&one_way);
+    assert!(
+        one_way_steps
             .iter()
-            .any(|s| s.at_us > 110_000 && s.kind == Kind::Deliver && s.node == Some(NodeId::server(1)))
+            .any(|s| s.at_us > 110_000 && s.kind == StepKind::Deliver && s.node == Some(NodeId::server(1)))
     );
     assert!(
-        !heard
+        !one_way_steps
             .iter()
-            .any(|s| s.at_us > 110_000 && s.kind == Kind::Deliver && s.from == Some(NodeId::server(1)))
+            .any(|s| s.at_us > 110_000 && s.kind == StepKind::Deliver && s.from == Some(NodeId::server(1)))
     );
 }
 
 #[test]
-fn a_paused_node_gets_everything_later_and_in_order() {
+fn paused_node_handles_inputs_on_resume() {
     let paused = run(2, vec![at(100_000, "pause.n1"), at(300_000, "resume.n1")], 600_000);
     let n1 = Some(NodeId::server(1));
     let during: Vec<Step> = steps(&paused)
@@ -344,7 +361,7 @@ fn a_paused_node_gets_everything_later_and_in_order() {
     let at_once = steps(&paused).iter().filter(|step| step.node == n1 && step.at_us == 300_000).count();
     assert!(at_once > 5);
     assert_eq!(paused.head().world.messages_lost(), 0);
-    let mut halfway = Run::new(paused.plan().clone(), paused.actions().to_vec());
+    let mut halfway = Run::new(paused.config().clone(), paused.actions().to_vec());
     halfway.play_until(250_000, u64::MAX);
     let node = halfway.head().world.node(NodeId::server(1)).expect("n1");
     assert_eq!(node.status, Status::Paused);
@@ -352,84 +369,83 @@ fn a_paused_node_gets_everything_later_and_in_order() {
 }
 
 #[test]
-fn acting_in_the_past_forks_and_the_text_replays_it() {
+fn action_after_truncation_replays_identically() {
     let mut run = run(7, Vec::new(), 500_000);
-    let before = run.moment(100);
+    let before = run.state_after(100);
     run.truncate(100);
     assert_eq!(run.head().world.fingerprint(), before.world.fingerprint());
-    run.act(before.world.now_us(), Action::Crash { node: NodeId::server(2), keep: 0 });
+    run.apply_action(before.world.now_us(), Action::Crash { node: NodeId::server(2), keep: 0 });
     run.play_until(500_000, u64::MAX);
-    let again = self::run(7, run.actions().to_vec(), 500_000);
-    assert_eq!(again.head().world.fingerprint(), run.head().world.fingerprint());
-    assert_eq!(again.head().world.node(NodeId::server(2)).map(|node| node.status), Some(Status::Down));
+    let replayed = self::run(7, run.actions().to_vec(), 500_000);
+    assert_eq!(replayed.head().world.fingerprint(), run.head().world.fingerprint());
+    assert_eq!(replayed.head().world.node(NodeId::server(2)).map(|node| node.status), Some(Status::Down));
 }
 
-/// Other actions on the same plan: what is shared is kept, and what follows is what playing from the start gives.
+/// Changing the actions keeps the common prefix and gives the same result as a fresh run.
 #[test]
-fn a_run_with_other_actions_is_the_run_from_the_start() {
-    let mut parted = BTreeSet::new();
+fn with_actions_matches_fresh_run() {
+    let mut prefix_lens = BTreeSet::new();
     for seed in 0..60 {
-        let plan = plan(seed, 3, 0..3_000);
+        let config = toy_config(seed, 3, 0..3_000);
         let nemesis = Nemesis {
             seed,
             kinds: FaultKind::ALL.to_vec(),
             window_us: 10_000..900_000,
             gap_us: 10_000..150_000,
-            length_us: 50_000..400_000,
-            most_down: 3,
+            duration_us: 50_000..400_000,
+            max_down: 3,
             ..Nemesis::new(seed, Vec::new(), 0..1, 3)
         };
-        let actions = nemesis.actions(&plan);
+        let actions = nemesis.actions(&config);
         let played = run(seed, actions.clone(), 1_000_000);
         let mut others = actions.clone();
-        let place = seed as usize % actions.len();
+        let index = seed as usize % actions.len();
         match seed % 3 {
-            0 => drop(others.remove(place)),
-            1 => others[place].pin.at_us += 7_000,
-            _ => others.truncate(place),
+            0 => drop(others.remove(index)),
+            1 => others[index].time.at_us += 7_000,
+            _ => others.truncate(index),
         }
-        others.sort_by_key(|pinned| pinned.pin);
+        others.sort_by_key(|scheduled| scheduled.time);
         let mut forked = played.with_actions(others.clone());
-        assert_eq!(forked.len(), played.parting(&others));
-        parted.insert(forked.len());
+        assert_eq!(forked.len(), played.common_prefix_len(&others));
+        prefix_lens.insert(forked.len());
         forked.play_until(1_000_000, u64::MAX);
-        let again = run(seed, others, 1_000_000);
-        assert_eq!(forked.head().world.fingerprint(), again.head().world.fingerprint(), "seed {seed}");
-        assert!(forked.index().iter().eq(again.index().iter()), "seed {seed}");
+        let replayed = run(seed, others, 1_000_000);
+        assert_eq!(forked.head().world.fingerprint(), replayed.head().world.fingerprint(), "seed {seed}");
+        assert!(forked.index().iter().eq(replayed.index().iter()), "seed {seed}");
     }
-    assert!(parted.len() > 20, "{parted:?}");
+    assert!(prefix_lens.len() > 20, "{prefix_lens:?}");
 }
 
-/// The run was played on past the end of a pause; then the node goes on earlier than that: what had reached its door
-/// meanwhile has not reached it yet.
+/// Resuming a node at an earlier time must not deliver inputs that only reached its inbox later.
 #[test]
-fn acting_before_what_waits_at_a_door_replays_from_the_text() {
+fn earlier_resume_replays_identically() {
     let n1 = NodeId::server(1);
-    let mut told = 0;
+    let mut extended_runs = 0;
     for at_us in (90_001..140_000).step_by(300) {
-        // All nodes stand, so that the last step lies well before the end of what was looked at.
+        // Pause all nodes, so that the last step is well before the time that the run looked ahead to.
         let all = ["pause.n1", "pause.n2", "pause.n3", "pause.c1"];
         let mut run = run(3, all.map(|action| at(90_000, action)).to_vec(), 500_000);
         let last = run.len();
         run.truncate(run.steps_until(at_us));
-        run.act(at_us, Action::Resume(n1));
+        run.apply_action(at_us, Action::Resume(n1));
         run.play_until(600_000, u64::MAX);
-        let again = self::run(3, run.actions().to_vec(), 600_000);
-        assert_eq!(again.head().world.fingerprint(), run.head().world.fingerprint(), "at {at_us} µs");
-        told += u64::from(run.len() > last);
+        let replayed = self::run(3, run.actions().to_vec(), 600_000);
+        assert_eq!(replayed.head().world.fingerprint(), run.head().world.fingerprint(), "at {at_us} µs");
+        extended_runs += u64::from(run.len() > last);
     }
-    assert!(told > 100, "{told}");
+    assert!(extended_runs > 100, "{extended_runs}");
 }
 
 #[test]
-fn in_a_manual_schedule_nothing_happens_by_itself() {
-    let mut plan = plan(1, 3, 0..0);
-    plan.manual = true;
+fn manual_schedule_runs_only_actions() {
+    let mut config = toy_config(1, 3, 0..0);
+    config.manual = true;
     let actions = vec![at(5_000, "fire.n1.0"), at(5_001, "deliver.n1-n2.1"), at(5_002, "drop.n1-n3.1")];
-    let mut run = Run::new(Arc::new(plan), actions);
+    let mut run = Run::new(Arc::new(config), actions);
     run.play_until(10_000_000, u64::MAX);
-    let kinds: Vec<Kind> = run.index().iter().map(|entry| entry.kind).collect();
-    use Kind::{Boot, Deliver, Lost, Timer};
+    let kinds: Vec<StepKind> = run.index().iter().map(|entry| entry.kind).collect();
+    use StepKind::{Boot, Deliver, Lost, Timer};
     assert_eq!(kinds, [Boot, Boot, Boot, Boot, Timer, Deliver, Lost]);
     let count =
         |id| run.head().world.node(NodeId::server(id)).and_then(|n| n.machine::<Toy>()).map(|toy| toy.count);
@@ -437,14 +453,14 @@ fn in_a_manual_schedule_nothing_happens_by_itself() {
 }
 
 #[test]
-fn every_command_is_answered_once_in_a_quiet_run() {
+fn fault_free_run_replies_once_per_command() {
     let run = run(9, Vec::new(), 2_000_000);
     let mut open = Vec::new();
     let mut answered = 0;
     for step in steps(&run) {
         match step.kind {
-            Kind::Command => open.push(step.op),
-            Kind::Reply => {
+            StepKind::Command => open.push(step.op),
+            StepKind::Reply => {
                 assert!(open.contains(&step.op));
                 open.retain(|op| *op != step.op);
                 answered += 1;
@@ -457,7 +473,7 @@ fn every_command_is_answered_once_in_a_quiet_run() {
 }
 
 #[test]
-fn a_joiner_boots_with_the_next_number_only() {
+fn join_requires_next_server_number() {
     let run = run(4, vec![at(10_000, "join.n9"), at(20_000, "join.n4")], 100_000);
     let world = &run.head().world;
     assert_eq!(world.servers().len(), 4);

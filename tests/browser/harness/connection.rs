@@ -1,6 +1,7 @@
-//! A conversation with Chromium's debugging service: calls with answers, and events in between.
+//! A minimal Chrome DevTools Protocol client.
 //!
-//! It is written here because it is small: JSON over one socket, one thread, no generated code to compile.
+//! JSON over one WebSocket on one thread is all that the tests need, and it avoids compiling generated
+//! bindings.
 
 use std::collections::VecDeque;
 use std::io::ErrorKind;
@@ -10,40 +11,37 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 use tungstenite::{Error, Message, WebSocket};
 
-/// How long one call may take on a busy machine.
-const CALL_LIMIT: Duration = Duration::from_secs(60);
+/// Generous enough for a heavily loaded machine.
+const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// How long one read waits before it looks at the clock again.
-const READ_SLICE: Duration = Duration::from_millis(20);
+/// Socket read timeout, after which the caller rechecks its deadline.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// Something that the browser told unasked.
+/// A DevTools notification.
 #[derive(Debug)]
 pub(crate) struct Event {
     /// Domain and name, such as `Runtime.exceptionThrown`.
     pub(crate) method: String,
-    /// What it tells.
     pub(crate) params: Value,
 }
 
-/// A point in time at which waiting ends.
+/// A wall-clock deadline.
 #[derive(Clone, Copy)]
 pub(crate) struct Deadline(Instant);
 
 impl Deadline {
-    /// The point in time after this long.
-    #[expect(clippy::disallowed_methods, reason = "a real browser answers in real time")]
-    pub(crate) fn after(time: Duration) -> Self {
-        Self(Instant::now() + time)
+    #[expect(clippy::disallowed_methods, reason = "browser timeouts use wall-clock time")]
+    pub(crate) fn after(timeout: Duration) -> Self {
+        Self(Instant::now() + timeout)
     }
 
-    /// Whether the time is up.
-    #[expect(clippy::disallowed_methods, reason = "a real browser answers in real time")]
-    pub(crate) fn is_over(self) -> bool {
+    #[expect(clippy::disallowed_methods, reason = "browser timeouts use wall-clock time")]
+    pub(crate) fn has_expired(self) -> bool {
         Instant::now() >= self.0
     }
 }
 
-/// An open conversation.
+/// A WebSocket connection to one DevTools target.
 pub(crate) struct Connection {
     socket: WebSocket<TcpStream>,
     last_id: u64,
@@ -51,23 +49,27 @@ pub(crate) struct Connection {
 }
 
 impl Connection {
-    /// Opens a conversation at an address such as `ws://127.0.0.1:41231/devtools/page/..`.
+    /// Connects to a URL such as `ws://127.0.0.1:41231/devtools/page/..`.
     pub(crate) fn open(url: &str) -> Self {
         let host = url.trim_start_matches("ws://").split('/').next().unwrap_or_default();
         let stream = TcpStream::connect(host).unwrap_or_else(|error| panic!("{url}: {error}"));
-        // Both ends are on this machine: send each message at once.
+        // Nagle's algorithm would only add latency on loopback.
         stream.set_nodelay(true).unwrap_or_else(|error| panic!("{url}: {error}"));
         let (socket, _) = tungstenite::client(url, stream).unwrap_or_else(|error| panic!("{url}: {error}"));
-        socket.get_ref().set_read_timeout(Some(READ_SLICE)).unwrap_or_else(|error| panic!("{url}: {error}"));
+        socket
+            .get_ref()
+            .set_read_timeout(Some(POLL_INTERVAL))
+            .unwrap_or_else(|error| panic!("{url}: {error}"));
         Self { socket, last_id: 0, events: VecDeque::new() }
     }
 
-    /// Calls a method and returns its result; fails the test when the browser refuses.
+    /// Calls a method and returns its result. Panics on an error response.
     pub(crate) fn call(&mut self, method: &str, params: Value) -> Value {
-        self.try_call(method, params, None).unwrap_or_else(|refusal| panic!("{method}: {refusal}"))
+        self.try_call(method, params, None).unwrap_or_else(|error| panic!("{method}: {error}"))
     }
 
-    /// Calls a method, in a worker if a session is given; an error is the browser's refusal.
+    /// Calls a method, in an attached worker or frame if `session` is given. Returns the browser's result or
+    /// error object.
     pub(crate) fn try_call(
         &mut self,
         method: &str,
@@ -81,54 +83,54 @@ impl Connection {
             call["sessionId"] = session.into();
         }
         self.socket.send(Message::text(call.to_string())).unwrap_or_else(|error| panic!("{method}: {error}"));
-        let deadline = Deadline::after(CALL_LIMIT);
+        let deadline = Deadline::after(CALL_TIMEOUT);
         loop {
-            match self.read() {
-                Some(mut answer) if answer["id"] == id => {
-                    return match answer.get_mut("error") {
+            match self.read_message() {
+                Some(mut response) if response["id"] == id => {
+                    return match response.get_mut("error") {
                         Some(error) => Err(error.take()),
-                        None => Ok(answer["result"].take()),
+                        None => Ok(response["result"].take()),
                     };
                 }
-                Some(event) => self.keep(event),
-                None => assert!(!deadline.is_over(), "{method}: no answer within {CALL_LIMIT:?}"),
+                Some(event) => self.queue_event(event),
+                None => assert!(!deadline.has_expired(), "{method}: no response within {CALL_TIMEOUT:?}"),
             }
         }
     }
 
-    /// The next event that came so far, or comes within one short wait.
+    /// Returns the next event, waiting up to `POLL_INTERVAL` if none is queued.
     pub(crate) fn next_event(&mut self) -> Option<Event> {
         if self.events.is_empty()
-            && let Some(message) = self.read()
+            && let Some(message) = self.read_message()
         {
-            self.keep(message);
+            self.queue_event(message);
         }
         self.events.pop_front()
     }
 
-    /// The next event that came so far.
-    pub(crate) fn heard(&mut self) -> Option<Event> {
+    /// Returns the next queued event without reading from the socket.
+    pub(crate) fn pop_queued_event(&mut self) -> Option<Event> {
         self.events.pop_front()
     }
 
-    fn keep(&mut self, mut message: Value) {
+    fn queue_event(&mut self, mut message: Value) {
         if let Some(method) = message["method"].as_str().map(str::to_owned) {
             self.events.push_back(Event { method, params: message["params"].take() });
         }
     }
 
-    /// One message, or none within one short wait.
-    fn read(&mut self) -> Option<Value> {
+    /// Reads one message, or returns `None` after `POLL_INTERVAL`.
+    fn read_message(&mut self) -> Option<Value> {
         match self.socket.read() {
             Ok(Message::Text(text)) => Some(
                 serde_json::from_str(&text)
-                    .unwrap_or_else(|error| panic!("not JSON from the browser: {error}")),
+                    .unwrap_or_else(|error| panic!("invalid JSON from the browser: {error}")),
             ),
             Ok(_) => None,
             Err(Error::Io(error)) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => {
                 None
             }
-            Err(error) => panic!("the browser ended the conversation: {error}"),
+            Err(error) => panic!("DevTools connection lost: {error}"),
         }
     }
 }

@@ -1,40 +1,39 @@
-//! Names of keys, as a test writes them, in the words of the debugging service.
+//! Converts key chords to DevTools key events.
 
 use serde_json::{Value, json};
 
-/// A key with what is held beside it.
+/// A key and its modifiers.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Key {
     name: String,
     code: String,
-    number: u32,
+    virtual_key_code: u32,
     modifiers: u32,
-    /// What it writes into a field.
+    /// The text that the key types, if any.
     text: Option<String>,
 }
 
 impl Key {
-    /// Reads `ArrowLeft`, `a`, `?`, `Control+z`, `Shift+Tab`, `Space`.
+    /// Parses a chord such as `ArrowLeft`, `a`, `?`, `Control+z`, `Shift+Tab` or `Space`.
     pub(crate) fn parse(chord: &str) -> Self {
         let (held, name) =
             match chord.rsplit_once('+').filter(|(held, name)| !held.is_empty() && !name.is_empty()) {
                 Some((held, name)) => (held.split('+').collect(), name),
                 None => (Vec::new(), chord),
             };
-        let modifiers = held.into_iter().map(|word| modifier(word, chord)).sum();
-        let (name, code, number) = named(name, chord);
-        // Control and Meta make a command of a letter; Alt and Shift still write.
-        let writes = modifiers & (modifier("Control", chord) | modifier("Meta", chord)) == 0;
+        let modifiers = held.into_iter().map(|modifier_name| modifier_bit(modifier_name, chord)).sum();
+        let (name, code, virtual_key_code) = resolve_key(name, chord);
+        // Control and Meta suppress text input; Alt and Shift do not.
+        let types_text = modifiers & (modifier_bit("Control", chord) | modifier_bit("Meta", chord)) == 0;
         let text = match name.as_str() {
             "Enter" => Some("\r".to_owned()),
             _ if name.chars().count() == 1 => Some(name.clone()),
             _ => None,
         };
-        Self { code, number, modifiers, text: text.filter(|_| writes), name }
+        Self { code, virtual_key_code, modifiers, text: text.filter(|_| types_text), name }
     }
 
-    /// The key going down.
-    pub(crate) fn down(&self) -> Value {
+    pub(crate) fn down_event(&self) -> Value {
         let mut event = self.event(if self.text.is_some() { "keyDown" } else { "rawKeyDown" });
         if let Some(text) = &self.text {
             event["text"] = text.as_str().into();
@@ -42,8 +41,7 @@ impl Key {
         event
     }
 
-    /// The key coming up.
-    pub(crate) fn up(&self) -> Value {
+    pub(crate) fn up_event(&self) -> Value {
         self.event("keyUp")
     }
 
@@ -52,25 +50,25 @@ impl Key {
             "type": kind,
             "key": self.name,
             "code": self.code,
-            "windowsVirtualKeyCode": self.number,
+            "windowsVirtualKeyCode": self.virtual_key_code,
             "modifiers": self.modifiers,
         })
     }
 }
 
-fn modifier(word: &str, chord: &str) -> u32 {
-    match word {
+fn modifier_bit(modifier_name: &str, chord: &str) -> u32 {
+    match modifier_name {
         "Alt" => 1,
         "Control" => 2,
         "Meta" => 4,
         "Shift" => 8,
-        _ => panic!("{chord}: unknown modifier {word}"),
+        _ => panic!("{chord}: unknown modifier {modifier_name}"),
     }
 }
 
-/// Name, code and number of a key.
-fn named(name: &str, chord: &str) -> (String, String, u32) {
-    let number = match name {
+/// Returns a key's DOM name, DOM code and virtual key code.
+fn resolve_key(name: &str, chord: &str) -> (String, String, u32) {
+    let virtual_key_code = match name {
         "Backspace" => 8,
         "Tab" => 9,
         "Enter" => 13,
@@ -85,22 +83,20 @@ fn named(name: &str, chord: &str) -> (String, String, u32) {
         "ArrowRight" => 39,
         "ArrowDown" => 40,
         "Delete" => 46,
-        _ => return character(name, chord),
+        _ => return resolve_character_key(name, chord),
     };
-    (name.to_owned(), name.to_owned(), number)
+    (name.to_owned(), name.to_owned(), virtual_key_code)
 }
 
-fn character(name: &str, chord: &str) -> (String, String, u32) {
-    let mut letters = name.chars();
-    let (Some(letter), None) = (letters.next(), letters.next()) else {
-        panic!("{chord}: unknown key {name}")
-    };
-    let upper = letter.to_ascii_uppercase();
+fn resolve_character_key(name: &str, chord: &str) -> (String, String, u32) {
+    let mut chars = name.chars();
+    let (Some(ch), None) = (chars.next(), chars.next()) else { panic!("{chord}: unknown key {name}") };
+    let upper = ch.to_ascii_uppercase();
     let code = match upper {
         'A'..='Z' => format!("Key{upper}"),
         '0'..='9' => format!("Digit{upper}"),
         _ => String::new(),
     };
-    let number = if code.is_empty() { 0 } else { u32::from(upper) };
-    (name.to_owned(), code, number)
+    let virtual_key_code = if code.is_empty() { 0 } else { u32::from(upper) };
+    (name.to_owned(), code, virtual_key_code)
 }

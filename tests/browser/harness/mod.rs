@@ -1,4 +1,4 @@
-//! What a browser test needs: the site on a local address, one Chromium for all tests, and pages in it.
+//! The browser test harness: a local HTTP server, a shared Chromium process and a page driver.
 
 mod browser;
 mod connection;

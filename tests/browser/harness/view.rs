@@ -1,44 +1,39 @@
-//! How a reader sits before the page: window, theme, language, fingers.
+//! Device emulation settings: viewport, theme, language and input type.
 
-/// Light or dark, as the reader's system prefers it.
+/// The system's preferred colour scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Theme {
-    /// Dark letters on paper.
     Light,
-    /// Light letters on black.
     Dark,
 }
 
-/// The language that the reader's browser asks for.
+/// The browser's preferred language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Language {
-    /// English.
     English,
     /// Simplified Chinese.
     Chinese,
 }
 
-/// How a reader sits before the page.
+/// An emulated device and its user preferences.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct View {
-    /// Width of the window in CSS pixels.
+    /// Viewport width, in CSS pixels.
     pub(crate) width: u32,
-    /// Height of the window in CSS pixels.
+    /// Viewport height, in CSS pixels.
     pub(crate) height: u32,
-    /// Device pixels for one CSS pixel.
+    /// Device pixel ratio.
     pub(crate) scale: u32,
-    /// Preferred theme.
     pub(crate) theme: Theme,
-    /// Preferred language.
     pub(crate) language: Language,
-    /// Fingers instead of a mouse.
+    /// Whether to emulate a mobile device with a touch screen.
     pub(crate) touch: bool,
-    /// Whether the reader asked for little motion.
+    /// Whether `prefers-reduced-motion` is set.
     pub(crate) reduced_motion: bool,
 }
 
 impl View {
-    /// A window on a desk: 1280 by 800, light, English, mouse.
+    /// A desktop browser with a mouse.
     pub(crate) const DESKTOP: Self = Self {
         width: 1280,
         height: 800,
@@ -49,16 +44,15 @@ impl View {
         reduced_motion: false,
     };
 
-    /// A phone held upright: 390 by 844, light, English, fingers.
+    /// A phone in portrait orientation.
     pub(crate) const PHONE: Self = Self { width: 390, height: 844, scale: 2, touch: true, ..Self::DESKTOP };
 }
 
 impl Theme {
-    /// Both themes.
     pub(crate) const ALL: [Self; 2] = [Self::Light, Self::Dark];
 
-    /// The word of the style sheet language.
-    pub(crate) fn word(self) -> &'static str {
+    /// Returns the `prefers-color-scheme` value.
+    pub(crate) fn css_value(self) -> &'static str {
         match self {
             Self::Light => "light",
             Self::Dark => "dark",
@@ -67,10 +61,9 @@ impl Theme {
 }
 
 impl Language {
-    /// Both languages.
     pub(crate) const ALL: [Self; 2] = [Self::English, Self::Chinese];
 
-    /// The short tag of the language.
+    /// Returns the two-letter language code.
     pub(crate) fn tag(self) -> &'static str {
         match self {
             Self::English => "en",
@@ -78,8 +71,8 @@ impl Language {
         }
     }
 
-    /// What the browser asks a host for, the most wanted first.
-    pub(crate) fn accepted(self) -> &'static str {
+    /// Returns the `Accept-Language` value.
+    pub(crate) fn accept_language(self) -> &'static str {
         match self {
             Self::English => "en-US,en",
             Self::Chinese => "zh-CN,zh",

@@ -1,9 +1,9 @@
-//! Joins pieces that come together into one module.
+//! Merges WebAssembly fragments that are loaded together into one module.
 //!
-//! The cut makes a module for each set of parts that share something: over 700 with sixteen labs, and a browser takes as
-//! long to start the smallest as a large one. A piece has the program's types, takes memory, table and globals from the
-//! main part, and calls what lies elsewhere through the table, by a *shim* of its own. Joined, pieces call each other
-//! directly, and share their shims.
+//! Splitting yields one fragment for each set of chunks that share code: over 700 with sixteen labs, and a
+//! browser takes as long to instantiate a tiny module as a large one. A fragment has the program's types,
+//! imports its memory, table and globals from the main module, and calls external functions through the table
+//! via its own *shims*. Merged fragments call each other directly and share their shims.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -21,46 +21,47 @@ use wasmparser::{
 
 use crate::Result;
 
-/// So many functions have a number of one byte: those that are called most often get them.
-const SHORT_NUMBERS: usize = 128;
+/// Number of function indices that encode in one byte. They go to the functions with the most call sites.
+const ONE_BYTE_INDICES: usize = 128;
 
-/// All pieces, one behind the other.
-#[derive(Default)]
-struct Pieces<'a> {
+/// The concatenated contents of all fragments.
+#[derive(ResetSetting)]
+struct Fragments<'a> {
     types: Option<TypeSectionReader<'a>>,
     imports: Vec<Import<'a>>,
     functions: Vec<Function<'a>>,
-    /// For each piece, the place of its first function, and the new number of each of its globals.
-    pieces: Vec<(usize, Vec<u32>)>,
-    /// The places of functions, by where they stand in the table.
+    /// For each fragment, the index of its first function and the new index of each of its globals.
+    fragments: Vec<(usize, Vec<u32>)>,
+    /// Function indices by table slot.
     table: BTreeMap<i32, usize>,
     data: DataSection,
 }
 
 struct Function<'a> {
-    piece: usize,
+    fragment: usize,
     signature: u32,
     body: FunctionBody<'a>,
 }
 
-/// One module that does to memory and table what all these do. An error says what a piece has that none was expected to.
+/// Merges fragments into one module that initialises the same memory and table entries. Fails if a fragment
+/// has an unsupported section or import.
 pub(crate) fn join(modules: &[Vec<u8>]) -> Result<Vec<u8>> {
-    let mut pieces = Pieces::default();
+    let mut fragments = Fragments::default();
     for module in modules {
-        pieces.read(module)?;
+        fragments.read(module)?;
     }
-    pieces.write()
+    fragments.write()
 }
 
-impl<'a> Pieces<'a> {
+impl<'a> Fragments<'a> {
     fn read(&mut self, module: &'a [u8]) -> Result<()> {
-        let (piece, first) = (self.pieces.len(), self.functions.len());
+        let (fragment, first) = (self.fragments.len(), self.functions.len());
         let (mut globals, mut signatures) = (Vec::new(), Vec::new());
         for payload in Parser::new(0).parse_all(module) {
             match payload? {
                 Payload::TypeSection(types) => {
                     if self.types.get_or_insert(types.clone()).count() != types.count() {
-                        return Err("two pieces have different types".into());
+                        return Err("fragments have different type sections".into());
                     }
                 }
                 Payload::ImportSection(imports) => {
@@ -73,20 +74,20 @@ impl<'a> Pieces<'a> {
                 }
                 Payload::CodeSectionEntry(body) => {
                     let signature = signatures[self.functions.len() - first];
-                    self.functions.push(Function { piece, signature, body });
+                    self.functions.push(Function { fragment, signature, body });
                 }
                 Payload::ElementSection(elements) => {
                     for element in elements {
                         let element = element?;
-                        let (ElementKind::Active { offset_expr, .. }, ElementItems::Functions(numbers)) =
+                        let (ElementKind::Active { offset_expr, .. }, ElementItems::Functions(indices)) =
                             (element.kind, element.items)
                         else {
-                            return Err("a piece fills the table in an unknown way".into());
+                            return Err("unsupported element segment in a fragment".into());
                         };
                         let Operator::I32Const { value } = offset_expr.get_operators_reader().read()? else {
-                            return Err("a piece has no fixed place in the table".into());
+                            return Err("non-constant table offset in a fragment".into());
                         };
-                        for (slot, number) in (value..).zip(numbers) {
+                        for (slot, number) in (value..).zip(indices) {
                             self.table.insert(slot, first + number? as usize);
                         }
                     }
@@ -95,7 +96,7 @@ impl<'a> Pieces<'a> {
                     for segment in segments {
                         let segment = segment?;
                         if matches!(segment.kind, DataKind::Passive) {
-                            return Err("a piece has data without a place".into());
+                            return Err("unsupported passive data segment in a fragment".into());
                         } else if !segment.data.is_empty() {
                             RoundtripReencoder.parse_data(&mut self.data, segment)?;
                         }
@@ -107,79 +108,81 @@ impl<'a> Pieces<'a> {
                 | Payload::CodeSectionStart { .. }
                 | Payload::CustomSection(_)
                 | Payload::End(_) => {}
-                other => return Err(format!("a piece has {other:?}").into()),
+                other => return Err(format!("unexpected section in a fragment: {other:?}").into()),
             }
         }
-        self.pieces.push((first, globals));
+        self.fragments.push((first, globals));
         Ok(())
     }
 
-    /// Takes in an import; returns its new number, if it is a global.
+    /// Adds an import unless it is a duplicate. Returns its new index if it is a global.
     fn import(&mut self, import: Import<'a>) -> Result<Option<u32>> {
         if !matches!(import.ty, TypeRef::Global(_) | TypeRef::Memory(_) | TypeRef::Table(_)) {
-            return Err(format!("a piece imports {}", import.name).into());
+            return Err(format!("unsupported import in a fragment: {}", import.name).into());
         }
-        if self.imports.iter().all(|known| known.name != import.name) {
+        if self.imports.iter().all(|existing| existing.name != import.name) {
             self.imports.push(import);
         }
-        let globals = self.imports.iter().filter(|known| matches!(known.ty, TypeRef::Global(_)));
-        Ok((0..).zip(globals).find(|(_, known)| known.name == import.name).map(|(number, _)| number))
+        let globals = self.imports.iter().filter(|existing| matches!(existing.ty, TypeRef::Global(_)));
+        Ok((0..).zip(globals).find(|(_, existing)| existing.name == import.name).map(|(number, _)| number))
     }
 
-    /// For each function, the place of the one that is called instead: for a shim what it leads to, or the first of its like.
-    fn stand_ins(&self) -> Result<Vec<usize>> {
+    /// Maps each function to the one that callers should use. A shim maps to its target if that is in this
+    /// module, and otherwise to the first shim for the same slot.
+    fn call_targets(&self) -> Result<Vec<usize>> {
         let mut by_slot = self.table.clone();
-        let stand_in = |(place, function): (usize, &Function<'_>)| {
-            Ok(function.slot_of_shim()?.map_or(place, |slot| *by_slot.entry(slot).or_insert(place)))
+        let resolve = |(index, function): (usize, &Function<'_>)| {
+            Ok(function.shim_slot()?.map_or(index, |slot| *by_slot.entry(slot).or_insert(index)))
         };
-        self.functions.iter().enumerate().map(stand_in).collect()
+        self.functions.iter().enumerate().map(resolve).collect()
     }
 
-    /// The places of the functions that stay, in their new order.
-    fn order(&self, stand_ins: &[usize]) -> Result<Vec<usize>> {
-        let mut calls: BTreeMap<usize, u32> = stand_ins.iter().map(|&place| (place, 0)).collect();
+    /// Returns the indices of the retained functions, in output order.
+    fn order(&self, call_targets: &[usize]) -> Result<Vec<usize>> {
+        let mut calls: BTreeMap<usize, u32> = call_targets.iter().map(|&index| (index, 0)).collect();
         for function in &self.functions {
             for operator in function.body.get_operators_reader()? {
                 if let Operator::Call { function_index } = operator? {
                     *calls
-                        .entry(stand_ins[self.pieces[function.piece].0 + function_index as usize])
+                        .entry(call_targets[self.fragments[function.fragment].0 + function_index as usize])
                         .or_default() += 1;
                 }
             }
         }
         let mut order: Vec<usize> = calls.keys().copied().collect();
-        order.sort_by_key(|place| Reverse(calls[place]));
-        // Neighbours of old are alike, and pack better side by side.
-        let (often, seldom) = order.split_at_mut(calls.len().min(SHORT_NUMBERS));
-        often.sort_unstable();
-        seldom.sort_unstable();
+        order.sort_by_key(|index| Reverse(calls[index]));
+        // Keep the original order within each group: neighbouring functions are similar and compress better
+        // together.
+        let (hot, cold) = order.split_at_mut(calls.len().min(ONE_BYTE_INDICES));
+        hot.sort_unstable();
+        cold.sort_unstable();
         Ok(order)
     }
 
     fn write(&self) -> Result<Vec<u8>> {
-        let stand_ins = self.stand_ins()?;
-        let order = self.order(&stand_ins)?;
-        let number_of: BTreeMap<usize, u32> = order.iter().copied().zip(0..).collect();
-        let numbers: Vec<u32> = stand_ins.iter().map(|place| number_of[place]).collect();
+        let call_targets = self.call_targets()?;
+        let order = self.order(&call_targets)?;
+        let sequence_number: BTreeMap<usize, u32> = order.iter().copied().zip(0..).collect();
+        let indices: Vec<u32> = call_targets.iter().map(|index| sequence_number[index]).collect();
 
         let (mut types, mut imports) = (TypeSection::new(), ImportSection::new());
-        RoundtripReencoder.parse_type_section(&mut types, self.types.clone().ok_or("there is no piece")?)?;
+        RoundtripReencoder.parse_type_section(&mut types, self.types.clone().ok_or("no fragments to merge")?)?;
         for import in &self.imports {
             imports.import(import.module, import.name, RoundtripReencoder.entity_type(import.ty)?);
         }
         let (mut signatures, mut code) = (FunctionSection::new(), CodeSection::new());
-        for function in order.iter().map(|&place| &self.functions[place]) {
-            let (first, globals) = &self.pieces[function.piece];
+        for function in order.iter().map(|&index| &self.functions[index]) {
+            let (first, globals) = &self.fragments[function.fragment];
             signatures.function(function.signature);
-            Renumbered { functions: &numbers[*first..], globals }
+            IndexMap { functions: &indices[*first..], globals }
                 .parse_function_body(&mut code, function.body.clone())?;
         }
         let mut elements = ElementSection::new();
         let table: Vec<(i32, u32)> =
-            self.table.iter().map(|(&slot, &place)| (slot, numbers[place])).collect();
-        for stretch in table.chunk_by(|one, next| one.0 + 1 == next.0) {
-            let functions = Elements::Functions(stretch.iter().map(|&(_, number)| number).collect());
-            elements.active(None, &ConstExpr::i32_const(stretch[0].0), functions);
+            self.table.iter().map(|(&slot, &index)| (slot, indices[index])).collect();
+        for segment in table.chunk_by(|one, next| one.0 + 1 == next.0) {
+            let functions = Elements::Functions(segment.iter().map(|&(_, number)| number).collect());
+            elements.active(None, &ConstExpr::i32_const(segment[0].0), functions);
         }
         let mut module = Module::new();
         module
@@ -194,8 +197,8 @@ impl<'a> Pieces<'a> {
 }
 
 impl Function<'_> {
-    /// The place in the table that it calls, if it does nothing but hand its arguments on to that.
-    fn slot_of_shim(&self) -> Result<Option<i32>> {
+    /// Returns the table slot that this function calls, if it only forwards its arguments.
+    fn shim_slot(&self) -> Result<Option<i32>> {
         let mut operators = self.body.get_operators_reader()?;
         let mut arguments = 0;
         let slot = loop {
@@ -210,13 +213,13 @@ impl Function<'_> {
     }
 }
 
-/// The new numbers of what a piece names.
-struct Renumbered<'a> {
+/// The mapping from one fragment's function and global indices to those of the merged module.
+struct IndexMap<'a> {
     functions: &'a [u32],
     globals: &'a [u32],
 }
 
-impl Reencode for Renumbered<'_> {
+impl Reencode for IndexMap<'_> {
     type Error = Infallible;
 
     fn function_index(&mut self, function: u32) -> std::result::Result<u32, reencode::Error> {

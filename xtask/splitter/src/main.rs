@@ -1,7 +1,9 @@
-//! `splitter split PROGRAM FOLDER` writes a linked program to a folder as `main.wasm` and the pieces that come later, and
-//! prints which of them each part needs: a line `PART PIECE PIECE …` for each.
+//! Splits a WebAssembly module for lazy loading, and merges the resulting fragments.
 //!
-//! `splitter join FOLDER FILE PIECE…` writes pieces of that folder to a file, as one module.
+//! `splitter split MODULE DIR` writes `main.wasm` and the fragments to a directory. For each chunk it prints
+//! the fragments that it needs, as `CHUNK FRAGMENT…`.
+//!
+//! `splitter join DIR FILE FRAGMENT…` merges fragments from that directory into one module.
 
 mod join;
 
@@ -13,22 +15,22 @@ use wasm_split_cli_support::{Options, transform};
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
 fn main() -> ExitCode {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    let done = match &words[..] {
-        [verb, program, folder] if verb == "split" => split(Path::new(program), Path::new(folder)),
-        [verb, folder, file, pieces @ ..] if verb == "join" => join(Path::new(folder), file, pieces),
-        _ => Err("usage: splitter split PROGRAM FOLDER, or splitter join FOLDER FILE PIECE…".into()),
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    let result = match &args[..] {
+        [subcommand, program, folder] if subcommand == "split" => split(Path::new(program), Path::new(folder)),
+        [subcommand, folder, file, fragments @ ..] if subcommand == "join" => join(Path::new(folder), file, fragments),
+        _ => Err("usage: splitter split MODULE DIR, or splitter join DIR FILE FRAGMENT…".into()),
     };
-    done.inspect_err(|error| eprintln!("error: {error}")).map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS)
+    result.inspect_err(|error| eprintln!("error: {error}")).map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS)
 }
 
 fn read(file: &Path) -> Result<Vec<u8>> {
     Ok(std::fs::read(file).map_err(|error| format!("{}: {error}", file.display()))?)
 }
 
-fn join(folder: &Path, file: &str, pieces: &[String]) -> Result<()> {
-    let pieces = pieces.iter().map(|piece| read(&folder.join(format!("{piece}.wasm"))));
-    let joined = join::join(&pieces.collect::<Result<Vec<_>>>()?)?;
+fn join(folder: &Path, file: &str, fragments: &[String]) -> Result<()> {
+    let fragments = fragments.iter().map(|fragment| read(&folder.join(format!("{fragment}.wasm"))));
+    let joined = join::join(&fragments.collect::<Result<Vec<_>>>()?)?;
     Ok(std::fs::write(file, joined).map_err(|error| format!("{file}: {error}"))?)
 }
 
@@ -40,7 +42,7 @@ fn split(program: &Path, folder: &Path) -> Result<()> {
     options.main_out_path = &main;
     let split = transform(options).map_err(|error| format!("{error:#}"))?;
     let mut lines: Vec<String> =
-        split.prefetch_map.iter().map(|(part, pieces)| format!("{part} {}", pieces.join(" "))).collect();
+        split.prefetch_map.iter().map(|(chunk, fragments)| format!("{chunk} {}", fragments.join(" "))).collect();
     lines.sort();
     println!("{}", lines.join("\n"));
     Ok(())

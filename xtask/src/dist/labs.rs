@@ -1,5 +1,5 @@
-//! What `dist` asks the command line of the labs: their list for the shell, and a poster of each for pages that embed
-//! them. The command is built with the profile of the tests; this crate itself knows no lab.
+//! Gets the lab list and poster images from the CLI, so that xtask need not link any lab. The CLI is built
+//! with the same profile as the tests.
 
 use std::fs;
 use std::path::Path;
@@ -12,31 +12,30 @@ use crate::{json, workspace};
 /// Width and height of a poster in pixels.
 const POSTER_SIZE: &str = "640x400";
 
-/// The labs as JSON.
-pub(crate) fn list() -> Result<String> {
-    faultscope(&["labs", "--json"])
+/// Returns the output of `faultscope labs --json`.
+pub(crate) fn list_json() -> Result<String> {
+    run_cli(&["labs", "--json"])
 }
 
-/// Writes `posters/LAB.svg` and `posters/LAB.dark.svg` for every lab: the moment at which its miniature begins.
-pub(crate) fn write_posters(site: &Path, list: &str) -> Result<()> {
+/// Writes `posters/LAB.svg` and `posters/LAB.dark.svg` for every lab, showing the first frame of its preview.
+pub(crate) fn write_posters(site: &Path, labs_json: &str) -> Result<()> {
     let folder = site.join("posters");
     fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
-    let labs: JsonValue = list.parse().map_err(|error| format!("the labs are no JSON: {error}"))?;
+    let labs: JsonValue = labs_json.parse().map_err(|error| format!("invalid lab list JSON: {error}"))?;
     for lab in labs.get::<Vec<JsonValue>>().into_iter().flatten() {
-        let word = |name: &str| json::text(lab, name).ok_or(format!("a lab has no {name}"));
-        let (id, run) = (word("id")?, word("miniature")?);
-        for (theme, end) in [("light", "svg"), ("dark", "dark.svg")] {
-            let picture =
-                faultscope(&["run", &run, "--format", "svg", "--size", POSTER_SIZE, "--theme", theme])?;
-            let path = folder.join(format!("{id}.{end}"));
-            fs::write(&path, picture).map_err(|error| format!("{}: {error}", path.display()))?;
+        let field = |name: &str| json::string_member(lab, name).ok_or(format!("a lab has no {name}"));
+        let (id, run) = (field("id")?, field("miniature")?);
+        for (theme, extension) in [("light", "svg"), ("dark", "dark.svg")] {
+            let svg = run_cli(&["run", &run, "--format", "svg", "--size", POSTER_SIZE, "--theme", theme])?;
+            let path = folder.join(format!("{id}.{extension}"));
+            fs::write(&path, svg).map_err(|error| format!("{}: {error}", path.display()))?;
         }
     }
     Ok(())
 }
 
-/// What the command prints.
-fn faultscope(words: &[&str]) -> Result<String> {
-    // Without `--package`: all default members together have the features with which the tests build them.
-    console::read(workspace::cargo().args(["run", "--quiet", "--bin", "faultscope", "--"]).args(words))
+/// Runs the CLI and returns its stdout.
+fn run_cli(args: &[&str]) -> Result<String> {
+    // Omit `--package` so that features resolve as they do for the tests, which avoids a rebuild.
+    console::read_stdout(workspace::cargo().args(["run", "--quiet", "--bin", "faultscope", "--"]).args(args))
 }

@@ -1,59 +1,62 @@
-//! Rule: no stubs, no ignored tests, no sleeps, no path of somebody's machine, no code that only a browser has.
+//! Forbids stubs, ignored tests, sleeps, machine-specific paths and target-specific code.
 
 use super::Finding;
-use super::tokens::begin_with;
-use super::tree::Tree;
+use super::tokens::starts_with_pattern;
+use super::tree::SourceTree;
 
-/// Code that may not stand anywhere, tests included, each with the reason.
-const CODE: [(&str, &str); 5] = [
-    (concat!("to", "do !"), "a stub: finish it"),
-    (concat!("unimple", "mented !"), "a stub: finish it"),
-    ("# [ ignore ]", "an ignored test proves nothing: mend it or delete it"),
-    ("# [ ignore =", "an ignored test proves nothing: mend it or delete it"),
-    ("thread : : sleep", "wait for a condition, never for a while"),
+/// Token sequences that are forbidden everywhere, including tests, with their messages.
+const FORBIDDEN_CODE: [(&str, &str); 5] = [
+    (concat!("to", "do !"), "unfinished code"),
+    (concat!("unimple", "mented !"), "unfinished code"),
+    ("# [ ignore ]", "ignored test: fix or delete it"),
+    ("# [ ignore =", "ignored test: fix or delete it"),
+    ("thread : : sleep", "wait for a condition instead of sleeping"),
 ];
 
-/// Text that may not stand in any file, each with the reason.
-const TEXT: [(&str, &str); 6] = [
-    (concat!("FIX", "ME"), "a defect somebody knew of: mend it"),
-    (concat!("/wo", "rk/"), "a path of somebody's machine"),
-    (concat!("/ho", "me/"), "a path of somebody's machine"),
-    (concat!("/ro", "ot/"), "a path of somebody's machine"),
-    (concat!("/Us", "ers/"), "a path of somebody's machine"),
-    (concat!("/t", "mp/"), "a path of somebody's machine; ask `std::env::temp_dir`"),
+/// Substrings that are forbidden in any file, with their messages.
+const FORBIDDEN_TEXT: [(&str, &str); 6] = [
+    (concat!("FIX", "ME"), "known defect: fix it"),
+    (concat!("/wo", "rk/"), "machine-specific path"),
+    (concat!("/ho", "me/"), "machine-specific path"),
+    (concat!("/ro", "ot/"), "machine-specific path"),
+    (concat!("/Us", "ers/"), "machine-specific path"),
+    (concat!("/t", "mp/"), "machine-specific path; use `std::env::temp_dir`"),
 ];
 
-/// Code for one target alone: the lints and tests of every other one never see it.
-const ONE_TARGET: [&str; 4] = [
+/// Attributes that hide code from the lints and tests of other targets.
+const TARGET_CFGS: [&str; 4] = [
     "# [ cfg ( target_arch",
     "# [ cfg ( target_family",
     "# [ cfg ( not ( target_arch",
     "# [ cfg ( not ( target_family",
 ];
 
-/// The only place that differs: a page has no list of all labs, for it would bring all.
-const LABS: &str = "crates/labs/src/";
+/// The one directory that may use them: the web build omits the list of all labs, which would load every lab.
+const LABS_DIR: &str = "crates/labs/src/";
 
-/// Words and code that have no place in the tree.
-pub(crate) fn check(tree: &Tree) -> Vec<Finding> {
+/// Finds forbidden code and text.
+pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for file in tree.rust_below("") {
+    for file in tree.rust_files_in("") {
         let tokens = file.tokens();
-        for (place, token) in tokens.iter().enumerate() {
-            for (_, reason) in CODE.iter().filter(|(words, _)| begin_with(&tokens[place..], words)) {
+        for (index, token) in tokens.iter().enumerate() {
+            for (_, reason) in
+                FORBIDDEN_CODE.iter().filter(|(pattern, _)| starts_with_pattern(&tokens[index..], pattern))
+            {
                 findings.push(Finding::new(file.path, token.line, *reason));
             }
-            let is_one_targets = || ONE_TARGET.iter().any(|words| begin_with(&tokens[place..], words));
-            if !file.path.starts_with(LABS) && is_one_targets() {
-                let message = "code for one target, which no lint of another one reads: use `if cfg!(..)`";
+            let is_target_cfg =
+                || TARGET_CFGS.iter().any(|pattern| starts_with_pattern(&tokens[index..], pattern));
+            if !file.path.starts_with(LABS_DIR) && is_target_cfg() {
+                let message = "target-specific code is not linted on other targets: use `if cfg!(..)`";
                 findings.push(Finding::new(file.path, token.line, message));
             }
         }
     }
     for (path, text) in tree.files() {
         for (index, line) in text.lines().enumerate() {
-            for (word, reason) in TEXT.iter().filter(|(word, _)| line.contains(word)) {
-                findings.push(Finding::new(path, index + 1, format!("`{word}`: {reason}")));
+            for (needle, reason) in FORBIDDEN_TEXT.iter().filter(|(needle, _)| line.contains(needle)) {
+                findings.push(Finding::new(path, index + 1, format!("`{needle}`: {reason}")));
             }
         }
     }
@@ -64,34 +67,34 @@ pub(crate) fn check(tree: &Tree) -> Vec<Finding> {
 mod tests {
     use super::*;
 
-    fn lines(path: &str, text: &str) -> Vec<usize> {
-        check(&Tree::of(&[(path, text)])).iter().map(|finding| finding.line).collect()
+    fn flagged_lines(path: &str, text: &str) -> Vec<usize> {
+        check(&SourceTree::from_files(&[(path, text)])).iter().map(|finding| finding.line).collect()
     }
 
     #[test]
-    fn each_kind_of_code_is_found() {
-        for (words, _) in CODE {
-            let code = words.replace(' ', "");
-            assert_eq!(lines("a.rs", &format!("\n{code}")), [2], "{code}");
-            assert_eq!(lines("a.rs", &format!("// {code}\n\"{code}\"")), [], "{code}");
+    fn detects_forbidden_code() {
+        for (pattern, _) in FORBIDDEN_CODE {
+            let code = pattern.replace(' ', "");
+            assert_eq!(flagged_lines("a.rs", &format!("\n{code}")), [2], "{code}");
+            assert_eq!(flagged_lines("a.rs", &format!("// {code}\n\"{code}\"")), [], "{code}");
         }
-        assert_eq!(lines("a.rs", "fn todo() {} let ignore = sleep;"), []);
+        assert_eq!(flagged_lines("a.rs", "fn todo() {} let ignore = sleep;"), []);
     }
 
     #[test]
-    fn code_for_one_target_is_found() {
-        for words in ONE_TARGET {
-            let code = format!("{} = \"wasm\")]", words.replace(' ', ""));
-            assert_eq!(lines("src/a.rs", &code), [1], "{code}");
-            assert_eq!(lines("crates/labs/src/a.rs", &code), [], "{code}");
+    fn detects_target_specific_code() {
+        for pattern in TARGET_CFGS {
+            let code = format!("{} = \"wasm\")]", pattern.replace(' ', ""));
+            assert_eq!(flagged_lines("src/a.rs", &code), [1], "{code}");
+            assert_eq!(flagged_lines("crates/labs/src/a.rs", &code), [], "{code}");
         }
-        assert_eq!(lines("a.rs", "if cfg!(target_family = \"wasm\") {}"), []);
+        assert_eq!(flagged_lines("a.rs", "if cfg!(target_family = \"wasm\") {}"), []);
     }
 
     #[test]
-    fn each_kind_of_text_is_found() {
-        for (word, _) in TEXT {
-            assert_eq!(lines("README.md", &format!("a\n{word}b")), [2], "{word}");
+    fn detects_forbidden_text() {
+        for (needle, _) in FORBIDDEN_TEXT {
+            assert_eq!(flagged_lines("README.md", &format!("a\n{needle}b")), [2], "{needle}");
         }
     }
 }

@@ -1,35 +1,36 @@
-//! `cargo xtask tidy`: the rules of the tree that no compiler knows. Each module here is one rule.
+//! `cargo xtask tidy`: project-specific source checks, one per module.
 //!
-//! A rule reads the files as text and words; it does not resolve names. So it can be tricked by who wants to, and
-//! stops who forgot.
+//! The checks work on text and tokens without resolving names, so they catch mistakes but not deliberate
+//! evasion.
 
-mod arrows;
+mod crate_deps;
 mod forbidden;
 mod labs;
-mod leaks;
-mod openings;
+mod layers;
+mod module_docs;
+mod protocol_names;
 mod purity;
-mod rooms;
 mod tokens;
+mod translations;
 mod tree;
-mod words;
 
 use std::fmt;
 use std::path::Path;
 use std::process::ExitCode;
 
+use tree::SourceTree;
+
 use crate::console::Result;
 use crate::workspace;
-use tree::Tree;
 
-/// A place that breaks a rule, and how.
+/// A rule violation and its location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Finding {
-    /// The file, from the root of the tree.
+    /// Path relative to the workspace root.
     path: String,
-    /// The line, from 1 on.
+    /// One-based line number.
     line: usize,
-    /// What is wrong, and what to do.
+    /// The problem and its remedy.
     message: String,
 }
 
@@ -45,9 +46,9 @@ impl Finding {
     }
 }
 
-/// Prints what breaks a rule.
+/// Prints all findings, and fails if there are any.
 pub(crate) fn run() -> Result<ExitCode> {
-    let findings = findings(&workspace::root())?;
+    let findings = check_all(&workspace::root())?;
     for finding in &findings {
         println!("{finding}");
     }
@@ -55,18 +56,18 @@ pub(crate) fn run() -> Result<ExitCode> {
     Ok(if findings.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-/// Everything in the tree below `root` that breaks a rule, in the order of files and lines.
-pub(crate) fn findings(root: &Path) -> Result<Vec<Finding>> {
-    let tree = Tree::read(root)?;
+/// Runs every check below `root` and returns the findings, sorted by file and line.
+pub(crate) fn check_all(root: &Path) -> Result<Vec<Finding>> {
+    let tree = SourceTree::read(root)?;
     let rules = [
-        arrows::check,
+        crate_deps::check,
         forbidden::check,
         labs::check,
-        leaks::check,
-        openings::check,
+        protocol_names::check,
+        module_docs::check,
         purity::check,
-        rooms::check,
-        words::check,
+        layers::check,
+        translations::check,
     ];
     let mut findings: Vec<Finding> = rules.iter().flat_map(|rule| rule(&tree)).collect();
     findings.sort();
@@ -78,26 +79,26 @@ pub(crate) fn findings(root: &Path) -> Result<Vec<Finding>> {
 mod tests {
     use super::*;
 
-    /// The rules are run on the tree itself: this is the test that names a lab that was forgotten.
+    /// Checks the real workspace, so that `cargo test` also catches an unregistered lab.
     #[test]
-    fn the_tree_is_tidy() {
-        let findings = findings(&workspace::root()).unwrap();
+    fn workspace_is_tidy() {
+        let findings = check_all(&workspace::root()).unwrap();
         let lines: Vec<String> = findings.iter().map(ToString::to_string).collect();
         assert!(findings.is_empty(), "\n{}\n", lines.join("\n"));
     }
 
-    /// One folder on a real disk in which every rule finds something: each of them reads real files.
+    /// Runs end to end on a temporary directory that violates every rule.
     #[test]
-    fn every_rule_finds_what_breaks_it_on_disk() {
+    fn every_rule_detects_violations_on_disk() {
         let root = std::env::temp_dir().join(format!("faultscope-tidy-{}", std::process::id()));
-        let broken = [
+        let fixtures = [
             ("crates/scene/Cargo.toml", "[dependencies]\nfaultscope-sim.workspace = true\n"),
             ("crates/scene/src/lib.rs", "fn no_opening() {}\n"),
             (
                 "crates/protocol/src/raft.rs",
                 "//! Raft.\nuse std::time::Duration;\nimpl Protocol for Raft {}\n",
             ),
-            ("crates/instrument/src/lab/mod.rs", "//! Labs.\nuse crate::show::stage;\n"),
+            ("crates/framework/src/lab/mod.rs", "//! Labs.\nuse crate::show::stage;\n"),
             ("crates/labs/src/catalogue.rs", "//! The list.\n"),
             ("crates/labs/src/paxos/mod.rs", "//! Paxos.\nconst NAME: Text = Text::new(\"one\", \"\");\n"),
             (
@@ -105,27 +106,27 @@ mod tests {
                 concat!("//! Sim.\nuse faultscope_protocol::paxos;\nfn f() { to", "do!() }\n"),
             ),
         ];
-        for (path, text) in broken {
+        for (path, text) in fixtures {
             let file = root.join(path);
             std::fs::create_dir_all(file.parent().unwrap()).unwrap();
             std::fs::write(file, text).unwrap();
         }
-        let found = findings(&root).unwrap();
+        let found = check_all(&root).unwrap();
         std::fs::remove_dir_all(&root).unwrap();
 
-        let places: Vec<(&str, usize)> =
+        let locations: Vec<(&str, usize)> =
             found.iter().map(|finding| (finding.path.as_str(), finding.line)).collect();
         let expected = [
-            ("crates/instrument/src/lab/mod.rs", 2), // a room that looks up
-            ("crates/labs/src/paxos/mod.rs", 1),     // the catalogue does not name it
-            ("crates/labs/src/paxos/mod.rs", 2),     // a word without its Chinese
-            ("crates/protocol/src/raft.rs", 1),      // a machine without a lab
-            ("crates/protocol/src/raft.rs", 2),      // a clock in a machine
-            ("crates/scene/Cargo.toml", 2),          // an arrow that points up
-            ("crates/scene/src/lib.rs", 1),          // no opening
-            ("crates/sim/src/lib.rs", 2),            // a lab's name in the simulator
-            ("crates/sim/src/lib.rs", 3),            // a stub
+            ("crates/framework/src/lab/mod.rs", 2), // import from a higher layer
+            ("crates/labs/src/paxos/mod.rs", 1),    // lab not in the catalogue
+            ("crates/labs/src/paxos/mod.rs", 2),    // missing translation
+            ("crates/protocol/src/raft.rs", 1),     // protocol without a lab
+            ("crates/protocol/src/raft.rs", 2),     // system time in a protocol
+            ("crates/scene/Cargo.toml", 2),         // forbidden crate dependency
+            ("crates/scene/src/lib.rs", 1),         // missing module comment
+            ("crates/sim/src/lib.rs", 2),           // protocol named in the simulator
+            ("crates/sim/src/lib.rs", 3),           // unfinished code
         ];
-        assert_eq!(places, expected, "{found:#?}");
+        assert_eq!(locations, expected, "{found:#?}");
     }
 }

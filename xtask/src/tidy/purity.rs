@@ -1,63 +1,64 @@
-//! Rule: a machine reads no clock, draws no random number, and keeps only what replays to the bit (DESIGN, section 3).
+//! Checks that protocol code is deterministic: no system clock, ambient randomness or platform-dependent
+//! state.
 
 use super::Finding;
-use super::tokens::{Kind, Token, begin_with};
-use super::tree::Tree;
+use super::tokens::{Token, TokenKind, starts_with_pattern};
+use super::tree::SourceTree;
 
-const MACHINES: &str = "crates/protocol/src/";
+const PROTOCOLS_DIR: &str = "crates/protocol/src/";
 
-/// Names that have no place in a machine, each with what to use in its stead.
-const REFUSED: [(&str, &str); 11] = [
-    ("Instant", "time comes in through `Effects`"),
-    ("SystemTime", "time comes in through `Effects`"),
-    ("rand", "chance comes in through `Effects`"),
-    ("getrandom", "chance comes in through `Effects`"),
-    ("HashMap", "its order differs between runs: use BTreeMap"),
-    ("HashSet", "its order differs between runs: use BTreeSet"),
-    ("RandomState", "its order differs between runs"),
+/// Identifiers that are forbidden in protocol code, each with a hint.
+const FORBIDDEN_NAMES: [(&str, &str); 11] = [
+    ("Instant", "get the time from `Effects`"),
+    ("SystemTime", "get the time from `Effects`"),
+    ("rand", "get randomness from `Effects`"),
+    ("getrandom", "get randomness from `Effects`"),
+    ("HashMap", "iteration order is nondeterministic: use BTreeMap"),
+    ("HashSet", "iteration order is nondeterministic: use BTreeSet"),
+    ("RandomState", "hashing is nondeterministic"),
     ("f32", "floats differ between platforms: use integers"),
     ("f64", "floats differ between platforms: use integers"),
-    ("thread", "a machine is one step at a time"),
-    ("SystemRng", "chance comes in through `Effects`"),
+    ("thread", "state machines are single-threaded"),
+    ("SystemRng", "get randomness from `Effects`"),
 ];
 
-/// Clocks, dice, floats, hash maps, and state whose width depends on the platform.
-pub(crate) fn check(tree: &Tree) -> Vec<Finding> {
+/// Finds clocks, random number generators, floats, hash maps, threads and pointer-sized fields.
+pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for file in tree.rust_below(MACHINES) {
-        let tokens = file.product_tokens();
-        findings.extend(refused_names(file.path, &tokens));
+    for file in tree.rust_files_in(PROTOCOLS_DIR) {
+        let tokens = file.non_test_tokens();
+        findings.extend(forbidden_names(file.path, &tokens));
         findings.extend(pointer_width_fields(file.path, &tokens));
     }
     findings
 }
 
-fn refused_names(path: &str, tokens: &[Token]) -> Vec<Finding> {
+fn forbidden_names(path: &str, tokens: &[Token]) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for (place, token) in tokens.iter().enumerate() {
-        if begin_with(&tokens[place..], "std : : time") {
+    for (index, token) in tokens.iter().enumerate() {
+        if starts_with_pattern(&tokens[index..], "std : : time") {
             findings.push(Finding::new(
                 path,
                 token.line,
-                "`std::time` in a machine: time comes in through `Effects`",
+                "`std::time` in protocol code: get the time from `Effects`",
             ));
         }
-        let refused = REFUSED.iter().find(|(name, _)| token.is(name));
-        if let Some((name, instead)) = refused {
-            findings.push(Finding::new(path, token.line, format!("`{name}` in a machine: {instead}")));
+        let forbidden = FORBIDDEN_NAMES.iter().find(|(name, _)| token.is(name));
+        if let Some((name, hint)) = forbidden {
+            findings.push(Finding::new(path, token.line, format!("`{name}` in protocol code: {hint}")));
         }
     }
     findings
 }
 
-/// `usize` and `isize` between the braces of a `struct` or an `enum`.
+/// Finds `usize` and `isize` in struct and enum definitions.
 fn pointer_width_fields(path: &str, tokens: &[Token]) -> Vec<Finding> {
     let mut findings = Vec::new();
-    let starts = (0..tokens.len()).filter(|place| tokens[*place].is("struct") || tokens[*place].is("enum"));
+    let starts = (0..tokens.len()).filter(|index| tokens[*index].is("struct") || tokens[*index].is("enum"));
     for start in starts {
-        for token in body(&tokens[start..]) {
+        for token in type_definition(&tokens[start..]) {
             if token.is("usize") || token.is("isize") {
-                let message = "a field as wide as the platform's pointers differs on wasm32: use u32 or u64";
+                let message = "pointer-sized fields differ on wasm32: use u32 or u64";
                 findings.push(Finding::new(path, token.line, message));
             }
         }
@@ -65,18 +66,18 @@ fn pointer_width_fields(path: &str, tokens: &[Token]) -> Vec<Finding> {
     findings
 }
 
-/// The fields of the type at the start, up to its closing brace or its semicolon.
-fn body(tokens: &[Token]) -> &[Token] {
+/// Returns the leading type definition, up to its closing brace or semicolon.
+fn type_definition(tokens: &[Token]) -> &[Token] {
     let mut depth = 0_usize;
-    for (place, token) in tokens.iter().enumerate() {
+    for (index, token) in tokens.iter().enumerate() {
         match token.kind {
-            Kind::Mark('{' | '(') => depth += 1,
-            Kind::Mark('}' | ')') => depth = depth.saturating_sub(1),
+            TokenKind::Punct('{' | '(') => depth += 1,
+            TokenKind::Punct('}' | ')') => depth = depth.saturating_sub(1),
             _ => {}
         }
         let closed = token.is("}") || token.is(";");
         if depth == 0 && closed {
-            return &tokens[..place];
+            return &tokens[..index];
         }
     }
     tokens
@@ -86,35 +87,37 @@ fn body(tokens: &[Token]) -> &[Token] {
 mod tests {
     use super::*;
 
-    fn lines(text: &str) -> Vec<usize> {
-        check(&Tree::of(&[("crates/protocol/src/raft.rs", text)]))
+    fn flagged_lines(text: &str) -> Vec<usize> {
+        check(&SourceTree::from_files(&[("crates/protocol/src/raft.rs", text)]))
             .iter()
             .map(|finding| finding.line)
             .collect()
     }
 
     #[test]
-    fn each_refused_name_is_found() {
-        for (name, _) in REFUSED {
-            assert_eq!(lines(&format!("//! x\nfn f() {{ {name} }}")), [2], "{name}");
+    fn detects_forbidden_names() {
+        for (name, _) in FORBIDDEN_NAMES {
+            assert_eq!(flagged_lines(&format!("//! x\nfn f() {{ {name} }}")), [2], "{name}");
         }
-        assert_eq!(lines("use std::time::Duration;"), [1]);
+        assert_eq!(flagged_lines("use std::time::Duration;"), [1]);
     }
 
     #[test]
-    fn comments_tests_and_other_crates_are_free() {
-        assert_eq!(lines("/// Like an Instant, but virtual.\nfn f() { \"thread\" }"), []);
-        assert_eq!(lines("#[cfg(test)]\nmod tests { use std::collections::HashSet; }"), []);
-        assert!(check(&Tree::of(&[("crates/cli/src/main.rs", "std::time::Instant")])).is_empty());
+    fn ignores_comments_tests_and_other_crates() {
+        assert_eq!(flagged_lines("/// Like an Instant, but virtual.\nfn f() { \"thread\" }"), []);
+        assert_eq!(flagged_lines("#[cfg(test)]\nmod tests { use std::collections::HashSet; }"), []);
+        assert!(
+            check(&SourceTree::from_files(&[("crates/cli/src/main.rs", "std::time::Instant")])).is_empty()
+        );
     }
 
     #[test]
-    fn fields_have_a_fixed_width() {
-        assert_eq!(lines("struct A {\n a: u64,\n b: Vec<usize>,\n}"), [3]);
-        assert_eq!(lines("enum A { B, C {\n d: isize },\n E(usize) }"), [2, 3]);
-        assert_eq!(lines("struct A(u8,\n usize);"), [2]);
-        assert_eq!(lines("struct A; fn f(n: usize) -> usize { n }"), []);
-        assert_eq!(lines("struct A<T>(T) where T: B; fn f(n: usize) {}"), []);
-        assert_eq!(lines("struct A { b: u8 } fn f(n: usize) {}"), []);
+    fn detects_pointer_sized_fields() {
+        assert_eq!(flagged_lines("struct A {\n a: u64,\n b: Vec<usize>,\n}"), [3]);
+        assert_eq!(flagged_lines("enum A { B, C {\n d: isize },\n E(usize) }"), [2, 3]);
+        assert_eq!(flagged_lines("struct A(u8,\n usize);"), [2]);
+        assert_eq!(flagged_lines("struct A; fn f(n: usize) -> usize { n }"), []);
+        assert_eq!(flagged_lines("struct A<T>(T) where T: B; fn f(n: usize) {}"), []);
+        assert_eq!(flagged_lines("struct A { b: u8 } fn f(n: usize) {}"), []);
     }
 }

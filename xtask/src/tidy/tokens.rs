@@ -1,75 +1,71 @@
-//! Rust as a list of words: enough of a lexer to tell code from comments, strings and tests.
+//! A minimal Rust lexer that distinguishes code from comments, strings and tests.
 
 use std::iter::Peekable;
 use std::str::Chars;
 
-/// One word of code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Token {
-    /// The line it starts on, from 1 on.
+    /// One-based line on which the token starts.
     pub(crate) line: usize,
-    /// What it is.
-    pub(crate) kind: Kind,
-    /// Whether it stands in an item under `#[cfg(test)]` or `#[test]`.
+    pub(crate) kind: TokenKind,
+    /// Whether the token is inside a `#[cfg(test)]` or `#[test]` item.
     pub(crate) in_test: bool,
 }
 
-/// What a word is. Comments are none.
+/// The kind of a token. Comments produce no tokens.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Kind {
-    /// A name or a keyword.
-    Name(String),
-    /// A string literal, as it is written between its quotes.
-    Text(String),
+pub(crate) enum TokenKind {
+    /// An identifier or keyword.
+    Ident(String),
+    /// The contents of a string literal, with escapes left as written.
+    Str(String),
     /// A number, a character or a lifetime.
     Other,
     /// One character of punctuation.
-    Mark(char),
+    Punct(char),
 }
 
 impl Token {
-    /// The name, if it is one.
-    pub(crate) fn name(&self) -> Option<&str> {
+    pub(crate) fn as_ident(&self) -> Option<&str> {
         match &self.kind {
-            Kind::Name(name) => Some(name),
+            TokenKind::Ident(name) => Some(name),
             _ => None,
         }
     }
 
-    /// The string literal, if it is one.
-    pub(crate) fn text(&self) -> Option<&str> {
+    pub(crate) fn as_string_literal(&self) -> Option<&str> {
         match &self.kind {
-            Kind::Text(text) => Some(text),
+            TokenKind::Str(text) => Some(text),
             _ => None,
         }
     }
 
-    /// Whether this is the name or the mark that `word` spells.
+    /// Returns whether this token is the given identifier or punctuation character.
     pub(crate) fn is(&self, word: &str) -> bool {
         match &self.kind {
-            Kind::Name(name) => name == word,
-            Kind::Mark(mark) => word.chars().eq([*mark]),
-            Kind::Text(_) | Kind::Other => false,
+            TokenKind::Ident(name) => name == word,
+            TokenKind::Punct(punct) => word.chars().eq([*punct]),
+            TokenKind::Str(_) | TokenKind::Other => false,
         }
     }
 }
 
-/// Whether the tokens begin with these words; a blank stands between two words, as in `thread : : sleep`.
-pub(crate) fn begin_with(tokens: &[Token], words: &str) -> bool {
+/// Returns whether the tokens start with a space-separated pattern, such as `thread : : sleep`.
+pub(crate) fn starts_with_pattern(tokens: &[Token], pattern: &str) -> bool {
     let mut tokens = tokens.iter();
-    words.split_whitespace().all(|word| tokens.next().is_some_and(|token| token.is(word)))
+    pattern.split_whitespace().all(|word| tokens.next().is_some_and(|token| token.is(word)))
 }
 
-/// The words of a Rust file.
-pub(crate) fn tokens(text: &str) -> Vec<Token> {
+/// Splits Rust source into tokens and marks those in test code.
+pub(crate) fn tokenize(text: &str) -> Vec<Token> {
     let mut lexer = Lexer { rest: text.chars().peekable(), line: 1 };
     let mut tokens = Vec::new();
     loop {
         let line = lexer.line;
-        match lexer.next_kind() {
-            Read::Word(kind) => tokens.push(Token { line, kind, in_test: false }),
-            Read::Blank => {}
-            Read::End => break,
+        match lexer.next_lexeme() {
+            Lexeme::Token(kind) => tokens.push(Token { line, kind, in_test: false }),
+            Lexeme::Trivia => {}
+            Lexeme::End => break,
         }
     }
     mark_tests(&mut tokens);
@@ -81,27 +77,27 @@ struct Lexer<'text> {
     line: usize,
 }
 
-enum Read {
-    Word(Kind),
-    Blank,
+enum Lexeme {
+    Token(TokenKind),
+    Trivia,
     End,
 }
 
 impl Lexer<'_> {
-    fn next_kind(&mut self) -> Read {
-        let Some(first) = self.bump() else { return Read::End };
+    fn next_lexeme(&mut self) -> Lexeme {
+        let Some(first) = self.bump() else { return Lexeme::End };
         match first {
             '/' if self.rest.peek() == Some(&'/') => self.line_comment(),
             '/' if self.rest.peek() == Some(&'*') => self.block_comment(),
-            '"' => Read::Word(Kind::Text(self.string())),
-            '\'' => self.quote(),
-            first if first.is_alphabetic() || first == '_' => self.name(first),
+            '"' => Lexeme::Token(TokenKind::Str(self.string())),
+            '\'' => self.char_or_lifetime(),
+            first if first.is_alphabetic() || first == '_' => self.ident_or_prefixed_literal(first),
             first if first.is_ascii_digit() => {
-                self.letters(String::new());
-                Read::Word(Kind::Other)
+                self.take_ident_chars(String::new());
+                Lexeme::Token(TokenKind::Other)
             }
-            first if first.is_whitespace() => Read::Blank,
-            mark => Read::Word(Kind::Mark(mark)),
+            first if first.is_whitespace() => Lexeme::Trivia,
+            punct => Lexeme::Token(TokenKind::Punct(punct)),
         }
     }
 
@@ -111,39 +107,39 @@ impl Lexer<'_> {
         next
     }
 
-    fn bump_if(&mut self, wanted: char) -> bool {
-        self.rest.peek() == Some(&wanted) && self.bump().is_some()
+    fn bump_if(&mut self, expected: char) -> bool {
+        self.rest.peek() == Some(&expected) && self.bump().is_some()
     }
 
-    fn line_comment(&mut self) -> Read {
+    fn line_comment(&mut self) -> Lexeme {
         while self.rest.peek().is_some_and(|next| *next != '\n') {
             self.bump();
         }
-        Read::Blank
+        Lexeme::Trivia
     }
 
-    fn block_comment(&mut self) -> Read {
+    fn block_comment(&mut self) -> Lexeme {
         let mut depth = 0;
-        let mut before = '/';
+        let mut previous = '/';
         while let Some(next) = self.bump() {
-            match (before, next) {
+            match (previous, next) {
                 ('/', '*') => depth += 1,
                 ('*', '/') => depth -= 1,
                 _ => {
-                    before = next;
+                    previous = next;
                     continue;
                 }
             }
             if depth == 0 {
                 break;
             }
-            // A mark counts once: `/*/` opens a comment and does not close it.
-            before = ' ';
+            // Use each character once: `/*/` opens a comment without closing it.
+            previous = ' ';
         }
-        Read::Blank
+        Lexeme::Trivia
     }
 
-    /// The rest of a string after its opening quote.
+    /// Consumes a string literal after its opening quote.
     fn string(&mut self) -> String {
         let mut text = String::new();
         while let Some(next) = self.bump() {
@@ -159,14 +155,14 @@ impl Lexer<'_> {
         text
     }
 
-    /// The rest of a raw string after `r` or `br`, its number signs still to come.
+    /// Consumes a raw string, including its hashes, after the `r` or `br` prefix.
     fn raw_string(&mut self) -> String {
-        let mut signs = 0;
+        let mut hashes = 0;
         while self.bump_if('#') {
-            signs += 1;
+            hashes += 1;
         }
         self.bump_if('"');
-        let end = format!("\"{}", "#".repeat(signs));
+        let end = format!("\"{}", "#".repeat(hashes));
         let mut text = String::new();
         while !text.ends_with(&end) {
             match self.bump() {
@@ -178,55 +174,55 @@ impl Lexer<'_> {
         text
     }
 
-    /// A character or a lifetime after its quote: `'a'`, `'\n'`, `'a`.
-    fn quote(&mut self) -> Read {
+    /// Consumes a character literal or lifetime after its opening quote: `'a'`, `'a`.
+    fn char_or_lifetime(&mut self) -> Lexeme {
         match self.bump() {
             Some('\\') => {
                 self.bump();
                 while self.bump().is_some_and(|next| next != '\'') {}
             }
             Some(first) if !self.bump_if('\'') && (first.is_alphanumeric() || first == '_') => {
-                self.letters(String::new());
+                self.take_ident_chars(String::new());
             }
             _ => {}
         }
-        Read::Word(Kind::Other)
+        Lexeme::Token(TokenKind::Other)
     }
 
-    fn name(&mut self, first: char) -> Read {
-        let name = self.letters(first.to_string());
+    fn ident_or_prefixed_literal(&mut self, first: char) -> Lexeme {
+        let name = self.take_ident_chars(first.to_string());
         let next = self.rest.peek().copied();
         let kind = match (name.as_str(), next) {
-            ("r" | "br" | "cr", Some('"')) => Kind::Text(self.raw_string()),
-            ("br" | "cr", Some('#')) => Kind::Text(self.raw_string()),
-            ("r", Some('#')) => self.after_raw_mark(),
+            ("r" | "br" | "cr", Some('"')) => TokenKind::Str(self.raw_string()),
+            ("br" | "cr", Some('#')) => TokenKind::Str(self.raw_string()),
+            ("r", Some('#')) => self.raw_string_or_ident(),
             ("b" | "c", Some('"')) => {
                 self.bump();
-                Kind::Text(self.string())
+                TokenKind::Str(self.string())
             }
             ("b", Some('\'')) => {
                 self.bump();
-                return self.quote();
+                return self.char_or_lifetime();
             }
-            _ => Kind::Name(name),
+            _ => TokenKind::Ident(name),
         };
-        Read::Word(kind)
+        Lexeme::Token(kind)
     }
 
-    /// What follows `r` before a number sign: a raw string, or a raw name such as `r#type`.
-    fn after_raw_mark(&mut self) -> Kind {
+    /// Consumes a raw string, or a raw identifier such as `r#type`, when `r` is followed by `#`.
+    fn raw_string_or_ident(&mut self) -> TokenKind {
         let mut ahead = self.rest.clone();
         ahead.next();
         match ahead.next() {
-            Some('"' | '#') => Kind::Text(self.raw_string()),
+            Some('"' | '#') => TokenKind::Str(self.raw_string()),
             _ => {
                 self.bump();
-                Kind::Name(self.letters(String::new()))
+                TokenKind::Ident(self.take_ident_chars(String::new()))
             }
         }
     }
 
-    fn letters(&mut self, mut word: String) -> String {
+    fn take_ident_chars(&mut self, mut word: String) -> String {
         while let Some(next) = self.rest.peek().copied().filter(|next| next.is_alphanumeric() || *next == '_')
         {
             word.push(next);
@@ -236,57 +232,57 @@ impl Lexer<'_> {
     }
 }
 
-/// Marks every item that stands under an attribute about tests.
+/// Marks the tokens of every item that has a test attribute.
 fn mark_tests(tokens: &mut [Token]) {
-    let mut at = 0;
-    while at < tokens.len() {
-        if begin_with(&tokens[at..], "# [") {
-            let end_of_attribute = end_of_group(tokens, at + 1);
-            let end = if is_about_tests(&tokens[at..end_of_attribute]) {
+    let mut index = 0;
+    while index < tokens.len() {
+        if starts_with_pattern(&tokens[index..], "# [") {
+            let end_of_attribute = end_of_group(tokens, index + 1);
+            let end = if is_test_attribute(&tokens[index..end_of_attribute]) {
                 let end = end_of_item(tokens, end_of_attribute);
-                tokens[at..end].iter_mut().for_each(|token| token.in_test = true);
+                tokens[index..end].iter_mut().for_each(|token| token.in_test = true);
                 end
             } else {
                 end_of_attribute
             };
-            at = end;
+            index = end;
         } else {
-            at += 1;
+            index += 1;
         }
     }
 }
 
-fn is_about_tests(attribute: &[Token]) -> bool {
-    let names = |word: &str| attribute.iter().any(|token| token.is(word));
-    begin_with(attribute, "# [ test ]")
-        || (begin_with(attribute, "# [ cfg (") && names("test") && !names("not"))
+fn is_test_attribute(attribute: &[Token]) -> bool {
+    let mentions = |word: &str| attribute.iter().any(|token| token.is(word));
+    starts_with_pattern(attribute, "# [ test ]")
+        || (starts_with_pattern(attribute, "# [ cfg (") && mentions("test") && !mentions("not"))
 }
 
-/// The place behind the group of brackets that opens at `open`.
+/// Returns the index just past the bracketed group that starts at `open`.
 fn end_of_group(tokens: &[Token], open: usize) -> usize {
     let mut depth = 0_usize;
-    for (place, token) in tokens.iter().enumerate().skip(open) {
+    for (index, token) in tokens.iter().enumerate().skip(open) {
         match token.kind {
-            Kind::Mark('(' | '[' | '{') => depth += 1,
-            Kind::Mark(')' | ']' | '}') => depth = depth.saturating_sub(1),
+            TokenKind::Punct('(' | '[' | '{') => depth += 1,
+            TokenKind::Punct(')' | ']' | '}') => depth = depth.saturating_sub(1),
             _ => {}
         }
         if depth == 0 {
-            return place + 1;
+            return index + 1;
         }
     }
     tokens.len()
 }
 
-/// The place behind the item at `start`: behind its braces, or behind its semicolon.
+/// Returns the index just past the closing brace or semicolon of the item at `start`.
 fn end_of_item(tokens: &[Token], start: usize) -> usize {
-    let mut at = start;
-    while let Some(token) = tokens.get(at) {
+    let mut index = start;
+    while let Some(token) = tokens.get(index) {
         match token.kind {
-            Kind::Mark('{') => return end_of_group(tokens, at),
-            Kind::Mark('(' | '[') => at = end_of_group(tokens, at),
-            Kind::Mark(';') => return at + 1,
-            _ => at += 1,
+            TokenKind::Punct('{') => return end_of_group(tokens, index),
+            TokenKind::Punct('(' | '[') => index = end_of_group(tokens, index),
+            TokenKind::Punct(';') => return index + 1,
+            _ => index += 1,
         }
     }
     tokens.len()
@@ -296,43 +292,46 @@ fn end_of_item(tokens: &[Token], start: usize) -> usize {
 mod tests {
     use super::*;
 
-    fn names(text: &str) -> Vec<String> {
-        tokens(text).iter().filter_map(|token| token.name().map(str::to_owned)).collect()
+    fn identifiers(text: &str) -> Vec<String> {
+        tokenize(text).iter().filter_map(|token| token.as_ident().map(str::to_owned)).collect()
     }
 
-    fn texts(text: &str) -> Vec<String> {
-        tokens(text).iter().filter_map(|token| token.text().map(str::to_owned)).collect()
-    }
-
-    #[test]
-    fn comments_are_no_code() {
-        assert_eq!(names("a // b\nc /* d /* e */ f */ g /*/ h */ i //! j"), ["a", "c", "g", "i"]);
-        assert_eq!(names("/// a\nb //"), ["b"]);
+    fn string_literals(text: &str) -> Vec<String> {
+        tokenize(text).iter().filter_map(|token| token.as_string_literal().map(str::to_owned)).collect()
     }
 
     #[test]
-    fn strings_are_text() {
+    fn skips_comments() {
+        assert_eq!(identifiers("a // b\nc /* d /* e */ f */ g /*/ h */ i //! j"), ["a", "c", "g", "i"]);
+        assert_eq!(identifiers("/// a\nb //"), ["b"]);
+    }
+
+    #[test]
+    fn lexes_string_literals() {
         let text = r####"a("one", r"two \", r#"th"ree"#, b"four", "fi\"ve", "") b"####;
-        assert_eq!(texts(text), ["one", r"two \", "th\"ree", "four", "fi\\\"ve", ""]);
-        assert_eq!(names(text), ["a", "b"]);
+        assert_eq!(string_literals(text), ["one", r"two \", "th\"ree", "four", "fi\\\"ve", ""]);
+        assert_eq!(identifiers(text), ["a", "b"]);
     }
 
     #[test]
-    fn characters_and_lifetimes_are_neither() {
-        assert_eq!(names(r#"a<'b>('c', '"', '\'', '\u{4e2d}', b'd', '中') e &'_ f"#), ["a", "e", "f"]);
-        assert_eq!(texts(r#"'"' "a" '"'"#), ["a"]);
+    fn chars_and_lifetimes_are_not_idents_or_strings() {
+        assert_eq!(identifiers(r#"a<'b>('c', '"', '\'', '\u{4e2d}', b'd', '中') e &'_ f"#), ["a", "e", "f"]);
+        assert_eq!(string_literals(r#"'"' "a" '"'"#), ["a"]);
     }
 
     #[test]
-    fn numbers_and_raw_names() {
-        assert_eq!(names("1_000u64 r#type 0xff 1.5f64 x1"), ["type", "x1"]);
+    fn lexes_numbers_and_raw_identifiers() {
+        assert_eq!(identifiers("1_000u64 r#type 0xff 1.5f64 x1"), ["type", "x1"]);
     }
 
     #[test]
     fn lines_are_counted() {
         let text = "a\n/* \n */ b \"\n\n\" c\n'\\n' d";
-        let lines: Vec<_> =
-            tokens(text).iter().filter(|token| token.name().is_some()).map(|token| token.line).collect();
+        let lines: Vec<_> = tokenize(text)
+            .iter()
+            .filter(|token| token.as_ident().is_some())
+            .map(|token| token.line)
+            .collect();
         assert_eq!(lines, [1, 3, 5, 6]);
     }
 
@@ -341,27 +340,26 @@ mod tests {
         let text = "fn a() {} #[cfg(test)] mod tests { fn b() { c([1; 2]) } } fn d() {}
             #[test] fn e(x: [u8; 2]) { f } #[cfg(not(test))] fn g() {} #[derive(Debug)] struct H;
             #[cfg(test)] use i; #[cfg(all(test, unix))] #[expect(x)] fn j() {} fn k() {}";
-        let product: Vec<String> = tokens(text)
+        let non_test: Vec<String> = tokenize(text)
             .iter()
             .filter(|token| !token.in_test)
-            .filter_map(|token| token.name().map(str::to_owned))
+            .filter_map(|token| token.as_ident().map(str::to_owned))
             .collect();
-        assert_eq!(product.join(" "), "fn a fn d cfg not test fn g derive Debug struct H fn k");
+        assert_eq!(non_test.join(" "), "fn a fn d cfg not test fn g derive Debug struct H fn k");
     }
 
     #[test]
-    fn words_in_a_row_are_found() {
-        // A text to be read as code; nothing sleeps.
-        let list = tokens("thread::sleep(x)");
-        assert!(begin_with(&list, "thread : : sleep"));
-        assert!(!begin_with(&list, "thread : sleep"));
-        assert!(!begin_with(&list[3..], "sleep ( x ) )"));
+    fn matches_token_patterns() {
+        let list = tokenize("thread::sleep(x)");
+        assert!(starts_with_pattern(&list, "thread : : sleep"));
+        assert!(!starts_with_pattern(&list, "thread : sleep"));
+        assert!(!starts_with_pattern(&list[3..], "sleep ( x ) )"));
     }
 
     #[test]
-    fn broken_code_ends() {
+    fn terminates_on_malformed_input() {
         for text in ["\"", "r#\"", "/*", "'", "'\\", "#[", "#[cfg(test)]", "#[test] fn a(", "r#"] {
-            tokens(text);
+            tokenize(text);
         }
     }
 }

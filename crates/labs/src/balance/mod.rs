@@ -1,19 +1,19 @@
-//! The load balancing lab: one balancer, some equal servers, and who notices when one of them fails.
+//! The load balancing lab: how a balancer spreads requests over servers and reacts when one fails.
 //!
-//! All variants run the machine of [`faultscope_protocol::balance`]; they differ in settings, and the naive ones lack checks
-//! or rules. Times and rates are far smaller than those that products have by default, so that a run can be watched; the
-//! experiments, and the stories that quote a measurement, use the products' own where they matter.
+//! All variants run [`faultscope_protocol::balance`] with different settings; the naive ones disable checks
+//! or rules. Times and rates are far below product defaults so that a run is easy to follow. The experiments,
+//! and the lessons that quote a measurement, use the products' values where they matter.
 
+mod appearance;
 mod experiments;
-mod looks;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
 /// The load balancing lab.
 pub static LAB: Lab = Lab {
@@ -28,7 +28,7 @@ pub static LAB: Lab = Lab {
         &experiments::OUTAGE,
     ],
     products: experiments::PRODUCTS,
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "balance:round-robin;r1;s4;@500000crash.n3;@2000000restart.n3",
-    ..words::LAB
+    ..strings::LAB
 };

@@ -1,104 +1,132 @@
-//! What a balancer promises, checked from outside the nodes after every step.
+//! Load balancing properties, checked against the global state after every step.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::balance::{BALANCER, Balance, Balancer, Message, Note, REGISTRY, SERVER, Status};
-use faultscope_sim::{Action, Kind, Mode, Property, Signal, Standing, Status as Is, Step, Watch, World};
+use faultscope_sim::{
+    Action, ActiveFault, FnMonitor, Observation, Property, PropertyKind, Status as Is, Step, StepKind, World,
+};
 
 use super::state;
-use crate::schema::Settings;
 
-/// Every property of the lab.
+/// Returns all properties of the lab.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
-    // That a server is dead no network can hide from who asks it; but a registry may be out of reach.
+    // Network faults cannot hide a dead server from direct checks, but they can make the registry
+    // unreachable.
     let has_registry = settings.choice("checks") == "registry";
-    let counts = if has_registry { Counts::All } else { Counts::Balancers };
-    let detected = Calm { needed_us: detect_us(settings), since_us: None, counts };
-    let settled = Calm { needed_us: settle_us(settings), since_us: None, counts: Counts::All };
-    let registered = Calm { counts: Counts::AllButRegistry, ..settled.clone() };
+    let scope = if has_registry { FaultScope::All } else { FaultScope::Balancers };
+    let detected = QuietPeriod { required_us: detection_deadline_us(settings), last_fault_us: None, scope };
+    let settled =
+        QuietPeriod { required_us: settle_us(settings), last_fault_us: None, scope: FaultScope::All };
+    let registered = QuietPeriod { scope: FaultScope::AllButRegistry, ..settled.clone() };
     vec![
-        Property::new("down-gets-none", Mode::Always, Watch::boxed((), down_gets_none)),
-        Property::new("answered-once", Mode::Always, Watch::boxed(Open::default(), answered_once)),
-        Property::new("littles-law", Mode::Always, Watch::boxed(Stays::default(), littles_law)),
-        Property::new("dead-left-out", Mode::Always, Watch::boxed(detected, dead_left_out)),
-        Property::new("up-stays-up", Mode::Always, Watch::boxed(registered, up_stays_up)),
-        Property::new("healthy-answers", Mode::Always, Watch::boxed((settled, Vec::new()), healthy)),
-        Property::new("all-out", Mode::Sometimes, Watch::boxed((), all_out)),
-        Property::new("burst", Mode::Sometimes, Watch::boxed((), burst)),
+        Property::new(
+            "down-gets-none",
+            PropertyKind::Always,
+            FnMonitor::boxed((), no_request_to_down_server),
+        ),
+        Property::new(
+            "answered-once",
+            PropertyKind::Always,
+            FnMonitor::boxed(OutstandingRequests::default(), answered_once),
+        ),
+        Property::new(
+            "littles-law",
+            PropertyKind::Always,
+            FnMonitor::boxed(SojournByBalancer::default(), littles_law),
+        ),
+        Property::new(
+            "dead-left-out",
+            PropertyKind::Always,
+            FnMonitor::boxed(detected, dead_server_excluded),
+        ),
+        Property::new("up-stays-up", PropertyKind::Always, FnMonitor::boxed(registered, up_stays_up)),
+        Property::new(
+            "healthy-answers",
+            PropertyKind::Always,
+            FnMonitor::boxed((settled, Vec::new()), responds_when_healthy),
+        ),
+        Property::new("all-out", PropertyKind::Sometimes, FnMonitor::boxed((), all_servers_excluded)),
+        Property::new("burst", PropertyKind::Sometimes, FnMonitor::boxed((), burst)),
     ]
 }
 
-/// By when a dead server must be marked down: all checks in a row fail, or its lease ends and the list is read.
-fn detect_us(settings: &Settings) -> u64 {
-    let noticed_us = match settings.choice("checks") {
+/// Returns the deadline for marking a dead server down: `fall` failed checks, or lease expiry plus registry
+/// polling.
+fn detection_deadline_us(settings: &Settings) -> u64 {
+    let detection_us = match settings.choice("checks") {
         "registry" => settings.number("lease_us") + 2 * settings.number("fetch_us"),
         _ => settings.number("fall") * (settings.number("check_us") + settings.number("check_timeout_us")),
     };
-    noticed_us + 2 * settings.round_us()
+    detection_us + 2 * settings.round_trip_us()
 }
 
-/// By when nothing of a fault is left that has healed.
+/// Returns the time after which a healed fault has no remaining effect.
 pub(super) fn settle_us(settings: &Settings) -> u64 {
-    let back_us = (settings.number("rise") + 1) * settings.number("check_us") + settings.number("eject_us");
-    let waits_us = 2 * settings.number("client_timeout_us") + settings.number("server_timeout_us");
-    // Full queues, where only a sixth of what the servers can do is left for them.
-    let queues_us = 6 * settings.number("queue") * settings.number("service_us") / settings.number("workers");
-    (detect_us(settings) + back_us + waits_us + queues_us).max(crate::lab::QUIET_US)
+    let readmission_us =
+        (settings.number("rise") + 1) * settings.number("check_us") + settings.number("eject_us");
+    let timeouts_us = 2 * settings.number("client_timeout_us") + settings.number("server_timeout_us");
+    // The time to drain full queues with only a sixth of the servers' capacity to spare.
+    let drain_us = 6 * settings.number("queue") * settings.number("service_us") / settings.number("workers");
+    (detection_deadline_us(settings) + readmission_us + timeouts_us + drain_us)
+        .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
 }
 
-/// Since when nobody has interfered, and for how long that must be so.
+/// A tracker of whether the run has been free of injected faults for `required_us`.
 #[derive(Clone, Hash)]
-struct Calm {
-    needed_us: u64,
-    /// None where nobody ever has.
-    since_us: Option<u64>,
-    counts: Counts,
+struct QuietPeriod {
+    required_us: u64,
+    /// The time of the last relevant fault action, if any.
+    last_fault_us: Option<u64>,
+    scope: FaultScope,
 }
 
-/// What counts as interference.
+/// The fault actions that restart a quiet period.
 #[derive(Clone, Copy, PartialEq, Hash)]
-enum Counts {
+enum FaultScope {
     All,
-    /// Only what is done to a balancer.
+    /// Only actions on a balancer.
     Balancers,
-    /// All but crashes of the registry.
+    /// All actions except crashes and restarts of the registry.
     AllButRegistry,
 }
 
-impl Calm {
-    /// What only picks one of the things that could happen anyway is no interference.
+impl QuietPeriod {
+    /// Records fault actions. Actions that only choose among normal behaviours do not count.
     fn observe(&mut self, world: &World, step: &Step) {
-        use Action::{Deliver, Do, FinishWrite, Fire, Load, Manual, Pick};
-        let picks = |action: &Action| {
+        use Action::{Command, Deliver, FinishWrite, Fire, Load, Manual, Pick};
+        let is_benign = |action: &Action| {
             matches!(
                 action,
-                Deliver(_) | Do { .. } | FinishWrite(_) | Fire { .. } | Load(_) | Manual | Pick { .. }
+                Deliver(_) | Command { .. } | FinishWrite(_) | Fire { .. } | Load(_) | Manual | Pick { .. }
             )
         };
         let is_crash = matches!(step.action, Some(Action::Crash { .. } | Action::Restart(_)));
-        let concerns = || match (self.counts, step.node.and_then(|id| world.node(id))) {
-            (Counts::Balancers, Some(node)) => node.role() == BALANCER,
-            (Counts::Balancers, None) => {
+        let is_in_scope = || match (self.scope, step.node.and_then(|id| world.node(id))) {
+            (FaultScope::Balancers, Some(node)) => node.role() == BALANCER,
+            (FaultScope::Balancers, None) => {
                 matches!(step.action, Some(Action::Zone { .. } | Action::Restore))
             }
-            (Counts::AllButRegistry, Some(node)) => node.role() != REGISTRY || !is_crash,
+            (FaultScope::AllButRegistry, Some(node)) => node.role() != REGISTRY || !is_crash,
             _ => true,
         };
-        if step.action.as_ref().is_some_and(|action| !picks(action)) && concerns() {
-            self.since_us = Some(step.at_us);
+        if step.action.as_ref().is_some_and(|action| !is_benign(action)) && is_in_scope() {
+            self.last_fault_us = Some(step.at_us);
         }
     }
 
-    /// Whether nothing of what was done before can still matter.
-    fn is_deep(&self, world: &World) -> bool {
-        let Some(touched_us) = self.since_us else { return true };
-        let since_us = world.now_us().saturating_sub(self.needed_us);
-        touched_us < since_us
-            && (self.counts == Counts::Balancers || world.flights().all(|flight| flight.sent_us > since_us))
+    /// Returns whether earlier faults can no longer affect the run.
+    fn has_elapsed(&self, world: &World) -> bool {
+        let Some(fault_us) = self.last_fault_us else { return true };
+        let since_us = world.now_us().saturating_sub(self.required_us);
+        fault_us < since_us
+            && (self.scope == FaultScope::Balancers
+                || world.messages_in_flight().all(|flight| flight.sent_us > since_us))
     }
 }
 
-/// The balancer of a step, and the servers to which it sends requests in it.
-fn passed_on<'a>(
+/// Returns the balancer that took `step` and the servers to which it forwarded requests.
+fn forwarded_requests<'a>(
     world: &'a World,
     step: &'a Step,
 ) -> Option<(&'a Balancer, impl Iterator<Item = NodeId> + 'a)> {
@@ -108,32 +136,41 @@ fn passed_on<'a>(
     Some((balancer, requests.map(|sent| sent.to)))
 }
 
-/// No request goes to a server that is marked down.
-fn down_gets_none((): &mut (), world: &World, step: &Step) -> Signal {
-    let Some((balancer, mut servers)) = passed_on(world, step) else { return Signal::Silent };
-    let Some(server) = servers.next() else { return Signal::Silent };
-    let is_available = balancer.backends.iter().any(|it| it.id == server && it.is_available());
-    if is_available { Signal::Held } else { Signal::Struck(vec![("server", server.to_string())]) }
+/// Checks that no request is sent to a server that is marked down.
+fn no_request_to_down_server((): &mut (), world: &World, step: &Step) -> Observation {
+    let Some((balancer, mut servers)) = forwarded_requests(world, step) else {
+        return Observation::NotApplicable;
+    };
+    let Some(server) = servers.next() else { return Observation::NotApplicable };
+    let is_available = balancer.backends.iter().any(|backend| backend.id == server && backend.is_available());
+    if is_available {
+        Observation::Held
+    } else {
+        Observation::Triggered(vec![("server", server.to_string())])
+    }
 }
 
-/// Requests that clients have sent and that have not ended.
-type Open = Vec<(NodeId, u64)>;
+/// Outstanding requests, by client and request number.
+type OutstandingRequests = Vec<(NodeId, u64)>;
 
-/// A request ends once, and none is forgotten.
-fn answered_once(open: &mut Open, world: &World, step: &Step) -> Signal {
-    let Some(id) = step.node.filter(|id| id.is_client()) else { return Signal::Silent };
-    if step.kind == Kind::Crash {
+/// Checks that no request completes twice or is dropped by its client.
+fn answered_once(open: &mut OutstandingRequests, world: &World, step: &Step) -> Observation {
+    let Some(id) = step.node.filter(|id| id.is_client()) else { return Observation::NotApplicable };
+    if step.kind == StepKind::Crash {
         open.retain(|(client, _)| *client != id);
-        return Signal::Silent;
+        return Observation::NotApplicable;
     }
-    let struck =
-        |number: u64| Signal::Struck(vec![("client", id.to_string()), ("number", number.to_string())]);
-    let mut signal = Signal::Silent;
+    let violation = |number: u64| {
+        Observation::Triggered(vec![("client", id.to_string()), ("number", number.to_string())])
+    };
+    let mut signal = Observation::NotApplicable;
     for ended in step.notes.iter().filter_map(|note| note.get::<Note>()) {
         let Note::Ended { number, .. } = *ended else { continue };
-        let Some(place) = open.iter().position(|known| *known == (id, number)) else { return struck(number) };
-        open.swap_remove(place);
-        signal = Signal::Held;
+        let Some(index) = open.iter().position(|entry| *entry == (id, number)) else {
+            return violation(number);
+        };
+        open.swap_remove(index);
+        signal = Observation::Held;
     }
     open.extend(step.sent.iter().filter_map(|sent| match sent.body.get() {
         Some(&Message::Request { number, .. }) => Some((id, number)),
@@ -142,129 +179,142 @@ fn answered_once(open: &mut Open, world: &World, step: &Step) -> Signal {
     let client = world.node(id).and_then(|node| node.machine::<Balance>());
     let Some(Balance::Client(client)) = client else { return signal };
     let mut own = open.iter().filter(|(client, _)| *client == id);
-    own.find(|(_, number)| !client.open.contains_key(number)).map_or(signal, |&(_, number)| struck(number))
+    own.find(|(_, number)| !client.open.contains_key(number)).map_or(signal, |&(_, number)| violation(number))
 }
 
-/// How long requests stayed at the servers of each balancer.
+/// Sojourn time accounting for each balancer.
 #[derive(Clone, Default, Hash)]
-struct Stays(Vec<(NodeId, Stay)>);
+struct SojournByBalancer(Vec<(NodeId, SojournTotals)>);
 
 #[derive(Clone, Default, Hash)]
-struct Stay {
+struct SojournTotals {
     at_us: u64,
-    /// What the balancer counted last.
+    /// The balancer's latest count of outstanding requests.
     count: u64,
-    /// Its counts, times how long each stood: L · T.
+    /// The integral of that count over time: L · T.
     area_us: u64,
-    /// The stays of requests that have ended: λ · T · W, with those that are open.
-    ended_us: u64,
+    /// The total sojourn time of completed requests. Adding the outstanding ones gives λ · T · W.
+    completed_us: u64,
     open: Vec<(u64, u64)>,
 }
 
-/// Little's law, L = λ · W, over the time since the balancer booted: what it counts is what is there.
-fn littles_law(stays: &mut Stays, world: &World, step: &Step) -> Signal {
+/// Checks the balancer's load counters against Little's law, L = λ · W, over the time since it booted.
+fn littles_law(sojourns: &mut SojournByBalancer, world: &World, step: &Step) -> Observation {
     let Some(node) = step.node.and_then(|id| world.node(id)).filter(|node| node.role() == BALANCER) else {
-        return Signal::Silent;
+        return Observation::NotApplicable;
     };
-    let place = stays.0.iter().position(|(id, _)| *id == node.id).unwrap_or_else(|| {
-        stays.0.push((node.id, Stay::default()));
-        stays.0.len() - 1
+    let index = sojourns.0.iter().position(|(id, _)| *id == node.id).unwrap_or_else(|| {
+        sojourns.0.push((node.id, SojournTotals::default()));
+        sojourns.0.len() - 1
     });
-    let stay = &mut stays.0[place].1;
+    let totals = &mut sojourns.0[index].1;
     let Some(Balance::Balancer(balancer)) = node.machine() else {
-        *stay = Stay::default();
-        return Signal::Silent;
+        *totals = SojournTotals::default();
+        return Observation::NotApplicable;
     };
-    stay.area_us += stay.count * (step.at_us - stay.at_us);
-    stay.at_us = step.at_us;
+    totals.area_us += totals.count * (step.at_us - totals.at_us);
+    totals.at_us = step.at_us;
     let answered =
-        step.body.as_ref().filter(|_| step.kind == Kind::Deliver).and_then(|body| match body.get() {
+        step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| match body.get() {
             Some(&Message::Response { number, .. }) => Some(number),
             _ => None,
         });
-    let given_up = step.notes.iter().filter_map(|note| match note.get() {
+    let timed_out = step.notes.iter().filter_map(|note| match note.get() {
         Some(&Note::TimedOut { number, .. }) => Some(number),
         _ => None,
     });
-    let mut signal = Signal::Silent;
-    for number in answered.into_iter().chain(given_up) {
-        if let Some(place) = stay.open.iter().position(|(known, _)| *known == number) {
-            stay.ended_us += step.at_us - stay.open.swap_remove(place).1;
-            signal = Signal::Held;
+    let mut signal = Observation::NotApplicable;
+    for number in answered.into_iter().chain(timed_out) {
+        if let Some(index) = totals.open.iter().position(|(entry, _)| *entry == number) {
+            totals.completed_us += step.at_us - totals.open.swap_remove(index).1;
+            signal = Observation::Held;
         }
     }
-    stay.open.extend(step.sent.iter().filter_map(|sent| match sent.body.get() {
+    totals.open.extend(step.sent.iter().filter_map(|sent| match sent.body.get() {
         Some(&Message::Request { number, .. }) => Some((number, step.at_us)),
         _ => None,
     }));
-    stay.count = balancer.backends.iter().map(|backend| u64::from(backend.open)).sum();
-    let stayed_us = stay.ended_us + stay.open.iter().map(|(_, since_us)| step.at_us - since_us).sum::<u64>();
-    if stay.area_us == stayed_us {
+    totals.count = balancer.backends.iter().map(|backend| u64::from(backend.open)).sum();
+    let total_sojourn_us =
+        totals.completed_us + totals.open.iter().map(|(_, since_us)| step.at_us - since_us).sum::<u64>();
+    if totals.area_us == total_sojourn_us {
         return signal;
     }
     let ms = |us: u64| (us / 1_000).to_string();
-    Signal::Struck(vec![("counted", ms(stay.area_us)), ("stayed", ms(stayed_us))])
+    Observation::Triggered(vec![("counted", ms(totals.area_us)), ("stayed", ms(total_sojourn_us))])
 }
 
-/// A server that has been dead for long gets no requests.
-fn dead_left_out(calm: &mut Calm, world: &World, step: &Step) -> Signal {
-    calm.observe(world, step);
-    let Some((_, mut servers)) = passed_on(world, step) else { return Signal::Silent };
-    let Some(server) = servers.next().and_then(|id| world.node(id)) else { return Signal::Silent };
+/// Checks that a dead server receives no requests after the detection deadline.
+fn dead_server_excluded(quiet: &mut QuietPeriod, world: &World, step: &Step) -> Observation {
+    quiet.observe(world, step);
+    let Some((_, mut servers)) = forwarded_requests(world, step) else { return Observation::NotApplicable };
+    let Some(server) = servers.next().and_then(|id| world.node(id)) else {
+        return Observation::NotApplicable;
+    };
     if server.status == Is::Up {
-        return Signal::Held;
+        return Observation::Held;
     }
     let dead_us = world.now_us() - server.since_us;
     let is_server = |id: NodeId| world.node(id).is_some_and(|node| node.role() == SERVER);
-    let is_fine = |fault: &Standing| match *fault {
-        Standing::Down(id) | Standing::Processor(id) | Standing::Clock(id) => is_server(id),
-        _ => calm.counts == Counts::Balancers,
+    let is_tolerated = |fault: &ActiveFault| match *fault {
+        ActiveFault::Down(id) | ActiveFault::Processor(id) | ActiveFault::Clock(id) => is_server(id),
+        _ => quiet.scope == FaultScope::Balancers,
     };
     if server.status != Is::Down
-        || dead_us <= calm.needed_us
-        || !calm.is_deep(world)
-        || !world.standing().iter().all(is_fine)
+        || dead_us <= quiet.required_us
+        || !quiet.has_elapsed(world)
+        || !world.active_faults().iter().all(is_tolerated)
     {
-        return Signal::Silent;
+        return Observation::NotApplicable;
     }
     let dead_ms = dead_us / 1_000;
-    Signal::Struck(vec![("server", server.id.to_string()), ("ms", dead_ms.to_string())])
+    Observation::Triggered(vec![("server", server.id.to_string()), ("ms", dead_ms.to_string())])
 }
 
-/// Nobody marks a server down that has been well for long. The registry may crash: whoever reads an empty list then would
-/// turn everybody away.
-fn up_stays_up(calm: &mut Calm, world: &World, step: &Step) -> Signal {
-    calm.observe(world, step);
+/// Checks that a server that has long been healthy is not marked down.
+///
+/// This must also hold across registry crashes, where an empty list would cause every request to be rejected.
+fn up_stays_up(quiet: &mut QuietPeriod, world: &World, step: &Step) -> Observation {
+    quiet.observe(world, step);
     let marked = step.notes.iter().find_map(|note| match note.get() {
         Some(&Note::MarkedDown { server }) => Some(server),
         _ => None,
     });
     match marked {
-        Some(server) if calm.is_deep(world) && world.standing().is_empty() => {
-            Signal::Struck(vec![("server", server.to_string())])
+        Some(server) if quiet.has_elapsed(world) && world.active_faults().is_empty() => {
+            Observation::Triggered(vec![("server", server.to_string())])
         }
-        _ if passed_on(world, step).is_some_and(|(_, mut servers)| servers.next().is_some()) => Signal::Held,
-        _ => Signal::Silent,
+        _ if forwarded_requests(world, step).is_some_and(|(_, mut servers)| servers.next().is_some()) => {
+            Observation::Held
+        }
+        _ => Observation::NotApplicable,
     }
 }
 
-/// While all is well, every request that does not take long is answered. `slow` are those that do.
-fn healthy((calm, slow): &mut (Calm, Open), world: &World, step: &Step) -> Signal {
-    calm.observe(world, step);
-    let Some(id) = step.node.filter(|id| id.is_client()) else { return Signal::Silent };
+/// Checks that every request gets a response in the absence of faults. Requests in `slow` are exempt.
+fn responds_when_healthy(
+    (quiet, slow): &mut (QuietPeriod, OutstandingRequests),
+    world: &World,
+    step: &Step,
+) -> Observation {
+    quiet.observe(world, step);
+    let Some(id) = step.node.filter(|id| id.is_client()) else { return Observation::NotApplicable };
     slow.extend(step.sent.iter().filter_map(|sent| match sent.body.get() {
         Some(&Message::Request { number, is_slow: true }) => Some((id, number)),
         _ => None,
     }));
-    let mut signal = Signal::Silent;
+    let mut signal = Observation::NotApplicable;
     for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
         let Note::Ended { number, status } = *note else { continue };
-        if let Some(place) = slow.iter().position(|known| *known == (id, number)) {
-            slow.swap_remove(place);
+        if let Some(index) = slow.iter().position(|entry| *entry == (id, number)) {
+            slow.swap_remove(index);
         } else if matches!(status, Status::Ok | Status::Error) {
-            signal = Signal::Held;
-        } else if calm.is_deep(world) && world.standing().is_empty() && !has_bad_server(world) {
-            return Signal::Struck(vec![("client", id.to_string()), ("status", status.code().to_string())]);
+            signal = Observation::Held;
+        } else if quiet.has_elapsed(world) && world.active_faults().is_empty() && !has_bad_server(world) {
+            return Observation::Triggered(vec![
+                ("client", id.to_string()),
+                ("status", status.code().to_string()),
+            ]);
         }
     }
     signal
@@ -277,26 +327,33 @@ fn has_bad_server(world: &World) -> bool {
         .any(|machine| matches!(machine, Balance::Server(server) if server.fails || server.hangs))
 }
 
-/// Seen when a balancer gives requests to nobody, though every server runs.
-fn all_out((): &mut (), world: &World, _: &Step) -> Signal {
-    let Some((id, balancer)) = state::active(world) else { return Signal::Silent };
-    let runs = |id: NodeId| world.node(id).is_some_and(|node| node.status == Is::Up);
-    if state::available(balancer) > 0 || !balancer.backends.iter().all(|backend| runs(backend.id)) {
-        return Signal::Silent;
+/// Triggers when the balancer has no available server although all are up.
+fn all_servers_excluded((): &mut (), world: &World, _: &Step) -> Observation {
+    let Some((id, balancer)) = state::active_balancer(world) else { return Observation::NotApplicable };
+    let is_up = |id: NodeId| world.node(id).is_some_and(|node| node.status == Is::Up);
+    if state::available_count(balancer) > 0 || !balancer.backends.iter().all(|backend| is_up(backend.id)) {
+        return Observation::NotApplicable;
     }
-    Signal::Struck(vec![("balancer", id.to_string())])
+    Observation::Triggered(vec![("balancer", id.to_string())])
 }
 
-/// So many requests in a row to one server are a burst, where there are others.
-const BURST: u32 = 10;
+/// The number of consecutive requests to one server that counts as a burst.
+const BURST_LENGTH: u32 = 10;
 
-/// Seen when one server gets many requests in a row, though others are there.
-fn burst((): &mut (), world: &World, step: &Step) -> Signal {
-    let Some((balancer, mut servers)) = passed_on(world, step) else { return Signal::Silent };
+/// Triggers when one server receives a burst although others are available.
+fn burst((): &mut (), world: &World, step: &Step) -> Observation {
+    let Some((balancer, mut servers)) = forwarded_requests(world, step) else {
+        return Observation::NotApplicable;
+    };
     match servers.next() {
-        Some(server) if balancer.row >= BURST && state::available(balancer) > 1 => {
-            Signal::Struck(vec![("server", server.to_string()), ("count", balancer.row.to_string())])
+        Some(server)
+            if balancer.consecutive_picks >= BURST_LENGTH && state::available_count(balancer) > 1 =>
+        {
+            Observation::Triggered(vec![
+                ("server", server.to_string()),
+                ("count", balancer.consecutive_picks.to_string()),
+            ])
         }
-        _ => Signal::Silent,
+        _ => Observation::NotApplicable,
     }
 }

@@ -1,13 +1,12 @@
-//! A node's state as traces print it and the inspector shows it, and what the lab asks of the world.
+//! Node state as JSON for traces and the inspector, and queries on the global state.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Client, REGISTRY, Server};
 use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
-use crate::lab::fields;
-
-/// The state of a node.
+/// Returns a node's state as JSON fields.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let value = match node.machine::<Balance>() {
         Some(Balance::Balancer(balancer)) => balancer_state(balancer),
@@ -16,10 +15,10 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         Some(Balance::Client(client)) => client_state(client),
         None => json!({}),
     };
-    fields([json!({ "role": role_word(node) }), value])
+    merge_fields([json!({ "role": role_name(node) }), value])
 }
 
-fn role_word(node: &Node) -> &'static str {
+fn role_name(node: &Node) -> &'static str {
     match node.role() {
         _ if node.id.is_client() => "client",
         BALANCER => "balancer",
@@ -29,20 +28,24 @@ fn role_word(node: &Node) -> &'static str {
 }
 
 fn balancer_state(balancer: &Balancer) -> Value {
-    let by_server = |tell: fn(&Balancer, &Backend) -> u64| -> Map<String, Value> {
-        balancer.backends.iter().map(|it| (it.id.to_string(), json!(tell(balancer, it)))).collect()
+    let by_server = |metric: fn(&Balancer, &Backend) -> u64| -> Map<String, Value> {
+        balancer
+            .backends
+            .iter()
+            .map(|backend| (backend.id.to_string(), json!(metric(balancer, backend))))
+            .collect()
     };
-    let out = balancer.backends.iter().filter(|backend| !backend.is_available());
+    let unavailable = balancer.backends.iter().filter(|backend| !backend.is_available());
     json!({
         "active": balancer.is_active,
-        "up": available(balancer),
-        "out": out.map(|backend| backend.id).collect::<Vec<_>>(),
+        "up": available_count(balancer),
+        "out": unavailable.map(|backend| backend.id).collect::<Vec<_>>(),
         "open": by_server(|_, backend| u64::from(backend.open)),
-        "share": by_server(share),
+        "share": by_server(share_percent),
         "warmth": by_server(|_, backend| u64::from(backend.warmth)),
         "retries": balancer.calls.values().filter(|call| call.servers.len() > 1).count() as u64,
-        "last": balancer.backends.get(usize::from(balancer.turn)).map(|backend| backend.id),
-        "row": balancer.row,
+        "last": balancer.backends.get(usize::from(balancer.last_picked)).map(|backend| backend.id),
+        "row": balancer.consecutive_picks,
         "reads": balancer.reads,
     })
 }
@@ -66,19 +69,19 @@ fn client_state(client: &Client) -> Value {
     })
 }
 
-/// How many servers may be given requests.
-pub(super) fn available(balancer: &Balancer) -> u64 {
+/// Returns the number of servers that may receive requests.
+pub(super) fn available_count(balancer: &Balancer) -> u64 {
     balancer.backends.iter().filter(|backend| backend.is_available()).count() as u64
 }
 
-/// Which part of all requests a server was given, in per cent.
-pub(super) fn share(balancer: &Balancer, backend: &Backend) -> u64 {
-    let all: u64 = balancer.backends.iter().map(|backend| backend.given).sum();
-    (backend.given * 100 + all / 2).checked_div(all).unwrap_or(0)
+/// Returns the percentage of all requests that were forwarded to `backend`.
+pub(super) fn share_percent(balancer: &Balancer, backend: &Backend) -> u64 {
+    let total: u64 = balancer.backends.iter().map(|backend| backend.total_requests).sum();
+    (backend.total_requests * 100 + total / 2).checked_div(total).unwrap_or(0)
 }
 
-/// The balancer that has the address, if it is up.
-pub(super) fn active(world: &World) -> Option<(NodeId, &Balancer)> {
+/// Returns the running balancer that holds the virtual address, if any.
+pub(super) fn active_balancer(world: &World) -> Option<(NodeId, &Balancer)> {
     let balancers = world.servers().filter_map(|node| match node.machine::<Balance>()? {
         Balance::Balancer(balancer) => Some((node.id, balancer)),
         _ => None,

@@ -1,127 +1,133 @@
-//! Tests of this lab: an independent judge of whole runs, and what the naive variants break the right ones keep.
+//! Tests of the lab's monitors against an oracle, and of the naive variants' counterexamples.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::lab::Correctness;
 use faultscope_protocol::balance::{Balance, Message, Note, Rule};
-use faultscope_sim::{Kind, Status, Verdict};
+use faultscope_sim::{MonitorStatus, Status, StepKind};
 
 use super::LAB;
-use crate::check::{Faults, Trial};
-use crate::judged_seeds;
-use crate::lab::Standing;
+use crate::oracle_seeds;
 
-fn broken_in(text: &str) -> BTreeSet<&'static str> {
-    let mut session = crate::open(text).expect("a run");
+fn violated_properties(spec: &str) -> BTreeSet<&'static str> {
+    let mut session = crate::open(spec).expect("the run spec should open");
     session.play_ahead(20_000_000, 200_000);
-    session.properties().iter().filter(|property| property.is_broken()).map(|property| property.id).collect()
+    session
+        .properties()
+        .iter()
+        .filter(|property| property.is_violated())
+        .map(|property| property.id)
+        .collect()
 }
 
 #[test]
-fn stored_runs_break_their_variant_alone() {
+fn counterexamples_violate_only_naive_variants() {
     let mut count = 0;
     for variant in LAB.variants {
-        let Standing::Naive { broken_by, .. } = variant.about().standing else { continue };
-        assert!(!broken_in(broken_by).is_empty(), "{broken_by}");
-        let right = match variant.about().id {
+        let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
+        assert!(!violated_properties(broken_by).is_empty(), "{broken_by}");
+        let correct_spec = match variant.info().id {
             "retry-storm" => broken_by.replace("requests=0", "requests=0;without=none"),
             id => broken_by.replace(id, "round-robin"),
         };
-        assert_eq!(broken_in(&right), BTreeSet::new(), "{right}");
+        assert_eq!(violated_properties(&correct_spec), BTreeSet::new(), "{correct_spec}");
         count += 1;
     }
     assert_eq!(count, 3);
 }
 
-/// A budget for retries is all that keeps an overload from feeding itself.
+/// Only the retry budget stops the overload from sustaining itself.
 #[test]
-fn a_budget_ends_the_overload() {
+fn retry_budget_ends_overload() {
     let failed = |without: &str| {
-        let text = format!(
+        let spec = format!(
             "balance:retry-storm;r1;s1;clients=1;requests=0;without={without};@100000do.c1.rate.42;\
              @3000000crash.n2;@5000000restart.n2"
         );
-        let mut session = crate::open(&text).expect("a run");
+        let mut session = crate::open(&spec).expect("the run spec should open");
         let mut failed_at = |at_us: u64| {
             session.play_ahead(at_us, 200_000);
             session.seek_step(session.len());
             let client = session.world().node(NodeId::client(1)).and_then(|node| node.machine::<Balance>());
-            let Some(Balance::Client(client)) = client else { panic!("a client") };
+            let Some(Balance::Client(client)) = client else { panic!("c1 is not a running client") };
             client.failed
         };
         let before = failed_at(15_000_000);
         failed_at(20_000_000) - before
     };
     assert_eq!(failed("none"), 0);
-    assert!(failed("retry-budget") > 180, "nearly all of 210");
+    assert!(failed("retry-budget") > 180, "nearly all 210 requests should fail");
 }
 
-/// What a run says of itself, read from its messages and marks alone. It shares nothing with the monitors.
+/// An oracle that derives violations from a run's messages and notes. It shares no code with the monitors.
 #[derive(Default)]
-struct Book {
-    /// Requests of clients that have not ended, and those that have.
-    open: BTreeSet<(NodeId, u64)>,
-    ended: u32,
-    /// Who is marked down, by balancer.
-    out: BTreeMap<NodeId, BTreeSet<NodeId>>,
-    /// When each request of a balancer left.
+struct Oracle {
+    /// Outstanding client requests.
+    outstanding: BTreeSet<(NodeId, u64)>,
+    completed: u32,
+    /// The servers that each balancer has marked down or ejected.
+    unavailable: BTreeMap<NodeId, BTreeSet<NodeId>>,
+    /// The send time of each outstanding forwarded request.
     sent_us: BTreeMap<(NodeId, u64), u64>,
-    broken: BTreeSet<&'static str>,
+    violated: BTreeSet<&'static str>,
 }
 
-impl Book {
-    fn read(text: &str) -> Self {
-        let mut session = crate::open(text).expect("a run");
+impl Oracle {
+    fn from_run_spec(spec: &str) -> Self {
+        let mut session = crate::open(spec).expect("the run spec should open");
         session.play_ahead(8_000_000, u64::MAX);
-        let mut book = Self::default();
-        session.run().replay(1, session.len(), |moment, step| {
+        let mut oracle = Self::default();
+        session.run().replay(1, session.len(), |state, step| {
             let Some(id) = step.node else { return };
-            if matches!(step.kind, Kind::Crash | Kind::Restart) {
-                book.open.retain(|(client, _)| *client != id);
-                book.out.remove(&id);
-                book.sent_us.retain(|(balancer, _), _| *balancer != id);
+            if matches!(step.kind, StepKind::Crash | StepKind::Restart) {
+                oracle.outstanding.retain(|(client, _)| *client != id);
+                oracle.unavailable.remove(&id);
+                oracle.sent_us.retain(|(balancer, _), _| *balancer != id);
             }
             for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
-                book.note(id, *note);
+                oracle.on_note(id, *note);
             }
             for sent in &step.sent {
                 let Some(&Message::Request { number, .. }) = sent.body.get() else { continue };
                 if id.is_client() {
-                    book.open.insert((id, number));
+                    oracle.outstanding.insert((id, number));
                     continue;
                 }
-                book.sent_us.insert((id, number), step.at_us);
-                if book.out.get(&id).is_some_and(|out| out.contains(&sent.to)) {
-                    book.broken.insert("down-gets-none");
+                oracle.sent_us.insert((id, number), step.at_us);
+                if oracle.unavailable.get(&id).is_some_and(|unavailable| unavailable.contains(&sent.to)) {
+                    oracle.violated.insert("down-gets-none");
                 }
             }
             let arrived =
-                step.body.as_ref().filter(|_| step.kind == Kind::Deliver).and_then(|body| body.get());
+                step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| body.get());
             if let Some(&Message::Response { number, .. }) = arrived {
-                book.sent_us.remove(&(id, number));
+                oracle.sent_us.remove(&(id, number));
             }
-            // Little's law where it is simplest: at every moment, what is counted is what is open.
-            let machine = moment.world.node(id).filter(|node| node.status == Status::Up);
+            // The simplest form of Little's law: the counters always equal the number of outstanding
+            // requests.
+            let machine = state.world.node(id).filter(|node| node.status == Status::Up);
             if let Some(Balance::Balancer(balancer)) = machine.and_then(|node| node.machine()) {
                 let counted: u32 = balancer.backends.iter().map(|backend| backend.open).sum();
-                if counted as usize != book.sent_us.keys().filter(|(balancer, _)| *balancer == id).count() {
-                    book.broken.insert("littles-law");
+                if counted as usize != oracle.sent_us.keys().filter(|(balancer, _)| *balancer == id).count() {
+                    oracle.violated.insert("littles-law");
                 }
             }
         });
-        book
+        oracle
     }
 
-    fn note(&mut self, id: NodeId, note: Note) {
-        let out = self.out.entry(id).or_default();
+    fn on_note(&mut self, id: NodeId, note: Note) {
+        let unavailable = self.unavailable.entry(id).or_default();
         match note {
-            Note::MarkedDown { server } | Note::Ejected { server } => drop(out.insert(server)),
-            Note::MarkedUp { server } => drop(out.remove(&server)),
+            Note::MarkedDown { server } | Note::Ejected { server } => drop(unavailable.insert(server)),
+            Note::MarkedUp { server } => drop(unavailable.remove(&server)),
             Note::TimedOut { number, .. } => drop(self.sent_us.remove(&(id, number))),
             Note::Ended { number, .. } => {
-                self.ended += 1;
-                if !self.open.remove(&(id, number)) {
-                    self.broken.insert("answered-once");
+                self.completed += 1;
+                if !self.outstanding.remove(&(id, number)) {
+                    self.violated.insert("answered-once");
                 }
             }
             _ => {}
@@ -130,50 +136,52 @@ impl Book {
 }
 
 #[test]
-fn verdicts_are_those_of_the_messages() {
+fn monitors_agree_with_oracle() {
     let mut seen = BTreeSet::new();
-    let lacking = ["none", "skip-down", "count-out"];
+    let disabled_rules = ["none", "skip-down", "count-out"];
     for variant in ["round-robin", "least-connections", "registry", "no-checks"] {
-        let variant = LAB.variant(variant).expect("a variant");
-        for (seed, without) in judged_seeds(9).zip(lacking.into_iter().cycle()) {
+        let variant = LAB.variant(variant).expect("the variant should exist");
+        for (seed, without) in oracle_seeds(9).zip(disabled_rules.into_iter().cycle()) {
             let schema = variant.settings();
-            let settings = crate::recipe::read_settings(&schema, [("without", without)]).expect("a rule");
+            let settings =
+                faultscope_framework::lab::builder::parse_settings(&schema, [("without", without)])
+                    .expect("the rule should exist");
             let faults = Faults::Random(seed);
             let trial = Trial { lab: &LAB, variant, settings, seed, faults, until_us: 8_000_000 };
-            let judgement = trial.judge();
-            let text = judgement.run.to_string();
-            let book = Book::read(&text);
-            assert!(book.ended > 50, "{text}");
+            let result = trial.evaluate();
+            let spec = result.run.to_string();
+            let oracle = Oracle::from_run_spec(&spec);
+            assert!(oracle.completed > 50, "{spec}");
             for id in ["down-gets-none", "answered-once", "littles-law"] {
-                let judged = judgement.properties.iter().find(|judged| judged.id == id).expect("it");
-                assert_eq!(book.broken.contains(id), judged.is_broken(), "{id}: {text}");
+                let property = result.properties.iter().find(|property| property.id == id).expect("it");
+                assert_eq!(oracle.violated.contains(id), property.is_violated(), "{id}: {spec}");
             }
-            seen.extend(book.broken);
+            seen.extend(oracle.violated);
         }
     }
     assert_eq!(seen, BTreeSet::from(["down-gets-none", "littles-law"]));
 }
 
-/// A burst is seen where one server was away, and not where it starts slowly.
+/// A recovered server receives a burst unless slow start is enabled.
 #[test]
-fn a_slow_start_spares_the_newcomer() {
-    let seen = |slow_start: &str| {
-        let text = format!(
+fn slow_start_prevents_burst() {
+    let has_burst = |slow_start: &str| {
+        let spec = format!(
             "balance:least-connections;r1;s1;clients=1;requests=0;service_us=2000000;workers=1000;\
              server_timeout_us=3000000;client_timeout_us=10000000;slow_start_us={slow_start};\
              @100000do.c1.rate.50;@3000000crash.n4;@7000000restart.n4"
         );
-        let mut session = crate::open(&text).expect("a run");
+        let mut session = crate::open(&spec).expect("the run spec should open");
         session.play_ahead(12_000_000, 200_000);
         let burst = session.properties().iter().find(|property| property.id == "burst").expect("it");
-        matches!(burst.verdict, Verdict::Struck { .. })
+        matches!(burst.status, MonitorStatus::Triggered { .. })
     };
-    assert!(seen("0"));
-    assert!(!seen("5000000"));
+    assert!(has_burst("0"));
+    assert!(!has_burst("5000000"));
 }
 
 #[test]
-fn every_rule_of_the_machine_is_explained() {
+fn every_rule_is_documented() {
     let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
     assert_eq!(explained, Rule::ALL.iter().copied().collect::<BTreeSet<_>>());
 }

@@ -1,113 +1,129 @@
-//! The variants of load balancing: one machine under several settings, in the naive ones without checks or rules.
+//! The load balancing variants: presets of one state machine. The naive ones disable checks or rules.
 
 use std::sync::Arc;
 
-use faultscope_protocol::balance::{
-    Algorithm, BALANCER, Balance, Checks, Command, REGISTRY, Rule, SERVER, Setup,
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::appearance::{NodeAppearance, NodeLayout};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings, preset,
 };
-use faultscope_protocol::{Door, NodeId};
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, TypedFactory, World};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
+};
+use faultscope_protocol::balance::{
+    Algorithm, BALANCER, Balance, Checks, Command, Params, REGISTRY, Rule, SERVER,
+};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
 use serde_json::{Map, Value};
 
-use super::words::{self, argument, command, setting, variant};
-use super::{looks, properties, state};
-use crate::answered::Cause;
-use crate::lab::{About, Assumptions, Blueprint, SettingRule, Standing, Variant};
-use crate::look::{Arrangement, Look};
-use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
-};
-use crate::words::Lang;
+use super::strings::{self, argument, command, setting, variant};
+use super::{appearance, properties, state};
 
-/// A variant of the balancing machine.
+/// A preset of the load balancing protocol.
 pub(super) struct BalanceVariant {
-    about: &'static About,
-    /// Its settings, where they differ from the others'.
+    about: &'static VariantInfo,
+    /// The settings that differ from the defaults.
     preset: &'static str,
 }
 
-/// Made for every fault: until it is healed requests may fail, but none is lost sight of.
-const ASSUMES: Assumptions = Assumptions {
+/// All crash-recovery faults are tolerated: requests may fail until a fault heals, but none goes unaccounted
+/// for.
+const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
-    most_down_percent: 100,
-    words: &[words::READS_ONLY, words::ENOUGH],
+    max_down_percent: 100,
+    other: &[strings::READS_ONLY, strings::ENOUGH],
 };
 
 const CLAIMS: &[&str] =
     &["down-gets-none", "answered-once", "littles-law", "dead-left-out", "up-stays-up", "healthy-answers"];
 
-const DEAD: &str = "balance:no-checks;r1;s1;@1000000crash.n3";
-/// One slow request is tried on all three servers, and all are taken out.
-const SLOW: &str = "balance:passive-checks-alone;r1;s1;@5000000do.c1.get.slow";
-/// One server is away for two seconds. Ten seconds later a request still fails.
-const STORM: &str = "balance:retry-storm;r1;s1;requests=0;@100000do.c1.rate.42;@3000000crash.n2;@5000000restart.n2;\
+const DEAD_SERVER_RUN: &str = "balance:no-checks;r1;s1;@1000000crash.n3";
+/// One slow request times out on all three servers and ejects them all.
+const SLOW_REQUEST_RUN: &str = "balance:passive-checks-alone;r1;s1;@5000000do.c1.get.slow";
+/// One server is down for two seconds, and requests still fail ten seconds later.
+const RETRY_STORM_RUN: &str = "balance:retry-storm;r1;s1;requests=0;@100000do.c1.rate.42;@3000000crash.n2;@5000000restart.n2;\
     @15176500do.c1.get.usual";
 
-/// The variants; the first is opened first.
+/// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &ROUND_ROBIN,
-    &BalanceVariant { about: &variant::RANDOM.right(ASSUMES, CLAIMS), preset: "algorithm=random" },
-    &BalanceVariant { about: &variant::WEIGHTED.right(ASSUMES, CLAIMS), preset: "first_weight=5" },
+    &BalanceVariant { about: &variant::RANDOM.correct(ASSUMPTIONS, CLAIMS), preset: "algorithm=random" },
+    &BalanceVariant { about: &variant::WEIGHTED.correct(ASSUMPTIONS, CLAIMS), preset: "first_weight=5" },
     &BalanceVariant {
-        about: &variant::LEAST_CONNECTIONS.right(ASSUMES, CLAIMS),
+        about: &variant::LEAST_CONNECTIONS.correct(ASSUMPTIONS, CLAIMS),
         preset: "algorithm=least-connections",
     },
-    &BalanceVariant { about: &variant::TWO_CHOICES.right(ASSUMES, CLAIMS), preset: "algorithm=two-choices" },
-    &BalanceVariant { about: &variant::REGISTRY.right(ASSUMES, CLAIMS), preset: "checks=registry" },
     &BalanceVariant {
-        about: &variant::NO_CHECKS.naive(DEAD, ASSUMES, &["dead-left-out"]),
+        about: &variant::TWO_CHOICES.correct(ASSUMPTIONS, CLAIMS),
+        preset: "algorithm=two-choices",
+    },
+    &BalanceVariant { about: &variant::REGISTRY.correct(ASSUMPTIONS, CLAIMS), preset: "checks=registry" },
+    &BalanceVariant {
+        about: &variant::NO_CHECKS.naive(DEAD_SERVER_RUN, ASSUMPTIONS, &["dead-left-out"]),
         preset: "checks=none",
     },
     &BalanceVariant {
-        about: &variant::PASSIVE_CHECKS_ALONE.naive(SLOW, ASSUMES, &["healthy-answers", "dead-left-out"]),
+        about: &variant::PASSIVE_CHECKS_ALONE.naive(
+            SLOW_REQUEST_RUN,
+            ASSUMPTIONS,
+            &["healthy-answers", "dead-left-out"],
+        ),
         preset: "checks=passive;max_fails=1;retries=2;without=ejection-limit",
     },
     &BalanceVariant {
-        about: &variant::RETRY_STORM.naive(STORM, ASSUMES, &["healthy-answers"]),
+        about: &variant::RETRY_STORM.naive(RETRY_STORM_RUN, ASSUMPTIONS, &["healthy-answers"]),
         preset: "workers=1;service_us=50000;retries=2;without=retry-budget",
     },
 ];
 
 pub(super) static ROUND_ROBIN: BalanceVariant =
-    BalanceVariant { about: &variant::ROUND_ROBIN.right(ASSUMES, CLAIMS), preset: "" };
+    BalanceVariant { about: &variant::ROUND_ROBIN.correct(ASSUMPTIONS, CLAIMS), preset: "" };
 
-/// So many requests a client may send each second, or have users.
-const LOAD_MAX: u64 = 1_000;
-const COUNT: &[Argument] = &[argument::COUNT.of(ArgumentKind::Number { min: 0, max: LOAD_MAX, default: 20 })];
-const KINDS: &[&str] = &["usual", "slow"];
-const WAYS: &[&str] = &["errors", "normally", "never"];
+/// The maximum request rate per second, or number of users, of a client.
+const MAX_LOAD: u64 = 1_000;
+const COUNT_ARGUMENT: &[Argument] =
+    &[argument::COUNT.argument(ArgumentKind::Number { min: 0, max: MAX_LOAD, default: 20 })];
+const REQUEST_KINDS: &[&str] = &["usual", "slow"];
+const RESPONSE_MODES: &[&str] = &["errors", "normally", "never"];
 
 static COMMANDS: &[CommandSchema] = &[
-    command::GET.taken_by(Taker::Client, &[argument::KIND.of(ArgumentKind::Choice(KINDS))]),
-    command::USERS.taken_by(Taker::Client, COUNT),
-    command::RATE.taken_by(Taker::Client, COUNT),
-    command::ANSWER.taken_by(Taker::Role(SERVER), &[argument::WAY.of(ArgumentKind::Choice(WAYS))]),
+    command::GET
+        .targeting(CommandTarget::Client, &[argument::KIND.argument(ArgumentKind::Choice(REQUEST_KINDS))]),
+    command::USERS.targeting(CommandTarget::Client, COUNT_ARGUMENT),
+    command::RATE.targeting(CommandTarget::Client, COUNT_ARGUMENT),
+    command::ANSWER.targeting(
+        CommandTarget::Role(SERVER),
+        &[argument::WAY.argument(ArgumentKind::Choice(RESPONSE_MODES))],
+    ),
 ];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let given = Given::read(COMMANDS, words)?;
-    Ok(match given.name {
-        "get" => Command::Get { is_slow: KINDS[given.number(0) as usize] == "slow" },
-        "users" => Command::Users { count: given.number(0) as u32 },
-        "rate" => Command::Rate { per_second: given.number(0) as u32 },
-        _ => match WAYS[given.number(0) as usize] {
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
+    Ok(match parsed.name {
+        "get" => Command::Get { is_slow: REQUEST_KINDS[parsed.number(0) as usize] == "slow" },
+        "users" => Command::Users { count: parsed.number(0) as u32 },
+        "rate" => Command::Rate { per_second: parsed.number(0) as u32 },
+        _ => match RESPONSE_MODES[parsed.number(0) as usize] {
             "never" => Command::Hang,
-            way => Command::Answer { errors: way == "errors" },
+            mode => Command::Answer { errors: mode == "errors" },
         },
     })
 }
 
-fn next_command(_: &Setup, _: NodeId, _: u64, _: &mut dyn Door) -> Command {
+fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Command {
     Command::Get { is_slow: false }
 }
 
 impl Variant for BalanceVariant {
-    fn about(&self) -> &'static About {
+    fn info(&self) -> &'static VariantInfo {
         self.about
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let mut settings = vec![
             setting::ALGORITHM.choice(),
             setting::CHECKS.choice(),
@@ -137,7 +153,7 @@ impl Variant for BalanceVariant {
             setting::TIMES.choice(),
             setting::LEASE_US.micros(defaults.lease_us),
             setting::FETCH_US.micros(defaults.fetch_us),
-            without(Rule::DEMANDS),
+            disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (0, 1_000)));
         preset(settings, self.preset)
@@ -147,46 +163,46 @@ impl Variant for BalanceVariant {
         COMMANDS
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let setup = setup(settings);
-        let registries = u16::from(setup.registry().is_some());
-        let roles = [(setup.balancers, BALANCER), (registries, REGISTRY), (setup.servers, SERVER)];
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let params = params(settings);
+        let registries = u16::from(params.registry().is_some());
+        let roles = [(params.balancers, BALANCER), (registries, REGISTRY), (params.servers, SERVER)];
         let machine = TypedFactory::<Balance> {
-            setup: Arc::new(setup),
-            load: Some(settings.load(5_000..25_000, settings.number("requests"), next_command)),
-            command: read_command,
+            params: Arc::new(params),
+            workload: Some(settings.workload(5_000..25_000, settings.number("requests"), next_command)),
+            parse_command: parse_command,
         };
-        Blueprint::of(&roles, settings.number("clients") as u16, machine)
+        ClusterSpec::new(&roles, settings.number("clients") as u16, machine)
     }
 
-    fn settles_us(&self, settings: &Settings) -> u64 {
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
         properties::settle_us(settings)
     }
 
-    fn assumes_of_settings(&self) -> &'static [SettingRule] {
-        const RULES: &[SettingRule] = &[
-            SettingRule {
-                words: words::PATIENCE,
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+        const CONSTRAINTS: &[SettingConstraint] = &[
+            SettingConstraint {
+                description: strings::PATIENCE,
                 holds: |settings| {
-                    let tries = settings.number("retries") + 1;
+                    let attempts = settings.number("retries") + 1;
                     let server_us = settings.number("server_timeout_us");
-                    settings.number("client_timeout_us") > tries * server_us
-                        && server_us > settings.number("service_us") + settings.round_us()
-                        && settings.number("check_timeout_us") > settings.round_us()
-                        && settings.number("lease_us") > 3 * settings.round_us()
+                    settings.number("client_timeout_us") > attempts * server_us
+                        && server_us > settings.number("service_us") + settings.round_trip_us()
+                        && settings.number("check_timeout_us") > settings.round_trip_us()
+                        && settings.number("lease_us") > 3 * settings.round_trip_us()
                 },
             },
-            SettingRule {
-                words: words::CHECKED,
+            SettingConstraint {
+                description: strings::CHECKED,
                 holds: |settings| !matches!(settings.choice("checks"), "none" | "passive"),
             },
         ];
-        // That they do not check is what two naive variants are about.
-        if self.about.standing == Standing::Right { RULES } else { &RULES[..1] }
+        // Two naive variants exist to show what happens without active checks.
+        if self.about.correctness == Correctness::Correct { CONSTRAINTS } else { &CONSTRAINTS[..1] }
     }
 
-    fn unanswered(&self, world: &World, _: &Settings) -> Option<Cause> {
-        state::active(world).is_none().then(|| Cause::new(words::NO_BALANCER, &[]))
+    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+        state::active_balancer(world).is_none().then(|| StallReason::new(strings::NO_BALANCER, &[]))
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -197,37 +213,37 @@ impl Variant for BalanceVariant {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn arrangement(&self, world: &World) -> Arrangement {
+    fn layout(&self, world: &World) -> NodeLayout {
         let has_pair = world.servers().filter(|node| node.role() == BALANCER).count() > 1;
-        if has_pair { Arrangement::Circle } else { Arrangement::Star(NodeId::server(1)) }
+        if has_pair { NodeLayout::Circle } else { NodeLayout::Star(NodeId::server(1)) }
     }
 
-    fn look(&self, world: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(world, node, lang)
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(world, node, lang)
     }
 
-    /// Everybody talks to the balancers.
+    /// Links every balancer to each node that is not a balancer.
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
-        let of =
+        let nodes_by_role =
             |is_balancer: bool| world.nodes().filter(move |node| (node.role() == BALANCER) == is_balancer);
-        let others = of(false).map(|node| node.id).collect::<Vec<_>>();
-        of(true).flat_map(|node| others.iter().map(move |&other| (node.id, other))).collect()
+        let others = nodes_by_role(false).map(|node| node.id).collect::<Vec<_>>();
+        nodes_by_role(true).flat_map(|node| others.iter().map(move |&other| (node.id, other))).collect()
     }
 
-    fn era(&self, world: &World) -> u64 {
-        looks::era(world)
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        appearance::timeline_epoch(world)
     }
 
-    fn era_words(&self, era: u64) -> String {
-        format!("{era} up")
+    fn epoch_label(&self, epoch: u64) -> String {
+        format!("{epoch} up")
     }
 }
 
-fn setup(settings: &Settings) -> Setup {
+fn params(settings: &Settings) -> Params {
     let count = |key: &str| settings.number(key) as u32;
-    Setup {
+    Params {
         algorithm: match settings.choice("algorithm") {
             "random" => Algorithm::Random,
             "least-connections" => Algorithm::LeastConnections,
@@ -241,13 +257,13 @@ fn setup(settings: &Settings) -> Setup {
             "none" => Checks::None,
             _ => Checks::Active,
         },
-        without: settings.without(),
+        without: settings.disabled_rule_mask(),
         balancers: settings.number("balancers") as u16,
         servers: settings.number("servers") as u16,
         first_weight: count("first_weight"),
         check_us: settings.number("check_us"),
         check_timeout_us: settings.number("check_timeout_us"),
-        checks_connect: settings.choice("check_for") == "connection",
+        connect_only_checks: settings.choice("check_for") == "connection",
         fall: count("fall"),
         rise: count("rise"),
         max_fails: count("max_fails"),
@@ -257,7 +273,7 @@ fn setup(settings: &Settings) -> Setup {
         server_timeout_us: settings.number("server_timeout_us"),
         connect_us: settings.number("connect_timeout_us"),
         retries: count("retries"),
-        retries_taken: settings.choice("retry_on") != "conn-failure",
+        retries_accepted: settings.choice("retry_on") != "conn-failure",
         client_timeout_us: settings.number("client_timeout_us"),
         workers: count("workers"),
         queue: count("queue"),
@@ -265,6 +281,6 @@ fn setup(settings: &Settings) -> Setup {
         is_exponential: settings.choice("times") == "exponential",
         lease_us: settings.number("lease_us"),
         fetch_us: settings.number("fetch_us"),
-        ..Setup::default()
+        ..Params::default()
     }
 }

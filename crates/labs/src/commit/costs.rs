@@ -1,64 +1,66 @@
-//! What one committed transaction costs, counted in a simulated run without failures, beside the formulas of Gray and
-//! Lamport ("Consensus on Transaction Commit", TODS 2006, §4.4 and §5.3) and of textbooks.
+//! Measures the cost of one failure-free commit and compares it with the formulas in textbooks and in Gray
+//! and Lamport ("Consensus on Transaction Commit", TODS 2006, §4.4 and §5.3).
 //!
-//! Two accountings are common, and their figures differ for the same protocol:
-//! * **textbook**: the coordinator stands outside the N participants, and asks all of them;
-//! * **Gray–Lamport**: the first participant begins, and its vote opens the transaction, so it is not asked. What the
-//!   machines on one computer say to each other is no message: *none co-located* puts only the leader and one acceptor
-//!   together, *co-located* puts coordinator and acceptors on the participants' computers.
+//! The two cost models give different figures for the same protocol:
+//! * **Textbook**: the coordinator is separate from the N participants and sends each a vote request.
+//! * **Gray–Lamport**: the first participant starts the transaction with its vote and needs no request.
+//! Messages within a host are free. With *none co-located*, only the leader and one acceptor share a host;
+//! with *co-located*, the coordinator and acceptors run on the participants' hosts.
 //!
-//! Neither counts what the client says and is told, nor acknowledgements unless it says so. A delay is a message on the
-//! longest chain up to the last participant's decision; a write delay is a forced write on the chain up to COMMIT.
+//! Both exclude client messages and, unless stated, acknowledgements. Message delays count messages on the
+//! critical path to the last participant's decision; write delays count forced writes on the critical path to
+//! COMMIT.
 
 use std::fmt;
 use std::io::Write;
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::tool::{Arguments, ReadFile, Tool, ToolError};
 use faultscope_protocol::commit::{
-    ACCEPTOR, BeginsAt, COORDINATOR, Command, Commit, Decision, Message, Note, PARTICIPANT, Part, Setup,
-    Stable, TransactionId, Variant,
+    ACCEPTOR, BeginsAt, COORDINATOR, Command, Commit, Decision, Message, Note, PARTICIPANT, Params, Stable,
+    TransactionId, TransferPart, Variant,
 };
-use faultscope_protocol::ordered::Map;
 use faultscope_sim::{
-    Action, BadCommand, DiskPlan, Kind, Latency, Moment, NetworkPlan, Pin, Pinned, Plan, Run, SeatPlan,
-    Shape, Step, TypedFactory,
+    Action, ActionTime, DiskConfig, Latency, LatencyDistribution, NetworkConfig, NodeSpec, ParseCommandError,
+    Run, ScheduledAction, SimConfig, SimState, Step, StepKind, TypedFactory,
 };
 use serde::Serialize;
 
-use super::words::COSTS;
-use crate::tool::{Arguments, ReadFile, Tool, ToolError};
+use super::strings::COSTS;
 
-/// The most participants, and the most faults, for which it counts.
+/// Maximum number of participants that [`costs`] accepts.
 pub const PARTICIPANTS_MAX: u16 = 100;
-/// See [`PARTICIPANTS_MAX`].
+/// Maximum number of tolerated faults that [`costs`] accepts.
 pub const FAULTS_MAX: u16 = 20;
 
-/// One figure: counted, and by its formula.
+/// One measured cost and its predicted value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct CostLine {
-    /// The protocol.
+    /// The protocol's display name.
     pub protocol: &'static str,
-    /// How it is counted: `textbook`, `none co-located` or `co-located`.
+    /// The cost model: `textbook`, `none co-located` or `co-located`.
     pub accounting: &'static str,
-    /// What is counted.
+    /// The measured quantity, such as messages or stable writes.
     pub measure: &'static str,
-    /// How many the run had.
+    /// The value measured in simulation.
     pub counted: u64,
-    /// What the formula says.
+    /// The value the formula predicts.
     pub formula: u64,
-    /// The formula in N and F.
-    pub formula_words: &'static str,
+    /// The formula in terms of N and F.
+    #[serde(rename = "formula_words")]
+    pub formula_text: &'static str,
 }
 
-/// Why nothing can be counted.
+/// An error returned by [`costs`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CostError {
-    /// So many participants cannot be.
+    /// The number of participants is out of range.
     Participants(u64),
-    /// So many faults cannot be tolerated here.
+    /// The number of tolerated faults is out of range.
     Faults(u64),
-    /// The run did not commit: this never happens without failures, and is said rather than hidden.
+    /// The transaction did not commit, which should be impossible without failures.
     NotCommitted(&'static str),
 }
 
@@ -72,119 +74,121 @@ impl fmt::Display for CostError {
     }
 }
 
-/// The costs of all protocols under both accountings, with N participants and, in Paxos Commit, F faults tolerated.
-/// Co-located Paxos Commit needs F + 1 participants to put its acceptors beside, and is left out where they are fewer.
+/// Measures every protocol under both cost models, with N participants and, for Paxos Commit, F tolerated
+/// faults.
+///
+/// Co-located Paxos Commit is omitted if there are fewer than F + 1 participants to host its acceptors.
 ///
 /// # Errors
-/// If N or F is out of range.
+/// Returns an error if N or F is out of range.
 pub fn costs(participants: u64, faults: u64) -> Result<Vec<CostLine>, CostError> {
     let n = u16::try_from(participants).ok().filter(|n| (2..=PARTICIPANTS_MAX).contains(n));
     let n = n.ok_or(CostError::Participants(participants))?;
     let f = u16::try_from(faults).ok().filter(|f| *f <= FAULTS_MAX).ok_or(CostError::Faults(faults))?;
-    let (big_n, big_f) = (participants, faults);
-    let mut lines = Lines::default();
+    let (n_u64, f_u64) = (participants, faults);
+    let mut lines = CostTable::default();
 
-    let two = Count::of(Variant::TwoPhase, Accounting::Textbook, n, 0)?;
-    let of = ("2PC", Accounting::Textbook);
-    lines.add(of, "messages", two.messages, 3 * big_n, "3N");
-    lines.add(of, "messages with ACKs", two.messages + two.acks, 4 * big_n, "4N");
-    lines.add(of, "message delays", two.delays, 3, "3");
-    lines.add(of, "stable writes", two.writes, big_n + 1, "N+1");
-    lines.add(of, "write delays", two.write_delays, 2, "2");
+    let two_phase = Measurement::simulate(Variant::TwoPhase, CostModel::Textbook, n, 0)?;
+    let key = ("2PC", CostModel::Textbook);
+    lines.add(key, "messages", two_phase.messages, 3 * n_u64, "3N");
+    lines.add(key, "messages with ACKs", two_phase.messages + two_phase.acks, 4 * n_u64, "4N");
+    lines.add(key, "message delays", two_phase.delays, 3, "3");
+    lines.add(key, "stable writes", two_phase.writes, n_u64 + 1, "N+1");
+    lines.add(key, "write delays", two_phase.write_delays, 2, "2");
 
-    let three = Count::of(Variant::ThreePhase, Accounting::Textbook, n, 0)?;
-    let of = ("3PC", Accounting::Textbook);
-    lines.add(of, "messages", three.messages, 5 * big_n, "5N");
-    lines.add(of, "messages with ACKs", three.messages + three.acks, 6 * big_n, "6N");
-    lines.add(of, "message delays", three.delays, 5, "5");
+    let three_phase = Measurement::simulate(Variant::ThreePhase, CostModel::Textbook, n, 0)?;
+    let key = ("3PC", CostModel::Textbook);
+    lines.add(key, "messages", three_phase.messages, 5 * n_u64, "5N");
+    lines.add(key, "messages with ACKs", three_phase.messages + three_phase.acks, 6 * n_u64, "6N");
+    lines.add(key, "message delays", three_phase.delays, 5, "5");
 
-    for (accounting, together) in [(Accounting::Apart, 0), (Accounting::Together, 1)] {
-        let two = Count::of(Variant::TwoPhase, accounting, n, 0)?;
-        let words = ["3N-1", "3N-3"][together];
-        let of = ("2PC", accounting);
-        lines.add(of, "messages", two.messages, 3 * big_n - [1, 3][together], words);
-        lines.add(of, "message delays", two.delays, [4, 3][together], ["4", "3"][together]);
-        lines.add(of, "stable writes", two.writes, big_n + 1, "N+1");
+    for (accounting, co_located) in [(CostModel::Separate, 0), (CostModel::CoLocated, 1)] {
+        let two_phase = Measurement::simulate(Variant::TwoPhase, accounting, n, 0)?;
+        let formula_text = ["3N-1", "3N-3"][co_located];
+        let key = ("2PC", accounting);
+        lines.add(key, "messages", two_phase.messages, 3 * n_u64 - [1, 3][co_located], formula_text);
+        lines.add(key, "message delays", two_phase.delays, [4, 3][co_located], ["4", "3"][co_located]);
+        lines.add(key, "stable writes", two_phase.writes, n_u64 + 1, "N+1");
 
-        if accounting == Accounting::Together && n <= f {
+        if accounting == CostModel::CoLocated && n <= f {
             continue;
         }
-        let paxos = Count::of(Variant::PaxosCommit, accounting, n, f)?;
-        let formula = [big_n * big_f + big_f + 3 * big_n - 1, big_n * big_f + 3 * big_n - 3][together];
-        let of = ("Paxos Commit", accounting);
-        lines.add(of, "messages", paxos.messages, formula, ["NF+F+3N-1", "NF+3N-3"][together]);
+        let paxos = Measurement::simulate(Variant::PaxosCommit, accounting, n, f)?;
+        let formula = [n_u64 * f_u64 + f_u64 + 3 * n_u64 - 1, n_u64 * f_u64 + 3 * n_u64 - 3][co_located];
+        let key = ("Paxos Commit", accounting);
+        lines.add(key, "messages", paxos.messages, formula, ["NF+F+3N-1", "NF+3N-3"][co_located]);
         let delays = paxos_delays(accounting, f);
-        lines.add(of, "message delays", paxos.delays, delays.0, delays.1);
-        lines.add(of, "stable writes", paxos.writes, big_n + big_f + 1, "N+F+1");
+        lines.add(key, "message delays", paxos.delays, delays.0, delays.1);
+        lines.add(key, "stable writes", paxos.writes, n_u64 + f_u64 + 1, "N+F+1");
     }
-    let paxos = Count::of(Variant::PaxosCommit, Accounting::Textbook, n, f)?;
-    lines.add(("Paxos Commit", Accounting::Textbook), "write delays", paxos.write_delays, 2, "2");
+    let paxos = Measurement::simulate(Variant::PaxosCommit, CostModel::Textbook, n, f)?;
+    lines.add(("Paxos Commit", CostModel::Textbook), "write delays", paxos.write_delays, 2, "2");
     Ok(lines.0)
 }
 
-/// One delay more than 2PC, but for F = 0, which is 2PC.
-const fn paxos_delays(accounting: Accounting, faults: u16) -> (u64, &'static str) {
+/// Returns the expected message delays and their label: one more than 2PC, except that F = 0 reduces to 2PC.
+const fn paxos_delays(accounting: CostModel, faults: u16) -> (u64, &'static str) {
     match (accounting, faults) {
-        (Accounting::Together, 0) => (3, "3 (F=0: as 2PC)"),
-        (Accounting::Together, _) => (4, "4"),
+        (CostModel::CoLocated, 0) => (3, "3 (F=0: as 2PC)"),
+        (CostModel::CoLocated, _) => (4, "4"),
         (_, 0) => (4, "4 (F=0: as 2PC)"),
         _ => (5, "5"),
     }
 }
 
 #[derive(Default)]
-struct Lines(Vec<CostLine>);
+struct CostTable(Vec<CostLine>);
 
-impl Lines {
+impl CostTable {
     fn add(
         &mut self,
-        (protocol, accounting): (&'static str, Accounting),
+        (protocol, accounting): (&'static str, CostModel),
         measure: &'static str,
         counted: u64,
         formula: u64,
-        formula_words: &'static str,
+        formula_text: &'static str,
     ) {
         let accounting = accounting.name();
-        self.0.push(CostLine { protocol, accounting, measure, counted, formula, formula_words });
+        self.0.push(CostLine { protocol, accounting, measure, counted, formula, formula_text });
     }
 }
 
-/// How messages are counted.
+/// A convention for counting messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Accounting {
-    /// The coordinator outside, and it asks all.
+enum CostModel {
+    /// A separate coordinator requests every vote.
     #[default]
     Textbook,
     /// Gray and Lamport, none co-located.
-    Apart,
-    /// Gray and Lamport, coordinator and acceptors on the participants' computers.
-    Together,
+    Separate,
+    /// Gray and Lamport, with the coordinator and acceptors on the participants' hosts.
+    CoLocated,
 }
 
-impl Accounting {
+impl CostModel {
     const fn name(self) -> &'static str {
         match self {
             Self::Textbook => "textbook",
-            Self::Apart => "none co-located",
-            Self::Together => "co-located",
+            Self::Separate => "none co-located",
+            Self::CoLocated => "co-located",
         }
     }
 
-    /// The computer that a server stands on, by the number of one of its servers. `n1` coordinates; the acceptors beside
-    /// it follow the `participants`.
-    fn computer(self, id: NodeId, participants: u16) -> u16 {
+    /// Returns the host of server `id`, identified by the number of a server on it. `n1` is the coordinator,
+    /// and the other acceptors are numbered after the participants.
+    fn host(self, id: NodeId, participants: u16) -> u16 {
         let first_acceptor = participants + 2;
         match (self, id.number()) {
-            (Self::Together, 1) => 2,
-            (Self::Together, number) if number >= first_acceptor => 3 + (number - first_acceptor),
+            (Self::CoLocated, 1) => 2,
+            (Self::CoLocated, number) if number >= first_acceptor => 3 + (number - first_acceptor),
             (_, number) => number,
         }
     }
 }
 
-/// What one run had.
+/// The costs measured in one run.
 #[derive(Clone, Debug, Default)]
-struct Count {
+struct Measurement {
     messages: u64,
     acks: u64,
     delays: u64,
@@ -193,103 +197,103 @@ struct Count {
     has_committed: bool,
 }
 
-/// Every message takes this long, and every timer so much longer that none runs out.
+/// Fixed message latency, far below the timeouts so that none expires.
 const LATENCY_US: u64 = 1_000;
 const TIMEOUT_US: u64 = 3_600_000_000;
-/// By then everything is over.
+/// Long enough for any run to finish.
 const UNTIL_US: u64 = 1_000_000;
 const STEPS_MAX: u64 = 1_000_000;
 
 /// The only transaction of a run.
-const ONLY: TransactionId = TransactionId { client: NodeId::client(1), serial: 1 };
+const TRANSACTION: TransactionId = TransactionId { client: NodeId::client(1), serial: 1 };
 
-impl Count {
-    fn of(variant: Variant, accounting: Accounting, n: u16, f: u16) -> Result<Self, CostError> {
-        let mut run = Run::new(Arc::new(plan(variant, accounting, n, f)), vec![begin(n)]);
-        let mut chain = Chain { accounting, participants: n, ..Chain::default() };
+impl Measurement {
+    fn simulate(variant: Variant, accounting: CostModel, n: u16, f: u16) -> Result<Self, CostError> {
+        let mut run = Run::new(Arc::new(run_config(variant, accounting, n, f)), vec![schedule_transfer(n)]);
+        let mut paths = CriticalPaths { accounting, participants: n, ..CriticalPaths::default() };
         let mut count = Self::default();
-        run.play_seen(UNTIL_US, STEPS_MAX, |moment, step| {
-            chain.follow(step);
-            count.take(moment, step, &chain);
+        run.play_with_observer(UNTIL_US, STEPS_MAX, |moment, step| {
+            paths.observe(step);
+            count.record_step(moment, step, &paths);
         });
         let name = if variant == Variant::PaxosCommit { "Paxos Commit" } else { "the coordinator" };
         if count.has_committed { Ok(count) } else { Err(CostError::NotCommitted(name)) }
     }
 
-    fn take(&mut self, moment: &Moment, step: &Step, chain: &Chain) {
-        for sent in step.sent.iter().filter(|sent| chain.is_message(sent.from, sent.to)) {
+    fn record_step(&mut self, moment: &SimState, step: &Step, paths: &CriticalPaths) {
+        for sent in step.sent.iter().filter(|sent| paths.crosses_hosts(sent.from, sent.to)) {
             match sent.body.get::<Message>() {
-                // What lets acceptors forget afterwards is no part of the transaction.
+                // Garbage collection does not count towards the transaction.
                 Some(Message::Forget { .. }) | None => {}
                 Some(Message::HaveCommitted { .. }) => self.acks += 1,
-                Some(Message::Ack { .. }) if !chain.is_three_phase => self.acks += 1,
+                Some(Message::Ack { .. }) if !paths.is_three_phase => self.acks += 1,
                 Some(_) => self.messages += 1,
             }
         }
         let Some(node) = step.node else { return };
         for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
-            if note.decision() != Some((ONLY, Decision::Commit)) {
+            if note.decision() != Some((TRANSACTION, Decision::Commit)) {
                 continue;
             }
             let is_coordinator = node == NodeId::server(1);
             if is_coordinator {
                 self.has_committed = true;
                 let disks = moment.world.servers().filter_map(|node| node.durable::<Stable>());
-                self.writes = disks.map(|disk| u64::from(disk.forced_writes(ONLY))).sum();
-                self.write_delays = chain.writes_at(node);
+                self.writes = disks.map(|disk| u64::from(disk.forced_writes(TRANSACTION))).sum();
+                self.write_delays = paths.writes_at(node);
             } else {
-                self.delays = self.delays.max(chain.messages_at(node));
+                self.delays = self.delays.max(paths.messages_at(node));
             }
         }
     }
 }
 
-/// The longest chains up to each node's last step: of messages, and of forced writes.
+/// Critical path lengths, as (messages, forced writes), up to each node's latest step and each message.
 #[derive(Default)]
-struct Chain {
-    accounting: Accounting,
+struct CriticalPaths {
+    accounting: CostModel,
     participants: u16,
     is_three_phase: bool,
-    nodes: Map<NodeId, (u64, u64)>,
-    flights: Map<u64, (u64, u64)>,
+    by_node: VecMap<NodeId, (u64, u64)>,
+    by_message: VecMap<u64, (u64, u64)>,
 }
 
-impl Chain {
-    fn follow(&mut self, step: &Step) {
+impl CriticalPaths {
+    fn observe(&mut self, step: &Step) {
         let Some(node) = step.node else { return };
-        let own = self.nodes.entry(node).or_default();
-        if let Some(&(messages, writes)) = step.message.and_then(|id| self.flights.get(&id)) {
-            *own = (own.0.max(messages), own.1.max(writes));
+        let path = self.by_node.entry(node).or_default();
+        if let Some(&(messages, writes)) = step.message.and_then(|id| self.by_message.get(&id)) {
+            *path = (path.0.max(messages), path.1.max(writes));
         }
-        if step.kind == Kind::Durable && !(step.sent.is_empty() && step.notes.is_empty()) {
-            own.1 += 1;
+        if step.kind == StepKind::Durable && !(step.sent.is_empty() && step.notes.is_empty()) {
+            path.1 += 1;
         }
-        let (messages, writes) = *own;
+        let (messages, writes) = *path;
         for sent in &step.sent {
             self.is_three_phase |= matches!(sent.body.get::<Message>(), Some(Message::CanCommit { .. }));
-            let one = u64::from(self.is_message(sent.from, sent.to));
-            self.flights.insert(sent.id, (messages + one, writes));
+            let hops = u64::from(self.crosses_hosts(sent.from, sent.to));
+            self.by_message.insert(sent.id, (messages + hops, writes));
         }
     }
 
-    /// Whether it goes from one computer to another, both of servers.
-    fn is_message(&self, from: NodeId, to: NodeId) -> bool {
-        let computer = |id| self.accounting.computer(id, self.participants);
-        !from.is_client() && !to.is_client() && computer(from) != computer(to)
+    /// Returns whether both nodes are servers and run on different hosts.
+    fn crosses_hosts(&self, from: NodeId, to: NodeId) -> bool {
+        let host = |id| self.accounting.host(id, self.participants);
+        !from.is_client() && !to.is_client() && host(from) != host(to)
     }
 
     fn messages_at(&self, node: NodeId) -> u64 {
-        self.nodes.get(&node).map_or(0, |chain| chain.0)
+        self.by_node.get(&node).map_or(0, |paths| paths.0)
     }
 
     fn writes_at(&self, node: NodeId) -> u64 {
-        self.nodes.get(&node).map_or(0, |chain| chain.1)
+        self.by_node.get(&node).map_or(0, |paths| paths.1)
     }
 }
 
-fn plan(variant: Variant, accounting: Accounting, n: u16, f: u16) -> Plan {
-    let servers: Vec<SeatPlan> = (1..=1 + n + 2 * f)
-        .map(|number| SeatPlan {
+fn run_config(variant: Variant, accounting: CostModel, n: u16, f: u16) -> SimConfig {
+    let servers: Vec<NodeSpec> = (1..=1 + n + 2 * f)
+        .map(|number| NodeSpec {
             id: NodeId::server(number),
             role: match number {
                 1 => COORDINATOR,
@@ -299,77 +303,82 @@ fn plan(variant: Variant, accounting: Accounting, n: u16, f: u16) -> Plan {
             zone: 0,
         })
         .collect();
-    let client = SeatPlan { id: ONLY.client, role: 0, zone: 0 };
-    let setup = Setup {
+    let client = NodeSpec { id: TRANSACTION.client, role: 0, zone: 0 };
+    let params = Params {
         variant,
         faults: f,
         begins_at: match accounting {
-            Accounting::Textbook => BeginsAt::Coordinator,
-            Accounting::Apart | Accounting::Together => BeginsAt::Participant,
+            CostModel::Textbook => BeginsAt::Coordinator,
+            CostModel::Separate | CostModel::CoLocated => BeginsAt::Participant,
         },
         initial_balance: i64::from(PARTICIPANTS_MAX),
         vote_timeout_us: TIMEOUT_US,
         retry_us: TIMEOUT_US,
         inquiry_us: TIMEOUT_US,
         begin_retry_us: TIMEOUT_US,
-        ..Setup::default()
+        ..Params::default()
     };
-    Plan {
+    SimConfig {
         seed: 1,
-        servers: servers.iter().map(|seat| seat.id).collect(),
-        clients: Arc::new([ONLY.client]),
+        servers: servers.iter().map(|node_config| node_config.id).collect(),
+        clients: Arc::new([TRANSACTION.client]),
         max_servers: servers.len(),
-        seats: servers.into_iter().chain([client]).collect(),
-        factory: Arc::new(TypedFactory::<Commit> { setup: Arc::new(setup), load: None, command: everybody }),
-        network: NetworkPlan {
-            latency: Latency { shape: Shape::Uniform, range_us: LATENCY_US..LATENCY_US },
+        nodes: servers.into_iter().chain([client]).collect(),
+        factory: Arc::new(TypedFactory::<Commit> {
+            params: Arc::new(params),
+            workload: None,
+            parse_command: parse_transfer,
+        }),
+        network: NetworkConfig {
+            latency: Latency { distribution: LatencyDistribution::Uniform, range_us: LATENCY_US..LATENCY_US },
             loss_ppm: 0,
             duplicate_ppm: 0,
             reorder_ppm: 0,
             fifo: true,
         },
-        disk: DiskPlan { force_us: 1..1, lazy_us: 1 },
+        disk: DiskConfig { force_us: 1..1, lazy_us: 1 },
         manual: false,
         properties: Vec::new(),
         symmetry: Vec::new(),
     }
 }
 
-/// The client asks for a transfer in which `n` participants take part.
-fn begin(n: u16) -> Pinned {
-    let action = Action::Do { node: ONLY.client, words: vec![n.to_string()] };
-    Pinned { pin: Pin { at_us: 10, after_steps: 0 }, action }
+/// Schedules a transfer involving `n` participants.
+fn schedule_transfer(n: u16) -> ScheduledAction {
+    let action = Action::Command { node: TRANSACTION.client, tokens: vec![n.to_string()] };
+    ScheduledAction { time: ActionTime { at_us: 10, after_steps: 0 }, action }
 }
 
-/// `5`: the first of five participants gives 1 to each of the others.
-fn everybody(words: &[&str]) -> Result<Command, BadCommand> {
-    let word = words.concat();
-    let n: u16 =
-        word.parse().map_err(|_| BadCommand::Argument { word, expected: "participants".to_owned() })?;
-    let part = |number: u16, amount| Part { participant: NodeId::server(number), account: 1, amount };
-    let takers = (3..=n + 1).map(|number| part(number, 1));
-    let parts = std::iter::once(part(2, -i64::from(n - 1))).chain(takers).collect();
+/// Parses a participant count into a transfer in which the first participant pays 1 to each of the others.
+fn parse_transfer(args: &[&str]) -> Result<Command, ParseCommandError> {
+    let word = args.concat();
+    let n: u16 = word
+        .parse()
+        .map_err(|_| ParseCommandError::Argument { word, expected: "participants".to_owned() })?;
+    let part = |number: u16, amount| TransferPart { participant: NodeId::server(number), account: 1, amount };
+    let credits = (3..=n + 1).map(|number| part(number, 1));
+    let parts = std::iter::once(part(2, -i64::from(n - 1))).chain(credits).collect();
     Ok(Command::Transfer { parts })
 }
 
-/// The tool.
+/// The `commit-costs` command-line tool.
 pub(super) const TOOL: Tool =
-    Tool { name: "commit-costs", about: COSTS, form: "--participants N [--faults F] [--json]", run };
+    Tool { name: "commit-costs", about: COSTS, usage: "--participants N [--faults F] [--json]", run };
 
-fn run(words: &[String], _: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
-    let arguments = Arguments::read(words, &["--participants", "--faults"], &["--json"])?;
+fn run(args: &[String], _: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
+    let arguments = Arguments::parse(args, &["--participants", "--faults"], &["--json"])?;
     let number = |flag: &str, text: &str| {
         text.parse().map_err(|_| ToolError::Input(format!("{flag} {text}: expected a number")))
     };
-    let participants: u64 = number("--participants", arguments.must("--participants")?)?;
+    let participants: u64 = number("--participants", arguments.required("--participants")?)?;
     let faults: u64 = number("--faults", arguments.value("--faults").unwrap_or("1"))?;
     let lines = costs(participants, faults).map_err(|error| ToolError::Input(error.to_string()))?;
     if arguments.has("--json") {
         return Ok(writeln!(out, "{}", serde_json::json!(lines))?);
     }
     for line in lines {
-        let CostLine { protocol, accounting, measure, counted, formula, formula_words } = line;
-        writeln!(out, "{protocol}\t{accounting}\t{measure}\t{counted}\t{formula_words} = {formula}")?;
+        let CostLine { protocol, accounting, measure, counted, formula, formula_text } = line;
+        writeln!(out, "{protocol}\t{accounting}\t{measure}\t{counted}\t{formula_text} = {formula}")?;
     }
     Ok(())
 }
@@ -378,33 +387,33 @@ fn run(words: &[String], _: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<()
 mod tests {
     use super::*;
 
-    /// Every figure that is counted is the formula's, but for one: where every participant has an acceptor beside it, the
-    /// last vote needs no message to its own, and co-located Paxos Commit is a delay faster than the table says.
+    /// There is one exception: if every participant hosts an acceptor, the last vote reaches one locally, and
+    /// co-located Paxos Commit takes one delay fewer than the paper's table.
     #[test]
-    fn what_is_counted_is_what_the_formulas_say() {
+    fn measured_costs_match_formulas() {
         for (participants, faults) in
             [(2, 0), (2, 1), (3, 1), (5, 0), (5, 1), (5, 2), (8, 3), (4, 6), (40, 2)]
         {
-            for line in costs(participants, faults).expect("in range") {
-                let is_close = participants == faults + 1 && faults > 0 && line.accounting == "co-located";
-                let spared = u64::from(
-                    is_close && (line.protocol, line.measure) == ("Paxos Commit", "message delays"),
+            for line in costs(participants, faults).expect("N and F should be in range") {
+                let all_host_acceptors =
+                    participants == faults + 1 && faults > 0 && line.accounting == "co-located";
+                let saved_delays = u64::from(
+                    all_host_acceptors && (line.protocol, line.measure) == ("Paxos Commit", "message delays"),
                 );
-                let at = format!("N = {participants}, F = {faults}: {line:?}");
-                assert_eq!(line.counted + spared, line.formula, "{at}");
+                let context = format!("N = {participants}, F = {faults}: {line:?}");
+                assert_eq!(line.counted + saved_delays, line.formula, "{context}");
             }
         }
     }
 
-    /// The figures of Gray and Lamport's table for five participants.
     #[test]
-    fn five_participants_cost_what_the_paper_prints() {
+    fn five_participant_costs_match_the_paper() {
         let messages = |faults: u64, protocol: &str| {
-            let lines = costs(5, faults).expect("in range");
-            let is_it = |line: &&CostLine| {
+            let lines = costs(5, faults).expect("N and F should be in range");
+            let is_match = |line: &&CostLine| {
                 (line.protocol, line.accounting, line.measure) == (protocol, "none co-located", "messages")
             };
-            lines.iter().find(is_it).expect("it").counted
+            lines.iter().find(is_match).expect("it").counted
         };
         assert_eq!(
             [messages(1, "2PC"), messages(1, "Paxos Commit"), messages(2, "Paxos Commit")],
@@ -413,7 +422,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_counted_is_refused() {
+    fn out_of_range_arguments_are_rejected() {
         assert_eq!(costs(1, 1), Err(CostError::Participants(1)));
         assert_eq!(costs(70_000, 1), Err(CostError::Participants(70_000)));
         assert_eq!(costs(3, 99), Err(CostError::Faults(99)));

@@ -1,9 +1,12 @@
-//! What one committed transaction costs, counted by the simulator beside the formulas.
+//! An experiment comparing the simulated cost of a commit with the published formulas.
+
+use faultscope_framework::lab::experiment::{
+    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::Settings;
 
 use super::costs::{CostLine, FAULTS_MAX, PARTICIPANTS_MAX, costs};
-use crate::experiment::{Experiment, Line, Measure, Said, Sample, Statistic, Told};
-use crate::schema::Settings;
-use crate::words::Text;
 
 mod words {
     include!(concat!(env!("OUT_DIR"), "/commit/experiments.rs"));
@@ -11,8 +14,8 @@ mod words {
 
 use words::{experiment, setting};
 
-/// The table of Gray and Lamport, and that of textbooks.
-pub(super) static COMMIT_COSTS: Experiment = experiment::COMMIT_COSTS.of(
+/// Reproduces the cost tables of Gray and Lamport and of textbooks.
+pub(super) static COMMIT_COSTS: Experiment = experiment::COMMIT_COSTS.build(
     2,
     || {
         vec![
@@ -20,27 +23,27 @@ pub(super) static COMMIT_COSTS: Experiment = experiment::COMMIT_COSTS.of(
             setting::FAULTS.number(0..=u64::from(FAULTS_MAX), 1),
         ]
     },
-    lines,
+    build_series,
 );
 
-fn lines(settings: &Settings) -> Result<Vec<Line>, Text> {
+fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     let (participants, faults) = (settings.number("participants"), settings.number("faults"));
-    let refused = words::DO_NOT_FIT;
-    let known = costs(participants, faults).map_err(|_| refused)?;
-    let line = |(place, cost): (usize, CostLine)| Line {
+    let out_of_range = words::DO_NOT_FIT;
+    let table = costs(participants, faults).map_err(|_| out_of_range)?;
+    let series = |(index, cost): (usize, CostLine)| Series {
         name: format!("{}, {}: {}", cost.protocol, cost.accounting, cost.measure),
         measure: Measure::Count,
-        told: vec![Told {
+        statistics: vec![ReportedStatistic {
             statistic: Statistic::Mean,
-            said: Some(Said {
+            reference: Some(ReferenceValue {
                 value: cost.formula as f64,
-                by: Text::new(cost.formula_words, cost.formula_words),
+                source: LocalizedText::new(cost.formula_text, cost.formula_text),
             }),
         }],
         trial: Box::new(move |_| {
-            let counted = costs(participants, faults).ok().and_then(|lines| Some(lines.get(place)?.counted));
-            counted.map_or(Sample::Nothing, |counted| Sample::Value(counted as f64))
+            let counted = costs(participants, faults).ok().and_then(|lines| Some(lines.get(index)?.counted));
+            counted.map_or(Sample::Discarded, |counted| Sample::Value(counted as f64))
         }),
     };
-    Ok(known.into_iter().enumerate().map(line).collect())
+    Ok(table.into_iter().enumerate().map(series).collect())
 }

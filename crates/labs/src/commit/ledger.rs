@@ -1,77 +1,79 @@
-//! What a run has decided so far, as its properties see it: who was asked, who voted YES, who decided what.
+//! Tracks the participants, votes and decisions of each transaction for the monitors.
 //!
-//! A decision counts when it is durable or said, not when memory changes. It is seen in two ways: as a note, and as a
-//! record that became durable, for a crash can save the record and swallow the note. An acknowledgement is no decision:
-//! whoever aborted alone acknowledges a COMMIT too, lest the coordinator repeat it for ever. Nor is it one that a
-//! coordinator has lost its record in a crash: it says ABORT when it is asked, and only then.
+//! A decision counts once it is durable or announced, not when memory changes. Both notes and durable records
+//! are observed, because a crash can keep a record but lose its note.
+//!
+//! An acknowledgement is not a decision: a participant that aborted unilaterally still acknowledges COMMIT to
+//! stop the retries. Nor is losing a record in a crash: the coordinator decides ABORT only when it answers an
+//! inquiry.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
 use faultscope_protocol::commit::{
-    COORDINATOR, Decision, Log, Message, Note, ParticipantRecord, Record, Reply, Setup, Stable,
+    COORDINATOR, Decision, Log, Message, Note, Params, ParticipantRecord, Record, Reply, Stable,
     TransactionId, Variant,
 };
-use faultscope_protocol::ordered::Map;
-use faultscope_sim::{Kind, Node, Step, World};
+use faultscope_sim::{Node, Step, StepKind, World};
 use serde::Serialize;
 
-/// Beyond so many transactions the old ones that are done with are forgotten.
-const CASES_MAX: usize = 96;
-/// How many of the newest transactions are kept in any case.
-const CASES_KEPT: u64 = 48;
+/// Number of tracked transactions above which old, finished ones are pruned.
+const PRUNE_THRESHOLD: usize = 96;
+/// Number of recent transactions that are never pruned.
+const MIN_RETAINED: u64 = 48;
 
-/// What happened in a step.
+/// A transaction event derived from a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Event {
-    /// The coordinator asks for votes.
+    /// The coordinator requested votes.
     Began,
     /// This participant voted YES, for the first time or again.
     VotedYes(NodeId),
-    /// This node decided, for the first time. A client decides by being told.
+    /// This node made its first decision. A client decides when it learns the outcome.
     Decided(NodeId, Decision),
-    /// This node now says the opposite of what it decided before.
+    /// This node contradicted its earlier decision.
     Reversed(NodeId, Decision),
 }
 
-/// One transaction.
+/// The observed history of one transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub(super) struct Case {
+pub(super) struct TransactionHistory {
     order: u64,
     coordinator: Option<NodeId>,
-    /// When its first PREPARE left, in microseconds.
+    /// Time the first PREPARE was sent.
     pub(super) began_us: u64,
-    /// Its participants, each with what its balances change by on COMMIT.
-    pub(super) parts: Map<NodeId, i64>,
-    /// Who voted YES, and when first.
-    pub(super) yes: Map<NodeId, u64>,
-    /// Who decided, and what first.
-    pub(super) decided: Map<NodeId, Decision>,
+    /// Each participant's net balance change on COMMIT.
+    pub(super) parts: VecMap<NodeId, i64>,
+    /// Time of each participant's first YES vote, in microseconds.
+    #[serde(rename = "yes")]
+    pub(super) yes_votes: VecMap<NodeId, u64>,
+    /// Each node's first decision.
+    pub(super) decided: VecMap<NodeId, Decision>,
 }
 
-impl Case {
-    /// Whether all participants voted YES.
-    pub(super) fn is_all_yes(&self) -> bool {
+impl TransactionHistory {
+    pub(super) fn all_voted_yes(&self) -> bool {
         !self.parts.is_empty() && self.missing_yes().is_none()
     }
 
-    /// A participant that has not voted YES.
+    /// Returns a participant that has not voted YES, if any.
     pub(super) fn missing_yes(&self) -> Option<NodeId> {
-        self.parts.keys().copied().find(|participant| !self.yes.contains_key(participant))
+        self.parts.keys().copied().find(|participant| !self.yes_votes.contains_key(participant))
     }
 
-    /// Whether all participants have decided.
+    /// Returns whether all participants have decided.
     pub(super) fn is_settled(&self) -> bool {
         !self.parts.is_empty() && self.parts.keys().all(|participant| self.decided.contains_key(participant))
     }
 
-    /// A process that has begun and not decided: the coordinator, or a participant that voted YES. A participant
-    /// that never heard of the transaction has nothing to decide.
+    /// Returns a node that still has to decide: the coordinator or a participant that voted YES. A
+    /// participant that never saw the transaction has nothing to decide.
     pub(super) fn undecided(&self) -> Option<NodeId> {
-        let begun = self.coordinator.into_iter().chain(self.yes.keys().copied());
+        let begun = self.coordinator.into_iter().chain(self.yes_votes.keys().copied());
         begun.into_iter().find(|node| !self.decided.contains_key(node))
     }
 
-    /// What those that decided COMMIT have changed, if not all have decided yet.
-    pub(super) fn in_between(&self) -> i128 {
+    /// Returns the net balance change committed so far, or 0 once all participants have decided.
+    pub(super) fn partial_change(&self) -> i128 {
         if self.is_settled() {
             return 0;
         }
@@ -81,61 +83,61 @@ impl Case {
     }
 }
 
-/// The decision records of one node that wait for its disk.
+/// One node's decision records that are not yet durable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-struct Disk {
-    seen: u64,
+struct PendingDecisions {
+    #[serde(rename = "seen")]
+    last_seen_lsn: u64,
     waiting: Vec<(u64, TransactionId, Decision)>,
 }
 
-/// What was decided so far.
+/// The votes and decisions observed in a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Ledger {
-    cases: Map<TransactionId, Case>,
-    disks: Map<NodeId, Disk>,
+    #[serde(rename = "cases")]
+    histories: VecMap<TransactionId, TransactionHistory>,
+    disks: VecMap<NodeId, PendingDecisions>,
     began: u64,
 }
 
 impl Ledger {
-    /// Takes in a step. Returns what it meant, in order.
+    /// Records a step and returns its events in order.
     pub(super) fn observe(&mut self, world: &World, step: &Step) -> Vec<(TransactionId, Event)> {
         let mut events = Vec::new();
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return events };
-        let rules = node.setup::<Setup>().map(|setup| setup.variant).unwrap_or_default();
+        let variant = node.params::<Params>().map(|params| params.variant).unwrap_or_default();
         for sent in &step.sent {
             if let Some(message) = sent.body.get::<Message>() {
-                self.hear_message(node.id, sent.to, message, step.at_us, &mut events);
+                self.on_message(node.id, sent.to, message, step.at_us, &mut events);
             }
         }
         for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
-            self.hear_note(node.id, note, step.at_us, &mut events);
+            self.on_note(node.id, note, step.at_us, &mut events);
         }
-        self.watch_disk(node, step, &mut events);
-        if step.kind == Kind::Restart && node.role() == COORDINATOR && !node.id.is_client() {
-            // In three-phase commit its log says what it began.
-            if rules != Variant::ThreePhase {
-                self.release(node.id);
+        self.track_durability(node, step, &mut events);
+        if step.kind == StepKind::Restart && node.role() == COORDINATOR && !node.id.is_client() {
+            // A 3PC coordinator logs what it began, so it must still decide.
+            if variant != Variant::ThreePhase {
+                self.on_coordinator_restart(node.id);
             }
         }
-        if let (Kind::Reply, Some(reply)) =
+        if let (StepKind::Reply, Some(reply)) =
             (step.kind, step.body.as_ref().and_then(|body| body.get::<Reply>()))
         {
-            self.hear_reply(node.id, *reply, &mut events);
+            self.on_reply(node.id, *reply, &mut events);
         }
         events
     }
 
-    /// One transaction.
-    pub(super) fn case(&self, transaction: TransactionId) -> Option<&Case> {
-        self.cases.get(&transaction)
+    pub(super) fn history(&self, transaction: TransactionId) -> Option<&TransactionHistory> {
+        self.histories.get(&transaction)
     }
 
-    /// All transactions that are remembered.
-    pub(super) fn cases(&self) -> impl Iterator<Item = (TransactionId, &Case)> {
-        self.cases.iter().map(|(&transaction, case)| (transaction, case))
+    pub(super) fn histories(&self) -> impl Iterator<Item = (TransactionId, &TransactionHistory)> {
+        self.histories.iter().map(|(&transaction, history)| (transaction, history))
     }
 
-    fn hear_message(
+    fn on_message(
         &mut self,
         from: NodeId,
         to: NodeId,
@@ -151,112 +153,122 @@ impl Ledger {
         if self.begin(*transaction, from, at_us) {
             events.push((*transaction, Event::Began));
         }
-        if let Some(case) = self.cases.get_mut(transaction) {
+        if let Some(history) = self.histories.get_mut(transaction) {
             let sum = changes.iter().fold(0_i64, |sum, change| sum.saturating_add(change.amount));
-            case.parts.insert(to, sum);
+            history.parts.insert(to, sum);
         }
     }
 
-    fn hear_note(&mut self, from: NodeId, note: &Note, at_us: u64, events: &mut Vec<(TransactionId, Event)>) {
+    fn on_note(&mut self, from: NodeId, note: &Note, at_us: u64, events: &mut Vec<(TransactionId, Event)>) {
         match note {
             Note::VotedYes { transaction } => {
-                self.cases.entry(*transaction).or_default().yes.entry(from).or_insert(at_us);
+                self.histories.entry(*transaction).or_default().yes_votes.entry(from).or_insert(at_us);
                 events.push((*transaction, Event::VotedYes(from)));
             }
-            Note::Decided { transaction, decision, .. } => self.decide(*transaction, from, *decision, events),
-            // An answer to one that has decided is about a question from long ago.
+            Note::Decided { transaction, decision, .. } => {
+                self.record_decision(*transaction, from, *decision, events)
+            }
+            // If the requester has already decided, the inquiry was stale.
             Note::PresumedAbort { transaction, asker } => {
-                let is_asking = self.case(*transaction).is_some_and(|case| !case.decided.contains_key(asker));
-                if is_asking {
-                    self.decide(*transaction, from, Decision::Abort, events);
+                let is_uncertain =
+                    self.history(*transaction).is_some_and(|history| !history.decided.contains_key(asker));
+                if is_uncertain {
+                    self.record_decision(*transaction, from, Decision::Abort, events);
                 }
             }
             _ => {}
         }
     }
 
-    fn hear_reply(&mut self, from: NodeId, reply: Reply, events: &mut Vec<(TransactionId, Event)>) {
+    fn on_reply(&mut self, from: NodeId, reply: Reply, events: &mut Vec<(TransactionId, Event)>) {
         match reply {
-            Reply::Committed { transaction } => self.decide(transaction, from, Decision::Commit, events),
-            Reply::Aborted { transaction } => self.decide(transaction, from, Decision::Abort, events),
+            Reply::Committed { transaction } => {
+                self.record_decision(transaction, from, Decision::Commit, events)
+            }
+            Reply::Aborted { transaction } => {
+                self.record_decision(transaction, from, Decision::Abort, events)
+            }
             Reply::Unknown { .. } | Reply::Malformed(_) | Reply::WillRefuse | Reply::WrongRole => {}
         }
     }
 
-    /// A coordinator that is back has forgotten what it began and left no record of. It has decided nothing, and is no
-    /// longer waited for: whoever asks is told, and that is its decision.
-    fn release(&mut self, coordinator: NodeId) {
-        for case in self.cases.values_mut().filter(|case| !case.decided.contains_key(&coordinator)) {
-            case.coordinator = None;
+    /// Stops expecting a restarted coordinator to decide transactions it did not log. It decides them only if
+    /// it receives an inquiry.
+    fn on_coordinator_restart(&mut self, coordinator: NodeId) {
+        for history in
+            self.histories.values_mut().filter(|history| !history.decided.contains_key(&coordinator))
+        {
+            history.coordinator = None;
         }
     }
 
-    /// Follows each decision record to the disk. A log's numbers only grow, and whatever is durable holds all that
-    /// was written before it, so a record is durable once the newest durable number has reached its own.
-    fn watch_disk(&mut self, node: &Node, step: &Step, events: &mut Vec<(TransactionId, Event)>) {
-        let may_matter = step.writes > 0 || matches!(step.kind, Kind::Durable | Kind::Crash | Kind::Fault);
-        if node.id.is_client() || !may_matter {
+    /// Records decisions as they become durable. LSNs only increase and the durable log covers all earlier
+    /// writes, so a record is durable once the highest durable LSN reaches its own.
+    fn track_durability(&mut self, node: &Node, step: &Step, events: &mut Vec<(TransactionId, Event)>) {
+        let affects_disk =
+            step.writes > 0 || matches!(step.kind, StepKind::Durable | StepKind::Crash | StepKind::Fault);
+        if node.id.is_client() || !affects_disk {
             return;
         }
         let disk = self.disks.entry(node.id).or_default();
         if step.writes > 0 {
-            let (newest, decisions) = decisions_after(node.newest_stable(), disk.seen);
+            let (last_lsn, decisions) = decisions_after(node.newest_stable(), disk.last_seen_lsn);
             disk.waiting.extend(decisions);
-            disk.seen = disk.seen.max(newest);
+            disk.last_seen_lsn = disk.last_seen_lsn.max(last_lsn);
         }
-        let (durable, _) = decisions_after(node.durable(), u64::MAX);
-        let done = disk.waiting.iter().take_while(|(number, ..)| *number <= durable).count();
-        let decided: Vec<(u64, TransactionId, Decision)> = disk.waiting.drain(..done).collect();
-        if step.kind == Kind::Crash {
+        let (durable_lsn, _) = decisions_after(node.durable(), u64::MAX);
+        let durable_count = disk.waiting.iter().take_while(|(lsn, ..)| *lsn <= durable_lsn).count();
+        let decided: Vec<(u64, TransactionId, Decision)> = disk.waiting.drain(..durable_count).collect();
+        if step.kind == StepKind::Crash {
             disk.waiting.clear();
-            disk.seen = durable;
-            self.find_votes(node, step.at_us, events);
+            disk.last_seen_lsn = durable_lsn;
+            self.record_durable_votes(node, step.at_us, events);
         }
         for (_, transaction, decision) in decided {
-            self.decide(transaction, node.id, decision, events);
+            self.record_decision(transaction, node.id, decision, events);
         }
     }
 
-    /// A crash can save a vote and swallow what was said of it. It binds all the same.
-    fn find_votes(&mut self, node: &Node, at_us: u64, events: &mut Vec<(TransactionId, Event)>) {
+    /// Records votes that survived a crash although their notes did not. They are still binding.
+    fn record_durable_votes(&mut self, node: &Node, at_us: u64, events: &mut Vec<(TransactionId, Event)>) {
         let Some(Stable::Participant(disk)) = node.durable() else { return };
         for (_, record) in disk.log.iter() {
             let ParticipantRecord::Prepared { transaction, .. } = record else { continue };
-            if let Some(case) = self.cases.get_mut(transaction)
-                && !case.yes.contains_key(&node.id)
+            if let Some(history) = self.histories.get_mut(transaction)
+                && !history.yes_votes.contains_key(&node.id)
             {
-                case.yes.insert(node.id, at_us);
+                history.yes_votes.insert(node.id, at_us);
                 events.push((*transaction, Event::VotedYes(node.id)));
             }
         }
     }
 
-    /// Remembers a transaction when its first PREPARE leaves. Returns whether it is new.
+    /// Starts tracking a transaction at its first PREPARE and returns whether it is new.
     fn begin(&mut self, transaction: TransactionId, coordinator: NodeId, at_us: u64) -> bool {
-        if self.cases.get(&transaction).is_some_and(|case| case.coordinator.is_some()) {
+        if self.histories.get(&transaction).is_some_and(|history| history.coordinator.is_some()) {
             return false;
         }
         self.began += 1;
-        let case = self.cases.entry(transaction).or_default();
-        (case.order, case.coordinator, case.began_us) = (self.began, Some(coordinator), at_us);
-        if self.cases.len() > CASES_MAX {
-            let oldest = self.began.saturating_sub(CASES_KEPT);
-            self.cases.retain(|_, case| case.order > oldest || case.undecided().is_some());
+        let history = self.histories.entry(transaction).or_default();
+        (history.order, history.coordinator, history.began_us) = (self.began, Some(coordinator), at_us);
+        if self.histories.len() > PRUNE_THRESHOLD {
+            let oldest = self.began.saturating_sub(MIN_RETAINED);
+            self.histories.retain(|_, history| history.order > oldest || history.undecided().is_some());
         }
         true
     }
 
-    fn decide(
+    fn record_decision(
         &mut self,
         transaction: TransactionId,
         node: NodeId,
         decision: Decision,
         events: &mut Vec<(TransactionId, Event)>,
     ) {
-        let case = self.cases.entry(transaction).or_default();
-        match case.decided.get(&node) {
+        let history = self.histories.entry(transaction).or_default();
+        match history.decided.get(&node) {
             None => {
-                case.decided.insert(node, decision);
+                history.decided.insert(node, decision);
                 events.push((transaction, Event::Decided(node, decision)));
             }
             Some(&before) if before != decision => {
@@ -267,19 +279,18 @@ impl Ledger {
     }
 }
 
-/// The newest number in a log, and the decisions whose numbers are greater than `seen`.
-fn decisions_after(stable: Option<&Stable>, seen: u64) -> (u64, Vec<(u64, TransactionId, Decision)>) {
+/// Returns the log's highest LSN and the decisions logged after `after_lsn`.
+fn decisions_after(stable: Option<&Stable>, after_lsn: u64) -> (u64, Vec<(u64, TransactionId, Decision)>) {
     match stable {
-        Some(Stable::Coordinator(disk)) => decisions_in(&disk.log, seen),
-        Some(Stable::Participant(disk)) => decisions_in(&disk.log, seen),
+        Some(Stable::Coordinator(disk)) => decisions_in(&disk.log, after_lsn),
+        Some(Stable::Participant(disk)) => decisions_in(&disk.log, after_lsn),
         Some(Stable::Blank | Stable::Client(_)) | None => (0, Vec::new()),
     }
 }
 
-fn decisions_in<R: Record>(log: &Log<R>, seen: u64) -> (u64, Vec<(u64, TransactionId, Decision)>) {
-    let newest = log.iter().last().map_or(0, |(number, _)| number);
-    let fresh = log.iter().filter(|&(number, _)| number > seen);
-    let decisions =
-        fresh.filter_map(|(number, record)| Some((number, record.transaction(), record.decision()?)));
-    (newest, decisions.collect())
+fn decisions_in<R: Record>(log: &Log<R>, after_lsn: u64) -> (u64, Vec<(u64, TransactionId, Decision)>) {
+    let last_lsn = log.iter().last().map_or(0, |(lsn, _)| lsn);
+    let fresh = log.iter().filter(|&(lsn, _)| lsn > after_lsn);
+    let decisions = fresh.filter_map(|(lsn, record)| Some((lsn, record.transaction(), record.decision()?)));
+    (last_lsn, decisions.collect())
 }

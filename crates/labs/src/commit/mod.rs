@@ -1,30 +1,31 @@
-//! The lab of atomic commit: one coordinator, some participants that hold accounts, clients that move money.
+//! The atomic commit lab: clients transfer money between accounts held by participants, through one
+//! coordinator.
 //!
-//! All variants, from two-phase commit to Paxos Commit, run the machine of [`faultscope_protocol::commit`]; the
-//! naive ones differ in one rule each. What a node shows to pictures and traces is read in `reading`; what the
-//! run has decided so far is kept in `ledger`.
+//! Every variant, from two-phase commit to Paxos Commit, runs [`faultscope_protocol::commit`]; each naive
+//! variant disables one rule. `reading` derives the node state shown in diagrams and traces, and `ledger`
+//! tracks votes and decisions for the monitors.
 
+mod appearance;
 pub mod costs;
 mod experiments;
 mod ledger;
-mod looks;
+mod node_view;
 mod properties;
-mod reading;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
-/// The lab of atomic commit.
+/// The atomic commit lab.
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
-    // A command-line tool has no place in the page.
+    // Keep the command-line tool out of the WebAssembly build.
     tools: if cfg!(target_arch = "wasm32") { &[] } else { &[costs::TOOL] },
     experiments: &[&experiments::COMMIT_COSTS],
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "commit:2pc;r1;s4;@313000crash.n1;@1100000restart.n1",
-    ..words::LAB
+    ..strings::LAB
 };

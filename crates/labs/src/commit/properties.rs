@@ -1,225 +1,248 @@
-//! What the lab guarantees: AC1 to AC5 of Bernstein, Hadzilacos and Goodman (1987), 7.3, and that money is neither
-//! made nor lost; and what two-phase commit costs: blocked participants, and locks held for long.
+//! Monitors for AC1 to AC5 (Bernstein, Hadzilacos and Goodman 1987, 7.3), conservation of money, and the
+//! drawbacks of 2PC: blocked participants and long-held locks.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::commit::{
-    Commit, Decision, Message, Note, Participant, Setup, Stable, TransactionId,
+    Commit, Decision, Message, Note, Params, Participant, Stable, TransactionId,
 };
-use faultscope_protocol::ordered::{Map, Set};
-use faultscope_sim::{Action, Finding, Kind, Mode, Node, Property, Signal, Standing, Step, Watch, World};
+use faultscope_sim::{
+    Action, ActiveFault, Evidence, FnMonitor, Node, Observation, Property, PropertyKind, Step, StepKind,
+    World,
+};
 use serde::Serialize;
 
-use super::ledger::{Case, Event, Ledger};
-use super::reading::{blocked_locks, decision_word};
-use crate::schema::Settings;
+use super::ledger::{Event, Ledger, TransactionHistory};
+use super::node_view::{blocked_totals, decision_name};
 
-/// From so long on a lock counts as held for long, in microseconds.
+/// Minimum hold time that the `long-locks` property reports.
 pub(super) const LONG_LOCK_US: u64 = 300_000;
 
-/// A transaction that begins within this time after a fault may still feel it, in microseconds; and for longer, if
-/// something is still on its way that the fault slowed down.
-const AFTERMATH_US: u64 = 2_000_000;
+/// Time after a fault during which new transactions are exempt from AC4. It is extended while work delayed by
+/// the fault is still pending.
+const FAULT_GRACE_US: u64 = 2_000_000;
 
-/// Every property of the lab; that nobody is blocked is checked only where it is claimed.
+/// Returns the lab's properties, including `nonblocking` only for variants that claim it.
 pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
-    let everyone = Everyone { patience_us: patience_us(settings), ..Everyone::default() };
-    let mut all = vec![
-        Property::new("ac1", Mode::Always, Watch::plain(Ledger::default(), agreement)),
-        Property::new("ac2", Mode::Always, Watch::plain(Ledger::default(), no_reversal)),
-        Property::new("ac3", Mode::Always, Watch::plain(Ledger::default(), all_voted_yes)),
-        Property::new("ac4", Mode::Always, Watch::plain(Calm::default(), calm_commits)),
-        Property::new("money-conserved", Mode::Always, Watch::plain(Money::default(), money_conserved)),
-        Property::once_asked("ac5", Watch::boxed(everyone, everyone_decides)),
-        Property::new("blocked", Mode::Sometimes, Watch::plain((), blocked)),
-        Property::new("long-locks", Mode::Sometimes, Watch::plain(Holders::new(), long_locks)),
+    let termination = Termination { timeout_us: decision_timeout_us(settings), ..Termination::default() };
+    let mut properties = vec![
+        Property::new("ac1", PropertyKind::Always, FnMonitor::serializable(Ledger::default(), agreement)),
+        Property::new("ac2", PropertyKind::Always, FnMonitor::serializable(Ledger::default(), no_reversal)),
+        Property::new("ac3", PropertyKind::Always, FnMonitor::serializable(Ledger::default(), all_voted_yes)),
+        Property::new(
+            "ac4",
+            PropertyKind::Always,
+            FnMonitor::serializable(FaultFreeCommit::default(), commits_without_faults),
+        ),
+        Property::new(
+            "money-conserved",
+            PropertyKind::Always,
+            FnMonitor::serializable(MoneyConservation::default(), money_conserved),
+        ),
+        Property::eventually_on_request("ac5", FnMonitor::boxed(termination, everyone_decides)),
+        Property::new("blocked", PropertyKind::Sometimes, FnMonitor::serializable((), blocked)),
+        Property::new(
+            "long-locks",
+            PropertyKind::Sometimes,
+            FnMonitor::serializable(LockHolders::new(), long_locks),
+        ),
     ];
     if is_nonblocking {
-        let free = Free { bound_us: termination_us(settings), ..Free::default() };
-        all.insert(5, Property::new("nonblocking", Mode::Always, Watch::boxed(free, nonblocking)));
+        let state = NonBlocking { bound_us: termination_bound_us(settings), ..NonBlocking::default() };
+        properties.insert(
+            5,
+            Property::new("nonblocking", PropertyKind::Always, FnMonitor::boxed(state, nonblocking)),
+        );
     }
-    all
+    properties
 }
 
-/// After how long a participant of three-phase commit that stays up has surely decided: each of the others may be the
-/// backup and die in its turn.
-fn termination_us(settings: &Settings) -> u64 {
+/// Returns the time within which a 3PC participant that stays up must decide, allowing each peer in turn to
+/// become the backup and crash.
+fn termination_bound_us(settings: &Settings) -> u64 {
     let [vote_us, inquiry_us] = ["vote_timeout_us", "inquiry_us"].map(|key| settings.number(key));
     let round_us = vote_us.saturating_add(inquiry_us.saturating_mul(3)).saturating_mul(2);
-    round_us.saturating_mul(settings.number("participants") + 1).saturating_add(patience_us(settings))
+    round_us.saturating_mul(settings.number("participants") + 1).saturating_add(decision_timeout_us(settings))
 }
 
-/// After how long a process that still has not decided is overdue: every timer may run out twice, and some
-/// messages and writes go with it.
-fn patience_us(settings: &Settings) -> u64 {
+/// Returns the time after which an undecided process is overdue, allowing two expiries of each timer plus
+/// message and disk latency.
+fn decision_timeout_us(settings: &Settings) -> u64 {
     let timers_us = ["vote_timeout_us", "retry_us", "inquiry_us"].map(|key| settings.number(key));
-    let ways_us = ["latency_us", "disk_us"].map(|key| settings.range(key).1);
-    2 * timers_us.iter().sum::<u64>() + 10 * ways_us.iter().sum::<u64>() + settings.number("prepare_work_us")
+    let latencies_us = ["latency_us", "disk_us"].map(|key| settings.range(key).1);
+    2 * timers_us.iter().sum::<u64>()
+        + 10 * latencies_us.iter().sum::<u64>()
+        + settings.number("prepare_work_us")
 }
 
 // ---------------------------------------------------------------------------------------------------------------
 // AC1 to AC3
 
-fn agreement(ledger: &mut Ledger, world: &World, step: &Step) -> Signal {
-    let judge = |case: &Case, event: Event| {
-        let Event::Decided(node, decision) = event else { return Signal::Silent };
-        let mut others = case.decided.iter().filter(|(other, _)| **other != node).peekable();
+fn agreement(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+    let check = |history: &TransactionHistory, event: Event| {
+        let Event::Decided(node, decision) = event else { return Observation::NotApplicable };
+        let mut others = history.decided.iter().filter(|(other, _)| **other != node).peekable();
         if others.peek().is_none() {
-            return Signal::Silent;
+            return Observation::NotApplicable;
         }
         match others.find(|(_, opposite)| **opposite != decision) {
-            None => Signal::Held,
-            Some((other, opposite)) => Signal::Struck(vec![
+            None => Observation::Held,
+            Some((other, opposite)) => Observation::Triggered(vec![
                 ("node", node.to_string()),
-                ("decision", spoken(decision)),
+                ("decision", decision_label(decision)),
                 ("other", other.to_string()),
-                ("opposite", spoken(*opposite)),
+                ("opposite", decision_label(*opposite)),
             ]),
         }
     };
-    judge_events(ledger, world, step, judge)
+    check_events(ledger, world, step, check)
 }
 
-fn no_reversal(ledger: &mut Ledger, world: &World, step: &Step) -> Signal {
-    let judge = |_: &Case, event: Event| match event {
-        Event::Decided(..) => Signal::Held,
+fn no_reversal(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+    let check = |_: &TransactionHistory, event: Event| match event {
+        Event::Decided(..) => Observation::Held,
         Event::Reversed(node, decision) => {
-            Signal::Struck(vec![("node", node.to_string()), ("decision", spoken(decision))])
+            Observation::Triggered(vec![("node", node.to_string()), ("decision", decision_label(decision))])
         }
-        Event::Began | Event::VotedYes(_) => Signal::Silent,
+        Event::Began | Event::VotedYes(_) => Observation::NotApplicable,
     };
-    judge_events(ledger, world, step, judge)
+    check_events(ledger, world, step, check)
 }
 
-fn all_voted_yes(ledger: &mut Ledger, world: &World, step: &Step) -> Signal {
-    let judge = |case: &Case, event: Event| {
-        let Event::Decided(node, Decision::Commit) = event else { return Signal::Silent };
-        match case.missing_yes() {
-            None => Signal::Held,
+fn all_voted_yes(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+    let check = |history: &TransactionHistory, event: Event| {
+        let Event::Decided(node, Decision::Commit) = event else { return Observation::NotApplicable };
+        match history.missing_yes() {
+            None => Observation::Held,
             Some(missing) => {
-                Signal::Struck(vec![("node", node.to_string()), ("missing", missing.to_string())])
+                Observation::Triggered(vec![("node", node.to_string()), ("missing", missing.to_string())])
             }
         }
     };
-    judge_events(ledger, world, step, judge)
+    check_events(ledger, world, step, check)
 }
 
-/// Takes a step into the ledger, and judges each of its events by the case that it belongs to.
-fn judge_events(
+/// Records a step in the ledger and checks each resulting event against its transaction's history.
+fn check_events(
     ledger: &mut Ledger,
     world: &World,
     step: &Step,
-    judge: impl Fn(&Case, Event) -> Signal,
-) -> Signal {
-    let mut worst = Signal::Silent;
+    check: impl Fn(&TransactionHistory, Event) -> Observation,
+) -> Observation {
+    let mut worst = Observation::NotApplicable;
     for (transaction, event) in ledger.observe(world, step) {
-        let Some(case) = ledger.case(transaction) else { continue };
-        worst = graver(worst, about(transaction, judge(case, event)));
+        let Some(history) = ledger.history(transaction) else { continue };
+        worst = most_severe(worst, with_transaction(transaction, check(history, event)));
     }
     worst
 }
 
-/// The graver of two signals; the first of two breaks.
-fn graver(one: Signal, other: Signal) -> Signal {
-    match (&one, &other) {
-        (Signal::Struck(_), _) | (_, Signal::Silent) => one,
-        _ => other,
+/// Returns the more severe signal, or the first if both are violations.
+fn most_severe(first: Observation, second: Observation) -> Observation {
+    match (&first, &second) {
+        (Observation::Triggered(_), _) | (_, Observation::NotApplicable) => first,
+        _ => second,
     }
 }
 
-/// Puts the transaction before the other facts.
-fn about(transaction: TransactionId, signal: Signal) -> Signal {
-    let Signal::Struck(facts) = signal else { return signal };
+/// Prepends the transaction ID to a violation's evidence.
+fn with_transaction(transaction: TransactionId, signal: Observation) -> Observation {
+    let Observation::Triggered(evidence) = signal else { return signal };
     let name: (&'static str, String) = ("transaction", transaction.to_string());
-    let finding: Finding = std::iter::once(name).chain(facts).collect();
-    Signal::Struck(finding)
+    let finding: Evidence = std::iter::once(name).chain(evidence).collect();
+    Observation::Triggered(finding)
 }
 
-fn spoken(decision: Decision) -> String {
-    decision_word(decision).to_uppercase()
+fn decision_label(decision: Decision) -> String {
+    decision_name(decision).to_uppercase()
 }
 
 // ---------------------------------------------------------------------------------------------------------------
 // AC4
 
-/// Which transactions no fault has touched.
+/// Monitor state for AC4, which applies only to transactions unaffected by faults.
 ///
-/// Timeouts are no faults: a vote timeout that is shorter than a round of messages breaks AC4 by itself.
+/// Timeouts are not faults, so a vote timeout shorter than a round trip violates AC4.
 #[derive(Clone, Debug, Default, Hash, Serialize)]
-struct Calm {
+struct FaultFreeCommit {
     ledger: Ledger,
-    touched: Set<TransactionId>,
+    #[serde(rename = "touched")]
+    exempt: VecSet<TransactionId>,
     last_fault_us: Option<u64>,
 }
 
-fn calm_commits(calm: &mut Calm, world: &World, step: &Step) -> Signal {
-    let events = calm.ledger.observe(world, step);
-    calm.watch_faults(world, step);
-    let mut worst = Signal::Silent;
+fn commits_without_faults(state: &mut FaultFreeCommit, world: &World, step: &Step) -> Observation {
+    let events = state.ledger.observe(world, step);
+    state.track_faults(world, step);
+    let mut worst = Observation::NotApplicable;
     for (transaction, event) in events {
         if event == Event::Began {
-            calm.begin(transaction, world, step.at_us);
-        } else if !calm.touched.contains(&transaction)
-            && let Some(case) = calm.ledger.case(transaction)
+            state.begin(transaction, world, step.at_us);
+        } else if !state.exempt.contains(&transaction)
+            && let Some(history) = state.ledger.history(transaction)
         {
-            worst = graver(worst, about(transaction, judge_calm(case, event)));
+            worst = most_severe(worst, with_transaction(transaction, check_fault_free(history, event)));
         }
     }
     worst
 }
 
-fn judge_calm(case: &Case, event: Event) -> Signal {
-    if !case.is_all_yes() {
-        return Signal::Silent;
+fn check_fault_free(history: &TransactionHistory, event: Event) -> Observation {
+    if !history.all_voted_yes() {
+        return Observation::NotApplicable;
     }
-    let abort = case.decided.iter().find(|(_, decision)| **decision == Decision::Abort);
+    let abort = history.decided.iter().find(|(_, decision)| **decision == Decision::Abort);
     match (abort, event) {
-        (Some((node, _)), _) => Signal::Struck(vec![("node", node.to_string())]),
-        (None, Event::Decided(..)) => Signal::Held,
-        _ => Signal::Silent,
+        (Some((node, _)), _) => Observation::Triggered(vec![("node", node.to_string())]),
+        (None, Event::Decided(..)) => Observation::Held,
+        _ => Observation::NotApplicable,
     }
 }
 
-impl Calm {
-    fn watch_faults(&mut self, world: &World, step: &Step) {
-        if step.action.as_ref().is_some_and(|action| !is_no_fault(action, world)) {
+impl FaultFreeCommit {
+    fn track_faults(&mut self, world: &World, step: &Step) {
+        if step.action.as_ref().is_some_and(|action| !is_benign(action, world)) {
             self.last_fault_us = Some(step.at_us);
-            self.touched.extend(self.ledger.cases().map(|(transaction, _)| transaction));
+            self.exempt.extend(self.ledger.histories().map(|(transaction, _)| transaction));
         }
-        if step.kind == Kind::Lost
+        if step.kind == StepKind::Lost
             && let Some(message) = step.body.as_ref().and_then(|body| body.get::<Message>())
         {
-            self.touched.insert(message.transaction());
+            self.exempt.insert(message.transaction());
         }
     }
 
     fn begin(&mut self, transaction: TransactionId, world: &World, at_us: u64) {
-        let is_aftermath = self
-            .last_fault_us
-            .is_some_and(|fault_us| at_us < fault_us + AFTERMATH_US || is_unfinished_since(world, fault_us));
-        // What the settings lose touches the transaction of each message alone, as above.
-        if is_aftermath || world.standing().iter().any(|fault| *fault != Standing::Lossy) {
-            self.touched.insert(transaction);
+        let in_grace_period = self.last_fault_us.is_some_and(|fault_us| {
+            at_us < fault_us + FAULT_GRACE_US || has_pending_work_from(world, fault_us)
+        });
+        // Configured background loss exempts only the transactions that actually lose a message.
+        if in_grace_period || world.active_faults().iter().any(|fault| *fault != ActiveFault::Lossy) {
+            self.exempt.insert(transaction);
         }
         let ledger = &self.ledger;
-        self.touched.retain(|&known| ledger.case(known).is_some());
+        self.exempt.retain(|&id| ledger.history(id).is_some());
     }
 }
 
-/// Whether a message or a write that began before this time is still under way, or a node still works off what came.
-fn is_unfinished_since(world: &World, fault_us: u64) -> bool {
-    world.flights().any(|flight| flight.sent_us <= fault_us)
+/// Returns whether a message or forced write from before `fault_us` is still pending, or any node is still
+/// busy.
+fn has_pending_work_from(world: &World, fault_us: u64) -> bool {
+    world.messages_in_flight().any(|flight| flight.sent_us <= fault_us)
         || world.nodes().any(|node| {
             node.busy_until_us() > world.now_us()
-                || node.pending_writes().any(|write| write.force && write.asked_us <= fault_us)
+                || node.pending_writes().any(|write| write.force && write.issued_us <= fault_us)
         })
 }
 
-/// Commands are no faults; nor, where nothing happens by itself, is what makes it happen.
-fn is_no_fault(action: &Action, world: &World) -> bool {
+/// Returns whether `action` is not a fault. Commands never are; nor are deliveries and write completions in
+/// manual mode.
+fn is_benign(action: &Action, world: &World) -> bool {
     match action {
-        Action::Do { .. }
+        Action::Command { .. }
         | Action::Pick { .. }
-        | Action::First { .. }
+        | Action::SetInboxOrder { .. }
         | Action::Load(_)
         | Action::Manual
         | Action::Automatic => true,
@@ -231,51 +254,54 @@ fn is_no_fault(action: &Action, world: &World) -> bool {
 // ---------------------------------------------------------------------------------------------------------------
 // Money
 
-/// What all balances on disk have changed by, node by node, and what of that belongs to transactions that only some
-/// of their participants have decided.
+/// Monitor state for conservation of money: each node's net durable balance change, and the share due to
+/// partially decided transactions.
 #[derive(Clone, Debug, Default, Hash, Serialize)]
-struct Money {
+struct MoneyConservation {
     ledger: Ledger,
-    changes: Map<NodeId, i128>,
-    in_between: Map<TransactionId, i128>,
+    changes: VecMap<NodeId, i128>,
+    #[serde(rename = "in_between")]
+    partial_changes: VecMap<TransactionId, i128>,
 }
 
-fn money_conserved(money: &mut Money, world: &World, step: &Step) -> Signal {
+fn money_conserved(money: &mut MoneyConservation, world: &World, step: &Step) -> Observation {
     let events = money.ledger.observe(world, step);
-    let is_about_disk =
-        !events.is_empty() || matches!(step.kind, Kind::Durable | Kind::Crash | Kind::Restart);
-    if is_about_disk && let Some(node) = step.node.and_then(|id| world.node(id)) {
+    let affects_disk =
+        !events.is_empty() || matches!(step.kind, StepKind::Durable | StepKind::Crash | StepKind::Restart);
+    if affects_disk && let Some(node) = step.node.and_then(|id| world.node(id)) {
         money.changes.insert(node.id, change_on_disk(node));
     }
     let mut settled = None;
     for (transaction, event) in events {
-        let Some(case) = money.ledger.case(transaction) else { continue };
-        match case.in_between() {
-            0 => money.in_between.remove(&transaction),
-            change => money.in_between.insert(transaction, change),
+        let Some(history) = money.ledger.history(transaction) else { continue };
+        match history.partial_change() {
+            0 => money.partial_changes.remove(&transaction),
+            change => money.partial_changes.insert(transaction, change),
         };
-        if matches!(event, Event::Decided(..)) && case.is_settled() {
+        if matches!(event, Event::Decided(..)) && history.is_settled() {
             settled = Some(transaction);
         }
     }
     for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
         if let Note::Ended { transaction } = note {
-            // All have acknowledged it: who has not decided by now never will.
-            money.in_between.remove(transaction);
+            // All have acknowledged, so any participant still undecided will stay so.
+            money.partial_changes.remove(transaction);
             settled = Some(*transaction);
         }
     }
-    let Some(transaction) = settled else { return Signal::Silent };
-    let in_between: i128 = money.in_between.values().sum();
-    match money.changes.values().sum::<i128>() - in_between {
-        0 => Signal::Held,
-        change => about(transaction, Signal::Struck(vec![("change", format!("{change:+}"))])),
+    let Some(transaction) = settled else { return Observation::NotApplicable };
+    let partial_change: i128 = money.partial_changes.values().sum();
+    match money.changes.values().sum::<i128>() - partial_change {
+        0 => Observation::Held,
+        change => {
+            with_transaction(transaction, Observation::Triggered(vec![("change", format!("{change:+}"))]))
+        }
     }
 }
 
-/// What a participant's balances on disk have changed by since the beginning.
+/// Returns the net change in a participant's durable balances since the run started.
 fn change_on_disk(node: &Node) -> i128 {
-    let initial = node.setup::<Setup>().map_or(0, |setup| setup.initial_balance);
+    let initial = node.params::<Params>().map_or(0, |params| params.initial_balance);
     match node.durable::<Stable>() {
         Some(Stable::Participant(disk)) => {
             disk.balances.values().map(|&balance| i128::from(balance) - i128::from(initial)).sum()
@@ -287,119 +313,119 @@ fn change_on_disk(node: &Node) -> i128 {
 // ---------------------------------------------------------------------------------------------------------------
 // AC5
 
-/// Who is overdue.
+/// Monitor state for AC5.
 #[derive(Clone, Debug, Default, Hash)]
-struct Everyone {
+struct Termination {
     ledger: Ledger,
-    patience_us: u64,
-    /// The transactions that someone has begun and not decided: who, and since when.
-    open: Map<TransactionId, (NodeId, u64)>,
+    timeout_us: u64,
+    /// For each unfinished transaction, an undecided node and the start time in microseconds.
+    open: VecMap<TransactionId, (NodeId, u64)>,
 }
 
-fn everyone_decides(everyone: &mut Everyone, world: &World, step: &Step) -> Signal {
-    let events = everyone.ledger.observe(world, step);
+fn everyone_decides(termination: &mut Termination, world: &World, step: &Step) -> Observation {
+    let events = termination.ledger.observe(world, step);
     for (transaction, _) in &events {
-        let case = everyone.ledger.case(*transaction);
-        match case.and_then(|case| Some((case.undecided()?, case.began_us))) {
-            Some(open) => everyone.open.insert(*transaction, open),
-            None => everyone.open.remove(transaction),
+        let history = termination.ledger.history(*transaction);
+        match history.and_then(|history| Some((history.undecided()?, history.began_us))) {
+            Some(open) => termination.open.insert(*transaction, open),
+            None => termination.open.remove(transaction),
         };
     }
     let has_decided = events.iter().any(|(_, event)| matches!(event, Event::Decided(..)));
-    let patience_us = everyone.patience_us;
-    if step.kind == Kind::Restart {
-        // A coordinator of Paxos Commit that is back is no longer needed for what it began.
-        let ledger = &everyone.ledger;
-        everyone.open.retain(|&open, _| ledger.case(open).is_some_and(|case| case.undecided().is_some()));
+    let timeout_us = termination.timeout_us;
+    if step.kind == StepKind::Restart {
+        // A restarted Paxos Commit coordinator need not decide the transactions it began.
+        let ledger = &termination.ledger;
+        termination
+            .open
+            .retain(|&open, _| ledger.history(open).is_some_and(|history| history.undecided().is_some()));
     }
-    match everyone.open.iter().find(|(_, (_, began_us))| began_us + patience_us < step.at_us) {
+    match termination.open.iter().find(|(_, (_, began_us))| began_us + timeout_us < step.at_us) {
         Some((&transaction, (node, _))) => {
-            about(transaction, Signal::Struck(vec![("node", node.to_string())]))
+            with_transaction(transaction, Observation::Triggered(vec![("node", node.to_string())]))
         }
-        _ if has_decided => Signal::Held,
-        _ => Signal::Silent,
+        _ if has_decided => Observation::Held,
+        _ => Observation::NotApplicable,
     }
 }
 
-// ---------------------------------------------------------------------------------------------------------------
-// Nobody is blocked
+// Non-blocking termination
 
-/// Who has voted YES, has not decided, and was up all the time: since when.
+/// Monitor state holding the vote time of each uncertain participant that has not crashed since.
 #[derive(Clone, Debug, Default, Hash)]
-struct Free {
+struct NonBlocking {
     ledger: Ledger,
     bound_us: u64,
-    waiting: Map<(TransactionId, NodeId), u64>,
+    waiting: VecMap<(TransactionId, NodeId), u64>,
 }
 
-fn nonblocking(free: &mut Free, world: &World, step: &Step) -> Signal {
+fn nonblocking(state: &mut NonBlocking, world: &World, step: &Step) -> Observation {
     let mut has_decided = false;
-    for (transaction, event) in free.ledger.observe(world, step) {
+    for (transaction, event) in state.ledger.observe(world, step) {
         match event {
             Event::VotedYes(node) => {
-                let case = free.ledger.case(transaction);
-                if case.is_some_and(|case| case.yes.get(&node) == Some(&step.at_us)) {
-                    free.waiting.insert((transaction, node), step.at_us);
+                let history = state.ledger.history(transaction);
+                if history.is_some_and(|history| history.yes_votes.get(&node) == Some(&step.at_us)) {
+                    state.waiting.insert((transaction, node), step.at_us);
                 }
             }
             Event::Decided(node, _) => {
-                has_decided |= free.waiting.remove(&(transaction, node)).is_some();
+                has_decided |= state.waiting.remove(&(transaction, node)).is_some();
             }
             Event::Began | Event::Reversed(..) => {}
         }
     }
-    if step.kind == Kind::Crash {
-        free.waiting.retain(|(_, node), _| Some(*node) != step.node);
+    if step.kind == StepKind::Crash {
+        state.waiting.retain(|(_, node), _| Some(*node) != step.node);
     }
-    let late = free.waiting.iter().find(|(_, since_us)| **since_us + free.bound_us < step.at_us);
+    let late = state.waiting.iter().find(|(_, since_us)| **since_us + state.bound_us < step.at_us);
     match late {
         Some((&(transaction, node), since_us)) => {
             let waited_ms = (step.at_us - since_us) / 1000;
-            let facts = vec![("node", node.to_string()), ("waited_ms", waited_ms.to_string())];
-            about(transaction, Signal::Struck(facts))
+            let evidence = vec![("node", node.to_string()), ("waited_ms", waited_ms.to_string())];
+            with_transaction(transaction, Observation::Triggered(evidence))
         }
-        None if has_decided => Signal::Held,
-        None => Signal::Silent,
+        None if has_decided => Observation::Held,
+        None => Observation::NotApplicable,
     }
 }
 
-// ---------------------------------------------------------------------------------------------------------------
-// What it costs
+// Drawbacks of two-phase commit
 
-/// The participant of a step, if it is one and up.
-fn participant_of<'a>(world: &'a World, step: &Step) -> Option<(NodeId, &'a Participant)> {
+/// Returns the step's node if it is a running participant.
+fn step_participant<'a>(world: &'a World, step: &Step) -> Option<(NodeId, &'a Participant)> {
     let node = world.node(step.node?)?;
     Some((node.id, node.machine::<Commit>()?.as_participant()?))
 }
 
-fn blocked((): &mut (), world: &World, step: &Step) -> Signal {
+fn blocked((): &mut (), world: &World, step: &Step) -> Observation {
     let notes = step.notes.iter().filter_map(|note| note.get::<Note>());
-    let Some((id, participant)) = participant_of(world, step) else { return Signal::Silent };
-    notes.fold(Signal::Silent, |worst, note| match *note {
+    let Some((id, participant)) = step_participant(world, step) else { return Observation::NotApplicable };
+    notes.fold(Observation::NotApplicable, |worst, note| match *note {
         Note::Blocked { transaction, .. } => {
             let locks = participant.locked_by(transaction).len();
             if locks == 0 {
-                return worst; // It was told while the note waited for the disk.
+                return worst; // The decision arrived while the note waited for a disk write.
             }
-            let (count, all) = blocked_locks(world);
-            let counts = [("locks", locks), ("count", count), ("all", all)];
-            let mut facts = vec![("node", id.to_string())];
-            facts.extend(counts.map(|(name, count)| (name, count.to_string())));
-            graver(worst, about(transaction, Signal::Struck(facts)))
+            let (count, total_locks) = blocked_totals(world);
+            let counts = [("locks", locks), ("count", count), ("all", total_locks)];
+            let mut evidence = vec![("node", id.to_string())];
+            evidence.extend(counts.map(|(name, count)| (name, count.to_string())));
+            most_severe(worst, with_transaction(transaction, Observation::Triggered(evidence)))
         }
-        Note::VotedYes { .. } => graver(worst, Signal::Held),
+        Note::VotedYes { .. } => most_severe(worst, Observation::Held),
         _ => worst,
     })
 }
 
-/// Who holds locks since its YES, and when that was.
-type Holders = Map<TransactionId, Map<NodeId, u64>>;
+/// The YES vote time of each participant that still holds locks, by transaction.
+type LockHolders = VecMap<TransactionId, VecMap<NodeId, u64>>;
 
-/// Locks are free when the participant frees them, not when its disk has the outcome. So they are looked at, not what
-/// is said of them.
-fn long_locks(holders: &mut Holders, world: &World, step: &Step) -> Signal {
-    let Some((id, participant)) = participant_of(world, step) else { return Signal::Silent };
-    let mut blocked = Set::new();
+/// Detects long-held locks. Reads the lock table rather than notes, because locks are released before the
+/// outcome is durable.
+fn long_locks(holders: &mut LockHolders, world: &World, step: &Step) -> Observation {
+    let Some((id, participant)) = step_participant(world, step) else { return Observation::NotApplicable };
+    let mut blocked = VecSet::new();
     for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
         match *note {
             Note::VotedYes { transaction } => {
@@ -409,7 +435,7 @@ fn long_locks(holders: &mut Holders, world: &World, step: &Step) -> Signal {
             _ => {}
         }
     }
-    let mut worst = Signal::Silent;
+    let mut worst = Observation::NotApplicable;
     for (&transaction, since) in &mut *holders {
         let Some(&since_us) = since.get(&id) else { continue };
         let is_free = participant.locked_by(transaction).is_empty();
@@ -417,17 +443,17 @@ fn long_locks(holders: &mut Holders, world: &World, step: &Step) -> Signal {
             since.remove(&id);
         }
         if is_free || blocked.contains(&transaction) {
-            worst = graver(worst, judge_locks(transaction, id, step.at_us.saturating_sub(since_us)));
+            worst = most_severe(worst, check_hold_time(transaction, id, step.at_us.saturating_sub(since_us)));
         }
     }
     holders.retain(|_, since| !since.is_empty());
     worst
 }
 
-fn judge_locks(transaction: TransactionId, node: NodeId, held_us: u64) -> Signal {
+fn check_hold_time(transaction: TransactionId, node: NodeId, held_us: u64) -> Observation {
     if held_us < LONG_LOCK_US {
-        return Signal::Held;
+        return Observation::Held;
     }
-    let facts = vec![("node", node.to_string()), ("held_ms", (held_us / 1000).to_string())];
-    about(transaction, Signal::Struck(facts))
+    let evidence = vec![("node", node.to_string()), ("held_ms", (held_us / 1000).to_string())];
+    with_transaction(transaction, Observation::Triggered(evidence))
 }

@@ -1,50 +1,53 @@
-//! Tests of this lab: each check can fail, right and naive variants under the nemesis, and traces that anyone can
-//! judge.
+//! Tests that every monitor can fail, that variants behave as claimed under the nemesis, and that traces can
+//! be checked independently.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::analysis::check::{Faults, Trial, TrialResult};
+use faultscope_framework::lab::schema::{SettingValue, Settings};
 use faultscope_protocol::commit::{
     Decision, Message, Note, ParticipantRecord, Reply, Rule, Stable, TransactionId,
 };
-use faultscope_sim::{Kind, Mode, Node, Verdict};
+use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
 use serde_json::Value;
 
 use super::LAB;
-use super::reading::{era_of, transaction_of};
-use crate::check::{Faults, Judgement, Trial};
-use crate::judged_seeds;
-use crate::schema::{SettingValue, Settings};
+use super::node_view::{epoch_to_transaction, transaction_to_epoch};
+use crate::oracle_seeds;
 
-/// One run of a variant with its defaults, under the faults of the seed.
-fn judge(variant: &str, seed: u64) -> Judgement {
-    let variant = LAB.variant(variant).expect("a variant");
+/// Checks one run with default settings and faults generated from `seed`.
+fn check_seed(variant: &str, seed: u64) -> TrialResult {
+    let variant = LAB.variant(variant).expect("the variant should exist");
     let settings = Settings::defaults(&variant.settings());
-    Trial { lab: &LAB, variant, settings, seed, faults: Faults::Random(seed), until_us: 12_000_000 }.judge()
+    Trial { lab: &LAB, variant, settings, seed, faults: Faults::Random(seed), until_us: 12_000_000 }
+        .evaluate()
 }
 
-/// The *always* properties that broke, the *eventually* ones that are not met, the *sometimes* ones that were seen,
-/// in a run that is played this far.
-fn found(text: &str, until_us: u64) -> Vec<&'static str> {
-    let mut session = crate::open(text).expect("a run");
+/// Runs to `until_us` and returns the IDs of violated *always*, unmet *eventually* and observed *sometimes*
+/// properties.
+fn flagged_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
+    let mut session = crate::open(spec).expect("the run spec should parse");
     session.play_ahead(until_us, u64::MAX);
     let properties = session.properties().iter();
-    let struck = properties.filter(|property| match property.mode {
-        Mode::Eventually => property.verdict == Verdict::Open,
-        Mode::Always | Mode::Sometimes => matches!(property.verdict, Verdict::Struck { .. }),
+    let flagged = properties.filter(|property| match property.kind {
+        PropertyKind::Eventually => property.status == MonitorStatus::Undecided,
+        PropertyKind::Always | PropertyKind::Sometimes => {
+            matches!(property.status, MonitorStatus::Triggered { .. })
+        }
     });
-    struck.map(|property| property.id).collect()
+    flagged.map(|property| property.id).collect()
 }
 
 #[test]
 fn two_phase_commit_holds_under_every_fault() {
     let mut seen = BTreeSet::new();
     for seed in 100..160 {
-        let judgement = judge("2pc", seed);
-        for judged in judgement.properties {
-            assert!(!judged.is_broken(), "seed {seed}: {judged:?}");
-            if judged.mode == Mode::Sometimes && judged.end.is_good() {
-                seen.insert(judged.id);
+        let report = check_seed("2pc", seed);
+        for result in report.properties {
+            assert!(!result.is_violated(), "seed {seed}: {result:?}");
+            if result.mode == PropertyKind::Sometimes && result.verdict.is_satisfied() {
+                seen.insert(result.id);
             }
         }
     }
@@ -52,23 +55,22 @@ fn two_phase_commit_holds_under_every_fault() {
 }
 
 #[test]
-fn the_other_right_variants_hold_under_what_they_assume() {
+fn other_correct_variants_hold_under_their_assumptions() {
     for name in ["2pc-cooperative", "3pc", "paxos-commit"] {
         for seed in 100..130 {
-            for judged in judge(name, seed).properties {
-                assert!(!judged.is_broken(), "{name}, seed {seed}: {judged:?}");
+            for result in check_seed(name, seed).properties {
+                assert!(!result.is_violated(), "{name}, seed {seed}: {result:?}");
             }
         }
     }
 }
 
-/// All have voted YES, n1 has just said PreCommit, and then: what is outside of the assumptions of three-phase commit
-/// breaks it, and nothing else.
+/// Injects faults just after n1 sends PreCommit. Only those outside the assumptions of 3PC cause violations.
 #[test]
-fn three_phase_commit_is_right_without_a_partition_and_wrong_with_one() {
+fn three_phase_commit_fails_only_outside_its_assumptions() {
     let run = "commit:3pc;r1;s3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;prepare_work_us=0;\
                @30000do.c1.transfer.10.n2.n3.n4.n5;";
-    // PreCommit leaves at 63 ms and is halfway at 68.
+    // PreCommit is sent at 63 ms and arrives at 73 ms.
     for (faults, breaks) in [
         ("@65000crash.n1", &[][..]),
         ("@80000crash.n1", &[]),
@@ -77,36 +79,36 @@ fn three_phase_commit_is_right_without_a_partition_and_wrong_with_one() {
         ("@65000cut.n1_n2.n3_n4_n5;@66000crash.n1", &["ac1", "money-conserved"]),
         ("@65000pause.n2", &["nonblocking"]),
     ] {
-        let found = found(&format!("{run}{faults}"), 12_000_000);
+        let found = flagged_properties(&format!("{run}{faults}"), 12_000_000);
         let always = ["ac1", "ac2", "ac3", "ac4", "money-conserved", "nonblocking"];
-        let broken: Vec<&str> = found.into_iter().filter(|id| always.contains(id)).collect();
-        println!("{faults}: {broken:?}");
-        let only_expected = broken.iter().all(|id| breaks.contains(id));
-        assert!(only_expected && broken.is_empty() == breaks.is_empty(), "{faults}: {broken:?}");
+        let violated: Vec<&str> = found.into_iter().filter(|id| always.contains(id)).collect();
+        println!("{faults}: {violated:?}");
+        let only_expected = violated.iter().all(|id| breaks.contains(id));
+        assert!(only_expected && violated.is_empty() == breaks.is_empty(), "{faults}: {violated:?}");
     }
 }
 
-/// A participant that is cut off alone, and whose messages are lost one way, waits beyond every bound.
+/// A participant that stays paused never decides, although it has not crashed.
 #[test]
 fn nonblocking_can_fail() {
-    let text = "commit:3pc;r1;s3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;prepare_work_us=0;\
+    let spec = "commit:3pc;r1;s3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;prepare_work_us=0;\
                 @30000do.c1.transfer.10.n2.n3.n4.n5;@65000pause.n2";
-    assert!(found(text, 12_000_000).contains(&"nonblocking"));
-    assert!(!found(&text.replace("pause.n2", "crash.n1"), 12_000_000).contains(&"nonblocking"));
+    assert!(flagged_properties(spec, 12_000_000).contains(&"nonblocking"));
+    assert!(!flagged_properties(&spec.replace("pause.n2", "crash.n1"), 12_000_000).contains(&"nonblocking"));
 }
 
-/// With every participant uncertain, cooperation does not help, and the locks that they hold are counted.
+/// Cooperative termination does not help when every participant is uncertain.
 #[test]
-fn locks_of_the_blocked_are_counted() {
+fn blocked_locks_are_counted() {
     let held = |variant: &str, until_us: u64| {
-        let text = format!(
+        let spec = format!(
             "commit:{variant};r1;s3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;prepare_work_us=0;\
              @30000do.c1.transfer.10.n2.n3.n4.n5;@62000crash.n1"
         );
-        let mut session = crate::open(&text).expect("a run");
+        let mut session = crate::open(&spec).expect("the run spec should parse");
         session.play_ahead(until_us, u64::MAX);
         session.seek_step(session.len());
-        super::reading::blocked_locks(session.world())
+        super::node_view::blocked_totals(session.world())
     };
     assert_eq!(held("2pc", 1_000_000), (4, 4));
     assert_eq!(held("2pc-cooperative", 1_000_000), (4, 4));
@@ -115,10 +117,10 @@ fn locks_of_the_blocked_are_counted() {
 }
 
 #[test]
-fn naive_variants_break_all_that_they_claim() {
+fn naive_variants_violate_their_listed_properties() {
     for name in ["impatient", "forgetful-coordinator", "silence-is-consent"] {
-        for claim in LAB.variant(name).expect("a variant").about().claims {
-            let breaks = |seed: &u64| judge(name, *seed).broken().any(|judged| judged.id == *claim);
+        for claim in LAB.variant(name).expect("the variant should exist").info().claims {
+            let breaks = |seed: &u64| check_seed(name, *seed).violations().any(|result| result.id == *claim);
             let seed = (0..100).find(breaks);
             println!("{name} breaks {claim} with seed {seed:?}");
             assert!(seed.is_some(), "{name}: {claim}");
@@ -127,92 +129,101 @@ fn naive_variants_break_all_that_they_claim() {
 }
 
 #[test]
-fn what_no_fault_breaks_a_bad_timeout_or_an_absent_coordinator_does() {
-    assert_eq!(found("commit:2pc;r1;s1", 5_000_000), Vec::<&str>::new());
-    let hasty = "commit:2pc;r1;s1;vote_timeout_us=20000";
-    assert!(found(hasty, 5_000_000).contains(&"ac4"), "a vote timeout shorter than a round");
-    let gone = "commit:2pc;r1;s1;@440000crash.n1";
-    assert_eq!(found(gone, 5_000_000), ["ac5", "blocked", "long-locks"]);
-    let back = format!("{gone};@5000000restart.n1");
-    assert_eq!(found(&back, 8_000_000), ["blocked", "long-locks"]);
+fn short_timeout_violates_ac4_and_dead_coordinator_ac5() {
+    assert_eq!(flagged_properties("commit:2pc;r1;s1", 5_000_000), Vec::<&str>::new());
+    let short_timeout = "commit:2pc;r1;s1;vote_timeout_us=20000";
+    assert!(
+        flagged_properties(short_timeout, 5_000_000).contains(&"ac4"),
+        "a vote timeout below the round trip should violate AC4"
+    );
+    let crashed = "commit:2pc;r1;s1;@440000crash.n1";
+    assert_eq!(flagged_properties(crashed, 5_000_000), ["ac5", "blocked", "long-locks"]);
+    let restarted = format!("{crashed};@5000000restart.n1");
+    assert_eq!(flagged_properties(&restarted, 8_000_000), ["blocked", "long-locks"]);
 }
 
-/// Whoever reads only the states in a trace judges AC1 and AC2 as the lab's own properties do: states flip between
-/// committed and aborted nowhere, or in the naive variant somewhere.
+/// Trace states alone suffice to check AC1 and AC2: only the naive variant shows a transaction as both
+/// committed and aborted.
 #[test]
-fn states_can_be_judged_by_others() {
-    let conflicts = |text: &str| -> BTreeSet<String> {
-        let mut session = crate::open(text).expect("a run");
+fn trace_states_suffice_to_check_agreement() {
+    let conflicts = |spec: &str| -> BTreeSet<String> {
+        let mut session = crate::open(spec).expect("the run spec should parse");
         session.play_ahead(6_000_000, u64::MAX);
-        let mut ends: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+        let mut decisions: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         let variant = session.variant();
         session.run().replay(1, session.len(), |moment, step| {
             let Some(node) = step.node.and_then(|id| moment.world.node(id)) else { return };
             let state = variant.state(node);
             let Some(Value::Object(transactions)) = state.get("transactions") else { return };
             for (transaction, state) in transactions {
-                if let Some(end @ ("committed" | "aborted")) = state.as_str() {
-                    ends.entry(transaction.clone()).or_default().insert(end.to_owned());
+                if let Some(decision @ ("committed" | "aborted")) = state.as_str() {
+                    decisions.entry(transaction.clone()).or_default().insert(decision.to_owned());
                 }
             }
         });
-        assert!(ends.len() > 10, "{text}");
-        ends.into_iter().filter(|(_, ends)| ends.len() > 1).map(|(transaction, _)| transaction).collect()
+        assert!(decisions.len() > 10, "{spec}");
+        decisions
+            .into_iter()
+            .filter(|(_, decisions)| decisions.len() > 1)
+            .map(|(transaction, _)| transaction)
+            .collect()
     };
     for seed in 0..20 {
-        let text = judge("2pc", seed).run.to_string();
-        assert_eq!(conflicts(&text), BTreeSet::new(), "{text}");
+        let spec = check_seed("2pc", seed).run.to_string();
+        assert_eq!(conflicts(&spec), BTreeSet::new(), "{spec}");
     }
-    let text = judge("impatient", 0).run.to_string();
-    assert_ne!(conflicts(&text), BTreeSet::new());
+    let spec = check_seed("impatient", 0).run.to_string();
+    assert_ne!(conflicts(&spec), BTreeSet::new());
 }
 
-/// Who decided what of each transaction, read off the disks and off what was told to others, by a judge that shares
-/// nothing with the monitors.
+/// An oracle that derives decisions from disks, notes and messages, sharing no code with the monitors.
 #[derive(Default)]
-struct Disks {
-    ends: BTreeMap<TransactionId, BTreeMap<NodeId, BTreeSet<Decision>>>,
+struct DiskOracle {
+    decisions: BTreeMap<TransactionId, BTreeMap<NodeId, BTreeSet<Decision>>>,
     prepared: BTreeSet<(TransactionId, NodeId)>,
-    asked: BTreeMap<TransactionId, BTreeSet<NodeId>>,
-    /// COMMIT was decided while someone had not voted YES.
-    was_hasty: bool,
-    /// What all balances together have changed by.
+    participants: BTreeMap<TransactionId, BTreeSet<NodeId>>,
+    /// Whether COMMIT was decided before every participant had voted YES.
+    committed_without_votes: bool,
+    /// Net change across all balances.
     change: i64,
 }
 
-impl Disks {
-    fn read(text: &str, until_us: u64) -> Self {
-        let mut session = crate::open(text).expect("a run");
+impl DiskOracle {
+    fn from_run(spec: &str, until_us: u64) -> Self {
+        let mut session = crate::open(spec).expect("the run spec should parse");
         session.play_ahead(until_us, u64::MAX);
-        let mut disks = Self::default();
+        let mut oracle = Self::default();
         session.run().replay(1, session.len(), |moment, step| {
             let Some(node) = step.node.and_then(|id| moment.world.node(id)) else { return };
-            disks.look(node);
+            oracle.scan_disk(node);
             for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
                 if let Note::Decided { transaction, decision, .. } = note {
-                    disks.decided(*transaction, node.id, *decision);
+                    oracle.record_decision(*transaction, node.id, *decision);
                 }
             }
-            step.sent.iter().for_each(|sent| disks.hear(node.id, sent.to, sent.body.get()));
-            let reply = step.body.as_ref().filter(|_| step.kind == Kind::Reply).and_then(|body| body.get());
+            step.sent.iter().for_each(|sent| oracle.on_message(node.id, sent.to, sent.body.get()));
+            let reply =
+                step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get());
             match reply {
                 Some(Reply::Committed { transaction }) => {
-                    disks.decided(*transaction, node.id, Decision::Commit);
+                    oracle.record_decision(*transaction, node.id, Decision::Commit);
                 }
-                Some(Reply::Aborted { transaction }) => disks.decided(*transaction, node.id, Decision::Abort),
+                Some(Reply::Aborted { transaction }) => {
+                    oracle.record_decision(*transaction, node.id, Decision::Abort)
+                }
                 _ => {}
             }
         });
         session.seek_step(session.len());
         for node in session.world().servers() {
             if let Some(Stable::Participant(disk)) = node.durable() {
-                disks.change += disk.balances.values().map(|balance| balance - 100).sum::<i64>();
+                oracle.change += disk.balances.values().map(|balance| balance - 100).sum::<i64>();
             }
         }
-        disks
+        oracle
     }
 
-    fn look(&mut self, node: &Node) {
+    fn scan_disk(&mut self, node: &Node) {
         let Some(stable) = node.durable::<Stable>() else { return };
         if let Stable::Participant(disk) = stable {
             for (_, record) in disk.log.iter() {
@@ -222,77 +233,82 @@ impl Disks {
             }
         }
         for (transaction, decision) in stable.decisions() {
-            self.decided(transaction, node.id, decision);
+            self.record_decision(transaction, node.id, decision);
         }
     }
 
-    fn hear(&mut self, from: NodeId, to: NodeId, message: Option<&Message>) {
+    fn on_message(&mut self, from: NodeId, to: NodeId, message: Option<&Message>) {
         match message {
             Some(Message::Prepare { transaction, .. } | Message::CanCommit { transaction, .. }) => {
-                _ = self.asked.entry(*transaction).or_default().insert(to);
+                _ = self.participants.entry(*transaction).or_default().insert(to);
             }
             Some(Message::Commit { transaction } | Message::DoCommit { transaction }) => {
-                self.decided(*transaction, from, Decision::Commit);
+                self.record_decision(*transaction, from, Decision::Commit);
             }
-            // Presumed ABORT leaves no record. It counts where it is told to one that did not know.
+            // A presumed abort leaves no record, so count it when it is sent to an undecided node.
             Some(Message::Abort { transaction })
-                if self.ends.get(transaction).is_none_or(|ends| !ends.contains_key(&to)) =>
+                if self.decisions.get(transaction).is_none_or(|decisions| !decisions.contains_key(&to)) =>
             {
-                self.decided(*transaction, from, Decision::Abort);
+                self.record_decision(*transaction, from, Decision::Abort);
             }
             _ => {}
         }
     }
 
-    fn decided(&mut self, transaction: TransactionId, node: NodeId, decision: Decision) {
-        let is_new = self.ends.entry(transaction).or_default().entry(node).or_default().insert(decision);
-        let mut asked = self.asked.get(&transaction).into_iter().flatten();
-        let lacks_vote = asked.any(|&node| !self.prepared.contains(&(transaction, node)));
-        self.was_hasty |= is_new && decision == Decision::Commit && lacks_vote;
+    fn record_decision(&mut self, transaction: TransactionId, node: NodeId, decision: Decision) {
+        let is_new = self.decisions.entry(transaction).or_default().entry(node).or_default().insert(decision);
+        let mut participants = self.participants.get(&transaction).into_iter().flatten();
+        let lacks_vote = participants.any(|&node| !self.prepared.contains(&(transaction, node)));
+        self.committed_without_votes |= is_new && decision == Decision::Commit && lacks_vote;
     }
 
-    /// Which of AC1, AC2 and AC3 are broken.
-    fn broken(&self) -> BTreeSet<&'static str> {
-        let mut broken = BTreeSet::new();
-        for ends in self.ends.values() {
-            if ends.values().flatten().collect::<BTreeSet<_>>().len() > 1 {
-                broken.insert("ac1");
+    /// Returns the violated properties among AC1, AC2 and AC3.
+    fn violations(&self) -> BTreeSet<&'static str> {
+        let mut violated = BTreeSet::new();
+        for decisions in self.decisions.values() {
+            if decisions.values().flatten().collect::<BTreeSet<_>>().len() > 1 {
+                violated.insert("ac1");
             }
-            if ends.values().any(|own| own.len() > 1) {
-                broken.insert("ac2");
+            if decisions.values().any(|own| own.len() > 1) {
+                violated.insert("ac2");
             }
         }
-        if self.was_hasty {
-            broken.insert("ac3");
+        if self.committed_without_votes {
+            violated.insert("ac3");
         }
-        broken
+        violated
     }
 }
 
 #[test]
-fn verdicts_are_those_of_the_disks() {
+fn monitors_agree_with_disk_oracle() {
     let mut seen = BTreeSet::new();
     for variant in LAB.variants {
         let mut settings = Settings::defaults(&variant.settings());
-        // All is quiet at the end.
+        // Limit the workload so that the run ends quiescent.
         settings.set("transfers", SettingValue::Number(60));
-        for seed in judged_seeds(8) {
+        for seed in oracle_seeds(8) {
             let (settings, faults) = (settings.clone(), Faults::Random(seed));
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 14_000_000 };
-            let judgement = trial.judge();
-            let text = judgement.run.to_string();
-            let all: BTreeSet<&str> = judgement
+            let report = trial.evaluate();
+            let spec = report.run.to_string();
+            let violations: BTreeSet<&str> = report
                 .properties
                 .iter()
-                .filter(|judged| judged.is_broken())
-                .map(|judged| judged.id)
+                .filter(|result| result.is_violated())
+                .map(|result| result.id)
                 .collect();
-            let of_monitors = all.iter().copied().filter(|id| ["ac1", "ac2", "ac3"].contains(id)).collect();
-            let disks = Disks::read(&text, 14_000_000);
-            assert_eq!(disks.broken(), of_monitors, "{text}");
-            assert!(disks.change == 0 || all.contains("money-conserved"), "{}: {text}", disks.change);
-            seen.extend(of_monitors);
-            if disks.change != 0 {
+            let from_monitors =
+                violations.iter().copied().filter(|id| ["ac1", "ac2", "ac3"].contains(id)).collect();
+            let oracle = DiskOracle::from_run(&spec, 14_000_000);
+            assert_eq!(oracle.violations(), from_monitors, "{spec}");
+            assert!(
+                oracle.change == 0 || violations.contains("money-conserved"),
+                "{}: {spec}",
+                oracle.change
+            );
+            seen.extend(from_monitors);
+            if oracle.change != 0 {
                 seen.insert("money-conserved");
             }
         }
@@ -300,45 +316,45 @@ fn verdicts_are_those_of_the_disks() {
     assert_eq!(seen, BTreeSet::from(["ac1", "ac2", "ac3", "money-conserved"]));
 }
 
-/// Who aborted alone acknowledges the COMMIT that comes too late. That is no change of mind.
+/// A participant that aborted unilaterally acknowledges a late COMMIT without violating AC2.
 #[test]
-fn an_acknowledgement_is_no_decision() {
+fn acknowledgement_is_not_a_decision() {
     for seed in 1000..1030 {
-        let judgement = judge("impatient", seed);
-        let reversed = judgement.properties.iter().find(|judged| judged.id == "ac2");
-        assert!(reversed.is_some_and(|judged| !judged.is_broken()), "{}", judgement.run);
+        let report = check_seed("impatient", seed);
+        let reversed = report.properties.iter().find(|result| result.id == "ac2");
+        assert!(reversed.is_some_and(|result| !result.is_violated()), "{}", report.run);
     }
 }
 
 #[test]
-fn every_rule_of_the_machine_is_explained() {
+fn every_rule_is_documented() {
     let explained: Vec<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
     assert_eq!(explained, Rule::ALL);
 }
 
 #[test]
-fn an_era_names_its_transaction() {
+fn transaction_epoch_round_trips() {
     for (client, serial) in [(1, 1), (1, 4_000_000_000), (2, 1), (3, 17)] {
         let client = NodeId::client(client);
         let transaction = TransactionId { client, serial };
-        assert_eq!(transaction_of(era_of(transaction)), Some(transaction));
+        assert_eq!(epoch_to_transaction(transaction_to_epoch(transaction)), Some(transaction));
     }
-    assert_eq!(transaction_of(u64::MAX), None);
+    assert_eq!(epoch_to_transaction(u64::MAX), None);
 }
 
-/// scalar-labs/btm, issue 59: the coordinator crashes when one participant has the commit and another has not. Restarted,
-/// it ends what it began.
+/// Reproduces scalar-labs/btm issue 59: the coordinator crashes after COMMIT has reached only some
+/// participants.
 #[test]
-fn a_crash_between_two_commits_is_made_good() {
+fn restarted_coordinator_completes_partial_commit() {
     let run = "commit:2pc;r1;s1;participants=3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;\
                @10000do.c1.transfer.5.n2.n3.n4;@50000hold.n1-n4.2;@65000crash.n1";
-    for (text, state) in [(format!("{run};@900000restart.n1"), "committed"), (run.to_owned(), "blocked")] {
-        let mut session = crate::open(&text).expect("a run");
+    for (spec, state) in [(format!("{run};@900000restart.n1"), "committed"), (run.to_owned(), "blocked")] {
+        let mut session = crate::open(&spec).expect("the run spec should parse");
         session.play_ahead(5_000_000, 100_000);
-        assert!(session.properties().iter().all(|one| !one.is_broken()), "{text}");
+        assert!(session.properties().iter().all(|property| !property.is_violated()), "{spec}");
         session.seek_step(session.len());
-        let fields = session.inspect(NodeId::server(4)).expect("a participant").fields;
-        let told = fields.into_iter().find(|field| field.key == "state").map(|field| field.value);
-        assert_eq!(told, Some(state.into()), "{text}");
+        let fields = session.inspect(NodeId::server(4)).expect("n4 should exist").fields;
+        let actual = fields.into_iter().find(|field| field.key == "state").map(|field| field.value);
+        assert_eq!(actual, Some(state.into()), "{spec}");
     }
 }

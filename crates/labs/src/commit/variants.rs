@@ -1,133 +1,132 @@
-//! The variants: one machine, other protocols, or a rule left out; and the load that keeps a run lively.
+//! The lab's variants, with their settings, commands and workload.
 
 use std::sync::Arc;
 
-use faultscope_protocol::commit::{
-    ACCEPTOR, COORDINATOR, Command, Commit, PARTICIPANT, Part, Rule, Setup, Variant as Protocol,
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting,
+    engine_settings, preset,
 };
-use faultscope_protocol::{Door, NodeId};
-use faultscope_sim::{BadCommand, FaultKind, MakeCommand, Node, Property, TypedFactory, World};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_protocol::commit::{
+    ACCEPTOR, COORDINATOR, Command, Commit, PARTICIPANT, Params, Rule, TransferPart, Variant as Protocol,
+};
+use faultscope_sim::{FaultKind, MakeCommand, Node, ParseCommandError, Property, TypedFactory, World};
 use serde_json::{Map, Value};
 
-use super::words::{self, argument, command, setting, variant};
-use super::{looks, properties, reading, state};
-use crate::answered::Cause;
-use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
-use crate::look::{Arrangement, Look, Stage};
-use crate::schema::{
-    ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
-};
-use crate::words::Lang;
+use super::strings::{self, argument, command, setting, variant};
+use super::{appearance, node_view, properties, state};
 
 /// The balance of every account when a run begins.
 const INITIAL_BALANCE: i64 = 100;
-/// After how long an unforced write reaches the disk by itself, in microseconds.
-const LAZY_US: u64 = 60_000;
-/// The most that one account gives in a transfer of the load.
+/// Delay before an unforced write becomes durable.
+const LAZY_WRITE_US: u64 = 60_000;
+/// Maximum debit in an ordinary generated transfer.
 const AMOUNT_MAX: u32 = 20;
-/// One in so many transfers of the load asks for more than an account holds.
+/// Inverse probability that a generated transfer overdraws its account.
 const OVERDRAWN_ONE_IN: u32 = 12;
-/// More than any account holds.
-const OVERDRAWN: i64 = 1_000_000;
-/// The most participants of a run.
+/// An amount larger than any balance.
+const OVERDRAFT_AMOUNT: i64 = 1_000_000;
 const PARTICIPANTS_MAX: u64 = 8;
-/// The longest duration that most settings take, in microseconds.
+/// Upper limit of most duration settings.
 const MINUTE_US: u64 = 60_000_000;
 
-/// A variant of the lab.
 struct CommitVariant {
-    about: &'static About,
+    info: &'static VariantInfo,
     protocol: Protocol,
-    /// Its settings, where they differ from the others'.
+    /// Overrides of the default settings.
     preset: &'static str,
 }
 
-/// Any fault, and all nodes down at once: what 2PC cannot stand is only to be unavailable.
-const ASSUMES: Assumptions = Assumptions {
+/// Allows every crash-recovery fault, even all nodes down at once: 2PC loses only availability.
+const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
-    most_down_percent: 100,
-    words: &[words::ALL_COME_BACK],
+    max_down_percent: 100,
+    other: &[strings::ALL_COME_BACK],
 };
 
-/// The world that three-phase commit is made for.
-const ASSUMES_SYNCHRONY: Assumptions = Assumptions {
+/// The synchronous, partition-free model that three-phase commit requires.
+const SYNCHRONOUS_ASSUMPTIONS: Assumptions = Assumptions {
     faults: &[FaultKind::Crash, FaultKind::CrashClient, FaultKind::Duplication],
-    most_down_percent: 100,
-    words: &[words::NEVER_CUT, words::SYNCHRONY, words::ALL_COME_BACK],
+    max_down_percent: 100,
+    other: &[strings::NEVER_CUT, strings::SYNCHRONY, strings::ALL_COME_BACK],
 };
 
-const ASSUMES_OF_SETTINGS: &[SettingRule] = &[SettingRule {
-    words: words::LONG_VOTE_TIMEOUT,
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[SettingConstraint {
+    description: strings::LONG_VOTE_TIMEOUT,
     holds: |settings| {
         settings.number("vote_timeout_us")
-            > settings.round_us().saturating_add(settings.number("prepare_work_us"))
+            > settings.round_trip_us().saturating_add(settings.number("prepare_work_us"))
     },
 }];
 
 const CLAIMS: &[&str] = &["ac1", "ac2", "ac3", "ac4", "ac5", "money-conserved"];
 
-/// With a backup, a crash leaves nobody waiting.
-const NONBLOCKING: &[&str] = &["ac1", "ac2", "ac3", "ac4", "ac5", "money-conserved", "nonblocking"];
+/// The claims of 3PC, whose backup coordinator also prevents blocking.
+const NONBLOCKING_CLAIMS: &[&str] = &["ac1", "ac2", "ac3", "ac4", "ac5", "money-conserved", "nonblocking"];
 
-/// n1 crashes between its decision and the participants' answers.
-const FORGOTTEN: &str =
+/// n1 crashes after deciding but before the participants acknowledge.
+const FORGETFUL_COUNTEREXAMPLE: &str =
     "commit:forgetful-coordinator;r1;s82;@440000loss.71440;@1200000crash.n1;@1200001restart.n1";
 
-/// The variants; the first is opened first.
+/// All variants, the default first.
 pub(super) static ALL: &[&dyn Variant] = &[
     &CommitVariant {
         protocol: Protocol::TwoPhase,
         preset: "",
-        about: &variant::TWO_PHASE.right(ASSUMES, CLAIMS),
+        info: &variant::TWO_PHASE.correct(ASSUMPTIONS, CLAIMS),
     },
     &CommitVariant {
         protocol: Protocol::Cooperative,
         preset: "",
-        about: &variant::COOPERATIVE.right(ASSUMES, CLAIMS),
+        info: &variant::COOPERATIVE.correct(ASSUMPTIONS, CLAIMS),
     },
     &CommitVariant {
         protocol: Protocol::ThreePhase,
         preset: "",
-        about: &variant::THREE_PHASE.right(ASSUMES_SYNCHRONY, NONBLOCKING),
+        info: &variant::THREE_PHASE.correct(SYNCHRONOUS_ASSUMPTIONS, NONBLOCKING_CLAIMS),
     },
     &CommitVariant {
         protocol: Protocol::PaxosCommit,
         preset: "",
-        about: &variant::PAXOS_COMMIT.right(ASSUMES, CLAIMS),
+        info: &variant::PAXOS_COMMIT.correct(ASSUMPTIONS, CLAIMS),
     },
     &CommitVariant {
         protocol: Protocol::TwoPhase,
         preset: "without=uncertain-asks",
-        about: &variant::IMPATIENT.naive(
+        info: &variant::IMPATIENT.naive(
             "commit:impatient;r1;s14;@460000latency.n1-n4.455670",
-            ASSUMES,
+            ASSUMPTIONS,
             &["ac1", "money-conserved"],
         ),
     },
     &CommitVariant {
         protocol: Protocol::TwoPhase,
         preset: "without=force-commit",
-        about: &variant::FORGETFUL_COORDINATOR.naive(FORGOTTEN, ASSUMES, &["ac1", "ac2"]),
+        info: &variant::FORGETFUL_COORDINATOR.naive(FORGETFUL_COUNTEREXAMPLE, ASSUMPTIONS, &["ac1", "ac2"]),
     },
     &CommitVariant {
         protocol: Protocol::TwoPhase,
         preset: "without=commit-on-all-yes",
-        about: &variant::SILENCE_IS_CONSENT.naive(
+        info: &variant::SILENCE_IS_CONSENT.naive(
             "commit:silence-is-consent;r1;s7;@400000crash.n2",
-            ASSUMES,
+            ASSUMPTIONS,
             &["ac3", "money-conserved"],
         ),
     },
 ];
 
 impl Variant for CommitVariant {
-    fn about(&self) -> &'static About {
-        self.about
+    fn info(&self) -> &'static VariantInfo {
+        self.info
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = own_settings(self.protocol);
-        settings.push(without(Rule::DEMANDS));
+        let mut settings = protocol_settings(self.protocol);
+        settings.push(disabled_rules_setting(Rule::SWITCHABLE));
         settings.extend(engine_settings((8_000, 20_000), (3_000, 6_000)));
         preset(settings, self.preset)
     }
@@ -136,21 +135,24 @@ impl Variant for CommitVariant {
         COMMANDS
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
         let participants = settings.number("participants");
-        let setup = self.setup(settings);
-        let roles = [(1, COORDINATOR), (participants as u16, PARTICIPANT), (2 * setup.faults, ACCEPTOR)];
-        let make = maker(participants);
-        let machine = TypedFactory::<Commit> {
-            setup: Arc::new(setup),
-            load: Some(settings.load(5_000..25_000, settings.number("transfers"), make)),
-            command: read_command,
+        let params = self.params(settings);
+        let roles = [(1, COORDINATOR), (participants as u16, PARTICIPANT), (2 * params.faults, ACCEPTOR)];
+        let generator = transfer_generator(participants);
+        let factory = TypedFactory::<Commit> {
+            params: Arc::new(params),
+            workload: Some(settings.workload(5_000..25_000, settings.number("transfers"), generator)),
+            parse_command: parse_command,
         };
-        Blueprint { lazy_us: LAZY_US, ..Blueprint::of(&roles, settings.number("clients") as u16, machine) }
+        ClusterSpec {
+            writeback_delay_us: LAZY_WRITE_US,
+            ..ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
+        }
     }
 
-    /// The participants, but where the first of them is the backup. A command that names some of them is renamed with
-    /// the state.
+    /// Treats participants as interchangeable, except in 3PC, where the lowest ID becomes the backup. Node
+    /// IDs in commands are permuted along with the state.
     fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
         if self.protocol == Protocol::ThreePhase {
             return Vec::new();
@@ -159,22 +161,22 @@ impl Variant for CommitVariant {
         vec![(2..=participants + 1).map(NodeId::server).collect()]
     }
 
-    /// Ten rounds of the slowest timer; and until a client that nobody can tell the outcome any more says that it does
-    /// not know it.
-    fn settles_us(&self, settings: &Settings) -> u64 {
+    /// Allows ten periods of the slowest timer, and at least enough time for a client to exhaust its retries.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
         let timers = ["vote_timeout_us", "retry_us", "inquiry_us"].map(|key| settings.number(key));
         let slowest_us = timers.into_iter().max().unwrap_or_default();
-        let Setup { begin_retry_us, begin_attempts, .. } = self.setup(settings);
+        let Params { begin_retry_us, begin_attempts, .. } = self.params(settings);
         slowest_us.saturating_mul(10).max(begin_retry_us.saturating_mul(u64::from(begin_attempts) + 1))
     }
 
-    fn assumes_of_settings(&self) -> &'static [SettingRule] {
-        ASSUMES_OF_SETTINGS
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+        SETTING_CONSTRAINTS
     }
 
-    fn unanswered(&self, world: &World, _: &Settings) -> Option<Cause> {
-        let (blocked, locks) = reading::blocked_locks(world);
-        (blocked > 0).then(|| Cause::new(words::UNDECIDED, &[("blocked", &blocked), ("locks", &locks)]))
+    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+        let (blocked, locks) = node_view::blocked_totals(world);
+        (blocked > 0)
+            .then(|| StallReason::new(strings::UNDECIDED, &[("blocked", &blocked), ("locks", &locks)]))
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -185,18 +187,18 @@ impl Variant for CommitVariant {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn arrangement(&self, _: &World) -> Arrangement {
-        Arrangement::Star(NodeId::server(1))
+    fn layout(&self, _: &World) -> NodeLayout {
+        NodeLayout::Star(NodeId::server(1))
     }
 
-    fn look(&self, world: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(world, node, lang)
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(world, node, lang)
     }
 
-    fn draw_beside(&self, world: &World, stage: &mut Stage<'_>) {
-        looks::draw_blocked(world, stage);
+    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+        appearance::draw_blocked(world, diagram);
     }
 
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
@@ -204,20 +206,20 @@ impl Variant for CommitVariant {
         world.nodes().map(|node| (hub, node.id)).filter(|&(_, id)| id != hub).collect()
     }
 
-    fn era(&self, world: &World) -> u64 {
-        reading::newest(world).map_or(0, reading::era_of)
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        node_view::newest_transaction(world).map_or(0, node_view::transaction_to_epoch)
     }
 
-    fn era_words(&self, era: u64) -> String {
-        reading::transaction_of(era).map(|transaction| transaction.to_string()).unwrap_or_default()
+    fn epoch_label(&self, epoch: u64) -> String {
+        node_view::epoch_to_transaction(epoch).map(|transaction| transaction.to_string()).unwrap_or_default()
     }
 }
 
 impl CommitVariant {
-    fn setup(&self, settings: &Settings) -> Setup {
-        Setup {
+    fn params(&self, settings: &Settings) -> Params {
+        Params {
             variant: self.protocol,
-            without: settings.without(),
+            without: settings.disabled_rule_mask(),
             vote_timeout_us: settings.number("vote_timeout_us"),
             retry_us: settings.number("retry_us"),
             inquiry_us: settings.number("inquiry_us"),
@@ -225,12 +227,12 @@ impl CommitVariant {
             accounts: settings.number("accounts") as u32,
             initial_balance: INITIAL_BALANCE,
             faults: if self.protocol == Protocol::PaxosCommit { settings.number("faults") as u16 } else { 0 },
-            ..Setup::default()
+            ..Params::default()
         }
     }
 }
 
-fn own_settings(protocol: Protocol) -> Vec<Setting> {
+fn protocol_settings(protocol: Protocol) -> Vec<Setting> {
     let takes_longer = matches!(protocol, Protocol::ThreePhase | Protocol::PaxosCommit);
     let mut settings = vec![setting::PARTICIPANTS.number(2..=PARTICIPANTS_MAX, 4)];
     if protocol == Protocol::PaxosCommit {
@@ -253,71 +255,80 @@ fn own_settings(protocol: Protocol) -> Vec<Setting> {
 // Commands
 
 static COMMANDS: &[CommandSchema] = &[
-    command::TRANSFER.taken_by(
-        Taker::Client,
+    command::TRANSFER.targeting(
+        CommandTarget::Client,
         &[
-            argument::AMOUNT.of(ArgumentKind::Number { min: 1, max: AMOUNT_LIMIT, default: 10 }),
-            argument::FROM.of(ArgumentKind::Role(PARTICIPANT)),
-            argument::TO.of(ArgumentKind::Role(PARTICIPANT)),
+            argument::AMOUNT.argument(ArgumentKind::Number { min: 1, max: AMOUNT_LIMIT, default: 10 }),
+            argument::FROM.argument(ArgumentKind::Role(PARTICIPANT)),
+            argument::TO.argument(ArgumentKind::Role(PARTICIPANT)),
         ],
     ),
-    command::REFUSE.taken_by(Taker::Role(PARTICIPANT), &[]),
+    command::REFUSE.targeting(CommandTarget::Role(PARTICIPANT), &[]),
 ];
 
 const AMOUNT_LIMIT: u64 = 1_000_000_000;
 
-/// `transfer.10.n2.n3.n4`: n2 gives 10 to each of the others, account 1 everywhere; `refuse`.
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let given = Given::read_repeated(COMMANDS, words, PARTICIPANTS_MAX as usize - 1)?;
-    Ok(match given.name {
+/// Parses `refuse` or a transfer. In `transfer.10.n2.n3.n4`, n2 pays 10 each to n3 and n4, using account 1
+/// throughout.
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    let parsed = ParsedCommand::parse_variadic(COMMANDS, tokens, PARTICIPANTS_MAX as usize - 1)?;
+    Ok(match parsed.name {
         "refuse" => Command::RefuseNext,
         _ => Command::Transfer {
-            parts: parts(given.node(1), &given.nodes_from(2), given.number(0) as i64, |_| 1),
+            parts: transfer_parts(parsed.node(1), &parsed.nodes_from(2), parsed.number(0) as i64, |_| 1),
         },
     })
 }
 
-/// `giver` pays `amount` to each of `takers`.
-fn parts(giver: NodeId, takers: &[NodeId], amount: i64, mut account: impl FnMut(NodeId) -> u32) -> Vec<Part> {
-    let count = i64::try_from(takers.len()).unwrap_or(i64::MAX);
-    let debit = Part {
-        participant: giver,
-        account: account(giver),
+/// Builds a transfer in which `payer` pays `amount` to each of `payees`.
+fn transfer_parts(
+    payer: NodeId,
+    payees: &[NodeId],
+    amount: i64,
+    mut account: impl FnMut(NodeId) -> u32,
+) -> Vec<TransferPart> {
+    let count = i64::try_from(payees.len()).unwrap_or(i64::MAX);
+    let debit = TransferPart {
+        participant: payer,
+        account: account(payer),
         amount: amount.saturating_mul(count).saturating_neg(),
     };
-    let credits = takers.iter().map(|&taker| Part { participant: taker, account: account(taker), amount });
+    let credits =
+        payees.iter().map(|&payee| TransferPart { participant: payee, account: account(payee), amount });
     std::iter::once(debit).chain(credits.collect::<Vec<_>>()).collect()
 }
 
-// ---------------------------------------------------------------------------------------------------------------
-// Load
+// Workload
 
-/// The load knows only the machines' setup, which does not say how many participants there are.
-fn maker(participants: u64) -> MakeCommand<Commit> {
+/// Returns a generator for the given participant count, which the protocol parameters passed to it do not
+/// include.
+fn transfer_generator(participants: u64) -> MakeCommand<Commit> {
     match participants {
-        2 => |setup, _, _, door| draw_transfer(2, setup, door),
-        3 => |setup, _, _, door| draw_transfer(3, setup, door),
-        4 => |setup, _, _, door| draw_transfer(4, setup, door),
-        5 => |setup, _, _, door| draw_transfer(5, setup, door),
-        6 => |setup, _, _, door| draw_transfer(6, setup, door),
-        7 => |setup, _, _, door| draw_transfer(7, setup, door),
-        _ => |setup, _, _, door| draw_transfer(8, setup, door),
+        2 => |params, _, _, env| random_transfer(2, params, env),
+        3 => |params, _, _, env| random_transfer(3, params, env),
+        4 => |params, _, _, env| random_transfer(4, params, env),
+        5 => |params, _, _, env| random_transfer(5, params, env),
+        6 => |params, _, _, env| random_transfer(6, params, env),
+        7 => |params, _, _, env| random_transfer(7, params, env),
+        _ => |params, _, _, env| random_transfer(8, params, env),
     }
 }
 
-/// A transfer from one random participant to one, some or all of the others, between random accounts.
-fn draw_transfer(participants: u32, setup: &Setup, door: &mut dyn Door) -> Command {
-    let mut left: Vec<u32> = (2..=participants + 1).collect();
-    let count = 2 + door.choose("participants of a transfer", participants - 1);
-    let mut take = |door: &mut dyn Door| {
-        let place = door.choose("participant", left.len() as u32);
-        NodeId::server(left.remove(place as usize) as u16)
+/// Generates a transfer from a random participant to one or more others, between random accounts.
+fn random_transfer(participants: u32, params: &Params, env: &mut dyn Environment) -> Command {
+    let mut remaining: Vec<u32> = (2..=participants + 1).collect();
+    let count = 2 + env.choose("participants of a transfer", participants - 1);
+    let mut take = |env: &mut dyn Environment| {
+        let index = env.choose("participant", remaining.len() as u32);
+        NodeId::server(remaining.remove(index as usize) as u16)
     };
-    let giver = take(door);
-    let takers: Vec<NodeId> = (1..count).map(|_| take(door)).collect();
-    let amount = match door.choose("overdrawn", OVERDRAWN_ONE_IN) {
-        0 => OVERDRAWN,
-        _ => 1 + i64::from(door.choose("amount", AMOUNT_MAX / count)),
+    let payer = take(env);
+    let payees: Vec<NodeId> = (1..count).map(|_| take(env)).collect();
+    let amount = match env.choose("overdrawn", OVERDRAWN_ONE_IN) {
+        0 => OVERDRAFT_AMOUNT,
+        _ => 1 + i64::from(env.choose("amount", AMOUNT_MAX / count)),
     };
-    Command::Transfer { parts: parts(giver, &takers, amount, |_| 1 + door.choose("account", setup.accounts)) }
+    Command::Transfer {
+        parts: transfer_parts(payer, &payees, amount, |_| 1 + env.choose("account", params.accounts)),
+    }
 }

@@ -1,19 +1,21 @@
-//! What is known of failure detectors in figures, measured: how soon, how often wrong, and at what price.
+//! Failure detector experiments: detection time, false suspicion rate and message load.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::Variant;
+use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::experiment::{
+    Experiment, Measure, ReportedStatistic, Sample, Series, Statistic,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::detector::Note;
-use faultscope_sim::{Action, Draw, Pin, Pinned, Step};
+use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step};
 
 use super::variants::{HEARTBEAT, PHI, SWIM};
-use crate::experiment::{Experiment, Line, Measure, Sample, Statistic, Told};
-use crate::lab::Variant;
-use crate::recipe::{Set, run_of};
-use crate::schema::Settings;
-use crate::words::Text;
 
 mod products;
 
-pub(super) use products::{ABSENCE, ACCIDENT, NOTICE, PRODUCTS};
+pub(super) use products::{CORRELATED_FAILURE, MISSING_TARGET, PAGE_DELAY, PRODUCTS};
 
 mod words {
     include!(concat!(env!("OUT_DIR"), "/detector/experiments.rs"));
@@ -22,49 +24,51 @@ mod words {
 use words::{experiment, setting};
 
 const SECOND_US: u64 = 1_000_000;
-/// By when everybody has heard everybody, in microseconds.
-const WARM_US: u64 = 10 * SECOND_US;
+/// The time by which every member has heard from every other.
+const WARM_UP_US: u64 = 10 * SECOND_US;
 
-fn line(
+fn new_series(
     name: String,
     measure: Measure,
-    told: Told,
+    statistic: ReportedStatistic,
     trial: impl Fn(u64) -> Sample + Send + Sync + 'static,
-) -> Line {
-    Line { name, measure, told: vec![told], trial: Box::new(trial) }
+) -> Series {
+    Series { name, measure, statistics: vec![statistic], trial: Box::new(trial) }
 }
 
-fn told(set: &[(&'static str, String)]) -> Set {
-    let plain = [("disk_us", "0-0".to_owned())];
-    plain.iter().chain(set).cloned().collect()
+fn with_base_settings(overrides: &[(&'static str, String)]) -> SettingOverrides {
+    let base = [("disk_us", "0-0".to_owned())];
+    base.iter().chain(overrides).cloned().collect()
 }
 
-/// A moment in the second after [`WARM_US`], by the seed.
-fn some_time(seed: u64) -> u64 {
-    WARM_US + Draw::new(seed, "moment", 0, 0).in_range(&(0..SECOND_US))
+/// Returns a seeded random time in the second after [`WARM_UP_US`].
+fn random_fault_time_us(seed: u64) -> u64 {
+    WARM_UP_US + KeyedRandom::new(seed, "moment", 0, 0).in_range(&(0..SECOND_US))
 }
 
-/// These members crash, all at once.
-fn killed(at_us: u64, numbers: std::ops::RangeInclusive<u16>) -> Vec<Pinned> {
+/// Returns actions that crash the given members simultaneously.
+fn crash_all(at_us: u64, numbers: std::ops::RangeInclusive<u16>) -> Vec<ScheduledAction> {
     let crash = |number| Action::Crash { node: NodeId::server(number), keep: 0 };
-    numbers.map(|number| Pinned { pin: Pin { at_us, after_steps: 0 }, action: crash(number) }).collect()
+    numbers
+        .map(|number| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action: crash(number) })
+        .collect()
 }
 
-/// How long after a moment a step comes for which this holds.
+/// Returns the time from `from_us` to the first step that satisfies `predicate`.
 fn time_until(
     variant: &dyn Variant,
-    set: &[(&'static str, String)],
+    overrides: &[(&'static str, String)],
     seed: u64,
-    (from_us, actions): (u64, Vec<Pinned>),
-    is_it: impl Fn(&Step) -> bool,
+    (from_us, actions): (u64, Vec<ScheduledAction>),
+    predicate: impl Fn(&Step) -> bool,
 ) -> Sample {
     let end_us = from_us + 400 * SECOND_US;
-    let mut run = run_of(variant, &told(set), seed, actions);
+    let mut run = trial_run(variant, &with_base_settings(overrides), seed, actions);
     let mut found_us = None;
-    // In pieces: what comes after it is of no interest.
+    // Advance in slices so that the run can stop at the first match.
     for until_us in (from_us..=end_us).step_by(2 * SECOND_US as usize) {
-        run.play_seen(until_us, u64::MAX, |_, step| {
-            if step.at_us >= from_us && is_it(step) {
+        run.play_with_observer(until_us, u64::MAX, |_, step| {
+            if step.at_us >= from_us && predicate(step) {
                 found_us.get_or_insert(step.at_us);
             }
         });
@@ -72,28 +76,28 @@ fn time_until(
             return Sample::Value((found_us - from_us) as f64);
         }
     }
-    Sample::Beyond((end_us - from_us) as f64)
+    Sample::Censored((end_us - from_us) as f64)
 }
 
-fn suspects(step: &Step) -> bool {
+fn has_suspicion(step: &Step) -> bool {
     step.notes.iter().any(|note| matches!(note.get(), Some(Note::Suspects { .. })))
 }
 
-/// What a longer timeout costs, and what it saves.
+/// Measures the trade-off between detection time and false suspicions as the timeout grows.
 pub(super) static TIMEOUT: Experiment =
-    experiment::DETECTOR_TIMEOUT.of(100, || vec![setting::LOSS.number(1..=50, 20)], timeout_lines);
+    experiment::DETECTOR_TIMEOUT.build(100, || vec![setting::LOSS.number(1..=50, 20)], timeout_series);
 
 const INTERVAL_US: u64 = 200_000;
 const ONE_WAY_US: u64 = 5_000;
 
-fn timeout_lines(settings: &Settings) -> Result<Vec<Line>, Text> {
-    Ok((1..=4).flat_map(|missing| timeout_lines_of(missing, settings.number("loss"))).collect())
+fn timeout_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+    Ok((1..=4).flat_map(|missing| series_for_timeout(missing, settings.number("loss"))).collect())
 }
 
-/// With a timeout for which so many heartbeats must be missing.
-fn timeout_lines_of(missing: u32, loss: u64) -> Vec<Line> {
+/// Returns the series for a timeout that expires after `missing` lost heartbeats.
+fn series_for_timeout(missing: u32, loss: u64) -> Vec<Series> {
     let timeout_us = INTERVAL_US * u64::from(missing) + INTERVAL_US / 2;
-    let set = move |loss_ppm: u64| {
+    let overrides = move |loss_ppm: u64| {
         vec![
             ("members", "2".to_owned()),
             ("timeout_us", timeout_us.to_string()),
@@ -103,64 +107,64 @@ fn timeout_lines_of(missing: u32, loss: u64) -> Vec<Line> {
         ]
     };
     let mean_us = (timeout_us - INTERVAL_US / 2 + ONE_WAY_US) as f64;
-    let name = |what: &str| format!("{} ms, {what}", timeout_us / 1_000);
+    let name = |label: &str| format!("{} ms, {label}", timeout_us / 1_000);
     let detection = move |seed| {
-        let from_us = some_time(seed);
-        time_until(&HEARTBEAT, &set(0), seed, (from_us, killed(from_us, 2..=2)), suspects)
+        let from_us = random_fault_time_us(seed);
+        time_until(&HEARTBEAT, &overrides(0), seed, (from_us, crash_all(from_us, 2..=2)), has_suspicion)
     };
-    // In a minute each of two members waits for 300 heartbeats.
-    let share = loss as f64 / 100.0;
-    let mistakes = 600.0 * (1.0 - share) * share.powi(missing as i32);
-    let mean = |value| Told::printed(Statistic::Mean, value, words::FORMULA);
-    let set_lossy = move || set(loss * 10_000);
-    let mut lines = vec![
-        line(name("crash"), Measure::Time, mean(mean_us), detection),
-        line(name("mistakes/min"), Measure::Count, mean(mistakes), move |seed| {
-            Sample::Value(f64::from(mistakes_of(&set_lossy(), seed).0))
+    // Each of the two members expects 300 heartbeats per minute.
+    let loss_rate = loss as f64 / 100.0;
+    let mistakes = 600.0 * (1.0 - loss_rate) * loss_rate.powi(missing as i32);
+    let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, words::FORMULA);
+    let lossy_overrides = move || overrides(loss * 10_000);
+    let mut series = vec![
+        new_series(name("crash"), Measure::Time, mean(mean_us), detection),
+        new_series(name("mistakes/min"), Measure::Count, mean(mistakes), move |seed| {
+            Sample::Value(f64::from(false_suspicions(&lossy_overrides(), seed).0))
         }),
     ];
     if missing == 1 {
-        // The next heartbeat ends it, unless that one is lost, too.
-        let lasts_us = INTERVAL_US as f64 * (0.5 + share / (1.0 - share));
-        lines.push(line(name("a mistake"), Measure::Time, mean(lasts_us), move |seed| {
-            match mistakes_of(&set_lossy(), seed) {
-                (0, _) => Sample::Nothing,
-                (count, lasted_us) => Sample::Value(lasted_us as f64 / f64::from(count)),
+        // A false suspicion ends with the next heartbeat that is not lost.
+        let expected_us = INTERVAL_US as f64 * (0.5 + loss_rate / (1.0 - loss_rate));
+        series.push(new_series(name("a mistake"), Measure::Time, mean(expected_us), move |seed| {
+            match false_suspicions(&lossy_overrides(), seed) {
+                (0, _) => Sample::Discarded,
+                (count, total_us) => Sample::Value(total_us as f64 / f64::from(count)),
             }
         }));
     }
-    lines
+    series
 }
 
-/// How often two members suspect each other in a minute without a crash, and how long that lasts in all.
-fn mistakes_of(set: &[(&'static str, String)], seed: u64) -> (u32, u64) {
-    let mut run = run_of(&HEARTBEAT, &told(set), seed, Vec::new());
-    let (mut count, mut lasted_us, mut since_us) = (0, 0, [0; 2]);
-    run.play_seen(60 * SECOND_US, u64::MAX, |_, step| {
+/// Returns the number and total duration of false suspicions between two members in one minute.
+fn false_suspicions(overrides: &[(&'static str, String)], seed: u64) -> (u32, u64) {
+    let mut run = trial_run(&HEARTBEAT, &with_base_settings(overrides), seed, Vec::new());
+    let (mut count, mut total_us, mut since_us) = (0, 0, [0; 2]);
+    run.play_with_observer(60 * SECOND_US, u64::MAX, |_, step| {
         let Some(node) = step.node else { return };
         let since_us = &mut since_us[usize::from(node.number() - 1)];
         for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
             match note {
                 Note::Suspects { .. } => *since_us = step.at_us,
-                Note::Trusts { .. } => (count, lasted_us) = (count + 1, lasted_us + step.at_us - *since_us),
+                Note::Trusts { .. } => (count, total_us) = (count + 1, total_us + step.at_us - *since_us),
                 _ => {}
             }
         }
     });
-    (count, lasted_us)
+    (count, total_us)
 }
 
-/// How long a silence must be for each value of phi.
-pub(super) static SILENCE: Experiment =
-    experiment::DETECTOR_PHI.of(20, || vec![setting::DEVIATION.number(20..=500, 100)], phi_lines);
+/// Measures the silence needed to reach each phi threshold.
+pub(super) static PHI_SILENCE: Experiment =
+    experiment::DETECTOR_PHI.build(20, || vec![setting::DEVIATION.number(20..=500, 100)], phi_series);
 
-/// Thresholds, and by how many deviations a normal variable must be late for them.
+/// Phi thresholds, each with the corresponding number of standard deviations above the mean.
 const THRESHOLDS: [(u64, f64); 5] = [(1, 1.2816), (3, 3.0902), (5, 4.2649), (8, 5.6120), (12, 7.0345)];
 
-fn phi_lines(settings: &Settings) -> Result<Vec<Line>, Text> {
+fn phi_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     let deviation_ms = settings.number("deviation");
-    let lines = THRESHOLDS.map(|(phi, deviations)| {
-        let set = vec![
+    let series = THRESHOLDS.map(|(phi, deviations)| {
+        let overrides = vec![
             ("members", "2".to_owned()),
             ("interval_us", SECOND_US.to_string()),
             ("threshold", (10 * phi).to_string()),
@@ -170,75 +174,78 @@ fn phi_lines(settings: &Settings) -> Result<Vec<Line>, Text> {
             ("latency_us", "1000-1000".to_owned()),
         ];
         let mean_us = SECOND_US as f64 + deviations * deviation_ms as f64 * 1_000.0;
-        let told = Told::printed(Statistic::Mean, mean_us, words::NORMAL);
-        line(format!("φ = {phi}"), Measure::Time, told, move |seed| {
-            // Right after its heartbeat: the silence is counted from there.
-            let mut run = run_of(&PHI, &self::told(&set), seed, Vec::new());
+        let statistic = ReportedStatistic::with_reference(Statistic::Mean, mean_us, words::NORMAL);
+        new_series(format!("φ = {phi}"), Measure::Time, statistic, move |seed| {
+            // Crash n2 just after a heartbeat, since the silence is measured from there.
+            let mut run = trial_run(&PHI, &with_base_settings(&overrides), seed, Vec::new());
             let mut sent_us = 0;
-            // By then it has forgotten what it expected before the first heartbeat.
-            run.play_seen(3 * WARM_US, u64::MAX, |_, step| {
+            // By then the initial estimate has left the window.
+            run.play_with_observer(3 * WARM_UP_US, u64::MAX, |_, step| {
                 if step.timer == Some("next round") && step.node == Some(NodeId::server(2)) {
                     sent_us = step.at_us;
                 }
             });
-            let actions = killed(sent_us + 500, 2..=2);
-            time_until(&PHI, &set, seed, (sent_us + 1_000, actions), suspects)
+            let actions = crash_all(sent_us + 500, 2..=2);
+            time_until(&PHI, &overrides, seed, (sent_us + 1_000, actions), has_suspicion)
         })
     });
-    Ok(lines.into())
+    Ok(series.into())
 }
 
-/// How soon somebody asks a dead member in SWIM, and how many messages that takes.
+/// Measures the number of SWIM periods until a dead member is probed, and the message load.
 pub(super) static PERIODS: Experiment =
-    experiment::DETECTOR_SWIM.of(200, || vec![setting::MOST.number(3..=100, 50)], swim_lines);
+    experiment::DETECTOR_SWIM.build(200, || vec![setting::MOST.number(3..=100, 50)], swim_series);
 
-fn swim_lines(settings: &Settings) -> Result<Vec<Line>, Text> {
-    let most = settings.number("most");
-    let sizes = [5, 10].into_iter().filter(|&members| members < most).chain([most]);
-    let lines = sizes.flat_map(|members| {
+fn swim_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+    let max_members = settings.number("most");
+    let sizes = [5, 10].into_iter().filter(|&members| members < max_members).chain([max_members]);
+    let series = sizes.flat_map(|members| {
         let others = members as f64 - 1.0;
         let periods = 1.0 / (1.0 - (1.0 - 1.0 / others).powf(others));
-        let mean = |value| Told::printed(Statistic::Mean, value, words::FORMULA);
-        let name = |what: &str| format!("n = {members}, {what}");
+        let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, words::FORMULA);
+        let name = |label: &str| format!("n = {members}, {label}");
         [
-            line(name("periods"), Measure::Count, mean(periods), move |seed| {
-                periods_until_asked(seed, members)
+            new_series(name("periods"), Measure::Count, mean(periods), move |seed| {
+                periods_until_probed(seed, members)
             }),
-            line(name("SWIM: messages"), Measure::Count, mean(2.0), move |seed| load(&SWIM, seed, members)),
-            line(name("heartbeats: messages"), Measure::Count, mean(others), move |seed| {
-                load(&HEARTBEAT, seed, members)
+            new_series(name("SWIM: messages"), Measure::Count, mean(2.0), move |seed| {
+                message_load(&SWIM, seed, members)
+            }),
+            new_series(name("heartbeats: messages"), Measure::Count, mean(others), move |seed| {
+                message_load(&HEARTBEAT, seed, members)
             }),
         ]
     });
-    Ok(lines.collect())
+    Ok(series.collect())
 }
 
-fn cluster(members: u64) -> Set {
+fn cluster_settings(members: u64) -> SettingOverrides {
     vec![
         ("members", members.to_string()),
         ("latency_us", "1000-1000".to_owned()),
-        // Anybody is asked, and nobody waits longer.
+        // Pick targets uniformly at random and keep the period constant.
         ("without", "round-robin+local-health".to_owned()),
     ]
 }
 
-fn periods_until_asked(seed: u64, members: u64) -> Sample {
-    let from_us = some_time(seed);
+fn periods_until_probed(seed: u64, members: u64) -> Sample {
+    let from_us = random_fault_time_us(seed);
     let dead = NodeId::server(members as u16);
-    let asks = |step: &Step| step.sent.iter().any(|sent| sent.to == dead && sent.body.name() == "Ping");
-    let actions = killed(from_us, members as u16..=members as u16);
-    match time_until(&SWIM, &cluster(members), seed, (from_us, actions), asks) {
+    let probes_dead =
+        |step: &Step| step.sent.iter().any(|sent| sent.to == dead && sent.body.name() == "Ping");
+    let actions = crash_all(from_us, members as u16..=members as u16);
+    match time_until(&SWIM, &cluster_settings(members), seed, (from_us, actions), probes_dead) {
         Sample::Value(us) => Sample::Value((us / INTERVAL_US as f64).ceil().max(1.0)),
         other => other,
     }
 }
 
-/// Messages of each member in each interval, while all are well.
-fn load(variant: &dyn Variant, seed: u64, members: u64) -> Sample {
+/// Returns the number of messages per member and interval in a fault-free run.
+fn message_load(variant: &dyn Variant, seed: u64, members: u64) -> Sample {
     const PERIODS: u64 = 10;
-    let mut run = run_of(variant, &told(&cluster(members)), seed, Vec::new());
+    let mut run = trial_run(variant, &with_base_settings(&cluster_settings(members)), seed, Vec::new());
     let mut count = 0_u64;
-    run.play_seen(SECOND_US + PERIODS * INTERVAL_US, u64::MAX, |_, step| {
+    run.play_with_observer(SECOND_US + PERIODS * INTERVAL_US, u64::MAX, |_, step| {
         count += if step.at_us >= SECOND_US { step.sent.len() as u64 } else { 0 };
     });
     Sample::Value(count as f64 / (members * PERIODS) as f64)

@@ -1,34 +1,34 @@
-//! The lab of failure detection: members that judge each other by what they hear.
+//! The failure detection lab.
 //!
-//! Most variants run the machine of [`faultscope_protocol::detector`]; they differ in method, and the naive ones lack a rule.
-//! Those of `monitor` have one that pulls metrics. Times are a fifth of what products have by default, or less, so that a run
-//! can be watched; the experiments use the products' own.
+//! Most variants run [`faultscope_protocol::detector`] with different methods, and the naive ones disable a
+//! rule. The variants in `monitor` use pull-based monitoring instead. Times are at most a fifth of product
+//! defaults so that a run is easy to follow; the experiments use the products' values.
 
+mod appearance;
 mod experiments;
-mod looks;
 mod monitor;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
-/// The lab of failure detection.
+/// The failure detection lab.
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[
         &experiments::TIMEOUT,
-        &experiments::SILENCE,
+        &experiments::PHI_SILENCE,
         &experiments::PERIODS,
-        &experiments::ACCIDENT,
-        &experiments::ABSENCE,
-        &experiments::NOTICE,
+        &experiments::CORRELATED_FAILURE,
+        &experiments::MISSING_TARGET,
+        &experiments::PAGE_DELAY,
     ],
     products: experiments::PRODUCTS,
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "detector:swim;r1;s4;@700000crash.n3;@3000000restart.n3",
-    ..words::LAB
+    ..strings::LAB
 };

@@ -1,64 +1,63 @@
-//! A member's state as traces print it and the inspector shows it, and what the lab asks of the world.
+//! Member state as JSON for traces and the inspector, and queries on the global state.
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::detector::{Member, Method, Peer, Setup, Stable, Standing};
+use faultscope_core::NodeId;
+use faultscope_framework::lab::merge_fields;
+use faultscope_protocol::detector::{DetectionMethod, Member, Params, Peer, PeerStatus, Stable};
 use faultscope_sim::{Node, Status, World};
 use serde_json::{Map, Value, json};
 
-use crate::lab::fields;
-
-/// The state of a member.
+/// Returns a member's state as JSON fields.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let Some(member) = node.machine::<Member>() else {
-        let life = node.durable::<Stable>().map_or(0, |stable| stable.lives);
-        return Map::from_iter([("life".to_owned(), json!(life))]);
+        let generation = node.durable::<Stable>().map_or(0, |stable| stable.boot_count);
+        return Map::from_iter([("life".to_owned(), json!(generation))]);
     };
-    let method = node.setup::<Setup>().map(|setup| setup.method).unwrap_or_default();
-    let by_peer = |tell: fn(&Peer) -> u32| -> Map<String, Value> {
-        member.peers.iter().map(|(id, peer)| (id.to_string(), json!(tell(peer)))).collect()
+    let method = node.params::<Params>().map(|params| params.method).unwrap_or_default();
+    let by_peer = |metric: fn(&Peer) -> u32| -> Map<String, Value> {
+        member.peers.iter().map(|(id, peer)| (id.to_string(), json!(metric(peer)))).collect()
     };
     let value = json!({
-        "life": member.life,
+        "life": member.generation,
         "hangs": member.hangs,
         "unplugged": member.is_unplugged,
-        "trusts": those(member, Standing::Trusted),
-        "suspects": those(member, Standing::Suspected),
+        "trusts": peers_with_status(member, PeerStatus::Trusted),
+        "suspects": peers_with_status(member, PeerStatus::Suspected),
         "mistakes": member.peers.values().map(|peer| peer.mistakes).sum::<u32>(),
-        "lives": by_peer(|peer| peer.life),
+        "lives": by_peer(|peer| peer.generation),
     });
-    let beside = match method {
-        Method::Heartbeat => json!({}),
-        Method::Ping => json!({ "missed": by_peer(|peer| peer.checks.count_ones()) }),
-        Method::Phi => json!({ "phi_tenths": by_peer(|peer| peer.arrivals.phi / 100) }),
-        Method::Swim => json!({
-            "faulty": those(member, Standing::Faulty),
+    let method_fields = match method {
+        DetectionMethod::Heartbeat => json!({}),
+        DetectionMethod::Ping => json!({ "missed": by_peer(|peer| peer.checks.count_ones()) }),
+        DetectionMethod::Phi => json!({ "phi_tenths": by_peer(|peer| peer.arrivals.phi / 100) }),
+        DetectionMethod::Swim => json!({
+            "faulty": peers_with_status(member, PeerStatus::Faulty),
             "incarnation": member.swim.incarnation,
             "doubts": member.swim.health,
             "asks": member.swim.probe.map(|probe| probe.target),
         }),
     };
-    fields([value, beside])
+    merge_fields([value, method_fields])
 }
 
-/// Of whom a member thinks so.
-pub(super) fn those(member: &Member, standing: Standing) -> Vec<NodeId> {
-    member.peers.iter().filter(|(_, peer)| peer.standing == standing).map(|(id, _)| *id).collect()
+/// Returns the peers to which `member` assigns the given status.
+pub(super) fn peers_with_status(member: &Member, status: PeerStatus) -> Vec<NodeId> {
+    member.peers.iter().filter(|(_, peer)| peer.status == status).map(|(id, _)| *id).collect()
 }
 
-/// The members that can do their work and talk to others, as far as their own machine goes.
-pub(super) fn well(world: &World) -> impl Iterator<Item = (NodeId, &Member)> {
+/// Returns the members that are not crashed, hung or unplugged.
+pub(super) fn healthy_members(world: &World) -> impl Iterator<Item = (NodeId, &Member)> {
     let members = world.servers().filter(|node| node.status != Status::Down);
     let members = members.filter_map(|node| Some((node.id, node.machine::<Member>()?)));
     members.filter(|(_, member)| !member.hangs && !member.is_unplugged)
 }
 
-/// Whether some other member does not trust this one.
+/// Returns whether any healthy member distrusts `id`.
 pub(super) fn is_suspected(world: &World, id: NodeId) -> bool {
-    let mut opinions = well(world).filter_map(|(_, member)| member.peers.get(&id));
-    opinions.any(|peer| peer.standing != Standing::Trusted)
+    let mut views = healthy_members(world).filter_map(|(_, member)| member.peers.get(&id));
+    views.any(|peer| peer.status != PeerStatus::Trusted)
 }
 
-/// Of how many members that is so.
-pub(super) fn suspected(world: &World) -> u64 {
+/// Returns the number of suspected members.
+pub(super) fn suspected_count(world: &World) -> u64 {
     world.servers().filter(|node| is_suspected(world, node.id)).count() as u64
 }

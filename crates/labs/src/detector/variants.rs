@@ -1,67 +1,70 @@
-//! The variants: one machine under several settings, in the naive ones without a rule.
+//! The failure detector variants: presets of one state machine. The naive ones disable a rule.
 
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::detector::{Command, Member, Method, Rule, Setup, margin_us};
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, TypedFactory, World};
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::{
+    CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
+    preset,
+};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_protocol::detector::{Command, DetectionMethod, Member, Params, Rule, margin_us};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
 use serde_json::{Map, Value};
 
-use super::words::{self, command, setting, variant};
-use super::{looks, monitor, properties, state};
-use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
-use crate::look::Look;
-use crate::schema::{CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without};
-use crate::words::Lang;
+use super::strings::{self, command, setting, variant};
+use super::{appearance, monitor, properties, state};
 
-/// A variant of the detector.
-pub(super) struct Detector {
-    about: &'static About,
-    /// Its settings, where they differ from the others'.
+/// A preset of the failure detector.
+pub(super) struct DetectorVariant {
+    about: &'static VariantInfo,
+    /// The settings that differ from the defaults.
     preset: &'static str,
 }
 
-/// Made for every fault but lost disks; there are no clients.
-const ASSUMES: Assumptions =
-    Assumptions { faults: &FaultKind::WITHOUT_CLIENTS, most_down_percent: 100, words: &[words::IN_TIME] };
+/// Every fault except disk loss is tolerated. There are no clients.
+const ASSUMPTIONS: Assumptions =
+    Assumptions { faults: &FaultKind::WITHOUT_CLIENTS, max_down_percent: 100, other: &[strings::IN_TIME] };
 
-const COMPLETE: &str = "completeness";
-const ACCURATE: &str = "accuracy";
-const RESTARTS: &str = "restart-noticed";
-const FLAPPING: &str = "flapping-seen";
-const CLAIMS: &[&str] = &[COMPLETE, ACCURATE, RESTARTS];
+const COMPLETENESS: &str = "completeness";
+const ACCURACY: &str = "accuracy";
+const RESTART_NOTICED: &str = "restart-noticed";
+const FLAPPING_SEEN: &str = "flapping-seen";
+const CLAIMS: &[&str] = &[COMPLETENESS, ACCURACY, RESTART_NOTICED];
 
-/// A process hangs, and its kernel answers.
-const HUNG: &str = "detector:tcp-check;r1;s1;@1182000do.n3.hang";
-const DEAD: &str = "detector:send-only;r1;s1;@1182000crash.n3";
-const IMPATIENT: &str = "detector:eager;r1;s1";
+/// A process hangs while its kernel accepts connections.
+const HUNG_PROCESS_RUN: &str = "detector:tcp-check;r1;s1;@1182000do.n3.hang";
+const DEAD_MEMBER_RUN: &str = "detector:send-only;r1;s1;@1182000crash.n3";
+const EAGER_TIMEOUT_RUN: &str = "detector:eager;r1;s1";
 /// n3 is up for one check in three.
-pub(super) const FLAPS: &str = "detector:n-in-a-row;r1;s1;latency_us=2000-2000;@1000000crash.n3;@1450000restart.n3;\
+pub(super) const FLAPPING_RUN: &str = "detector:n-in-a-row;r1;s1;latency_us=2000-2000;@1000000crash.n3;@1450000restart.n3;\
     @1600000crash.n3;@2050000restart.n3;@2200000crash.n3;@2650000restart.n3;@2800000crash.n3;@3250000restart.n3";
 
-/// The variants; the first is opened first.
+/// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &HEARTBEAT,
-    &Detector {
-        about: &variant::PING.right(ASSUMES, &[COMPLETE, ACCURATE, RESTARTS, FLAPPING]),
+    &DetectorVariant {
+        about: &variant::PING.correct(ASSUMPTIONS, &[COMPLETENESS, ACCURACY, RESTART_NOTICED, FLAPPING_SEEN]),
         preset: "method=ping",
     },
     &PHI,
     &SWIM,
-    &Detector {
-        about: &variant::EAGER.naive(IMPATIENT, ASSUMES, &[ACCURATE]),
+    &DetectorVariant {
+        about: &variant::EAGER.naive(EAGER_TIMEOUT_RUN, ASSUMPTIONS, &[ACCURACY]),
         preset: "timeout_us=202000;without=learn-timeout",
     },
-    &Detector {
-        about: &variant::TCP_CHECK.naive(HUNG, ASSUMES, &[COMPLETE]),
+    &DetectorVariant {
+        about: &variant::TCP_CHECK.naive(HUNG_PROCESS_RUN, ASSUMPTIONS, &[COMPLETENESS]),
         preset: "method=ping;without=process-answers",
     },
-    &Detector {
-        about: &variant::N_IN_A_ROW.naive(FLAPS, ASSUMES, &[FLAPPING]),
+    &DetectorVariant {
+        about: &variant::N_IN_A_ROW.naive(FLAPPING_RUN, ASSUMPTIONS, &[FLAPPING_SEEN]),
         preset: "method=ping;without=count-all",
     },
-    &Detector {
-        about: &variant::SEND_ONLY.naive(DEAD, ASSUMES, &[COMPLETE]),
+    &DetectorVariant {
+        about: &variant::SEND_ONLY.naive(DEAD_MEMBER_RUN, ASSUMPTIONS, &[COMPLETENESS]),
         preset: "method=ping;without=await-ack",
     },
     &monitor::SCRAPE,
@@ -70,22 +73,22 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &monitor::BY_COUNT,
 ];
 
-pub(super) static HEARTBEAT: Detector =
-    Detector { about: &variant::HEARTBEAT.right(ASSUMES, CLAIMS), preset: "" };
-pub(super) static PHI: Detector =
-    Detector { about: &variant::PHI.right(ASSUMES, CLAIMS), preset: "method=phi" };
-pub(super) static SWIM: Detector =
-    Detector { about: &variant::SWIM.right(ASSUMES, CLAIMS), preset: "method=swim;members=5" };
+pub(super) static HEARTBEAT: DetectorVariant =
+    DetectorVariant { about: &variant::HEARTBEAT.correct(ASSUMPTIONS, CLAIMS), preset: "" };
+pub(super) static PHI: DetectorVariant =
+    DetectorVariant { about: &variant::PHI.correct(ASSUMPTIONS, CLAIMS), preset: "method=phi" };
+pub(super) static SWIM: DetectorVariant =
+    DetectorVariant { about: &variant::SWIM.correct(ASSUMPTIONS, CLAIMS), preset: "method=swim;members=5" };
 
 static COMMANDS: &[CommandSchema] = &[
-    command::HANG.taken_by(Taker::Server, &[]),
-    command::WAKE.taken_by(Taker::Server, &[]),
-    command::UNPLUG.taken_by(Taker::Server, &[]),
-    command::PLUG.taken_by(Taker::Server, &[]),
+    command::HANG.targeting(CommandTarget::Server, &[]),
+    command::WAKE.targeting(CommandTarget::Server, &[]),
+    command::UNPLUG.targeting(CommandTarget::Server, &[]),
+    command::PLUG.targeting(CommandTarget::Server, &[]),
 ];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    Ok(match Given::read(COMMANDS, words)?.name {
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    Ok(match ParsedCommand::parse(COMMANDS, tokens)?.name {
         "hang" => Command::Hang,
         "wake" => Command::Wake,
         "unplug" => Command::Unplug,
@@ -93,13 +96,13 @@ fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
     })
 }
 
-impl Variant for Detector {
-    fn about(&self) -> &'static About {
+impl Variant for DetectorVariant {
+    fn info(&self) -> &'static VariantInfo {
         self.about
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let mut settings = vec![
             setting::METHOD.choice(),
             setting::MEMBERS.number(2..=100, 4),
@@ -110,12 +113,12 @@ impl Variant for Detector {
             setting::THRESHOLD.number(5..=200, u64::from(defaults.threshold)),
             setting::PAUSE_US.micros(defaults.pause_us).within(0..=10_000_000),
             setting::DEVIATION_US.micros(defaults.deviation_us),
-            setting::LOOK_US.micros(defaults.look_us),
-            setting::HELPERS.number(0..=10, u64::from(defaults.helpers)),
+            setting::LOOK_US.micros(defaults.tick_us),
+            setting::HELPERS.number(0..=10, u64::from(defaults.indirect_probes)),
             setting::SUSPICION_US.micros(defaults.suspicion_us),
-            setting::ALONE_US.micros(defaults.alone_us).within(1_000..=60_000_000),
+            setting::ALONE_US.micros(defaults.max_suspicion_us).within(1_000..=60_000_000),
             setting::GOSSIP_US.micros(defaults.gossip_us).within(0..=10_000_000),
-            without(Rule::DEMANDS),
+            disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((2_000, 12_000), (0, 1_000)));
         preset(settings, self.preset)
@@ -125,32 +128,35 @@ impl Variant for Detector {
         COMMANDS
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let machine =
-            TypedFactory::<Member> { setup: Arc::new(setup(settings)), load: None, command: read_command };
-        Blueprint::of(&[(settings.number("members") as u16, 0)], 0, machine)
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let machine = TypedFactory::<Member> {
+            params: Arc::new(params(settings)),
+            workload: None,
+            parse_command: parse_command,
+        };
+        ClusterSpec::new(&[(settings.number("members") as u16, 0)], 0, machine)
     }
 
-    fn settles_us(&self, settings: &Settings) -> u64 {
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
         properties::settle_us(settings)
     }
 
-    fn assumes_of_settings(&self) -> &'static [SettingRule] {
-        &[SettingRule {
-            words: words::PATIENCE,
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+        &[SettingConstraint {
+            description: strings::PATIENCE,
             holds: |settings| match settings.choice("method") {
                 "heartbeat" => settings.number("timeout_us") > settings.number("interval_us"),
-                // What it learns from a burst is that no silence is usual; then only the pause and the margin are left.
+                // A burst can drive the estimated interval to zero, leaving only the pause and the margin.
                 "phi" => {
-                    let (soonest_us, latest_us) = settings.range("latency_us");
-                    let silence_us = settings.number("interval_us") + latest_us - soonest_us;
-                    let setup = setup(settings);
-                    silence_us + setup.look_us
-                        < setup.pause_us + margin_us(setup.threshold * 100, setup.deviation_us)
+                    let (min_latency_us, max_latency_us) = settings.range("latency_us");
+                    let silence_us = settings.number("interval_us") + max_latency_us - min_latency_us;
+                    let params = params(settings);
+                    silence_us + params.tick_us
+                        < params.pause_us + margin_us(params.threshold * 100, params.deviation_us)
                 }
                 _ => {
                     let ack_us = settings.number("ack_us");
-                    ack_us > settings.round_us() && settings.number("interval_us") > 2 * ack_us
+                    ack_us > settings.round_trip_us() && settings.number("interval_us") > 2 * ack_us
                 }
             },
         }]
@@ -164,50 +170,52 @@ impl Variant for Detector {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn look(&self, world: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(world, node, lang)
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(world, node, lang)
     }
 
-    /// Everybody talks to everybody.
+    /// Returns a full mesh.
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
         let ids: Vec<NodeId> = world.servers().map(|node| node.id).collect();
-        let pairs =
-            ids.iter().enumerate().flat_map(|(place, &one)| ids[..place].iter().map(move |&it| (it, one)));
+        let pairs = ids
+            .iter()
+            .enumerate()
+            .flat_map(|(index, &id)| ids[..index].iter().map(move |&earlier| (earlier, id)));
         pairs.collect()
     }
 
-    fn era(&self, world: &World) -> u64 {
-        state::suspected(world)
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        state::suspected_count(world)
     }
 
-    fn era_words(&self, era: u64) -> String {
-        format!("{era} ?")
+    fn epoch_label(&self, epoch: u64) -> String {
+        format!("{epoch} ?")
     }
 }
 
-fn setup(settings: &Settings) -> Setup {
+fn params(settings: &Settings) -> Params {
     let count = |key: &str| settings.number(key) as u32;
-    Setup {
+    Params {
         method: match settings.choice("method") {
-            "ping" => Method::Ping,
-            "phi" => Method::Phi,
-            "swim" => Method::Swim,
-            _ => Method::Heartbeat,
+            "ping" => DetectionMethod::Ping,
+            "phi" => DetectionMethod::Phi,
+            "swim" => DetectionMethod::Swim,
+            _ => DetectionMethod::Heartbeat,
         },
-        without: settings.without(),
+        without: settings.disabled_rule_mask(),
         interval_us: settings.number("interval_us"),
         timeout_us: settings.number("timeout_us"),
         ack_us: settings.number("ack_us"),
         misses: count("misses"),
         threshold: count("threshold"),
-        look_us: settings.number("look_us"),
+        tick_us: settings.number("look_us"),
         deviation_us: settings.number("deviation_us"),
         pause_us: settings.number("pause_us"),
-        helpers: count("helpers"),
+        indirect_probes: count("helpers"),
         suspicion_us: settings.number("suspicion_us"),
-        alone_us: settings.number("alone_us"),
+        max_suspicion_us: settings.number("alone_us"),
         gossip_us: settings.number("gossip_us"),
     }
 }

@@ -1,47 +1,53 @@
-//! What is known of elections in figures, counted: messages of the old algorithms, and ties of the naive one.
+//! Experiments that compare message counts of the classic algorithms, and the tie rate of the naive one, with
+//! known formulas.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::builder::{SettingOverrides, after_boots, trial_run};
+use faultscope_framework::lab::experiment::{
+    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::{Setting, Settings};
 use faultscope_sim::Action;
 
 use super::state;
 use super::variants::{BULLY, RANDOM_MAX, RING};
-use crate::experiment::{Experiment, Line, Measure, Said, Sample, Statistic, Told};
-use crate::recipe::{Set, after_boots, run_of};
-use crate::schema::{Setting, Settings};
-use crate::words::Text;
 
 pub(super) mod takeover;
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/election/experiments.rs"));
 }
 
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
-/// How long a run is looked at, in microseconds: every election is over, and no timer of a follower has run out.
-const SPAN_US: u64 = 5_000_000;
-/// Long enough that nobody misses a leader within the span, in microseconds.
+/// The duration of a trial: long enough for any election, and shorter than the followers' timeouts.
+const TRIAL_DURATION_US: u64 = 5_000_000;
+/// A timeout that never expires within a trial.
 const NEVER_US: u64 = 10_000_000;
 /// The one-way latency of all messages, in microseconds.
 const LATENCY_US: u64 = 1_000;
 
-fn most_nodes(default: u64) -> Setting {
+fn max_nodes_setting(default: u64) -> Setting {
     setting::NODES.number(3..=100, default)
 }
 
-/// Numbers of nodes up to `most`, and `most` itself.
-fn sizes(most: u64) -> Vec<u64> {
-    let mut sizes: Vec<u64> = [3, 5, 10, 20, 50].into_iter().filter(|&nodes| nodes < most).collect();
-    sizes.push(most);
+/// Returns the cluster sizes to measure, ending with `max`.
+fn cluster_sizes(max: u64) -> Vec<u64> {
+    let mut sizes: Vec<u64> = [3, 5, 10, 20, 50].into_iter().filter(|&nodes| nodes < max).collect();
+    sizes.push(max);
     sizes
 }
 
-fn told(value: f64) -> Vec<Told> {
-    vec![Told { statistic: Statistic::Mean, said: Some(Said { value, by: words::FORMULA }) }]
+fn mean_with_reference(value: f64) -> Vec<ReportedStatistic> {
+    vec![ReportedStatistic {
+        statistic: Statistic::Mean,
+        reference: Some(ReferenceValue { value, source: strings::FORMULA }),
+    }]
 }
 
-/// A world without chance but that of the algorithm.
-fn plain(nodes: u64) -> Set {
+/// Returns settings that leave the algorithm as the only source of randomness.
+fn deterministic_settings(nodes: u64) -> SettingOverrides {
     vec![
         ("participants", nodes.to_string()),
         ("latency_us", format!("{LATENCY_US}-{LATENCY_US}")),
@@ -51,114 +57,118 @@ fn plain(nodes: u64) -> Set {
     ]
 }
 
-/// How many messages of these kinds a run sends. If some are still on their way at the end, it has not ended.
-fn count(mut run: faultscope_sim::Run, kinds: &[&str]) -> Sample {
+/// Counts the sent messages of the given kinds. The sample is censored if messages are still in flight at the
+/// end.
+fn count_messages(mut run: faultscope_sim::Run, kinds: &[&str]) -> Sample {
     let mut count = 0_u32;
-    run.play_seen(SPAN_US, u64::MAX, |_, step| {
+    run.play_with_observer(TRIAL_DURATION_US, u64::MAX, |_, step| {
         count += step.sent.iter().filter(|sent| kinds.contains(&sent.body.name())).count() as u32;
     });
-    let is_quiet = run.head().world.flights().next().is_none();
-    if is_quiet { Sample::Value(f64::from(count)) } else { Sample::Beyond(f64::from(count)) }
+    let is_quiescent = run.head().world.messages_in_flight().next().is_none();
+    if is_quiescent { Sample::Value(f64::from(count)) } else { Sample::Censored(f64::from(count)) }
 }
 
-/// How many messages the bully algorithm takes when the highest node has died.
+/// The number of messages that the bully algorithm sends after the highest node crashes.
 pub(super) static BULLY_MESSAGES: Experiment =
-    experiment::BULLY_MESSAGES.of(2, || vec![most_nodes(20)], bully_lines);
+    experiment::BULLY_MESSAGES.build(2, || vec![max_nodes_setting(20)], all_bully_series);
 
-fn bully_lines(settings: &Settings) -> Result<Vec<Line>, Text> {
-    let mut lines = Vec::new();
-    for nodes in sizes(settings.number("nodes")) {
+fn all_bully_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+    let mut all_series = Vec::new();
+    for nodes in cluster_sizes(settings.number("nodes")) {
         let n = nodes as f64;
         let lowest = [
             ("ELECTION", n * (n - 1.0) / 2.0),
             ("OK", (n - 1.0) * (n - 2.0) / 2.0),
             ("COORDINATOR", n - 2.0),
         ];
-        lines.extend(lowest.map(|(kind, value)| bully_line(nodes, 1, kind, value)));
+        all_series.extend(lowest.map(|(kind, value)| bully_series(nodes, 1, kind, value)));
         let second = [("ELECTION", 1.0), ("COORDINATOR", n - 2.0)];
-        lines.extend(second.map(|(kind, value)| bully_line(nodes, nodes - 1, kind, value)));
+        all_series.extend(second.map(|(kind, value)| bully_series(nodes, nodes - 1, kind, value)));
     }
-    Ok(lines)
+    Ok(all_series)
 }
 
-fn bully_line(nodes: u64, starter: u64, kind: &'static str, value: f64) -> Line {
-    Line {
-        name: format!("n = {nodes}, n{starter}: {kind}"),
+fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> Series {
+    Series {
+        name: format!("n = {nodes}, n{initiator}: {kind}"),
         measure: Measure::Count,
-        told: told(value),
+        statistics: mean_with_reference(value),
         trial: Box::new(move |seed| {
-            let mut set = plain(nodes);
-            set.push(("start", "settled".to_owned()));
-            set.push(("coordinator_us", NEVER_US.to_string()));
+            let mut overrides = deterministic_settings(nodes);
+            overrides.push(("start", "settled".to_owned()));
+            overrides.push(("coordinator_us", NEVER_US.to_string()));
             let node = |number: u64| NodeId::server(number as u16);
             let crash = Action::Crash { node: node(nodes), keep: 0 };
-            let elect = Action::Do { node: node(starter), words: vec!["elect".to_owned()] };
+            let elect = Action::Command { node: node(initiator), tokens: vec!["elect".to_owned()] };
             let actions = vec![after_boots(nodes, 0, crash), after_boots(nodes, 1, elect)];
-            count(run_of(&BULLY, &set, seed, actions), &[kind])
+            count_messages(trial_run(&BULLY, &overrides, seed, actions), &[kind])
         }),
     }
 }
 
-/// How far ids travel in the election of Chang and Roberts.
+/// The number of `ELECTION` hops in the Chang–Roberts algorithm.
 pub(super) static RING_ELECTION_MESSAGES: Experiment =
-    experiment::RING_ELECTION_MESSAGES.of(500, || vec![most_nodes(50)], ring_lines);
+    experiment::RING_ELECTION_MESSAGES.build(500, || vec![max_nodes_setting(50)], all_ring_series);
 
-fn ring_lines(settings: &Settings) -> Result<Vec<Line>, Text> {
-    let mut lines = Vec::new();
-    for nodes in sizes(settings.number("nodes")) {
+fn all_ring_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+    let mut all_series = Vec::new();
+    for nodes in cluster_sizes(settings.number("nodes")) {
         let n = nodes as f64;
-        let harmonic: f64 = (1..=nodes).map(|place| 1.0 / place as f64).sum();
+        let harmonic: f64 = (1..=nodes).map(|k| 1.0 / k as f64).sum();
         let orders =
             [("drawn", n * harmonic), ("ascending", 2.0 * n - 1.0), ("descending", n * (n + 1.0) / 2.0)];
-        lines.extend(orders.map(|(order, value)| ring_line(nodes, order, value)));
+        all_series.extend(orders.map(|(order, value)| ring_series(nodes, order, value)));
     }
-    Ok(lines)
+    Ok(all_series)
 }
 
-fn ring_line(nodes: u64, order: &'static str, value: f64) -> Line {
-    Line {
+fn ring_series(nodes: u64, order: &'static str, value: f64) -> Series {
+    Series {
         name: format!("n = {nodes}, {order}"),
         measure: Measure::Count,
-        told: told(value),
+        statistics: mean_with_reference(value),
         trial: Box::new(move |seed| {
-            let mut set = plain(nodes);
-            set.push(("order", order.to_owned()));
-            count(run_of(&RING, &set, seed, Vec::new()), &["ELECTION"])
+            let mut overrides = deterministic_settings(nodes);
+            overrides.push(("order", order.to_owned()));
+            count_messages(trial_run(&RING, &overrides, seed, Vec::new()), &["ELECTION"])
         }),
     }
 }
 
-/// How often the greatest number is drawn twice.
-pub(super) static RANDOM_MAX_TIES: Experiment =
-    experiment::RANDOM_MAX_TIES.of(4_000, || vec![setting::NUMBERS.number(1..=10_000, 10)], tie_lines);
+/// The probability of a tie for the highest random number.
+pub(super) static RANDOM_MAX_TIES: Experiment = experiment::RANDOM_MAX_TIES.build(
+    4_000,
+    || vec![setting::NUMBERS.number(1..=10_000, 10)],
+    all_tie_series,
+);
 
-fn tie_lines(settings: &Settings) -> Result<Vec<Line>, Text> {
+fn all_tie_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     let numbers = settings.number("numbers");
-    let line = |nodes: u64| Line {
+    let series = |nodes: u64| Series {
         name: format!("n = {nodes}, M = {numbers}"),
-        measure: Measure::Share,
-        told: told(tie_chance(nodes, numbers)),
+        measure: Measure::Fraction,
+        statistics: mean_with_reference(tie_probability(nodes, numbers)),
         trial: Box::new(move |seed| {
-            let mut set = plain(nodes);
-            set.push(("numbers", numbers.to_string()));
-            let mut run = run_of(&RANDOM_MAX, &set, seed, Vec::new());
-            run.play_until(SPAN_US, u64::MAX);
+            let mut overrides = deterministic_settings(nodes);
+            overrides.push(("numbers", numbers.to_string()));
+            let mut run = trial_run(&RANDOM_MAX, &overrides, seed, Vec::new());
+            run.play_until(TRIAL_DURATION_US, u64::MAX);
             let participants = state::participants(&run.head().world);
-            let leaders = participants.filter_map(state::belief).filter(|belief| belief.leads).count();
+            let leaders = participants.filter_map(state::leader_view).filter(|view| view.is_leader).count();
             Sample::Value(f64::from(u8::from(leaders > 1)))
         }),
     };
-    Ok([2, 3, 5, 10, 20].map(line).into())
+    Ok([2, 3, 5, 10, 20].map(series).into())
 }
 
-/// The chance that the greatest of `nodes` numbers, drawn evenly from 1 to `numbers`, is drawn more than once.
-fn tie_chance(nodes: u64, numbers: u64) -> f64 {
-    let (n, most) = (nodes as f64, numbers as f64);
-    let once = (1..=numbers).map(|number| {
-        let below = (number - 1) as f64 / most;
-        (1..nodes).fold(n / most, |chance, _| chance * below)
+/// Returns the probability that the maximum of `nodes` uniform samples from 1 to `numbers` is not unique.
+fn tie_probability(nodes: u64, numbers: u64) -> f64 {
+    let (n, max) = (nodes as f64, numbers as f64);
+    let unique_max = (1..=numbers).map(|number| {
+        let below = (number - 1) as f64 / max;
+        (1..nodes).fold(n / max, |probability, _| probability * below)
     });
-    1.0 - once.sum::<f64>()
+    1.0 - unique_max.sum::<f64>()
 }
 
 #[cfg(test)]
@@ -166,50 +176,54 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_chance_of_a_tie_is_the_known_one() {
+    fn tie_probability_matches_known_values() {
         let known = [(3, 10, 0.145), (5, 10, 0.2333), (5, 100, 0.0248), (10, 10, 0.4257), (10, 1_000, 0.005)];
-        for (nodes, numbers, chance) in known {
-            assert!((tie_chance(nodes, numbers) - chance).abs() < 1e-4, "{nodes} {numbers}");
+        for (nodes, numbers, probability) in known {
+            assert!((tie_probability(nodes, numbers) - probability).abs() < 1e-4, "{nodes} {numbers}");
         }
     }
 
     #[test]
-    fn counts_without_chance_are_those_of_the_formulas() {
+    fn deterministic_counts_match_formulas() {
         for nodes in [4, 7, 13, 31, 60] {
-            let mut settings = Settings::defaults(&[most_nodes(7)]);
-            settings.set("nodes", crate::schema::SettingValue::Number(nodes));
-            let exact = bully_lines(&settings).unwrap().into_iter();
-            let ring = ring_lines(&settings).unwrap().into_iter().filter(|line| !line.name.contains("drawn"));
+            let mut settings = Settings::defaults(&[max_nodes_setting(7)]);
+            settings.set("nodes", faultscope_framework::lab::schema::SettingValue::Number(nodes));
+            let exact = all_bully_series(&settings).unwrap().into_iter();
+            let ring = all_ring_series(&settings)
+                .unwrap()
+                .into_iter()
+                .filter(|series| !series.name.contains("drawn"));
             let largest = format!("n = {nodes},");
-            for line in exact.chain(ring).filter(|line| line.name.starts_with(&largest)) {
-                let said = line.told[0].said.map(|said| said.value);
-                assert_eq!((line.trial)(1), Sample::Value(said.unwrap()), "{}", line.name);
+            for series in exact.chain(ring).filter(|series| series.name.starts_with(&largest)) {
+                let expected = series.statistics[0].reference.map(|expected| expected.value);
+                assert_eq!((series.trial)(1), Sample::Value(expected.unwrap()), "{}", series.name);
             }
         }
     }
 
     #[test]
-    fn what_chance_decides_is_as_often_as_the_formulas_say() {
+    fn random_results_match_formulas() {
         let ties = [1, 2, 7, 33, 150].map(|numbers| {
             let mut settings = Settings::defaults(&(RANDOM_MAX_TIES.settings)());
-            settings.set("numbers", crate::schema::SettingValue::Number(numbers));
-            tie_lines(&settings).unwrap()
+            settings.set("numbers", faultscope_framework::lab::schema::SettingValue::Number(numbers));
+            all_tie_series(&settings).unwrap()
         });
         let rings = [4, 6, 9, 15, 24].map(|nodes| {
-            vec![ring_line(nodes, "drawn", {
-                nodes as f64 * (1..=nodes).map(|place| 1.0 / place as f64).sum::<f64>()
+            vec![ring_series(nodes, "drawn", {
+                nodes as f64 * (1..=nodes).map(|k| 1.0 / k as f64).sum::<f64>()
             })]
         });
-        for line in ties.into_iter().chain(rings).flatten() {
-            let samples: Vec<f64> = (0..300).filter_map(|seed| (line.trial)(seed).least()).collect();
-            let said = line.told[0].said.unwrap().value;
+        for series in ties.into_iter().chain(rings).flatten() {
+            let samples: Vec<f64> = (0..300).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
+            let expected = series.statistics[0].reference.unwrap().value;
             let mean = samples.iter().sum::<f64>() / 300.0;
-            // The variance about what is said: of a share it is known, else it is measured.
+            // The variance about the expected value is known for a proportion and estimated otherwise.
             let measured =
-                samples.iter().map(|sample| (sample - said) * (sample - said)).sum::<f64>() / 300.0;
-            let variance = if line.measure == Measure::Share { said * (1.0 - said) } else { measured };
-            let reach = 4.5 * (variance / 300.0).sqrt() + 1e-9;
-            assert!((mean - said).abs() <= reach, "{}: {mean} {said}", line.name);
+                samples.iter().map(|sample| (sample - expected) * (sample - expected)).sum::<f64>() / 300.0;
+            let variance =
+                if series.measure == Measure::Fraction { expected * (1.0 - expected) } else { measured };
+            let tolerance = 4.5 * (variance / 300.0).sqrt() + 1e-9;
+            assert!((mean - expected).abs() <= tolerance, "{}: {mean} {expected}", series.name);
         }
     }
 }

@@ -1,18 +1,18 @@
-//! The election lab: who leads, as tutorials tell it, as the old papers do, and on a coordination service.
+//! The leader election lab: naive tutorial algorithms, the classic algorithms and ZooKeeper's recipe.
 //!
-//! All variants run the machine of [`faultscope_protocol::election`], which holds a few algorithms; three variants put
-//! candidates on the servers of [`faultscope_protocol::coordination`].
+//! All variants run [`faultscope_protocol::election`]. Three of them elect through the servers of
+//! [`faultscope_protocol::coordination`].
 
+mod appearance;
 mod experiments;
-mod looks;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
 /// The election lab.
 pub static LAB: Lab = Lab {
@@ -24,7 +24,7 @@ pub static LAB: Lab = Lab {
         &experiments::takeover::TAKEOVER,
     ],
     products: experiments::takeover::PRODUCTS,
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "election:bully;r1;s4;@500000crash.n5;@1200000restart.n5",
-    ..words::LAB
+    ..strings::LAB
 };

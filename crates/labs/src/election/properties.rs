@@ -1,125 +1,136 @@
-//! What an election promises, checked from outside the nodes after every step.
+//! Election properties, checked against the global state after every step.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_core::collections::PersistentMap;
 use faultscope_protocol::coordination::{Change, Note as ServiceNote};
 use faultscope_protocol::election::Note;
-use faultscope_protocol::ordered::SharedMap;
-use faultscope_sim::{Finding, Mode, Property, Signal, Status, Step, Watch, World};
+use faultscope_sim::{Evidence, FnMonitor, Observation, Property, PropertyKind, Status, Step, World};
 
-use super::state::{belief, leaders, participants};
+use super::state::{leader_view, leaders, participants};
 
-/// Every property of the lab; `uses_service` where candidates use the coordination service.
+/// Returns the lab's properties, including the herd check if `uses_service` is set.
 pub(super) fn all(uses_service: bool) -> Vec<Property> {
     let mut properties = vec![
-        Property::new("one-leader-an-epoch", Mode::Always, Watch::boxed(Leaders::default(), one_leader)),
-        Property::new("same-leader", Mode::Always, Watch::boxed(Adopted::default(), same_leader)),
+        Property::new(
+            "one-leader-an-epoch",
+            PropertyKind::Always,
+            FnMonitor::boxed(Leaders::default(), one_leader_per_epoch),
+        ),
+        Property::new(
+            "same-leader",
+            PropertyKind::Always,
+            FnMonitor::boxed(AdoptedLeaders::default(), same_leader),
+        ),
         Property::new(
             "leader-elected",
-            Mode::Eventually,
-            Watch::boxed(Elected { is_told: !uses_service }, leader_elected),
+            PropertyKind::Eventually,
+            FnMonitor::boxed(LivenessConfig { is_announced: !uses_service }, leader_elected),
         ),
-        Property::new("two-at-once", Mode::Sometimes, Watch::boxed((), two_at_once)),
+        Property::new("two-at-once", PropertyKind::Sometimes, FnMonitor::boxed((), concurrent_leaders)),
     ];
     if uses_service {
-        let woken = Watch::boxed(Woken::default(), wakes_one);
-        properties.push(Property::new("wakes-one", Mode::Always, woken));
+        let herd_monitor = FnMonitor::boxed(NotifiedWatchers::default(), no_herd_effect);
+        properties.push(Property::new("wakes-one", PropertyKind::Always, herd_monitor));
     }
     properties
 }
 
-/// Who was seen leading in each epoch, first.
+/// The first leader observed in each epoch.
 #[derive(Clone, Default, Hash)]
 struct Leaders {
-    by_epoch: SharedMap<u32, NodeId>,
+    by_epoch: PersistentMap<u32, NodeId>,
 }
 
-/// In an epoch one node leads, and no other ever does.
-fn one_leader(memory: &mut Leaders, world: &World, step: &Step) -> Signal {
-    let Some(id) = step.node else { return Signal::Silent };
-    let Some(belief) = world.node(id).and_then(belief).filter(|belief| belief.leads) else {
-        return Signal::Silent;
+/// Checks that each epoch has at most one leader.
+fn one_leader_per_epoch(state: &mut Leaders, world: &World, step: &Step) -> Observation {
+    let Some(id) = step.node else { return Observation::NotApplicable };
+    let Some(view) = world.node(id).and_then(leader_view).filter(|view| view.is_leader) else {
+        return Observation::NotApplicable;
     };
-    match memory.by_epoch.get(&belief.epoch) {
-        Some(&first) if first == id => Signal::Silent,
-        Some(&first) => Signal::Struck(vec![
-            ("epoch", belief.epoch.to_string()),
+    match state.by_epoch.get(&view.epoch) {
+        Some(&first) if first == id => Observation::NotApplicable,
+        Some(&first) => Observation::Triggered(vec![
+            ("epoch", view.epoch.to_string()),
             ("first", first.to_string()),
             ("second", id.to_string()),
         ]),
         None => {
-            memory.by_epoch.insert(belief.epoch, id);
-            Signal::Held
+            state.by_epoch.insert(view.epoch, id);
+            Observation::Held
         }
     }
 }
 
-/// Whom each epoch's first follower follows, and what each node was seen to believe last.
+/// The first `(node, leader)` adoption in each epoch, and each node's latest `(epoch, leader)`.
 #[derive(Clone, Default, Hash)]
-struct Adopted {
-    by_epoch: SharedMap<u32, (NodeId, NodeId)>,
-    last: SharedMap<NodeId, (u32, NodeId)>,
+struct AdoptedLeaders {
+    by_epoch: PersistentMap<u32, (NodeId, NodeId)>,
+    last: PersistentMap<NodeId, (u32, NodeId)>,
 }
 
-/// All that know a leader of an epoch know the same one.
-fn same_leader(memory: &mut Adopted, world: &World, step: &Step) -> Signal {
-    let Some(id) = step.node else { return Signal::Silent };
-    let known = world.node(id).and_then(belief);
-    let Some((epoch, leader)) = known.and_then(|belief| Some((belief.epoch, belief.leader?))) else {
-        return Signal::Silent;
+/// Checks that all nodes that know an epoch's leader agree on it.
+fn same_leader(state: &mut AdoptedLeaders, world: &World, step: &Step) -> Observation {
+    let Some(id) = step.node else { return Observation::NotApplicable };
+    let known = world.node(id).and_then(leader_view);
+    let Some((epoch, leader)) = known.and_then(|view| Some((view.epoch, view.leader?))) else {
+        return Observation::NotApplicable;
     };
-    if memory.last.get(&id) == Some(&(epoch, leader)) {
-        return Signal::Silent;
+    if state.last.get(&id) == Some(&(epoch, leader)) {
+        return Observation::NotApplicable;
     }
-    memory.last.insert(id, (epoch, leader));
-    match memory.by_epoch.get(&epoch) {
-        Some(&(_, first)) if first == leader => Signal::Held,
-        Some(&(who, first)) => Signal::Struck(vec![
+    state.last.insert(id, (epoch, leader));
+    match state.by_epoch.get(&epoch) {
+        Some(&(_, first)) if first == leader => Observation::Held,
+        Some(&(adopter, first)) => Observation::Triggered(vec![
             ("epoch", epoch.to_string()),
-            ("who", who.to_string()),
+            ("who", adopter.to_string()),
             ("first", first.to_string()),
             ("other", id.to_string()),
             ("second", leader.to_string()),
         ]),
         None => {
-            memory.by_epoch.insert(epoch, (id, leader));
-            Signal::Silent
+            state.by_epoch.insert(epoch, (id, leader));
+            Observation::NotApplicable
         }
     }
 }
 
-/// Whether all are told who leads, or only those who must know.
+/// The configuration of the liveness check.
 #[derive(Clone, Hash)]
-struct Elected {
-    is_told: bool,
+struct LivenessConfig {
+    is_announced: bool,
 }
 
-/// In the end one node leads, and where all are told, all know it.
-fn leader_elected(memory: &mut Elected, world: &World, step: &Step) -> Signal {
+/// Checks that there is exactly one leader and, if the algorithm announces it, that all live participants
+/// know it.
+fn leader_elected(state: &mut LivenessConfig, world: &World, step: &Step) -> Observation {
     if step.node.is_none() {
-        return Signal::Silent;
+        return Observation::NotApplicable;
     }
-    let mut all = leaders(world);
-    let (Some((leader, _)), None) = (all.next(), all.next()) else {
-        return Signal::Struck(Finding::new());
+    let mut current_leaders = leaders(world);
+    let (Some((leader, _)), None) = (current_leaders.next(), current_leaders.next()) else {
+        return Observation::Triggered(Evidence::new());
     };
-    let knows = |node| belief(node).is_some_and(|belief| belief.leader == Some(leader));
+    let knows_leader = |node| leader_view(node).is_some_and(|view| view.leader == Some(leader));
     let mut up = participants(world).filter(|node| node.status != Status::Down);
-    if memory.is_told && !up.all(knows) {
-        return Signal::Struck(Finding::new());
+    if state.is_announced && !up.all(knows_leader) {
+        return Observation::Triggered(Evidence::new());
     }
-    Signal::Held
+    Observation::Held
 }
 
-/// Seen when two nodes that run both believe that they lead, in whatever epochs.
-fn two_at_once(_: &mut (), world: &World, step: &Step) -> Signal {
+/// Triggers when two running nodes consider themselves leader, regardless of epoch.
+fn concurrent_leaders(_: &mut (), world: &World, step: &Step) -> Observation {
     let is_up = |id: NodeId| world.node(id).is_some_and(|node| node.status == Status::Up);
-    let Some(id) = step.node.filter(|id| is_up(*id)) else { return Signal::Silent };
-    let Some(epoch) = world.node(id).and_then(belief).filter(|belief| belief.leads).map(|it| it.epoch) else {
-        return Signal::Silent;
+    let Some(id) = step.node.filter(|id| is_up(*id)) else { return Observation::NotApplicable };
+    let Some(epoch) =
+        world.node(id).and_then(leader_view).filter(|view| view.is_leader).map(|view| view.epoch)
+    else {
+        return Observation::NotApplicable;
     };
     let mut others = leaders(world).filter(|(other, _)| *other != id && is_up(*other));
-    others.next().map_or(Signal::Silent, |(other, other_epoch)| {
-        Signal::Struck(vec![
+    others.next().map_or(Observation::NotApplicable, |(other, other_epoch)| {
+        Observation::Triggered(vec![
             ("first", id.to_string()),
             ("first_epoch", epoch.to_string()),
             ("second", other.to_string()),
@@ -128,37 +139,37 @@ fn two_at_once(_: &mut (), world: &World, step: &Step) -> Signal {
     })
 }
 
-/// Whom the end of each znode has woken, first.
+/// The first candidate notified of each znode's deletion.
 #[derive(Clone, Default, Hash)]
-struct Woken {
-    by_znode: SharedMap<String, NodeId>,
+struct NotifiedWatchers {
+    by_znode: PersistentMap<String, NodeId>,
 }
 
-/// When a znode goes, at most one candidate is told.
-fn wakes_one(memory: &mut Woken, _: &World, step: &Step) -> Signal {
+/// Checks that deleting a znode notifies at most one candidate.
+fn no_herd_effect(state: &mut NotifiedWatchers, _: &World, step: &Step) -> Observation {
     let notes = step.notes.iter().filter_map(|note| note.get::<Note>());
-    let mut signal = Signal::Silent;
+    let mut signal = Observation::NotApplicable;
     for note in notes {
-        // Whoever watches may be woken.
+        // Setting a watch already exercises the property.
         if let Note::Watches { .. } = note {
-            signal = Signal::Held;
+            signal = Observation::Held;
         }
         let Note::Service(ServiceNote::WatchFired { client, path, change: Change::Deleted, .. }) = note
         else {
             continue;
         };
-        signal = match memory.by_znode.get(path) {
-            Some(first) if first == client => Signal::Held,
+        signal = match state.by_znode.get(path) {
+            Some(first) if first == client => Observation::Held,
             Some(first) => {
-                return Signal::Struck(vec![
+                return Observation::Triggered(vec![
                     ("znode", path.clone()),
                     ("first", first.to_string()),
                     ("second", client.to_string()),
                 ]);
             }
             None => {
-                memory.by_znode.insert(path.clone(), *client);
-                Signal::Held
+                state.by_znode.insert(path.clone(), *client);
+                Observation::Held
             }
         };
     }

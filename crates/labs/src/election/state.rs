@@ -1,86 +1,88 @@
-//! A node's state as traces print it and the inspector shows it.
+//! Node state as shown in traces and in the inspector.
 //!
-//! `role` is leader, follower, candidate, or service. Who is still writing down the epoch in which it would lead does
-//! not lead yet: nobody has heard of it, and a crash may take it back.
+//! `role` is leader, follower, candidate or service. A node is not shown as leader until its epoch is
+//! durable, because until then it has announced nothing and a crash could undo the election.
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::election::{Belief, Bully, Candidate, Drawer, Election, Ring, Setup, Stable, Step};
+use faultscope_core::NodeId;
+use faultscope_protocol::election::{
+    Bully, Candidate, CandidatePhase, Election, LeaderView, Params, RandomMaxNode, Ring, Stable,
+};
 use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
 use crate::lock::coordination;
 
-/// What a participant believes, as far as it is not still being written down. None for what is down, and for servers
-/// of the service.
-pub(super) fn belief(node: &Node) -> Option<Belief> {
+/// Returns a participant's view of the leader, ignoring leadership that is not durable yet. Returns `None`
+/// for crashed nodes and coordination servers.
+pub(super) fn leader_view(node: &Node) -> Option<LeaderView> {
     let machine = node.machine::<Election>()?;
-    let belief = machine.belief()?;
+    let view = machine.leader_view()?;
     let is_writing = matches!(machine, Election::Bully(_)) && node.pending_writes().any(|write| write.force);
-    if !belief.leads || !is_writing {
-        return Some(belief);
+    if !view.is_leader || !is_writing {
+        return Some(view);
     }
     let epoch = node.durable::<Stable>().and_then(|stable| stable.epoch).unwrap_or(0);
-    Some(Belief { epoch, leader: None, leads: false })
+    Some(LeaderView { epoch, leader: None, is_leader: false })
 }
 
-/// The servers that stand for election.
+/// Returns the servers that take part in the election.
 pub(super) fn participants(world: &World) -> impl Iterator<Item = &Node> {
     world.servers().filter(|node| node.role() == faultscope_protocol::election::PARTICIPANT)
 }
 
-/// The state of a node.
+/// Returns a node's state as JSON fields.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let mut state = Map::new();
-    let mut put = |value: Value| {
+    let mut merge = |value: Value| {
         if let Value::Object(map) = value {
             state.extend(map);
         }
     };
     match node.machine::<Election>() {
         Some(Election::Service(server)) => {
-            put(json!({ "role": "service" }));
-            put(coordination::server_state(server));
+            merge(json!({ "role": "service" }));
+            merge(coordination::server_state(server));
         }
         Some(machine) => {
-            put(belief_state(node));
-            put(match machine {
-                Election::Drawer(drawer) => drawer_state(drawer, node),
+            merge(leader_view_state(node));
+            merge(match machine {
+                Election::RandomMax(random_max) => random_max_state(random_max, node),
                 Election::Bully(bully) => bully_state(bully),
                 Election::Ring(ring) => ring_state(ring),
                 Election::Candidate(candidate) => candidate_state(candidate),
                 Election::Service(_) => Value::Null,
             });
         }
-        None => put(json!({ "role": null, "disk": node.durable::<Stable>().map(disk_state) })),
+        None => merge(json!({ "role": null, "disk": node.durable::<Stable>().map(disk_state) })),
     }
     state
 }
 
-fn belief_state(node: &Node) -> Value {
-    let Some(belief) = belief(node) else { return Value::Null };
-    json!({ "role": role_word(node, belief), "leader": belief.leader, "epoch": belief.epoch })
+fn leader_view_state(node: &Node) -> Value {
+    let Some(view) = leader_view(node) else { return Value::Null };
+    json!({ "role": role_name(node, view), "leader": view.leader, "epoch": view.epoch })
 }
 
-fn role_word(node: &Node, belief: Belief) -> &'static str {
-    let follows = belief.leader.is_some_and(|leader| leader != node.id);
-    let is_sure = match node.machine::<Election>() {
-        Some(Election::Candidate(candidate)) => candidate.step == Step::Following,
+fn role_name(node: &Node, view: LeaderView) -> &'static str {
+    let follows = view.leader.is_some_and(|leader| leader != node.id);
+    let is_settled = match node.machine::<Election>() {
+        Some(Election::Candidate(candidate)) => candidate.step == CandidatePhase::Following,
         _ => true,
     };
-    match belief.leads {
+    match view.is_leader {
         true => "leader",
-        false if follows && is_sure => "follower",
+        false if follows && is_settled => "follower",
         false => "candidate",
     }
 }
 
-fn drawer_state(drawer: &Drawer, node: &Node) -> Value {
-    let chance = node.setup::<Setup>().and_then(|setup| tie_ppm(setup.participants, setup.numbers));
+fn random_max_state(random_max: &RandomMaxNode, node: &Node) -> Value {
+    let probability = node.params::<Params>().and_then(|params| tie_ppm(params.participants, params.numbers));
     json!({
-        "number": drawer.number,
-        "heard": drawer.heard.iter().map(|(id, number)| (id.to_string(), json!(number))).collect::<Map<_, _>>(),
-        "decided": drawer.has_decided,
-        "tie_ppm": chance,
+        "number": random_max.number,
+        "heard": random_max.heard.iter().map(|(id, number)| (id.to_string(), json!(number))).collect::<Map<_, _>>(),
+        "decided": random_max.has_decided,
+        "tie_ppm": probability,
     })
 }
 
@@ -114,16 +116,16 @@ fn disk_state(stable: &Stable) -> Value {
     })
 }
 
-/// The most numbers for which the chance of a tie is worked out.
-const NUMBERS_MAX: u32 = 10_000;
+/// The largest number range for which the tie probability is computed.
+const MAX_NUMBER_RANGE: u32 = 10_000;
 
-/// The chance that the greatest of `nodes` numbers from 1 to `numbers` was drawn twice, in parts of a million:
-/// 1 − Σₘ (n/M)((m−1)/M)^(n−1).
+/// Returns the probability, in parts per million, that the maximum of `nodes` uniform samples from 1 to
+/// `numbers` is not unique: 1 − Σₘ (n/M)((m−1)/M)^(n−1).
 pub(super) fn tie_ppm(nodes: u16, numbers: u32) -> Option<u32> {
-    if nodes == 0 || numbers == 0 || numbers > NUMBERS_MAX {
+    if nodes == 0 || numbers == 0 || numbers > MAX_NUMBER_RANGE {
         return None;
     }
-    // Multiplication alone: the same on every platform.
+    // Use only multiplication, so that the result is identical on every platform.
     let power = |base: f64| {
         let (mut result, mut square, mut exponent) = (1.0, base, u32::from(nodes) - 1);
         while exponent > 0 {
@@ -135,21 +137,21 @@ pub(super) fn tie_ppm(nodes: u16, numbers: u32) -> Option<u32> {
         }
         result
     };
-    let most = f64::from(numbers);
-    let alone: f64 = (0..numbers).map(|below| power(f64::from(below) / most)).sum();
-    let chance = 1.0 - f64::from(nodes) / most * alone;
-    Some((chance * 1_000_000.0 + 0.5) as u32)
+    let max = f64::from(numbers);
+    let unique_max: f64 = (0..numbers).map(|below| power(f64::from(below) / max)).sum();
+    let probability = 1.0 - f64::from(nodes) / max * unique_max;
+    Some((probability * 1_000_000.0 + 0.5) as u32)
 }
 
-/// The highest epoch that a participant knows of.
-pub(super) fn era(world: &World) -> u64 {
-    participants(world).filter_map(belief).map(|belief| u64::from(belief.epoch)).max().unwrap_or(0)
+/// Returns the highest epoch known to any participant.
+pub(super) fn timeline_epoch(world: &World) -> u64 {
+    participants(world).filter_map(leader_view).map(|view| u64::from(view.epoch)).max().unwrap_or(0)
 }
 
-/// Who leads, among those that run.
+/// Returns the live nodes that consider themselves leader, with their epochs.
 pub(super) fn leaders(world: &World) -> impl Iterator<Item = (NodeId, u32)> {
     participants(world).filter_map(|node| {
-        let belief = belief(node).filter(|belief| belief.leads)?;
-        Some((node.id, belief.epoch))
+        let view = leader_view(node).filter(|view| view.is_leader)?;
+        Some((node.id, view.epoch))
     })
 }

@@ -1,30 +1,35 @@
-//! Tests of this lab: the counts of the literature in whole runs, and each check can fail.
+//! Tests that full runs reproduce the published message counts and that each property can be violated.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_framework::run::session::Session;
 use faultscope_protocol::{coordination, election};
 use faultscope_sim::{Payload, Property, World};
 
 use super::LAB;
-use super::state::{belief, tie_ppm};
-use super::variants::{HERD, LAST_HEARD, SAME_WORD, TIE, TWO_SIDES};
+use super::state::{leader_view, tie_ppm};
+use super::variants::{HERD_RUN, PAIRWISE_RUN, PARTITION_RUN, SINGLE_ZNODE_RUN, TIE_RUN};
 use crate::lock::coordination::committed_by_disks;
-use crate::session::Session;
 
-fn played(text: &str, until_us: u64) -> Session {
-    let mut session = crate::open(text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+fn play(spec: &str, until_us: u64) -> Session {
+    let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
     session.play_ahead(until_us, 200_000);
     session
 }
 
-fn broken_in(text: &str) -> Vec<&'static str> {
-    let session = played(text, 4_000_000);
-    session.properties().iter().filter(|property| property.is_broken()).map(|property| property.id).collect()
+fn violations(spec: &str) -> Vec<&'static str> {
+    let session = play(spec, 4_000_000);
+    session
+        .properties()
+        .iter()
+        .filter(|property| property.is_violated())
+        .map(|property| property.id)
+        .collect()
 }
 
-/// How many messages of each kind left.
-fn sent(text: &str, until_us: u64) -> BTreeMap<String, u32> {
-    let session = played(text, until_us);
+/// Returns the number of messages sent, by message name.
+fn sent_counts(spec: &str, until_us: u64) -> BTreeMap<String, u32> {
+    let session = play(spec, until_us);
     let mut counts = BTreeMap::new();
     session.run().replay(1, session.len(), |_, step| {
         for message in &step.sent {
@@ -35,35 +40,36 @@ fn sent(text: &str, until_us: u64) -> BTreeMap<String, u32> {
 }
 
 #[test]
-fn stored_runs_break_what_they_should_and_the_right_way_holds() {
-    for (text, breaks) in [
-        (TIE, "one-leader-an-epoch"),
-        (LAST_HEARD, "one-leader-an-epoch"),
-        (TWO_SIDES, "one-leader-an-epoch"),
-        (SAME_WORD, "one-leader-an-epoch"),
-        (HERD, "wakes-one"),
+fn counterexamples_violate_only_flawed_variants() {
+    for (spec, expected) in [
+        (TIE_RUN, "one-leader-an-epoch"),
+        (PAIRWISE_RUN, "one-leader-an-epoch"),
+        (PARTITION_RUN, "one-leader-an-epoch"),
+        (SINGLE_ZNODE_RUN, "one-leader-an-epoch"),
+        (HERD_RUN, "wakes-one"),
     ] {
-        assert!(broken_in(text).contains(&breaks), "{text}: {:?}", broken_in(text));
+        assert!(violations(spec).contains(&expected), "{spec}: {:?}", violations(spec));
     }
-    assert_eq!(broken_in(&TIE.replace("random-max", "unique-max")), [""; 0], "ids break that tie");
-    assert_eq!(broken_in(&HERD.replace("znode-herd", "znode")), [""; 0]);
+    assert_eq!(violations(&TIE_RUN.replace("random-max", "unique-max")), [""; 0], "ids should break the tie");
+    assert_eq!(violations(&HERD_RUN.replace("znode-herd", "znode")), [""; 0]);
 }
 
-/// Outside of what they assume, the old algorithms break.
+/// The classic algorithms fail outside their assumptions.
 #[test]
-fn a_cut_breaks_the_bullies_and_a_crash_the_ring() {
-    let cut = "election:bully;r1;s1;@1000cut.n1_n2";
-    assert!(broken_in(cut).contains(&"one-leader-an-epoch"), "{:?}", broken_in(cut));
-    let crash = played("election:ring;r1;s1;@1000crash.n4", 9_000_000);
+fn partition_breaks_bully_and_crash_stalls_ring() {
+    let partitioned = "election:bully;r1;s1;@1000cut.n1_n2";
+    assert!(violations(partitioned).contains(&"one-leader-an-epoch"), "{:?}", violations(partitioned));
+    let crash = play("election:ring;r1;s1;@1000crash.n4", 9_000_000);
     assert!(super::state::leaders(crash.world()).next().is_none());
 }
 
 #[test]
-fn the_counts_of_the_bully_algorithm() {
+fn bully_message_counts_match_formulas() {
     for nodes in [5, 10, 20] {
         let run = |detector: u32| {
             let base = format!("election:bully;r1;s1;participants={nodes};start=settled");
-            let counts = sent(&format!("{base};@50000crash.n{nodes};@51000do.n{detector}.elect"), 500_000);
+            let counts =
+                sent_counts(&format!("{base};@50000crash.n{nodes};@51000do.n{detector}.elect"), 500_000);
             ["ELECTION", "OK", "COORDINATOR"].map(|name| counts.get(name).copied().unwrap_or(0))
         };
         assert_eq!(run(1), [nodes * (nodes - 1) / 2, (nodes - 1) * (nodes - 2) / 2, nodes - 2], "{nodes}");
@@ -72,18 +78,18 @@ fn the_counts_of_the_bully_algorithm() {
 }
 
 #[test]
-fn the_counts_of_the_ring() {
+fn ring_message_counts_match_formulas() {
     for nodes in [5, 20, 100] {
         for (order, hops) in [("descending", nodes * (nodes + 1) / 2), ("ascending", 2 * nodes - 1)] {
-            let text = format!("election:ring;r1;s1;participants={nodes};order={order}");
-            let counts = sent(&text, 3_000_000);
-            assert_eq!((counts["ELECTION"], counts["ELECTED"]), (hops, nodes), "{text}");
+            let spec = format!("election:ring;r1;s1;participants={nodes};order={order}");
+            let counts = sent_counts(&spec, 3_000_000);
+            assert_eq!((counts["ELECTION"], counts["ELECTED"]), (hops, nodes), "{spec}");
         }
     }
 }
 
 #[test]
-fn the_chance_of_a_tie_is_the_formulas() {
+fn tie_probability_matches_formula() {
     for (nodes, numbers, ppm) in [
         (3, 10, 145_000),
         (3, 100, 14_950),
@@ -93,30 +99,30 @@ fn the_chance_of_a_tie_is_the_formulas() {
         (2, 2, 500_000),
         (4, 1, 1_000_000),
     ] {
-        let found = tie_ppm(nodes, numbers).expect("a chance");
-        assert!(found.abs_diff(ppm) < 60, "n = {nodes}, M = {numbers}: {found}");
+        let actual = tie_ppm(nodes, numbers).expect("the probability should be computable");
+        assert!(actual.abs_diff(ppm) < 60, "n = {nodes}, M = {numbers}: {actual}");
     }
     assert_eq!(tie_ppm(1, 10), Some(0));
 }
 
 #[test]
-fn every_rule_of_the_machines_is_explained() {
+fn every_rule_is_explained() {
     let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
     let named = election::Rule::ALL.iter().copied().chain(coordination::Rule::ALL.iter().copied());
     assert_eq!(explained, named.collect::<BTreeSet<_>>());
 }
 
-/// What a payload of the service is called stands in the table of kinds.
+/// Every message of the embedded service must be listed among the lab's message kinds.
 #[test]
 fn embedded_messages_keep_their_names() {
-    let counts = sent("election:znode;r1;s1", 1_000_000);
-    assert!(counts.keys().all(|name| LAB.kind(name).is_some()), "{counts:?}");
+    let counts = sent_counts("election:znode;r1;s1", 1_000_000);
+    assert!(counts.keys().all(|name| LAB.message_kind(name).is_some()), "{counts:?}");
     assert!(counts["Request"] > 0 && counts["Proposal"] > 0);
     let _: fn(&Payload) -> &'static str = Payload::name;
 }
 
-/// Whose znode comes first on a majority of the service's disks, and its number.
-fn first_by_disks(world: &World) -> Option<(u32, String)> {
+/// Returns the sequence number and owner of the lowest znode that is durable on a majority of the service.
+fn lowest_durable_znode(world: &World) -> Option<(u32, String)> {
     let servers = || world.servers().filter(|node| node.role() != election::PARTICIPANT);
     let disks = servers().filter_map(|node| node.durable::<election::Stable>()?.service.as_ref());
     let committed = committed_by_disks(disks.map(|disk| &disk.state).collect(), servers().count())?;
@@ -125,37 +131,41 @@ fn first_by_disks(world: &World) -> Option<(u32, String)> {
     numbered.min().map(|(number, name)| (number, name.split('.').next().unwrap_or_default().to_owned()))
 }
 
-/// Candidates and servers of the service stand still for longer than a session. Whoever leads then by its own belief led
-/// by the service's word, and the monitor counts each epoch once.
+/// Pauses candidates and coordination servers for longer than a session. Every node that considers itself
+/// leader must have owned the lowest znode, and the monitor must count each epoch once.
 #[test]
-fn whoever_leads_was_first_on_the_disks() {
+fn every_leader_owned_lowest_durable_znode() {
     let mut epochs = 0;
     for seed in 0..12 {
-        let mut text = format!("election:znode;r1;s{seed}");
-        for turn in 0..4 {
-            let (node, from_ms) = ((seed + turn) % 5 + 1, 900 + turn * 2_300 + seed * 31);
-            let until_ms = from_ms + 700 + (seed * 7 + turn) * 397 % 1_500;
-            text += &format!(";@{from_ms}000pause.n{node};@{until_ms}000resume.n{node}");
+        let mut spec = format!("election:znode;r1;s{seed}");
+        for round in 0..4 {
+            let (node, from_ms) = ((seed + round) % 5 + 1, 900 + round * 2_300 + seed * 31);
+            let until_ms = from_ms + 700 + (seed * 7 + round) * 397 % 1_500;
+            spec += &format!(";@{from_ms}000pause.n{node};@{until_ms}000resume.n{node}");
         }
-        let session = played(&text, 11_000_000);
-        let (mut firsts, mut led) = (BTreeMap::new(), BTreeMap::new());
-        session.run().replay(1, session.len(), |moment, step| {
-            firsts.extend(first_by_disks(&moment.world));
-            let node = step.node.and_then(|id| moment.world.node(id));
-            if let Some((node, belief)) = node.and_then(|node| Some((node, belief(node)?)))
-                && belief.leads
+        let session = play(&spec, 11_000_000);
+        let (mut lowest_owners, mut leaders) = (BTreeMap::new(), BTreeMap::new());
+        session.run().replay(1, session.len(), |state, step| {
+            lowest_owners.extend(lowest_durable_znode(&state.world));
+            let node = step.node.and_then(|id| state.world.node(id));
+            if let Some((node, view)) = node.and_then(|node| Some((node, leader_view(node)?)))
+                && view.is_leader
             {
-                led.insert(belief.epoch - 1, node.id.to_string());
+                leaders.insert(view.epoch - 1, node.id.to_string());
             }
         });
         assert!(
-            led.iter().all(|(number, node)| firsts.get(number) == Some(node)),
-            "{text}: {led:?} {firsts:?}"
+            leaders.iter().all(|(number, node)| lowest_owners.get(number) == Some(node)),
+            "{spec}: {leaders:?} {lowest_owners:?}"
         );
         let one_leader = &session.properties()[0];
-        assert!(!session.properties().iter().any(Property::is_broken), "{text}");
-        assert_eq!((one_leader.id, one_leader.premises), ("one-leader-an-epoch", led.len() as u64), "{text}");
-        epochs += led.len();
+        assert!(!session.properties().iter().any(Property::is_violated), "{spec}");
+        assert_eq!(
+            (one_leader.id, one_leader.premise_count),
+            ("one-leader-an-epoch", leaders.len() as u64),
+            "{spec}"
+        );
+        epochs += leaders.len();
     }
     assert!(epochs > 20, "{epochs}");
 }

@@ -1,46 +1,50 @@
-//! The variants of the election lab: which algorithm, which rule it lacks, what it assumes, and its settings.
+//! The election variants, with their algorithms, disabled rules, assumptions and settings.
 
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::{
+    CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
+    preset,
+};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant, VariantInfo};
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::{
-    Command, Election, Order, PARENT, PARTICIPANT, Rule, SERVICE_DEMANDS, Setup, Start, Variant as Algorithm,
+    Command, Election, PARENT_PATH, PARTICIPANT, Params, RingOrder, Rule, SWITCHABLE_WITH_SERVICE, StartMode,
+    Variant as Algorithm,
 };
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, TypedFactory, World};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
 use serde_json::{Map, Value};
 
-use super::words::{self, command, setting, variant};
-use super::{looks, properties, state};
-use crate::lab::{About, Assumptions, Blueprint, Variant};
-use crate::look::Look;
-use crate::schema::{CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without};
-use crate::words::Lang;
+use super::strings::{self, command, setting, variant};
+use super::{appearance, properties, state};
 
-/// A variant of the election machine.
+/// A variant of the election lab.
 pub(super) struct ElectionVariant {
-    about: &'static About,
+    info: &'static VariantInfo,
     algorithm: Algorithm,
-    /// Its settings, where they differ from the others'.
+    /// Overrides of the default settings, in run spec syntax.
     preset: &'static str,
 }
 
-/// What a tutorial forgets to say.
-const ASSUMES_NOTHING: Assumptions = Assumptions {
+/// The tutorials state no assumptions.
+const TUTORIAL_ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::WITHOUT_CLIENTS,
-    most_down_percent: 40,
-    words: &[words::NO_ASSUMPTIONS],
+    max_down_percent: 40,
+    other: &[strings::NO_ASSUMPTIONS],
 };
 
-/// Silence must mean death: a bully that is merely slow makes a second leader.
-const BULLY_ASSUMES: Assumptions = Assumptions {
+/// The bully algorithm needs accurate failure detection: a slow node leads to a second leader.
+const BULLY_ASSUMPTIONS: Assumptions = Assumptions {
     faults: &[FaultKind::Crash, FaultKind::Clock],
-    most_down_percent: 40,
-    words: &[words::SYNCHRONY, words::NETWORK_WHOLE, words::SILENT_IS_DEAD],
+    max_down_percent: 40,
+    other: &[strings::SYNCHRONY, strings::NETWORK_WHOLE, strings::SILENT_IS_DEAD],
 };
 
-/// Whatever only delays: one lost id or one dead node, and nothing comes around.
-const RING_ASSUMES: Assumptions = Assumptions {
+/// The ring tolerates only delays: one lost message or crashed node stalls the election.
+const RING_ASSUMPTIONS: Assumptions = Assumptions {
     faults: &[
         FaultKind::Pause,
         FaultKind::Latency,
@@ -48,107 +52,111 @@ const RING_ASSUMES: Assumptions = Assumptions {
         FaultKind::SlowProcessor,
         FaultKind::Clock,
     ],
-    most_down_percent: 0,
-    words: &[words::LINKS_KEEP_ORDER, words::NOBODY_CRASHES],
+    max_down_percent: 0,
+    other: &[strings::LINKS_KEEP_ORDER, strings::NOBODY_CRASHES],
 };
 
-/// The service bears every fault.
-const SERVICE_ASSUMES: Assumptions = Assumptions {
+/// The coordination service tolerates every kind of fault.
+const SERVICE_ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::WITHOUT_CLIENTS,
-    most_down_percent: 100,
-    words: &[words::DISKS_KEEP, words::MAJORITY_TALKS, words::EPOCHS_CHECKED],
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::MAJORITY_TALKS, strings::EPOCHS_CHECKED],
 };
 
-const CLAIMS: &[&str] = &["one-leader-an-epoch", "same-leader", "leader-elected"];
+const GUARANTEES: &[&str] = &["one-leader-an-epoch", "same-leader", "leader-elected"];
 const SAFETY: &[&str] = &["one-leader-an-epoch", "same-leader"];
 
-/// Two of five draw the same greatest number; nothing else happens.
-pub(super) const TIE: &str = "election:random-max;r1;s1";
+/// A fault-free run in which two of five nodes tie for the highest number.
+pub(super) const TIE_RUN: &str = "election:random-max;r1;s1";
 
-/// Nothing happens at all.
-pub(super) const LAST_HEARD: &str = "election:random-pairwise;r1;s2";
+/// A fault-free run in which pairwise comparison elects several leaders.
+pub(super) const PAIRWISE_RUN: &str = "election:random-pairwise;r1;s2";
 
-/// A cut from the start: each side has a greatest number.
-pub(super) const TWO_SIDES: &str = "election:unique-max;r1;s1;@1000cut.n1_n2";
+/// A run that is partitioned from the start, so that each side elects a leader.
+pub(super) const PARTITION_RUN: &str = "election:unique-max;r1;s1;@1000cut.n1_n2";
 
-/// Nothing happens at all.
-pub(super) const SAME_WORD: &str = "election:znode-same-word;r1;s1";
+/// A fault-free run in which several candidates read "master" and become leader.
+pub(super) const SINGLE_ZNODE_RUN: &str = "election:znode-same-word;r1;s1";
 
-/// The leader dies, and all the others are woken.
-pub(super) const HERD: &str = "election:znode-herd;r1;s1;@1500000crash.n3";
+/// A run in which the leader's crash wakes every other candidate.
+pub(super) const HERD_RUN: &str = "election:znode-herd;r1;s1;@1500000crash.n3";
 
 pub(super) static BULLY: ElectionVariant = ElectionVariant {
-    about: &variant::BULLY.right(BULLY_ASSUMES, CLAIMS),
+    info: &variant::BULLY.correct(BULLY_ASSUMPTIONS, GUARANTEES),
     algorithm: Algorithm::Bully,
     preset: "",
 };
 
 pub(super) static RING: ElectionVariant = ElectionVariant {
-    about: &variant::RING.right(RING_ASSUMES, CLAIMS),
+    info: &variant::RING.correct(RING_ASSUMPTIONS, GUARANTEES),
     algorithm: Algorithm::Ring,
     preset: "",
 };
 
 pub(super) static ZNODE: ElectionVariant = ElectionVariant {
-    about: &variant::ZNODE
-        .right(SERVICE_ASSUMES, &["one-leader-an-epoch", "same-leader", "leader-elected", "wakes-one"]),
+    info: &variant::ZNODE
+        .correct(SERVICE_ASSUMPTIONS, &["one-leader-an-epoch", "same-leader", "leader-elected", "wakes-one"]),
     algorithm: Algorithm::Znode,
     preset: "",
 };
 
 pub(super) static RANDOM_MAX: ElectionVariant = ElectionVariant {
-    about: &variant::RANDOM_MAX.naive(TIE, ASSUMES_NOTHING, SAFETY),
-    algorithm: Algorithm::Draw,
+    info: &variant::RANDOM_MAX.naive(TIE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
+    algorithm: Algorithm::RandomMax,
     preset: "without=ties-by-id",
 };
 
-/// The variants; the first is opened first.
+/// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &BULLY,
     &RING,
     &ZNODE,
     &RANDOM_MAX,
     &ElectionVariant {
-        about: &variant::RANDOM_PAIRWISE.naive(LAST_HEARD, ASSUMES_NOTHING, SAFETY),
-        algorithm: Algorithm::Draw,
+        info: &variant::RANDOM_PAIRWISE.naive(PAIRWISE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
+        algorithm: Algorithm::RandomMax,
         preset: "without=greatest-leads",
     },
     &ElectionVariant {
-        about: &variant::UNIQUE_MAX.naive(TWO_SIDES, ASSUMES_NOTHING, SAFETY),
-        algorithm: Algorithm::Draw,
+        info: &variant::UNIQUE_MAX.naive(PARTITION_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
+        algorithm: Algorithm::RandomMax,
         preset: "",
     },
     &ElectionVariant {
-        about: &variant::ZNODE_SAME_WORD.naive(SAME_WORD, ASSUMES_NOTHING, SAFETY),
+        info: &variant::ZNODE_SAME_WORD.naive(SINGLE_ZNODE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
         algorithm: Algorithm::ZnodeSameWord,
         preset: "",
     },
     &ElectionVariant {
-        about: &variant::ZNODE_HERD.naive(HERD, ASSUMES_NOTHING, &["wakes-one"]),
+        info: &variant::ZNODE_HERD.naive(HERD_RUN, TUTORIAL_ASSUMPTIONS, &["wakes-one"]),
         algorithm: Algorithm::Znode,
         preset: "without=znode-watch",
     },
 ];
 
-static ELECT: &[CommandSchema] = &[command::ELECT.taken_by(Taker::Role(PARTICIPANT), &[])];
+static ELECT: &[CommandSchema] = &[command::ELECT.targeting(CommandTarget::Role(PARTICIPANT), &[])];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    Given::read(ELECT, words).map(|_| Command::Elect)
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    ParsedCommand::parse(ELECT, tokens).map(|_| Command::Elect)
 }
 
 impl Variant for ElectionVariant {
-    fn about(&self) -> &'static About {
-        self.about
+    fn info(&self) -> &'static VariantInfo {
+        self.info
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = self.own_settings();
+        let mut settings = self.algorithm_settings();
         let mut engine = engine_settings((5_000, 10_000), (1_000, 2_000));
         if self.algorithm == Algorithm::Ring {
-            keep_order(&mut engine);
+            use_fifo_links(&mut engine);
         }
         let service = self.algorithm.uses_service();
-        settings.push(without(if service { SERVICE_DEMANDS } else { Rule::DEMANDS }));
+        settings.push(disabled_rules_setting(if service {
+            SWITCHABLE_WITH_SERVICE
+        } else {
+            Rule::SWITCHABLE
+        }));
         settings.extend(engine);
         preset(settings, self.preset)
     }
@@ -157,28 +165,33 @@ impl Variant for ElectionVariant {
         if matches!(self.algorithm, Algorithm::Bully | Algorithm::Ring) { ELECT } else { &[] }
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let setup = self.setup(settings);
-        let servers = if self.algorithm.uses_service() { setup.service.count } else { 0 };
-        let roles = [(setup.participants, PARTICIPANT), (servers, 0)];
-        let machine = TypedFactory::<Election> { setup: Arc::new(setup), load: None, command: read_command };
-        Blueprint::of(&roles, 0, machine)
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let params = self.params(settings);
+        let servers = if self.algorithm.uses_service() { params.service.count } else { 0 };
+        let roles = [(params.participants, PARTICIPANT), (servers, 0)];
+        let factory = TypedFactory::<Election> {
+            params: Arc::new(params),
+            workload: None,
+            parse_command: parse_command,
+        };
+        ClusterSpec::new(&roles, 0, factory)
     }
 
-    fn settles_us(&self, settings: &Settings) -> u64 {
-        let setup = self.setup(settings);
-        let service = &setup.service;
-        let own_us =
-            [setup.collect_us, setup.detect_us, setup.answer_us, setup.coordinator_us].iter().sum::<u64>();
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let params = self.params(settings);
+        let service = &params.service;
+        let timeouts_us = [params.collect_us, params.detect_us, params.answer_us, params.coordinator_us]
+            .iter()
+            .sum::<u64>();
         let waits_us = if self.algorithm.uses_service() {
             service.session_timeout_us
                 + service.election_timeout_us.1
                 + service.ping_us
                 + service.retry_us * 4
         } else {
-            own_us + settings.range("latency_us").1.saturating_mul(2 * u64::from(setup.participants))
+            timeouts_us + settings.range("latency_us").1.saturating_mul(2 * u64::from(params.participants))
         };
-        waits_us.saturating_mul(4).max(crate::lab::QUIET_US)
+        waits_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {
@@ -189,91 +202,92 @@ impl Variant for ElectionVariant {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn look(&self, _: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(node, lang)
+    fn appearance(&self, _: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(node, lang)
     }
 
-    /// On a ring each has one neighbour before and one behind; candidates talk to the service alone.
+    /// Returns the topology. Ring nodes link only to their neighbours, and candidates only to the
+    /// coordination servers.
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
         let all: Vec<&Node> = world.servers().collect();
         if self.algorithm == Algorithm::Ring {
             let next = all.iter().cycle().skip(1);
             return all.iter().zip(next).map(|(from, to)| (from.id, to.id)).filter(|(a, b)| a != b).collect();
         }
-        let talks = |from: &Node, to: &Node| {
+        let is_linked = |from: &Node, to: &Node| {
             !self.algorithm.uses_service() || from.role() != PARTICIPANT || to.role() != PARTICIPANT
         };
         let mut links = Vec::new();
-        for (place, from) in all.iter().enumerate() {
-            links.extend(all[place + 1..].iter().filter(|to| talks(from, to)).map(|to| (from.id, to.id)));
+        for (index, from) in all.iter().enumerate() {
+            links.extend(all[index + 1..].iter().filter(|to| is_linked(from, to)).map(|to| (from.id, to.id)));
         }
         links
     }
 
-    fn era(&self, world: &World) -> u64 {
-        state::era(world)
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        state::timeline_epoch(world)
     }
 
-    fn era_words(&self, era: u64) -> String {
-        looks::epoch_words(era)
+    fn epoch_label(&self, epoch: u64) -> String {
+        appearance::epoch_label(epoch)
     }
 }
 
-/// The longest election timeout that the service may have, in microseconds.
-const MINUTE_US: u64 = 60_000_000;
+/// The upper limit for the coordination service's election timeout.
+const MAX_SERVICE_ELECTION_US: u64 = 60_000_000;
 
-/// Messages on one link do not overtake each other.
-fn keep_order(engine: &mut [Setting]) {
-    let kept = setting::FIFO.choice();
-    for own in engine.iter_mut().filter(|own| own.key == kept.key) {
-        *own = kept;
+/// Replaces the simulator's message ordering setting with one for FIFO links.
+fn use_fifo_links(engine: &mut [Setting]) {
+    let fifo = setting::FIFO.choice();
+    for existing in engine.iter_mut().filter(|existing| existing.key == fifo.key) {
+        *existing = fifo;
     }
 }
 
 impl ElectionVariant {
-    fn setup(&self, settings: &Settings) -> Setup {
-        let mut setup = Setup {
+    fn params(&self, settings: &Settings) -> Params {
+        let mut params = Params {
             variant: self.algorithm,
-            without: settings.without(),
+            without: settings.disabled_rule_mask(),
             participants: settings.number("participants") as u16,
-            ..Setup::default()
+            ..Params::default()
         };
         match self.algorithm {
-            Algorithm::Draw => {
-                setup.numbers = settings.number("numbers") as u32;
-                setup.collect_us = settings.number("collect_us");
-                read_leader_times(&mut setup, settings);
+            Algorithm::RandomMax => {
+                params.numbers = settings.number("numbers") as u32;
+                params.collect_us = settings.number("collect_us");
+                apply_heartbeat_settings(&mut params, settings);
             }
             Algorithm::Bully => {
-                setup.start = read_start(settings);
-                setup.answer_us = settings.number("answer_us");
-                setup.coordinator_us = settings.number("coordinator_us");
-                read_leader_times(&mut setup, settings);
+                params.start = start_mode(settings);
+                params.answer_us = settings.number("answer_us");
+                params.coordinator_us = settings.number("coordinator_us");
+                apply_heartbeat_settings(&mut params, settings);
             }
             Algorithm::Ring => {
-                setup.start = read_start(settings);
-                setup.order = match settings.choice("order") {
-                    "ascending" => Order::Ascending,
-                    "descending" => Order::Descending,
-                    _ => Order::Drawn,
+                params.start = start_mode(settings);
+                params.order = match settings.choice("order") {
+                    "ascending" => RingOrder::Ascending,
+                    "descending" => RingOrder::Descending,
+                    _ => RingOrder::Random,
                 };
-                read_leader_times(&mut setup, settings);
+                apply_heartbeat_settings(&mut params, settings);
             }
             Algorithm::Znode | Algorithm::ZnodeSameWord => {
-                setup.service = Arc::new(service_setup(setup.participants, settings));
+                params.service = Arc::new(service_params(params.participants, settings));
             }
         }
-        setup
+        params
     }
 
-    fn own_settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+    fn algorithm_settings(&self) -> Vec<Setting> {
+        let defaults = Params::default();
         let nodes = if self.algorithm.uses_service() { 4 } else { 5 };
         let mut settings = vec![setting::PARTICIPANTS.number(1..=100, nodes)];
         match self.algorithm {
-            Algorithm::Draw => settings.extend([
+            Algorithm::RandomMax => settings.extend([
                 setting::NUMBERS.number(1..=1_000_000, u64::from(defaults.numbers)),
                 setting::COLLECT_US.micros(defaults.collect_us),
             ]),
@@ -297,41 +311,43 @@ impl ElectionVariant {
     }
 }
 
-fn read_start(settings: &Settings) -> Start {
+fn start_mode(settings: &Settings) -> StartMode {
     match settings.choice("start") {
-        "settled" => Start::Settled,
-        "idle" => Start::Idle,
-        _ => Start::Elect,
+        "settled" => StartMode::Settled,
+        "idle" => StartMode::Idle,
+        _ => StartMode::Elect,
     }
 }
 
-fn read_leader_times(setup: &mut Setup, settings: &Settings) {
-    setup.heartbeat_us = settings.number("heartbeat_us");
-    setup.detect_us = settings.number("detect_us");
+fn apply_heartbeat_settings(params: &mut Params, settings: &Settings) {
+    params.heartbeat_us = settings.number("heartbeat_us");
+    params.detect_us = settings.number("detect_us");
 }
 
-fn service_setup(participants: u16, settings: &Settings) -> coordination::Setup {
-    coordination::Setup {
-        without: settings.without().behind(Rule::DEMANDS),
+fn service_params(participants: u16, settings: &Settings) -> coordination::Params {
+    coordination::Params {
+        without: settings.disabled_rule_mask().for_inner(Rule::SWITCHABLE),
         first: participants + 1,
         count: settings.number("service_servers") as u16,
-        roots: &[PARENT],
+        roots: &[PARENT_PATH],
         election_timeout_us: settings.range("service_election_us"),
         heartbeat_us: settings.number("service_heartbeat_us"),
         session_timeout_us: settings.number("session_timeout_us"),
         ping_us: settings.number("ping_us"),
         retry_us: settings.number("retry_us"),
-        ..coordination::Setup::default()
+        ..coordination::Params::default()
     }
 }
 
-fn service_settings(defaults: &coordination::Setup) -> [Setting; 6] {
+fn service_settings(defaults: &coordination::Params) -> [Setting; 6] {
     [
         setting::SERVICE_SERVERS.number(1..=7, u64::from(defaults.count)),
         setting::SESSION_TIMEOUT_US.micros(defaults.session_timeout_us),
         setting::PING_US.micros(defaults.ping_us),
         setting::RETRY_US.micros(defaults.retry_us),
         setting::SERVICE_HEARTBEAT_US.micros(defaults.heartbeat_us),
-        setting::SERVICE_ELECTION_US.range(defaults.election_timeout_us).within(1_000..=MINUTE_US),
+        setting::SERVICE_ELECTION_US
+            .range(defaults.election_timeout_us)
+            .within(1_000..=MAX_SERVICE_ELECTION_US),
     ]
 }

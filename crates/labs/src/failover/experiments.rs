@@ -1,16 +1,18 @@
-//! Three figures: what an outage is made of, what a fire would take, and what it costs to lose nothing.
+//! Failover experiments: recovery time (RTO), data at risk (RPO) and the latency of synchronous replication.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecSet;
+use faultscope_framework::lab::builder::{SettingOverrides as Pairs, trial_run};
+use faultscope_framework::lab::experiment::{
+    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+};
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::failover::{Note, Reply, SITES};
-use faultscope_protocol::ordered::Set;
 use faultscope_protocol::replication::Write;
-use faultscope_sim::{Action, Deed, Kind, Pin, Pinned, Run, Step, World};
+use faultscope_sim::{Action, ActionTime, NodeAction, Run, ScheduledAction, Step, StepKind, World};
 
 use super::state::site_of;
 use super::variants::{ASYNC, FailoverVariant, WITH_WITNESS};
-use crate::experiment::{Experiment, Line, Measure, Said, Sample, Statistic, Told};
-use crate::recipe::{Set as Pairs, run_of};
-use crate::schema::Settings;
 
 mod words {
     include!(concat!(env!("OUT_DIR"), "/failover/experiments.rs"));
@@ -20,29 +22,32 @@ use words::{experiment, setting};
 
 const SECOND_US: u64 = 1_000_000;
 
-fn told(value: f64) -> Vec<Told> {
-    vec![Told { statistic: Statistic::Mean, said: Some(Said { value, by: words::FORMULA }) }]
+fn expected_mean(value: f64) -> Vec<ReportedStatistic> {
+    vec![ReportedStatistic {
+        statistic: Statistic::Mean,
+        reference: Some(ReferenceValue { value, source: words::FORMULA }),
+    }]
 }
 
-fn set(pairs: &[(&'static str, &str)]) -> Pairs {
+fn to_overrides(pairs: &[(&'static str, &str)]) -> Pairs {
     pairs.iter().map(|(key, value)| (*key, (*value).to_owned())).collect()
 }
 
-/// A moment somewhere in a span, spread evenly however few seeds there are.
-const fn moment(seed: u64, from_us: u64, span_us: u64) -> u64 {
+/// Returns a time within the span, spread evenly even over a small number of seeds.
+const fn spread_time_us(seed: u64, from_us: u64, span_us: u64) -> u64 {
     from_us + seed % 1_000 * 618 % 1_000 * span_us / 1_000
 }
 
-fn told_in(step: &Step) -> Option<Write> {
-    match *step.body.as_ref().filter(|_| step.kind == Kind::Reply)?.get::<Reply>()? {
+fn acknowledged_write(step: &Step) -> Option<Write> {
+    match *step.body.as_ref().filter(|_| step.kind == StepKind::Reply)?.get::<Reply>()? {
         Reply::Written { write } => Some(write),
         Reply::Begun | Reply::WrongRole => None,
     }
 }
 
-/// The parts of an outage, and their sum.
+/// Measures each phase of an outage, and their sum.
 pub(super) static RTO: Experiment = experiment::FAILOVER_RTO
-    .of(
+    .build(
         50,
         || {
             vec![
@@ -53,149 +58,169 @@ pub(super) static RTO: Experiment = experiment::FAILOVER_RTO
             ]
         },
         |settings: &Settings| {
-            let parts = PARTS.map(|key| settings.number(key));
-            let [detect, decide, start, ttl] = parts.map(|part| part as f64);
-            let [way, beat, retry] = [WAY_US, BEAT_US, RETRY_US].map(|us| us as f64);
-            // The silence began with the last heartbeat, and was heard a message's way later.
-            let detect = detect - beat / 2.0 + way;
-            // The question goes to the witness, and its answer comes back.
-            let decide = decide + 2.0 * way;
-            // Addresses are of any age when the other site is decided on; the start uses up a part of what is left. Then the
-            // client asks again, and is answered.
-            let left = if ttl > start { (ttl - start).powi(2) / (2.0 * ttl) } else { 0.0 };
-            let found = left + retry / 2.0 + 2.0 * way;
-            let figures = [detect, decide, start, found, detect + decide + start + found];
+            let phases_us = PHASE_SETTINGS.map(|key| settings.number(key));
+            let [detect, decide, start, ttl] = phases_us.map(|duration| duration as f64);
+            let [latency, heartbeat, retry] = [LATENCY_US, HEARTBEAT_US, RETRY_US].map(|us| us as f64);
+            // The detection timer starts when the last heartbeat arrives, one latency after it was sent.
+            let detect = detect - heartbeat / 2.0 + latency;
+            // One round trip to the witness.
+            let decide = decide + 2.0 * latency;
+            // The cached address has a uniformly distributed age at the decision, and start-up overlaps its
+            // remaining TTL. Then the client retries and gets a response.
+            let remaining_ttl = if ttl > start { (ttl - start).powi(2) / (2.0 * ttl) } else { 0.0 };
+            let rediscovery = remaining_ttl + retry / 2.0 + 2.0 * latency;
+            let expected_values = [detect, decide, start, rediscovery, detect + decide + start + rediscovery];
             let names = ["1 detect", "2 decide", "3 start", "4 TTL", "RTO"];
-            let lines = names.into_iter().zip(figures).enumerate().map(|(place, (name, figure))| Line {
-                name: name.to_owned(),
-                measure: Measure::Time,
-                told: told(figure),
-                trial: Box::new(move |seed| outage(parts, seed, place)),
-            });
-            Ok(lines.collect())
+            let all_series =
+                names.into_iter().zip(expected_values).enumerate().map(|(phase, (name, expected))| Series {
+                    name: name.to_owned(),
+                    measure: Measure::Time,
+                    statistics: expected_mean(expected),
+                    trial: Box::new(move |seed| outage_trial(phases_us, seed, phase)),
+                });
+            Ok(all_series.collect())
         },
     )
     .sharing_trials();
 
-const PARTS: [&str; 4] = ["detect_us", "decide_us", "start_us", "ttl_us"];
-/// How long a message takes.
-const WAY_US: u64 = 1_000;
-/// Site 2 hears copied writes, too: heartbeats are so frequent that those make no difference.
-const BEAT_US: u64 = 2_000;
+const PHASE_SETTINGS: [&str; 4] = ["detect_us", "decide_us", "start_us", "ttl_us"];
+/// The one-way message latency.
+const LATENCY_US: u64 = 1_000;
+/// Replicated writes also reset site 2's timer. Heartbeats this frequent make that negligible.
+const HEARTBEAT_US: u64 = 2_000;
 const RETRY_US: u64 = 10_000;
 
-/// Site 1 crashes: how long one part of the way back took, or all of it.
-fn outage(parts: [u64; 4], seed: u64, place: usize) -> Sample {
-    let mut set = set(&[
+/// Crashes site 1 and returns the duration of phase `phase`, or of the whole outage if it is 4.
+fn outage_trial(phases_us: [u64; 4], seed: u64, phase: usize) -> Sample {
+    let mut overrides = to_overrides(&[
         ("clients", "1"),
-        ("latency_us", &format!("{WAY_US}-{WAY_US}")),
+        ("latency_us", &format!("{LATENCY_US}-{LATENCY_US}")),
         ("disk_us", "0-0"),
         ("think_us", "10000-10000"),
-        ("beat_us", &BEAT_US.to_string()),
+        ("beat_us", &HEARTBEAT_US.to_string()),
         ("client_retry_us", &RETRY_US.to_string()),
     ]);
-    set.extend(PARTS.into_iter().zip(parts.map(|part| part.to_string())));
-    // At any age of the address, and anywhere between two heartbeats.
-    let crash_us = moment(seed, SECOND_US, parts[3] + BEAT_US);
-    let crash = Action::Zone { zone: 0, deed: Deed::Crash };
-    let actions = vec![Pinned { pin: Pin { at_us: crash_us, after_steps: 0 }, action: crash }];
-    let mut run = run_of(&WITH_WITNESS, &set, seed, actions);
-    // When it crashed, was missed, was decided on, had started, and served.
-    let mut marks = vec![crash_us];
-    let until_us = crash_us + parts.iter().sum::<u64>() * 2 + SECOND_US;
-    run.play_seen(until_us, u64::MAX, |_, step| {
-        let is_next = |note: &Note| match marks.len() {
+    overrides.extend(PHASE_SETTINGS.into_iter().zip(phases_us.map(|duration| duration.to_string())));
+    // Vary both the age of the cached address and the phase of the heartbeats.
+    let crash_us = spread_time_us(seed, SECOND_US, phases_us[3] + HEARTBEAT_US);
+    let crash = Action::Zone { zone: 0, node_action: NodeAction::Crash };
+    let actions =
+        vec![ScheduledAction { time: ActionTime { at_us: crash_us, after_steps: 0 }, action: crash }];
+    let mut run = trial_run(&WITH_WITNESS, &overrides, seed, actions);
+    // The times of the crash, detection, decision, service start and first acknowledged write.
+    let mut milestones = vec![crash_us];
+    let until_us = crash_us + phases_us.iter().sum::<u64>() * 2 + SECOND_US;
+    run.play_with_observer(until_us, u64::MAX, |_, step| {
+        let is_next = |note: &Note| match milestones.len() {
             1 => matches!(note, Note::Missed { .. }),
             2 => matches!(note, Note::TakesOver { .. }),
             _ => matches!(note, Note::Started { .. }),
         };
         let is_noted =
-            marks.len() < 4 && step.notes.iter().filter_map(|note| note.get::<Note>()).any(is_next);
-        if step.at_us > crash_us && (is_noted || marks.len() == 4 && told_in(step).is_some()) {
-            marks.push(step.at_us);
+            milestones.len() < 4 && step.notes.iter().filter_map(|note| note.get::<Note>()).any(is_next);
+        if step.at_us > crash_us && (is_noted || milestones.len() == 4 && acknowledged_write(step).is_some())
+        {
+            milestones.push(step.at_us);
         }
     });
-    let (from, until) = if place < 4 { (place, place + 1) } else { (0, 4) };
-    let lasted = marks.get(from).zip(marks.get(until)).map(|(from_us, until_us)| until_us - from_us);
-    lasted.map_or(Sample::Nothing, |us| Sample::Value(us as f64))
+    let (from, until) = if phase < 4 { (phase, phase + 1) } else { (0, 4) };
+    let elapsed =
+        milestones.get(from).zip(milestones.get(until)).map(|(from_us, until_us)| until_us - from_us);
+    elapsed.map_or(Sample::Discarded, |us| Sample::Value(us as f64))
 }
 
-/// A run in which the sites are so far apart, and everybody else is near.
-fn apart(variant: &FailoverVariant, set: &[(&'static str, String)], distance_us: u64, seed: u64) -> Run {
-    let far = |from: NodeId, to: NodeId| {
-        let action = Action::from_words(&format!("latency.{from}-{to}.{distance_us}-{distance_us}")).ok()?;
-        Some(Pinned { pin: Pin { at_us: 1_000, after_steps: 0 }, action })
+/// Returns a run with a one-way latency of `site_latency_us` between the sites. Other links are unchanged.
+fn run_with_site_latency(
+    variant: &FailoverVariant,
+    overrides: &[(&'static str, String)],
+    site_latency_us: u64,
+    seed: u64,
+) -> Run {
+    let slow_link = |from: NodeId, to: NodeId| {
+        let action =
+            Action::parse(&format!("latency.{from}-{to}.{site_latency_us}-{site_latency_us}")).ok()?;
+        Some(ScheduledAction { time: ActionTime { at_us: 1_000, after_steps: 0 }, action })
     };
     let [first, second] = SITES;
-    let actions = [far(first, second), far(second, first)].into_iter().flatten().collect();
-    run_of(variant, set, seed, actions)
+    let actions = [slow_link(first, second), slow_link(second, first)].into_iter().flatten().collect();
+    trial_run(variant, overrides, seed, actions)
 }
 
-/// How many writes are on the active site alone.
-pub(super) static RPO: Experiment = experiment::FAILOVER_RPO.of(30, Vec::new, |_| {
-    let line = |name: &str, variant: &'static FailoverVariant, distance_us: u64, figure: f64| Line {
-        name: name.to_owned(),
-        measure: Measure::Count,
-        told: told(figure),
-        trial: Box::new(move |seed| exposed(variant, distance_us, seed)),
-    };
-    let rate = 3.0 / PERIOD_US as f64;
-    let mut lines: Vec<Line> = [10_000, 50_000, 200_000]
-        .map(|us| line(&format!("async, {} ms", us / 1_000), &ASYNC, us, rate * us as f64))
+/// Measures the number of acknowledged writes that only the active site has.
+pub(super) static RPO: Experiment = experiment::FAILOVER_RPO.build(30, Vec::new, |_| {
+    let series =
+        |name: &str, variant: &'static FailoverVariant, site_latency_us: u64, expected: f64| Series {
+            name: name.to_owned(),
+            measure: Measure::Count,
+            statistics: expected_mean(expected),
+            trial: Box::new(move |seed| unreplicated_writes(variant, site_latency_us, seed)),
+        };
+    let rate = 3.0 / WRITE_PERIOD_US as f64;
+    let mut all_series: Vec<Series> = [10_000, 50_000, 200_000]
+        .map(|us| series(&format!("async, {} ms", us / 1_000), &ASYNC, us, rate * us as f64))
         .into();
-    lines.push(line("sync, 50 ms", &WITH_WITNESS, 50_000, 0.0));
-    Ok(lines)
+    all_series.push(series("sync, 50 ms", &WITH_WITNESS, 50_000, 0.0));
+    Ok(all_series)
 });
 
-/// From one write to the next: a message there and back, and the client's pause.
-const PERIOD_US: u64 = 20_000;
+/// The time between a client's writes: a round trip plus its think time.
+const WRITE_PERIOD_US: u64 = 20_000;
 
-fn exposed(variant: &FailoverVariant, distance_us: u64, seed: u64) -> Sample {
-    let set = set(&[
+fn unreplicated_writes(variant: &FailoverVariant, site_latency_us: u64, seed: u64) -> Sample {
+    let overrides = to_overrides(&[
         ("clients", "3"),
         ("latency_us", "1000-1000"),
         ("disk_us", "0-0"),
         ("think_us", "18000-18000"),
         ("ttl_us", "10000000"),
     ]);
-    let mut run = apart(variant, &set, distance_us, seed);
-    let mut acknowledged: Set<Write> = Set::default();
-    run.play_seen(moment(seed, 2 * SECOND_US, SECOND_US), u64::MAX, |_, step| {
-        acknowledged.extend(told_in(step));
+    let mut run = run_with_site_latency(variant, &overrides, site_latency_us, seed);
+    let mut acknowledged: VecSet<Write> = VecSet::default();
+    run.play_with_observer(spread_time_us(seed, 2 * SECOND_US, SECOND_US), u64::MAX, |_, step| {
+        acknowledged.extend(acknowledged_write(step));
     });
-    let has = |world: &World, write: &Write| {
-        world.node(SITES[1]).and_then(site_of).is_some_and(|site| site.log.has(*write))
+    let is_on_standby = |world: &World, write: &Write| {
+        world.node(SITES[1]).and_then(site_of).is_some_and(|site| site.log.contains(*write))
     };
-    Sample::Value(acknowledged.iter().filter(|write| !has(&run.head().world, write)).count() as f64)
+    Sample::Value(acknowledged.iter().filter(|write| !is_on_standby(&run.head().world, write)).count() as f64)
 }
 
-/// How long a write takes.
-pub(super) static SYNC_PRICE: Experiment = experiment::FAILOVER_SYNC_PRICE.of(10, Vec::new, |_| {
-    let line = |name: &str, variant: &'static FailoverVariant, distance_us: u64, waits: u64| Line {
-        name: name.to_owned(),
-        measure: Measure::Time,
-        told: told((2_000 + 2 * distance_us * waits) as f64),
-        trial: Box::new(move |seed| write_time(variant, distance_us, seed)),
-    };
+/// Measures write latency.
+pub(super) static SYNC_LATENCY: Experiment = experiment::FAILOVER_SYNC_PRICE.build(10, Vec::new, |_| {
+    let series =
+        |name: &str, variant: &'static FailoverVariant, site_latency_us: u64, round_trips: u64| Series {
+            name: name.to_owned(),
+            measure: Measure::Time,
+            statistics: expected_mean((2_000 + 2 * site_latency_us * round_trips) as f64),
+            trial: Box::new(move |seed| write_latency(variant, site_latency_us, seed)),
+        };
     Ok(vec![
-        line("async, 50 ms", &ASYNC, 50_000, 0),
-        line("sync, 1 ms", &WITH_WITNESS, 1_000, 1),
-        line("sync, 10 ms", &WITH_WITNESS, 10_000, 1),
-        line("sync, 50 ms", &WITH_WITNESS, 50_000, 1),
+        series("async, 50 ms", &ASYNC, 50_000, 0),
+        series("sync, 1 ms", &WITH_WITNESS, 1_000, 1),
+        series("sync, 10 ms", &WITH_WITNESS, 10_000, 1),
+        series("sync, 50 ms", &WITH_WITNESS, 50_000, 1),
     ])
 });
 
-fn write_time(variant: &FailoverVariant, distance_us: u64, seed: u64) -> Sample {
-    let set =
-        set(&[("clients", "1"), ("latency_us", "1000-1000"), ("disk_us", "0-0"), ("ttl_us", "10000000")]);
+fn write_latency(variant: &FailoverVariant, site_latency_us: u64, seed: u64) -> Sample {
+    let overrides = to_overrides(&[
+        ("clients", "1"),
+        ("latency_us", "1000-1000"),
+        ("disk_us", "0-0"),
+        ("ttl_us", "10000000"),
+    ]);
     let (mut sum_us, mut count) = (0, 0);
-    apart(variant, &set, distance_us, seed).play_seen(3 * SECOND_US, u64::MAX, |_, step| {
-        // The first one looks up the address before.
-        if let (Some(write), Some(called_us)) = (told_in(step), step.called_us)
-            && write.serial > 1
-        {
-            (sum_us, count) = (sum_us + step.at_us - called_us, count + 1);
-        }
-    });
-    if count == 0 { Sample::Nothing } else { Sample::Value(sum_us as f64 / f64::from(count)) }
+    run_with_site_latency(variant, &overrides, site_latency_us, seed).play_with_observer(
+        3 * SECOND_US,
+        u64::MAX,
+        |_, step| {
+            // Skip the first write, which includes an address lookup.
+            if let (Some(write), Some(called_us)) = (acknowledged_write(step), step.called_us)
+                && write.serial > 1
+            {
+                (sum_us, count) = (sum_us + step.at_us - called_us, count + 1);
+            }
+        },
+    );
+    if count == 0 { Sample::Discarded } else { Sample::Value(sum_us as f64 / f64::from(count)) }
 }

@@ -1,24 +1,24 @@
-//! The lab of disaster recovery: two sites, what a dark one takes with it, and how long it takes until the other serves.
+//! The disaster recovery lab: how much data is lost when one of two sites fails, and how long failover takes.
 //!
-//! All variants run the machine of [`faultscope_protocol::failover`]. They differ in who decides that a site goes on
-//! without the other, and in which rule is missing.
+//! All variants run [`faultscope_protocol::failover`]. They differ in whether failover is automatic and in
+//! which rule is disabled.
 
+mod appearance;
 mod experiments;
-mod looks;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
-/// The lab of disaster recovery.
+/// The disaster recovery lab.
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
-    experiments: &[&experiments::RTO, &experiments::RPO, &experiments::SYNC_PRICE],
-    needs: include_str!("needs.txt"),
+    experiments: &[&experiments::RTO, &experiments::RPO, &experiments::SYNC_LATENCY],
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "failover:witness;r1;s1;@600000crash.z1;@2600000restart.z1",
-    ..words::LAB
+    ..strings::LAB
 };

@@ -1,88 +1,98 @@
-//! Tests of this lab: each check can fail, and what the naive variants break the right ones keep.
+//! Tests of the lab's monitors, counterexamples and experiments.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::failover::{Message, Reply, Rule, Stable, View};
 use faultscope_protocol::replication::Write;
-use faultscope_sim::{Kind, Step, Verdict, World};
+use faultscope_sim::{MonitorStatus, Step, StepKind, World};
 
 use super::LAB;
-use super::state::{parts, site_of};
-use super::variants::{BOTH, LOST};
-use crate::check::{Faults, Trial};
-use crate::schema::Settings;
-use crate::{broken_in, judged_seeds};
+use super::state::{outage_phases, site_of};
+use super::variants::{LOST_WRITE_RUN, SPLIT_BRAIN_RUN};
+use crate::{oracle_seeds, violated_properties};
 
 #[test]
-fn stored_runs_break_their_variant_alone() {
-    for (text, variant, breaks) in
-        [(LOST, "active-passive-async", "acknowledged-survive"), (BOTH, "two-sites", "one-active")]
-    {
-        assert!(broken_in(text, 10).contains(&breaks), "{variant}");
-        assert_eq!(broken_in(&text.replace(variant, "witness"), 10), Vec::<&str>::new(), "{text}");
+fn counterexamples_violate_only_naive_variants() {
+    for (spec, variant, property) in [
+        (LOST_WRITE_RUN, "active-passive-async", "acknowledged-survive"),
+        (SPLIT_BRAIN_RUN, "two-sites", "one-active"),
+    ] {
+        assert!(violated_properties(spec, 10).contains(&property), "{variant}");
+        assert_eq!(violated_properties(&spec.replace(variant, "witness"), 10), Vec::<&str>::new(), "{spec}");
     }
 }
 
-/// What the site that took over wrote down by its own clock is what the run says from outside.
+/// The phases that the new active site records on its own clock match those that the monitor observes.
 #[test]
-fn an_outage_is_as_long_as_its_parts() {
-    let text = "failover:witness;r1;s1;clients=1;latency_us=1000-1000;disk_us=0-0;think_us=1000-1000;@1000000crash.z1";
-    let mut session = crate::open(text).expect("a run");
+fn recorded_outage_phases_match_observed() {
+    let spec = "failover:witness;r1;s1;clients=1;latency_us=1000-1000;disk_us=0-0;think_us=1000-1000;@1000000crash.z1";
+    let mut session = crate::open(spec).expect("the run spec should open");
     session.play_ahead(6_000_000, 500_000);
-    let site = session.run().head().world.node(NodeId::server(2)).and_then(site_of).expect("a site");
-    let own = parts(site.outage).map(|part| part.expect("a part that is over"));
+    let site = session
+        .run()
+        .head()
+        .world
+        .node(NodeId::server(2))
+        .and_then(site_of)
+        .expect("n2 should be a running site");
+    let recorded = outage_phases(site.outage).map(|phase| phase.expect("every phase should have finished"));
     let seen = session.run().head().properties.iter().find(|property| property.id == "service-back");
-    let Some(Verdict::Struck { finding, .. }) = seen.map(|property| &property.verdict) else {
-        panic!("nobody was served again");
+    let Some(MonitorStatus::Triggered { evidence, .. }) = seen.map(|property| &property.status) else {
+        panic!("service was never restored");
     };
-    let told = ["noticed", "decided", "started", "found"].map(|name| {
-        let words =
-            finding.iter().find(|(key, _)| *key == name).map(|(_, words)| words.trim_end_matches(" s"));
-        (words.and_then(|words| words.parse::<f64>().ok()).expect("seconds") * 1e6) as u64
+    let observed = ["noticed", "decided", "started", "found"].map(|name| {
+        let value =
+            evidence.iter().find(|(key, _)| *key == name).map(|(_, value)| value.trim_end_matches(" s"));
+        (value.and_then(|value| value.parse::<f64>().ok()).expect("seconds") * 1e6) as u64
     });
-    for (own, told) in own.into_iter().zip(told) {
-        assert!(own.abs_diff(told) <= 5_000, "{own} µs by the site's clock, {told} µs from outside");
+    for (recorded, observed) in recorded.into_iter().zip(observed) {
+        assert!(
+            recorded.abs_diff(observed) <= 5_000,
+            "{recorded} µs on the site's clock, but {observed} µs observed"
+        );
     }
-    assert!(own[0] >= 495_000 && own[1] >= 200_000 && own[2] == 300_000, "{own:?}");
+    assert!(recorded[0] >= 495_000 && recorded[1] >= 200_000 && recorded[2] == 300_000, "{recorded:?}");
 }
 
-/// Site 2 goes dark: clients wait for that only where both sites must have a write.
+/// A crash of the standby blocks clients only under synchronous replication.
 #[test]
-fn without_a_write_that_waited_there_was_no_outage() {
+fn outage_requires_a_blocked_write() {
     for seed in 1..=12 {
         for (variant, has_outage) in [("witness", true), ("active-passive-async", false)] {
-            let text = format!("failover:{variant};r1;s{seed};@3000000crash.z2");
-            let mut session = crate::open(&text).expect("a run");
+            let spec = format!("failover:{variant};r1;s{seed};@3000000crash.z2");
+            let mut session = crate::open(&spec).expect("the run spec should open");
             session.play_ahead(8_000_000, u64::MAX);
             let seen = session.properties().iter().find(|property| property.id == "service-back");
-            let is_seen = seen.is_some_and(|seen| matches!(seen.verdict, Verdict::Struck { .. }));
-            assert_eq!(is_seen, has_outage, "{text}");
+            let is_seen = seen.is_some_and(|seen| matches!(seen.status, MonitorStatus::Triggered { .. }));
+            assert_eq!(is_seen, has_outage, "{spec}");
         }
     }
 }
 
-/// What disks and messages say of a run. It shares nothing with the monitors.
+/// An oracle that derives violations from durable state and messages. It shares no code with the monitors.
 #[derive(Default)]
-struct Disks {
-    told: Vec<Write>,
-    /// The latest view that a site has had on its disk as the active one.
+struct Oracle {
+    acknowledged: Vec<Write>,
+    /// The latest view that its own active site has persisted.
     latest: Option<View>,
-    /// Who has acknowledged writes in which epoch.
+    /// The sites that acknowledged writes in each epoch.
     writers: BTreeMap<u32, BTreeSet<NodeId>>,
-    broken: BTreeSet<&'static str>,
+    violated: BTreeSet<&'static str>,
 }
 
-impl Disks {
-    fn look(&mut self, world: &World, step: &Step) {
+impl Oracle {
+    fn observe(&mut self, world: &World, step: &Step) {
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
         let reply =
-            step.body.as_ref().filter(|_| step.kind == Kind::Reply).and_then(|body| body.get::<Reply>());
+            step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get::<Reply>());
         if let Some(&Reply::Written { write }) = reply {
-            self.told.push(write);
+            self.acknowledged.push(write);
             let latest = self.latest.and_then(|view| world.node(view.active)?.durable::<Stable>());
-            if latest.is_some_and(|disk| !has(disk, write)) {
-                self.broken.insert("acknowledged-survive");
+            if latest.is_some_and(|disk| !contains_write(disk, write)) {
+                self.violated.insert("acknowledged-survive");
             }
         }
         let Some(disk) = node.durable::<Stable>().filter(|disk| disk.view.active == node.id) else { return };
@@ -91,70 +101,80 @@ impl Disks {
             let writers = self.writers.entry(disk.view.epoch).or_default();
             writers.insert(node.id);
             if writers.len() > 1 {
-                self.broken.insert("one-active");
+                self.violated.insert("one-active");
             }
         }
         if self.latest < Some(disk.view) {
             let is_other = self.latest.is_some_and(|latest| latest.active != node.id);
             self.latest = Some(disk.view);
-            if is_other && self.told.iter().any(|write| !has(disk, *write)) {
-                self.broken.insert("acknowledged-survive");
+            if is_other && self.acknowledged.iter().any(|write| !contains_write(disk, *write)) {
+                self.violated.insert("acknowledged-survive");
             }
         }
     }
 }
 
-fn has(disk: &Stable, write: Write) -> bool {
+fn contains_write(disk: &Stable, write: Write) -> bool {
     disk.log.iter().any(|(_, record)| record.write == Some(write))
 }
 
 #[test]
-fn verdicts_are_those_of_the_disks() {
+fn monitors_agree_with_oracle() {
     let mut seen = BTreeSet::new();
     for variant in LAB.variants {
-        for seed in judged_seeds(8) {
+        for seed in oracle_seeds(8) {
             let settings = Settings::defaults(&variant.settings());
             let faults = Faults::Random(seed);
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 8_000_000 };
-            let judgement = trial.judge();
-            let text = judgement.run.to_string();
-            let mut session = crate::open(&text).expect("a run");
+            let result = trial.evaluate();
+            let spec = result.run.to_string();
+            let mut session = crate::open(&spec).expect("the run spec should open");
             session.play_ahead(8_000_000, u64::MAX);
-            let mut disks = Disks::default();
-            session.run().replay(1, session.len(), |moment, step| disks.look(&moment.world, step));
-            assert!(disks.told.len() > 10, "{text}");
+            let mut oracle = Oracle::default();
+            session.run().replay(1, session.len(), |state, step| oracle.observe(&state.world, step));
+            assert!(oracle.acknowledged.len() > 10, "{spec}");
             for id in ["acknowledged-survive", "one-active"] {
-                let is_broken =
-                    judgement.properties.iter().any(|judged| judged.id == id && judged.is_broken());
-                // Who is active, and has acknowledged nothing, breaks nothing that a client could notice.
-                let may_be_silent = id == "one-active" && is_broken;
-                assert!(disks.broken.contains(id) == is_broken || may_be_silent, "{id} {is_broken}: {text}");
+                let is_violated =
+                    result.properties.iter().any(|property| property.id == id && property.is_violated());
+                // A second active site that acknowledges nothing is invisible to clients, and so to the
+                // oracle.
+                let oracle_may_miss = id == "one-active" && is_violated;
+                assert!(
+                    oracle.violated.contains(id) == is_violated || oracle_may_miss,
+                    "{id} {is_violated}: {spec}"
+                );
             }
-            seen.extend(disks.broken);
+            seen.extend(oracle.violated);
         }
     }
     assert_eq!(seen, BTreeSet::from(["acknowledged-survive", "one-active"]));
 }
 
 #[test]
-fn every_rule_of_the_machine_is_explained() {
+fn every_rule_is_documented() {
     let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
     assert_eq!(explained, Rule::ALL.iter().copied().collect());
 }
 
-/// The figures come out of the runs: nothing in a trial knows them.
+/// The trials do not have access to the formulas, so agreement is meaningful.
 #[test]
-fn measured_is_what_is_said() {
+fn experiments_match_formulas() {
     for experiment in LAB.experiments {
         let settings = Settings::defaults(&(experiment.settings)());
-        for line in (experiment.lines)(&settings).expect("lines") {
-            let said = line.told[0].said.expect("a figure").value;
-            let samples: Vec<f64> = (0..40).filter_map(|seed| (line.trial)(seed).least()).collect();
-            assert_eq!(samples.len(), 40, "{}", line.name);
+        for series in (experiment.series)(&settings).expect("lines") {
+            let expected =
+                series.statistics[0].reference.expect("the series should have a reference value").value;
+            let samples: Vec<f64> = (0..40).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
+            assert_eq!(samples.len(), 40, "{}", series.name);
             let mean = samples.iter().sum::<f64>() / 40.0;
-            // Messages take a little, and a client asks every 10 ms.
-            let reach = if said > 1_000.0 { said * 0.06 + 5_000.0 } else { 1.0 };
-            assert!((mean - said).abs() <= reach, "{} {}: {mean}, not {said}", experiment.id, line.name);
+            // Allow for message latency and the client's 10 ms retry interval.
+            let tolerance = if expected > 1_000.0 { expected * 0.06 + 5_000.0 } else { 1.0 };
+            assert!(
+                (mean - expected).abs() <= tolerance,
+                "{} {}: {mean}, not {expected}",
+                experiment.id,
+                series.name
+            );
         }
     }
 }

@@ -1,103 +1,116 @@
-//! The variants: one machine, in which a person decides, or in which a rule is left out.
+//! The failover variants: automatic, manual, and two that each disable a rule.
 
 use std::sync::Arc;
 
-use faultscope_protocol::failover::{Command, Decider, Failover, Rule, SITE, SITES, Setup, THIRD, WITNESS};
-use faultscope_protocol::{Door, NodeId};
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, TypedFactory, World};
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::appearance::{Diagram, NodeAppearance};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
+    preset,
+};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
+};
+use faultscope_protocol::failover::{
+    Command, Failover, FailoverTrigger, Params, Rule, SITE, SITES, WITNESS, WITNESS_ID,
+};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
 use serde_json::{Map, Value};
 
-use super::words::{self, command, setting, variant};
-use super::{looks, properties, state};
-use crate::answered::Cause;
-use crate::lab::{About, Assumptions, Blueprint, SettingRule, Standing, Variant};
-use crate::look::{Look, Stage};
-use crate::schema::{CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without};
-use crate::words::Lang;
+use super::strings::{self, command, setting, variant};
+use super::{appearance, properties, state};
 
-/// A variant of the machine.
+/// A preset of the failover protocol.
 pub(super) struct FailoverVariant {
-    about: &'static About,
-    /// Its settings, where they differ from the others'.
+    about: &'static VariantInfo,
+    /// The settings that differ from the defaults.
     preset: &'static str,
 }
 
-/// Its safety rests on disks alone, whatever the network and the clocks do.
-const ASSUMES: Assumptions = Assumptions {
+/// Safety depends only on durable storage, not on the network or clocks.
+const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
-    most_down_percent: 100,
-    words: &[words::DISKS_KEEP, words::ONE_WITNESS],
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::ONE_WITNESS],
 };
 
-const ASSUMES_OF_SETTINGS: &[SettingRule] = &[SettingRule {
-    words: words::TIMING,
-    holds: |settings| settings.number("detect_us") > settings.number("beat_us") + settings.round_us(),
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[SettingConstraint {
+    description: strings::TIMING,
+    holds: |settings| settings.number("detect_us") > settings.number("beat_us") + settings.round_trip_us(),
 }];
 
-/// The copy of a1 is on its way when site 1 and its line are gone.
-pub(super) const LOST: &str = "failover:active-passive-async;r1;s1;clients=1;operations=0;latency_us=5000-5000;\
+/// Write a1 has not been replicated when site 1 and its link fail.
+pub(super) const LOST_WRITE_RUN: &str = "failover:active-passive-async;r1;s1;clients=1;operations=0;latency_us=5000-5000;\
     disk_us=1000-1000;@300000cut.n1.n2;@301000do.c1.write;@400000crash.z1;@401000heal";
 
-/// Only the line between the sites is down, and each takes the other for dark.
-pub(super) const BOTH: &str = "failover:two-sites;r1;s1;clients=2;operations=0;latency_us=5000-5000;\
+/// Only the link between the sites fails, and each site believes that the other is down.
+pub(super) const SPLIT_BRAIN_RUN: &str = "failover:two-sites;r1;s1;clients=2;operations=0;latency_us=5000-5000;\
     disk_us=1000-1000;@300000cut.n1.n2";
 
-/// With a third vote.
+/// Automatic failover arbitrated by the witness.
 pub(super) static WITH_WITNESS: FailoverVariant =
-    FailoverVariant { about: &variant::WITNESS.right(ASSUMES, CLAIMS), preset: "" };
+    FailoverVariant { about: &variant::WITNESS.correct(ASSUMPTIONS, CLAIMS), preset: "" };
 
-/// The first site answers before the second has anything.
+/// Asynchronous replication: the active site acknowledges before the standby has the write.
 pub(super) static ASYNC: FailoverVariant = FailoverVariant {
-    about: &variant::ACTIVE_PASSIVE_ASYNC.naive(LOST, ASSUMES, &["acknowledged-survive"]),
+    about: &variant::ACTIVE_PASSIVE_ASYNC.naive(LOST_WRITE_RUN, ASSUMPTIONS, &["acknowledged-survive"]),
     preset: "without=both-sites",
 };
 
-/// The variants; the first is opened first.
+/// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &WITH_WITNESS,
-    &FailoverVariant { about: &variant::SYNC.right(ASSUMES, CLAIMS), preset: "decider=person" },
+    &FailoverVariant { about: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS), preset: "decider=person" },
     &ASYNC,
     &FailoverVariant {
-        about: &variant::TWO_SITES.naive(BOTH, ASSUMES, &["one-active", "acknowledged-survive"]),
+        about: &variant::TWO_SITES.naive(
+            SPLIT_BRAIN_RUN,
+            ASSUMPTIONS,
+            &["one-active", "acknowledged-survive"],
+        ),
         preset: "without=ask-witness",
     },
 ];
 
 const CLAIMS: &[&str] = &["acknowledged-survive", "one-active", "in-sync"];
 
-static COMMANDS: &[CommandSchema] =
-    &[command::WRITE.taken_by(Taker::Client, &[]), command::ACTIVATE.taken_by(Taker::Role(SITE), &[])];
+static COMMANDS: &[CommandSchema] = &[
+    command::WRITE.targeting(CommandTarget::Client, &[]),
+    command::ACTIVATE.targeting(CommandTarget::Role(SITE), &[]),
+];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    Ok(match Given::read(COMMANDS, words)?.name {
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    Ok(match ParsedCommand::parse(COMMANDS, tokens)?.name {
         "write" => Command::Write,
         _ => Command::Activate,
     })
 }
 
-fn next_command(_: &Setup, _: NodeId, _: u64, _: &mut dyn Door) -> Command {
+fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Command {
     Command::Write
 }
 
 impl Variant for FailoverVariant {
-    fn about(&self) -> &'static About {
+    fn info(&self) -> &'static VariantInfo {
         self.about
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let mut settings = vec![
             setting::DECIDER.choice(),
             setting::CLIENTS.number(0..=3, 2),
             setting::OPERATIONS.number(0..=1_000_000, 1_000_000),
             setting::THINK_US.range((20_000, 60_000)),
-            setting::BEAT_US.micros(defaults.beat_us),
+            setting::BEAT_US.micros(defaults.heartbeat_us),
             setting::DETECT_US.micros(defaults.detect_us),
             setting::DECIDE_US.micros(defaults.decide_us),
             setting::START_US.micros(defaults.start_us),
             setting::TTL_US.micros(defaults.ttl_us),
             setting::CLIENT_RETRY_US.micros(defaults.client_retry_us),
-            without(Rule::DEMANDS),
+            disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((3_000, 8_000), (1_000, 2_000)));
         preset(settings, self.preset)
@@ -107,41 +120,42 @@ impl Variant for FailoverVariant {
         COMMANDS
     }
 
-    /// Each site is a zone, and all that is in neither is the third.
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
+    /// Puts each site in its own zone and all other nodes in a third.
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
         let machine = TypedFactory::<Failover> {
-            setup: Arc::new(setup(settings)),
-            load: Some(settings.load(20_000..60_000, settings.number("operations"), next_command)),
-            command: read_command,
+            params: Arc::new(params(settings)),
+            workload: Some(settings.workload(20_000..60_000, settings.number("operations"), next_command)),
+            parse_command: parse_command,
         };
         let clients = settings.number("clients") as u16;
-        let mut blueprint = Blueprint::of(&[(SITES.len() as u16, SITE), (1, WITNESS)], clients, machine);
-        for seat in &mut blueprint.seats {
-            seat.zone = SITES.iter().position(|site| *site == seat.id).unwrap_or(SITES.len()) as u16;
+        let mut cluster = ClusterSpec::new(&[(SITES.len() as u16, SITE), (1, WITNESS)], clients, machine);
+        for node in &mut cluster.nodes {
+            node.zone = SITES.iter().position(|site| *site == node.id).unwrap_or(SITES.len()) as u16;
         }
-        blueprint
+        cluster
     }
 
-    /// The other site takes over, and clients find it.
-    fn settles_us(&self, settings: &Settings) -> u64 {
-        let parts = ["detect_us", "detect_us", "decide_us", "start_us", "ttl_us"];
-        let found_us: u64 = parts.into_iter().map(|part| settings.number(part)).sum();
-        (found_us + settings.number("client_retry_us") * 5).max(crate::lab::QUIET_US)
+    /// Returns the time for the standby to take over and for clients to find it.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let phases = ["detect_us", "detect_us", "decide_us", "start_us", "ttl_us"];
+        let failover_us: u64 = phases.into_iter().map(|phase| settings.number(phase)).sum();
+        (failover_us + settings.number("client_retry_us") * 5)
+            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn assumes_of_settings(&self) -> &'static [SettingRule] {
-        match self.about.standing {
-            Standing::Right => ASSUMES_OF_SETTINGS,
-            Standing::Naive { .. } => &[],
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+        match self.about.correctness {
+            Correctness::Correct => SETTING_CONSTRAINTS,
+            Correctness::Naive { .. } => &[],
         }
     }
 
-    fn unanswered(&self, world: &World, _: &Settings) -> Option<Cause> {
-        let Some((id, _)) = state::active(world) else {
-            return Some(Cause::new(words::NONE_ACTIVE, &[]));
+    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+        let Some((id, _)) = state::active_site(world) else {
+            return Some(StallReason::new(strings::NONE_ACTIVE, &[]));
         };
-        let awaited = state::awaited(world, world.node(id)?)?;
-        Some(Cause::new(words::WAITS_IN_VAIN, &[("active", &id), ("other", &awaited)]))
+        let awaited = state::blocking_peer(world, world.node(id)?)?;
+        Some(StallReason::new(strings::WAITS_IN_VAIN, &[("active", &id), ("other", &awaited)]))
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {
@@ -152,34 +166,38 @@ impl Variant for FailoverVariant {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn look(&self, world: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(world, node, lang)
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(world, node, lang)
     }
 
-    fn draw_beside(&self, world: &World, stage: &mut Stage<'_>) {
-        looks::outage(world, stage);
+    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+        appearance::draw_outage_chart(world, diagram);
     }
 
     fn links(&self, _: &World) -> Vec<(NodeId, NodeId)> {
-        vec![(SITES[0], SITES[1]), (SITES[0], THIRD), (SITES[1], THIRD)]
+        vec![(SITES[0], SITES[1]), (SITES[0], WITNESS_ID), (SITES[1], WITNESS_ID)]
     }
 
-    fn era(&self, world: &World) -> u64 {
-        state::view(world).map_or(0, |view| view.epoch.into())
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        state::latest_view(world).map_or(0, |view| view.epoch.into())
     }
 
-    fn era_words(&self, era: u64) -> String {
-        state::epoch_words(era as u32)
+    fn epoch_label(&self, epoch: u64) -> String {
+        state::format_epoch(epoch as u32)
     }
 }
 
-fn setup(settings: &Settings) -> Setup {
-    Setup {
-        without: settings.without(),
-        decider: if settings.choice("decider") == "person" { Decider::Person } else { Decider::Machine },
-        beat_us: settings.number("beat_us"),
+fn params(settings: &Settings) -> Params {
+    Params {
+        without: settings.disabled_rule_mask(),
+        decider: if settings.choice("decider") == "person" {
+            FailoverTrigger::Person
+        } else {
+            FailoverTrigger::Machine
+        },
+        heartbeat_us: settings.number("beat_us"),
         detect_us: settings.number("detect_us"),
         decide_us: settings.number("decide_us"),
         start_us: settings.number("start_us"),

@@ -1,50 +1,55 @@
-//! What a person on call sees: what has reached his console, late, and not all of it.
+//! The on-call console, which shows only the delayed and incomplete telemetry that has reached it.
 
-use faultscope_protocol::incident::{self, Phase, Replica, Shop};
+use faultscope_framework::lab::appearance::Severity;
+use faultscope_framework::lab::console::{Console, ConsoleLine, Gauge};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::incident::{self, IncidentNode, Phase, Replica};
 use faultscope_sim::World;
 
-use super::words;
-use crate::console::{Console, Gauge, Line};
-use crate::look::Tone;
-use crate::words::Lang;
+use super::strings;
 
-/// The console of whoever is on call; none where the controller decides.
+/// Returns the console's contents, or `None` if remediation is automatic.
 pub(super) fn console(world: &World, lang: Lang) -> Option<Console> {
     let console = world.clients().find_map(|node| match node.machine()? {
-        Shop::Console(console) => Some(console),
+        IncidentNode::Console(console) => Some(console),
         _ => None,
     })?;
-    let line = |line: &incident::Line| Line {
+    let line = |line: &incident::ConsoleEntry| ConsoleLine {
         written_us: line.written_us,
-        came_us: line.came_us,
+        received_us: line.received_us,
         is_alert: line.news.is_alert(),
         from: line.from,
-        words: words::said(&line.news, lang),
-        tone: if line.news.is_alert() { Tone::Danger } else { Tone::Calm },
+        text: strings::said(&line.news, lang),
+        severity: if line.news.is_alert() { Severity::Danger } else { Severity::Normal },
     };
     Some(Console { gauges: gauges(console, lang), lines: console.lines.iter().map(line).collect() })
 }
 
 fn gauges(console: &incident::Console, lang: Lang) -> Vec<Gauge> {
     let Some((heard_us, report)) = &console.report else { return Vec::new() };
-    let gauge = |name: String, value: String, tone| Gauge { name, value, heard_us: *heard_us, tone };
-    let failed = words::OF_REQUESTS.fill(
+    let gauge =
+        |name: String, value: String, severity| Gauge { name, value, received_us: *heard_us, severity };
+    let failed = strings::OF_REQUESTS.fill(
         lang,
         &[("failed", &report.failed.to_string()), ("all", &(report.ok + report.failed).to_string())],
     );
-    let tone = if report.failed > 0 { Tone::Danger } else { Tone::Calm };
-    let mut gauges = vec![gauge(words::REQUESTS.get(lang).to_owned(), failed, tone)];
-    for (host, answers, replica) in &report.hosts {
+    let tone = if report.failed > 0 { Severity::Danger } else { Severity::Normal };
+    let mut gauges = vec![gauge(strings::REQUESTS.get(lang).to_owned(), failed, tone)];
+    for (host, responded, replica) in &report.hosts {
         let (value, tone) = match replica {
-            _ if !answers => (words::SILENT.get(lang).to_owned(), Tone::Danger),
-            None => ("–".to_owned(), Tone::Calm),
-            Some(Replica { phase: Phase::Ready, .. }) => (words::ANSWERS.get(lang).to_owned(), Tone::Calm),
-            Some(Replica { phase: Phase::Starting, .. }) => (words::STARTS.get(lang).to_owned(), Tone::Warn),
+            _ if !responded => (strings::SILENT.get(lang).to_owned(), Severity::Danger),
+            None => ("–".to_owned(), Severity::Normal),
+            Some(Replica { phase: Phase::Ready, .. }) => {
+                (strings::ANSWERS.get(lang).to_owned(), Severity::Normal)
+            }
+            Some(Replica { phase: Phase::Starting, .. }) => {
+                (strings::STARTS.get(lang).to_owned(), Severity::Warn)
+            }
             Some(Replica { crashes, .. }) => {
-                (words::CRASHED.fill(lang, &[("count", &crashes.to_string())]), Tone::Danger)
+                (strings::CRASHED.fill(lang, &[("count", &crashes.to_string())]), Severity::Danger)
             }
         };
-        let job = replica.map_or_else(String::new, |replica| words::job_name(&replica.job, lang));
+        let job = replica.map_or_else(String::new, |replica| strings::job_name(&replica.job, lang));
         gauges.push(gauge(format!("{host} {job}").trim_end().to_owned(), value, tone));
     }
     gauges

@@ -1,25 +1,26 @@
-//! The lab of an incident: one fault on its way through all stages, and what a person on call sees of it.
+//! The incident response lab: a fault's progress from detection to repair, and the on-call engineer's view of
+//! it.
 //!
-//! All variants run the machine of [`faultscope_protocol::incident`]: one has a single replica of each service, one
-//! follows the wrong trail. Its times are far shorter than those of products, so that an incident can be watched whole.
+//! All variants run [`faultscope_protocol::incident`]. One naive variant has no redundancy and the other
+//! blames the wrong host. Times are far shorter than in production so that a whole incident can be watched.
 
+mod appearance;
 mod console;
 mod experiments;
-mod looks;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
-/// The lab of an incident.
+/// The incident response lab.
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::AVAILABILITY, &experiments::STAGES],
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "incident:whole;r1;s1;@1000000crash.n3;@5000000restart.n3",
-    ..words::LAB
+    ..strings::LAB
 };

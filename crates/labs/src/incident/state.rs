@@ -1,46 +1,45 @@
-//! What the lab reads off a node.
+//! Node state as JSON for traces and the inspector, and queries on the global state.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::incident::{
-    BALANCER, CONSOLE, HOST, Host, Incident, Job, MONITOR, Monitor, Phase, Service, Shop, Stable, WATCH,
-    hosts,
+    BALANCER, CONSOLE, HOST, Host, Incident, IncidentNode, Job, MONITOR, MONITOR_ID, Monitor, Phase, Service,
+    Stable, hosts,
 };
 use faultscope_sim::{Node, Status, World};
 use serde_json::{Map, Value, json};
 
-use crate::lab::fields;
-
-/// The state of a node.
+/// Returns a node's state as JSON fields.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match node.machine::<Shop>() {
-        Some(Shop::Balancer(balancer)) => json!({
+    let value = match node.machine::<IncidentNode>() {
+        Some(IncidentNode::Balancer(balancer)) => json!({
             "role": "balancer",
             "shops": balancer.shops,
             "stocks": balancer.stocks,
             "open": balancer.open.len() as u64,
         }),
-        Some(Shop::Monitor(monitor)) => monitor_state(monitor),
-        Some(Shop::Host(host)) => host_state(host),
-        Some(Shop::Customer(customer)) => json!({
+        Some(IncidentNode::Monitor(monitor)) => monitor_state(monitor),
+        Some(IncidentNode::Host(host)) => host_state(host),
+        Some(IncidentNode::Customer(customer)) => json!({
             "role": "customer", "open": customer.open.len() as u64, "ok": customer.ok, "failed": customer.failed,
         }),
-        Some(Shop::Console(console)) => json!({
+        Some(IncidentNode::Console(console)) => json!({
             "role": "console",
             "lines": console.lines,
             "alerted": console.lines.iter().any(|line| line.news.is_alert()),
-            "orders": console.orders.len() as u64,
+            "orders": console.pending_actions.len() as u64,
             "dismissed": console.is_dismissed,
         }),
         None => match node.durable::<Stable>() {
-            Some(Stable { job: Some(job), .. }) => json!({ "role": service_word(*job) }),
-            _ => json!({ "role": role_word(node) }),
+            Some(Stable { job: Some(job), .. }) => json!({ "role": service_name(*job) }),
+            _ => json!({ "role": role_name(node) }),
         },
     };
-    fields([value])
+    merge_fields([value])
 }
 
-/// What a node is before it has started.
-fn role_word(node: &Node) -> &'static str {
+/// Returns the role shown for a node that is not running.
+fn role_name(node: &Node) -> &'static str {
     match node.role() {
         BALANCER => "balancer",
         MONITOR => "monitor",
@@ -50,7 +49,7 @@ fn role_word(node: &Node) -> &'static str {
     }
 }
 
-const fn service_word(job: Job) -> &'static str {
+const fn service_name(job: Job) -> &'static str {
     match job.service {
         Service::Shop => "shop",
         Service::Stock => "stock",
@@ -60,7 +59,7 @@ const fn service_word(job: Job) -> &'static str {
 fn host_state(host: &Host) -> Value {
     let Some(replica) = host.replica else { return json!({ "role": "free" }) };
     json!({
-        "role": service_word(replica.job),
+        "role": service_name(replica.job),
         "version": replica.job.version,
         "phase": replica.phase,
         "hangs": host.hangs,
@@ -69,26 +68,26 @@ fn host_state(host: &Host) -> Value {
     })
 }
 
-/// How far the last incident is.
-pub(super) const fn stage(incident: &Incident) -> &'static str {
+/// Returns the name of the stage that an incident has reached.
+pub(super) const fn stage_name(incident: &Incident) -> &'static str {
     match incident {
         Incident { alerted_us: 0, .. } => "well",
         Incident { located_us: 0, .. } => "alerted",
         Incident { recovered_us: 0, .. } => "located",
-        Incident { whole_us: 0, .. } => "recovered",
+        Incident { restored_us: 0, .. } => "recovered",
         _ => "whole",
     }
 }
 
 fn monitor_state(monitor: &Monitor) -> Value {
-    let [detect_us, locate_us, recover_us, replace_us] = parts(&monitor.incident);
-    let silent = monitor.hosts.iter().filter(|(_, seen)| seen.missed > 0).map(|(host, _)| *host);
+    let [detect_us, locate_us, recover_us, replace_us] = stage_durations(&monitor.incident);
+    let silent = monitor.hosts.iter().filter(|(_, status)| status.missed > 0).map(|(host, _)| *host);
     json!({
         "role": "monitor",
-        "incident": stage(&monitor.incident),
+        "incident": stage_name(&monitor.incident),
         "blamed": monitor.incident.host,
         "silent": silent.collect::<Vec<_>>(),
-        "wrong_in_a_row": monitor.bad,
+        "wrong_in_a_row": monitor.bad_checks,
         "detect_us": detect_us,
         "locate_us": locate_us,
         "recover_us": recover_us,
@@ -96,40 +95,46 @@ fn monitor_state(monitor: &Monitor) -> Value {
     })
 }
 
-/// The monitor, while it runs.
+/// Returns the monitor's state if it is running.
 pub(super) fn monitor(world: &World) -> Option<&Monitor> {
-    match world.node(WATCH)?.machine()? {
-        Shop::Monitor(monitor) => Some(monitor),
+    match world.node(MONITOR_ID)?.machine()? {
+        IncidentNode::Monitor(monitor) => Some(monitor),
         _ => None,
     }
 }
 
-/// A host, while it runs.
+/// Returns the node's state if it is a running host.
 pub(super) fn host(node: &Node) -> Option<&Host> {
     match node.machine()? {
-        Shop::Host(host) if node.status == Status::Up => Some(host),
+        IncidentNode::Host(host) if node.status == Status::Up => Some(host),
         _ => None,
     }
 }
 
-/// The hosts that run.
-pub(super) fn running(world: &World) -> impl Iterator<Item = (NodeId, &Host)> {
+/// Returns the running hosts.
+pub(super) fn running_hosts(world: &World) -> impl Iterator<Item = (NodeId, &Host)> {
     hosts().filter_map(|id| Some((id, host(world.node(id)?)?)))
 }
 
-/// How many replicas of a service answer in truth, whatever the monitor knows.
-pub(super) fn answering(world: &World, service: Service) -> usize {
-    let answers = |host: &Host| {
+/// Counts the replicas of `service` that actually respond, regardless of the monitor's view.
+pub(super) fn responsive_replicas(world: &World, service: Service) -> usize {
+    let responds = |host: &Host| {
         let replica = host.replica.filter(|replica| replica.job.service == service);
         !host.hangs && replica.is_some_and(|replica| replica.phase == Phase::Ready)
     };
-    running(world).filter(|(_, host)| answers(host)).count()
+    running_hosts(world).filter(|(_, host)| responds(host)).count()
 }
 
-/// The four parts of an incident, each as long as it took, in microseconds: to notice it, to find the culprit, until no
-/// request failed any more, and until all replicas were there again. None for what has not come yet.
-pub(super) fn parts(incident: &Incident) -> [Option<u64>; 4] {
-    let &Incident { well_us, alerted_us, located_us, recovered_us, whole_us, .. } = incident;
-    [(well_us, alerted_us), (alerted_us, located_us), (located_us, recovered_us), (recovered_us, whole_us)]
-        .map(|(from_us, until_us)| (until_us > 0).then(|| until_us.saturating_sub(from_us)))
+/// Returns the durations in microseconds of detection, localisation, recovery and restoring redundancy.
+///
+/// A stage that has not finished is `None`.
+pub(super) fn stage_durations(incident: &Incident) -> [Option<u64>; 4] {
+    let &Incident { last_healthy_us, alerted_us, located_us, recovered_us, restored_us, .. } = incident;
+    [
+        (last_healthy_us, alerted_us),
+        (alerted_us, located_us),
+        (located_us, recovered_us),
+        (recovered_us, restored_us),
+    ]
+    .map(|(from_us, until_us)| (until_us > 0).then(|| until_us.saturating_sub(from_us)))
 }

@@ -1,49 +1,52 @@
-//! The variants: one machine, with fewer replicas, or without a rule.
+//! The incident variants: the complete system, one without redundancy and one without tracing.
 
 use std::sync::Arc;
 
-use faultscope_protocol::incident::{
-    BALANCER, CONSOLE, Command, GATE, HOST, MACHINES, MONITOR, Order, Rule, Service, Setup, Shop, hosts,
-    machine_of,
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
+use faultscope_framework::lab::console::Console;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings, preset,
 };
-use faultscope_protocol::{Door, NodeId};
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, TypedFactory, World};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
+};
+use faultscope_protocol::incident::{
+    BALANCER, BALANCER_ID, CONSOLE, Command, HOST, IncidentNode, MACHINE_COUNT, MONITOR, OperatorAction,
+    Params, Rule, Service, hosts, machine_of,
+};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
 use serde_json::{Map, Value};
 
-use super::words::{self, argument, command, setting, variant};
-use super::{console, looks, properties, state};
-use crate::answered::Cause;
-use crate::console::Console;
-use crate::lab::{About, Assumptions, Blueprint, SettingRule, Standing, Variant};
-use crate::look::{Arrangement, Look, Stage};
-use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
-};
-use crate::words::Lang;
+use super::strings::{self, argument, command, setting, variant};
+use super::{appearance, console, properties, state};
 
-/// A variant of the machine.
+/// A preset of the incident response protocol.
 pub(super) struct IncidentVariant {
-    about: &'static About,
-    /// Its settings, where they differ from the others'.
+    about: &'static VariantInfo,
+    /// The settings that differ from the defaults.
     preset: &'static str,
 }
 
-/// Whatever happens, it comes back; but only one host at a time goes unnoticed.
-const ASSUMES: Assumptions = Assumptions {
+/// The system recovers from any fault, but masks only one host failure at a time.
+const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
-    most_down_percent: 100,
-    words: &[words::ONE_AT_A_TIME, words::INDEPENDENT],
+    max_down_percent: 100,
+    other: &[strings::ONE_AT_A_TIME, strings::INDEPENDENT],
 };
 
-const ASSUMES_OF_SETTINGS: &[SettingRule] = &[
-    SettingRule {
-        words: words::TWO_OF_EACH,
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::TWO_OF_EACH,
         holds: |settings| settings.number("redundancy") > 1 && settings.number("stocks") > 1,
     },
-    SettingRule {
-        words: words::TIMING,
+    SettingConstraint {
+        description: strings::TIMING,
         holds: |settings| {
-            let round_us = settings.round_us();
+            let round_us = settings.round_trip_us();
             settings.number("call_us") > 2 * round_us
                 && settings.number("check_timeout_us") > round_us
                 && settings.number("check_us") > settings.number("check_timeout_us")
@@ -53,70 +56,72 @@ const ASSUMES_OF_SETTINGS: &[SettingRule] = &[
 
 const CLAIMS: &[&str] = &["no-last-one", "masked", "right-one", "back-to-n"];
 
-/// The only replica of the shop dies.
-pub(super) const ALONE: &str = "incident:no-redundancy;r1;s1;@1000000crash.n3";
-/// A replica of the stock hangs, and the shop has to say so.
-pub(super) const VICTIM: &str = "incident:blames-the-victim;r1;s1;@1000000do.n4.hang";
+/// The only shop replica crashes.
+pub(super) const NO_REDUNDANCY_RUN: &str = "incident:no-redundancy;r1;s1;@1000000crash.n3";
+/// A stock replica hangs, and the shop reports the errors.
+pub(super) const WRONG_BLAME_RUN: &str = "incident:blames-the-victim;r1;s1;@1000000do.n4.hang";
 
-/// With everything.
-pub(super) static WHOLE: IncidentVariant =
-    IncidentVariant { about: &variant::WHOLE.right(ASSUMES, CLAIMS), preset: "" };
+/// The variant with redundancy and all rules enabled.
+pub(super) static COMPLETE: IncidentVariant =
+    IncidentVariant { about: &variant::WHOLE.correct(ASSUMPTIONS, CLAIMS), preset: "" };
 
-/// The variants; the first is opened first.
+/// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
-    &WHOLE,
+    &COMPLETE,
     &IncidentVariant {
-        about: &variant::NO_REDUNDANCY.naive(ALONE, ASSUMES, &["no-last-one", "masked"]),
+        about: &variant::NO_REDUNDANCY.naive(NO_REDUNDANCY_RUN, ASSUMPTIONS, &["no-last-one", "masked"]),
         preset: "redundancy=1;stocks=1",
     },
     &IncidentVariant {
-        about: &variant::BLAMES_THE_VICTIM.naive(VICTIM, ASSUMES, &["right-one"]),
+        about: &variant::BLAMES_THE_VICTIM.naive(WRONG_BLAME_RUN, ASSUMPTIONS, &["right-one"]),
         preset: "without=follow-traces",
     },
 ];
 
-const AT_HOST: &[Argument] = &[argument::HOST.of(ArgumentKind::Role(HOST))];
+const HOST_ARGUMENT: &[Argument] = &[argument::HOST.argument(ArgumentKind::Role(HOST))];
 const SERVICES: &[&str] = &["shop", "stock"];
-const OF_SERVICE: &[Argument] = &[argument::SERVICE.of(ArgumentKind::Choice(SERVICES))];
+const SERVICE_ARGUMENT: &[Argument] = &[argument::SERVICE.argument(ArgumentKind::Choice(SERVICES))];
 
 static COMMANDS: &[CommandSchema] = &[
-    command::BUY.taken_by(Taker::ClientRole(0), &[]),
-    command::HANG.taken_by(Taker::Role(HOST), &[]),
-    command::DEPLOY.taken_by(Taker::Role(MONITOR), &[]),
-    command::RESTART.taken_by(Taker::ClientRole(CONSOLE), AT_HOST),
-    command::DRAIN.taken_by(Taker::ClientRole(CONSOLE), AT_HOST),
-    command::ROLLBACK.taken_by(Taker::ClientRole(CONSOLE), &[]),
-    command::ADD.taken_by(Taker::ClientRole(CONSOLE), OF_SERVICE),
-    command::DISMISS.taken_by(Taker::ClientRole(CONSOLE), &[]),
+    command::BUY.targeting(CommandTarget::ClientRole(0), &[]),
+    command::HANG.targeting(CommandTarget::Role(HOST), &[]),
+    command::DEPLOY.targeting(CommandTarget::Role(MONITOR), &[]),
+    command::RESTART.targeting(CommandTarget::ClientRole(CONSOLE), HOST_ARGUMENT),
+    command::DRAIN.targeting(CommandTarget::ClientRole(CONSOLE), HOST_ARGUMENT),
+    command::ROLLBACK.targeting(CommandTarget::ClientRole(CONSOLE), &[]),
+    command::ADD.targeting(CommandTarget::ClientRole(CONSOLE), SERVICE_ARGUMENT),
+    command::DISMISS.targeting(CommandTarget::ClientRole(CONSOLE), &[]),
 ];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let given = Given::read(COMMANDS, words)?;
-    Ok(match given.name {
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
+    Ok(match parsed.name {
         "buy" => Command::Buy,
         "hang" => Command::Hang,
         "deploy" => Command::Deploy,
-        "restart" => Command::Order(Order::Restart(given.node(0))),
-        "drain" => Command::Order(Order::Drain(given.node(0))),
-        "rollback" => Command::Order(Order::Rollback),
-        "add" if SERVICES[given.number(0) as usize] == "stock" => Command::Order(Order::Add(Service::Stock)),
-        "add" => Command::Order(Order::Add(Service::Shop)),
-        _ => Command::Order(Order::Dismiss),
+        "restart" => Command::OperatorAction(OperatorAction::Restart(parsed.node(0))),
+        "drain" => Command::OperatorAction(OperatorAction::Drain(parsed.node(0))),
+        "rollback" => Command::OperatorAction(OperatorAction::Rollback),
+        "add" if SERVICES[parsed.number(0) as usize] == "stock" => {
+            Command::OperatorAction(OperatorAction::Add(Service::Stock))
+        }
+        "add" => Command::OperatorAction(OperatorAction::Add(Service::Shop)),
+        _ => Command::OperatorAction(OperatorAction::Dismiss),
     })
 }
 
-/// Customers buy. Whoever is on call looks at his console.
-fn next_command(setup: &Setup, client: NodeId, _: u64, _: &mut dyn Door) -> Command {
-    if setup.console == Some(client) { Command::Watch } else { Command::Buy }
+/// Generates purchases for customers and report polls for the console.
+fn next_command(params: &Params, client: NodeId, _: u64, _: &mut dyn Environment) -> Command {
+    if params.console == Some(client) { Command::Watch } else { Command::Buy }
 }
 
 impl Variant for IncidentVariant {
-    fn about(&self) -> &'static About {
+    fn info(&self) -> &'static VariantInfo {
         self.about
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let mut settings = vec![
             setting::REDUNDANCY.number(1..=3, defaults.shops.into()),
             setting::STOCKS.number(1..=3, defaults.stocks.into()),
@@ -130,7 +135,7 @@ impl Variant for IncidentVariant {
             setting::START_US.micros(defaults.start_us),
             setting::BACKOFF_US.micros(defaults.backoff_us),
             setting::CALL_US.micros(defaults.call_us),
-            without(Rule::DEMANDS),
+            disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (0, 1_000)));
         preset(settings, self.preset)
@@ -140,40 +145,40 @@ impl Variant for IncidentVariant {
         COMMANDS
     }
 
-    /// Each machine is a zone; all that runs on neither is in the next one, and whoever is on call sits at home.
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let setup = setup(settings);
-        let (console, clients) = (setup.console, settings.number("clients") as u16);
-        let machine = TypedFactory::<Shop> {
-            setup: Arc::new(setup),
-            load: Some(settings.load(5_000..25_000, settings.number("requests"), next_command)),
-            command: read_command,
+    /// Gives each machine its own zone, the console another, and all remaining nodes a shared one.
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let params = params(settings);
+        let (console, clients) = (params.console, settings.number("clients") as u16);
+        let machine = TypedFactory::<IncidentNode> {
+            params: Arc::new(params),
+            workload: Some(settings.workload(5_000..25_000, settings.number("requests"), next_command)),
+            parse_command: parse_command,
         };
         let roles = [(1, BALANCER), (1, MONITOR), (hosts().count() as u16, HOST)];
-        let mut blueprint = Blueprint::of(&roles, clients + u16::from(console.is_some()), machine);
-        for seat in &mut blueprint.seats {
-            seat.zone = if seat.role == HOST { machine_of(seat.id) } else { MACHINES };
-            if console == Some(seat.id) {
-                (seat.role, seat.zone) = (CONSOLE, MACHINES + 1);
+        let mut cluster = ClusterSpec::new(&roles, clients + u16::from(console.is_some()), machine);
+        for node in &mut cluster.nodes {
+            node.zone = if node.role == HOST { machine_of(node.id) } else { MACHINE_COUNT };
+            if console == Some(node.id) {
+                (node.role, node.zone) = (CONSOLE, MACHINE_COUNT + 1);
             }
         }
-        blueprint
+        cluster
     }
 
-    fn settles_us(&self, settings: &Settings) -> u64 {
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
         properties::settle_us(settings)
     }
 
-    fn assumes_of_settings(&self) -> &'static [SettingRule] {
-        match self.about.standing {
-            Standing::Right => ASSUMES_OF_SETTINGS,
-            Standing::Naive { .. } => &[],
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+        match self.about.correctness {
+            Correctness::Correct => SETTING_CONSTRAINTS,
+            Correctness::Naive { .. } => &[],
         }
     }
 
-    fn unanswered(&self, world: &World, _: &Settings) -> Option<Cause> {
-        let is_gone = world.node(GATE).is_none_or(|node| node.machine::<Shop>().is_none());
-        is_gone.then(|| Cause::new(words::NO_BALANCER, &[]))
+    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+        let is_down = world.node(BALANCER_ID).is_none_or(|node| node.machine::<IncidentNode>().is_none());
+        is_down.then(|| StallReason::new(strings::NO_BALANCER, &[]))
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -184,41 +189,41 @@ impl Variant for IncidentVariant {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn arrangement(&self, _: &World) -> Arrangement {
-        Arrangement::Star(GATE)
+    fn layout(&self, _: &World) -> NodeLayout {
+        NodeLayout::Star(BALANCER_ID)
     }
 
-    fn look(&self, world: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(world, node, lang)
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(world, node, lang)
     }
 
-    fn height_below(&self) -> f64 {
-        looks::HEIGHT
+    fn overlay_height(&self) -> f64 {
+        appearance::CHART_HEIGHT
     }
 
-    fn draw_beside(&self, world: &World, stage: &mut Stage<'_>) {
-        looks::bands(world, stage);
+    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+        appearance::draw_incident_chart(world, diagram);
     }
 
     fn console(&self, world: &World, lang: Lang) -> Option<Console> {
         console::console(world, lang)
     }
 
-    /// Requests go through the balancer.
+    /// Links the balancer to every host and customer.
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
         let others = world.nodes().filter(|node| node.role() == HOST || node.role() == 0);
-        others.map(|node| (GATE, node.id)).collect()
+        others.map(|node| (BALANCER_ID, node.id)).collect()
     }
 }
 
-fn setup(settings: &Settings) -> Setup {
+fn params(settings: &Settings) -> Params {
     let count = |key: &str| settings.number(key) as u32;
-    let is_person = settings.choice("healer") == "person";
-    Setup {
-        without: settings.without(),
-        console: is_person.then(|| NodeId::client(settings.number("clients") as u16 + 1)),
+    let is_manual = settings.choice("healer") == "person";
+    Params {
+        without: settings.disabled_rule_mask(),
+        console: is_manual.then(|| NodeId::client(settings.number("clients") as u16 + 1)),
         shops: count("redundancy"),
         stocks: count("stocks"),
         check_us: settings.number("check_us"),

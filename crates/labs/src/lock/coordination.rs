@@ -1,12 +1,12 @@
-//! The coordination service as its labs show it: its words, and the state of its servers and clients.
+//! Localised strings and state views for labs that embed the coordination service.
 
 #[cfg(test)]
 use faultscope_protocol::coordination;
-use faultscope_protocol::coordination::{Client, Link, Role, Server};
+use faultscope_protocol::coordination::{Client, Role, Server, SessionState};
 use serde_json::{Value, json};
 
 mod words {
-    use faultscope_protocol::coordination::{Answer, Change, Message, Note, Refusal};
+    use faultscope_protocol::coordination::{Change, Message, Note, OpError, OpResult};
 
     use super::last_part;
 
@@ -15,12 +15,12 @@ mod words {
 
 pub(crate) use words::{message, note};
 
-/// The end of a path: what tells znodes under one parent apart.
+/// Returns the last segment of a znode path.
 pub(crate) fn last_part(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
-/// The state of a server of the service. Its tree is the accepted one: what stands behind `committed` may be taken back.
+/// Serialises a server. The tree shown is the accepted one, so entries after `committed` may be rolled back.
 pub(crate) fn server_state(server: &Server) -> Value {
     let role = match &server.role {
         Role::Follower => "follower",
@@ -28,7 +28,7 @@ pub(crate) fn server_state(server: &Server) -> Value {
         Role::Leader(leader) if leader.is_established => "leader",
         Role::Leader(_) => "synchronizing",
     };
-    let committed = server.leading().map_or(server.committed, |leader| leader.committed.zxid);
+    let committed = server.as_leader().map_or(server.committed, |leader| leader.committed.zxid);
     let znodes = server.state.znodes.iter().filter(|(path, _)| path.as_str() != "/");
     let znodes: serde_json::Map<String, Value> = znodes
         .map(|(path, znode)| {
@@ -49,31 +49,31 @@ pub(crate) fn server_state(server: &Server) -> Value {
     })
 }
 
-/// The state of a client of the service, to be put beside what the lab's own node has.
+/// Serialises a client, for merging into its host node's state.
 pub(crate) fn client_state(client: &Client) -> Value {
-    let (session, is_sure) = match client.link {
-        Link::Opening { .. } => (None, false),
-        Link::Open { session, in_doubt } => (Some(session), !in_doubt),
+    let (session, is_confirmed) = match client.session_state {
+        SessionState::Opening { .. } => (None, false),
+        SessionState::Open { session, in_doubt } => (Some(session), !in_doubt),
     };
     json!({
         "session": session,
-        "session_sure": is_sure,
+        "session_sure": is_confirmed,
         "seen": client.seen,
         "asks": client.queue.front().map(|pending| format!("{} {}", pending.op.name(), pending.op.path())),
     })
 }
 
-/// The newest state that a majority of the disks of `servers` servers has: the tests' own way to it, which shares nothing
-/// with the monitors, and knows nothing of notes, clients or leaders.
+/// Returns the newest state persisted by a majority of `servers` servers. This test oracle reads only disks
+/// and shares no code with the monitors.
 #[cfg(test)]
 pub(crate) fn committed_by_disks(
     mut disks: Vec<&coordination::State>,
     servers: usize,
 ) -> Option<&coordination::State> {
     disks.sort_by_key(|state| std::cmp::Reverse(state.zxid));
-    // Within an epoch there is one order: the last of a majority has no more than the others.
-    let is_one_epoch = |states: &&[&coordination::State]| {
+    // Entries within an epoch are totally ordered, so a majority's oldest state is a prefix of the others.
+    let same_epoch = |states: &&[&coordination::State]| {
         states.iter().all(|state| state.zxid.epoch == states[0].zxid.epoch)
     };
-    disks.windows(servers / 2 + 1).find(is_one_epoch).and_then(|states| states.last().copied())
+    disks.windows(servers / 2 + 1).find(same_epoch).and_then(|states| states.last().copied())
 }

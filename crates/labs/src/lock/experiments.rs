@@ -1,14 +1,16 @@
-//! How long a lock outlives its holder, and what a clock does to a lock, beside what products did.
+//! Experiments on lock handover after a crash and on clock skew, compared with measurements of real products.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::experiment::{
+    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::lock::{Lock, Note};
-use faultscope_sim::{Action, Draw, Pin, Pinned};
+use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
 
 use super::variants::{TTL, ZNODE};
-use crate::experiment::{Experiment, Line, Measure, Product, Sample, Statistic, Told};
-use crate::recipe::{Set, run_of};
-use crate::schema::Settings;
-use crate::words::Text;
 
 mod words {
     include!(concat!(env!("OUT_DIR"), "/lock/experiments.rs"));
@@ -16,160 +18,162 @@ mod words {
 
 use words::experiment;
 
-/// ZooKeeper as it comes, with a tick of 2 s: no session is shorter than two ticks, whatever it asks for, and sessions end
-/// with a tick. A client speaks three times in a session's time-out.
-const ZOOKEEPER: Product = Product {
+/// ZooKeeper defaults with a 2 s tick: sessions last at least two ticks and expire on a tick. Clients ping
+/// three times per session timeout.
+const ZOOKEEPER: ProductPreset = ProductPreset {
     name: "ZooKeeper 3.8.0, 1 s",
     run: "lock:znode;r1;s1;clients=2;increments=0;work_us=1000000;session_timeout_us=1000000;session_least_us=4000000;\
           session_tick_us=2000000;ping_us=1333000;\
           @10000fire.n2.0;@1000000do.c1.increment;@1200000do.c2.increment;@1500000crash.c1",
-    shown: experiment::LOCK_SESSION.id,
+    experiment_id: experiment::LOCK_SESSION.id,
 };
-/// The same where a session of 10 s is asked for, and the leader dies before that is over.
-const ZOOKEEPER_TWICE: Product = Product {
+/// ZooKeeper with a 10 s session and a leader that crashes before it expires.
+const ZOOKEEPER_FAILOVER: ProductPreset = ProductPreset {
     name: "ZooKeeper 3.8.0, 10 s",
     run: "lock:znode;r1;s1;clients=2;increments=0;work_us=1000000;session_timeout_us=10000000;session_least_us=4000000;\
           session_tick_us=2000000;ping_us=3333000;\
           @10000fire.n2.0;@1000000do.c1.increment;@1200000do.c2.increment;@1500000crash.c1;@9500000crash.n2",
-    shown: experiment::LOCK_SESSION.id,
+    experiment_id: experiment::LOCK_SESSION.id,
 };
-/// etcd as it comes: no lease is shorter than one and a half election time-outs, in whole seconds, and leases that are over
-/// are looked for twice a second.
-const ETCD: Product = Product {
+/// etcd defaults: leases last at least 1.5 election timeouts, in whole seconds, and expiry is checked twice a
+/// second.
+const ETCD: ProductPreset = ProductPreset {
     name: "etcd 3.4.23, 1 s",
     run: "lock:znode;r1;s1;clients=2;increments=0;work_us=1000000;session_timeout_us=1000000;session_least_us=2000000;\
           session_tick_us=500000;ping_us=666000;\
           @10000fire.n2.0;@1000000do.c1.increment;@1200000do.c2.increment;@1500000crash.c1;@2500000crash.n2",
-    shown: experiment::LOCK_SESSION.id,
+    experiment_id: experiment::LOCK_SESSION.id,
 };
-/// A lock of 10 s on a master with a replica whose clock is 20 s ahead, and which becomes the master.
-const REDIS: Product = Product {
+/// A 10 s lock on a master that fails over to a replica whose clock is 20 s ahead.
+const REDIS: ProductPreset = ProductPreset {
     name: "Redis 7.0.15, 10 s",
     run: "lock:ttl;r1;s1;clients=2;increments=0;work_us=5000000;ttl_us=10000000;replicas=1;\
           @10000step.n3.20000000;@1000000do.c1.increment;@1500000crash.n2;@2000000do.n3.promote;@2500000do.c2.increment",
-    shown: experiment::LOCK_CLOCK.id,
+    experiment_id: experiment::LOCK_CLOCK.id,
 };
-/// The products whose settings are known here.
-pub(super) const PRODUCTS: &[Product] = &[ZOOKEEPER, ZOOKEEPER_TWICE, ETCD, REDIS];
+/// Presets that model real products.
+pub(super) const PRODUCTS: &[ProductPreset] = &[ZOOKEEPER, ZOOKEEPER_FAILOVER, ETCD, REDIS];
 
 const SECOND_US: u64 = 1_000_000;
-/// When the holder takes the lock.
-const TAKEN_US: u64 = 2 * SECOND_US;
-/// When the leader dies, after its holder.
-const LEADER_DIES_US: u64 = 8 * SECOND_US;
-const PATIENCE_US: u64 = 60 * SECOND_US;
+/// Earliest time at which the first client requests the lock.
+const ACQUIRE_US: u64 = 2 * SECOND_US;
+/// Delay between the holder's crash and the leader's.
+const LEADER_CRASH_DELAY_US: u64 = 8 * SECOND_US;
+const TRIAL_TIMEOUT_US: u64 = 60 * SECOND_US;
 
-const fn at(at_us: u64, action: Action) -> Pinned {
-    Pinned { pin: Pin { at_us, after_steps: 0 }, action }
+const fn at(at_us: u64, action: Action) -> ScheduledAction {
+    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
 }
 
 const fn crash(node: NodeId) -> Action {
     Action::Crash { node, keep: 0 }
 }
 
-fn tell(node: NodeId, command: &str) -> Action {
-    Action::Do { node, words: vec![command.to_owned()] }
+fn command_action(node: NodeId, command: &str) -> Action {
+    Action::Command { node, tokens: vec![command.to_owned()] }
 }
 
-fn settings_of(product: Product) -> Set {
+fn product_settings(product: ProductPreset) -> SettingOverrides {
     product.settings().map(|(key, value)| (key, value.to_owned())).collect()
 }
 
-/// How long it takes until somebody else gets the lock of a holder that has died.
-pub(super) static SESSION: Experiment = experiment::LOCK_SESSION.of(100, Vec::new, session_lines);
+/// Measures the time for a crashed holder's lock to pass to another client.
+pub(super) static SESSION: Experiment = experiment::LOCK_SESSION.build(100, Vec::new, session_series);
 
-fn session_lines(_: &Settings) -> Result<Vec<Line>, Text> {
-    let seconds = |statistic, seconds: f64, by| Told::printed(statistic, seconds * 1e6, by);
-    let line = |name: &str, told, product, leader_dies| Line {
+fn session_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
+    let seconds =
+        |statistic, seconds: f64, source| ReportedStatistic::with_reference(statistic, seconds * 1e6, source);
+    let series = |name: &str, reported, product, leader_crashes| Series {
         name: name.to_owned(),
         measure: Measure::Time,
-        told,
-        trial: Box::new(move |seed| outlived(seed, product, leader_dies)),
+        statistics: reported,
+        trial: Box::new(move |seed| handover_time(seed, product, leader_crashes)),
     };
-    let by = words::ZOOKEEPER;
+    let source = words::ZOOKEEPER;
     Ok(vec![
-        line(
+        series(
             "ZooKeeper, 1 s",
-            vec![seconds(Statistic::MEDIAN, 5.0, by), seconds(Statistic::Most, 6.0, by)],
+            vec![seconds(Statistic::MEDIAN, 5.0, source), seconds(Statistic::Max, 6.0, source)],
             ZOOKEEPER,
             false,
         ),
-        line(
+        series(
             "ZooKeeper, 10 s, leader killed after 8 s",
-            vec![Told::alone(Statistic::MEDIAN), seconds(Statistic::Most, 20.3, by)],
-            ZOOKEEPER_TWICE,
+            vec![ReportedStatistic::new(Statistic::MEDIAN), seconds(Statistic::Max, 20.3, source)],
+            ZOOKEEPER_FAILOVER,
             true,
         ),
-        line("etcd, 1 s", vec![seconds(Statistic::MEDIAN, 2.0, words::ETCD_GRANTED)], ETCD, false),
+        series("etcd, 1 s", vec![seconds(Statistic::MEDIAN, 2.0, words::ETCD_GRANTED)], ETCD, false),
     ])
 }
 
-/// From the crash of the holder until the next one has the lock.
-fn outlived(seed: u64, product: Product, leader_dies: bool) -> Sample {
+/// Returns the time from the holder's crash until the next client acquires the lock.
+fn handover_time(seed: u64, product: ProductPreset, leader_crashes: bool) -> Sample {
     let [holder, next] = [1, 2].map(NodeId::client);
-    // The first server of the service, behind the resource.
+    // n1 is the resource, so the ensemble starts at n2.
     let leader = NodeId::server(2);
-    // Anywhere between two ticks.
-    let taken_us = TAKEN_US + Draw::new(seed, "lock taken", 0, 0).in_range(&(0..2 * SECOND_US));
-    // As soon as it has the lock: the service has just heard it.
-    let crash_us = taken_us + 50_000;
+    // Randomise the phase relative to the session tick.
+    let acquire_us = ACQUIRE_US + KeyedRandom::new(seed, "lock taken", 0, 0).in_range(&(0..2 * SECOND_US));
+    // Crash just after acquiring, while the session is freshly renewed.
+    let crash_us = acquire_us + 50_000;
     let mut actions = vec![
         at(10_000, Action::Fire { node: leader, index: 0 }),
-        at(taken_us, tell(holder, "increment")),
+        at(acquire_us, command_action(holder, "increment")),
         at(crash_us, crash(holder)),
-        at(crash_us, tell(next, "increment")),
+        at(crash_us, command_action(next, "increment")),
     ];
-    if leader_dies {
-        actions.push(at(crash_us + LEADER_DIES_US, crash(leader)));
+    if leader_crashes {
+        actions.push(at(crash_us + LEADER_CRASH_DELAY_US, crash(leader)));
     }
-    let mut run = run_of(&ZNODE, &settings_of(product), seed, actions);
-    let mut next_us = None;
-    while next_us.is_none() {
-        let played = run.play_seen(crash_us + PATIENCE_US, 64, |_, step| {
-            let gets = |note: &Note| matches!(note, Note::Acquired { owner, .. } if owner.client == next);
-            if step.notes.iter().any(|note| note.get().is_some_and(gets)) {
-                next_us.get_or_insert(step.at_us);
+    let mut run = trial_run(&ZNODE, &product_settings(product), seed, actions);
+    let mut acquired_us = None;
+    while acquired_us.is_none() {
+        let steps_run = run.play_with_observer(crash_us + TRIAL_TIMEOUT_US, 64, |_, step| {
+            let is_handover =
+                |note: &Note| matches!(note, Note::Acquired { owner, .. } if owner.client == next);
+            if step.notes.iter().any(|note| note.get().is_some_and(is_handover)) {
+                acquired_us.get_or_insert(step.at_us);
             }
         });
-        if played == 0 {
-            return Sample::Beyond(PATIENCE_US as f64);
+        if steps_run == 0 {
+            return Sample::Censored(TRIAL_TIMEOUT_US as f64);
         }
     }
-    next_us.map_or(Sample::Nothing, |at_us| Sample::Value((at_us - crash_us) as f64))
+    acquired_us.map_or(Sample::Discarded, |at_us| Sample::Value((at_us - crash_us) as f64))
 }
 
-/// How many clients hold a lock after a failover, by the clock of the replica.
-pub(super) static CLOCK: Experiment = experiment::LOCK_CLOCK.of(20, Vec::new, clock_lines);
+/// Measures the number of simultaneous holders after a failover, with and without clock skew.
+pub(super) static CLOCK: Experiment = experiment::LOCK_CLOCK.build(20, Vec::new, clock_series);
 
-fn clock_lines(_: &Settings) -> Result<Vec<Line>, Text> {
-    let line = |name: &str, told, ahead_us| Line {
+fn clock_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
+    let series = |name: &str, reported, ahead_us| Series {
         name: name.to_owned(),
         measure: Measure::Count,
-        told: vec![told],
-        trial: Box::new(move |seed| holders(seed, ahead_us)),
+        statistics: vec![reported],
+        trial: Box::new(move |seed| holders_after_failover(seed, ahead_us)),
     };
     Ok(vec![
-        line("Redis, clocks agree", Told::alone(Statistic::Mean), 0),
-        line(
+        series("Redis, clocks agree", ReportedStatistic::new(Statistic::Mean), 0),
+        series(
             "Redis, replica 20 s ahead",
-            Told::printed(Statistic::Mean, 2.0, words::REDIS),
+            ReportedStatistic::with_reference(Statistic::Mean, 2.0, words::REDIS),
             20 * SECOND_US as i64,
         ),
     ])
 }
 
-/// How many clients take the lock for their own, two seconds after a replica became the master.
-fn holders(seed: u64, ahead_us: i64) -> Sample {
+/// Counts the clients that believe they hold the lock two seconds after a failover.
+fn holders_after_failover(seed: u64, ahead_us: i64) -> Sample {
     let [master, replica] = [2, 3].map(NodeId::server);
     let [first, second] = [1, 2].map(NodeId::client);
     let actions = vec![
         at(10_000, Action::StepClock { node: replica, by_us: ahead_us }),
-        at(SECOND_US, tell(first, "increment")),
+        at(SECOND_US, command_action(first, "increment")),
         at(2 * SECOND_US, crash(master)),
-        at(2 * SECOND_US, tell(replica, "promote")),
-        at(2 * SECOND_US, tell(second, "increment")),
+        at(2 * SECOND_US, command_action(replica, "promote")),
+        at(2 * SECOND_US, command_action(second, "increment")),
     ];
-    let mut run = run_of(&TTL, &settings_of(REDIS), seed, actions);
+    let mut run = trial_run(&TTL, &product_settings(REDIS), seed, actions);
     run.play_until(4 * SECOND_US, u64::MAX);
     let clients = run.head().world.clients().filter_map(|node| node.machine::<Lock>());
     let holds = |machine: &&Lock| matches!(machine, Lock::Client(client) if client.holding.is_some());
@@ -180,30 +184,33 @@ fn holders(seed: u64, ahead_us: i64) -> Sample {
 mod tests {
     use super::*;
 
-    fn outlived_s(seed: u64, product: Product, leader_dies: bool) -> f64 {
-        outlived(seed, product, leader_dies).least().unwrap() / 1e6
+    fn handover_time_s(seed: u64, product: ProductPreset, leader_crashes: bool) -> f64 {
+        handover_time(seed, product, leader_crashes).lower_bound().unwrap() / 1e6
     }
 
     #[test]
-    fn a_lock_outlives_its_holder_by_the_least_session_and_what_is_left_of_a_tick() {
-        let lives: Vec<f64> = (0..10).map(|seed| outlived_s(seed, ZOOKEEPER, false)).collect();
-        assert!(lives.iter().all(|life| (3.9..6.1).contains(life)), "{lives:?}");
-        let [least, most] = [f64::min, f64::max].map(|pick| lives.iter().copied().reduce(pick).unwrap());
-        assert!(most - least > 1.0, "{lives:?}");
-        let lease = outlived_s(1, ETCD, false);
+    fn handover_takes_min_session_timeout_plus_rest_of_tick() {
+        let times_s: Vec<f64> = (0..10).map(|seed| handover_time_s(seed, ZOOKEEPER, false)).collect();
+        assert!(times_s.iter().all(|time_s| (3.9..6.1).contains(time_s)), "{times_s:?}");
+        let [min, max] = [f64::min, f64::max].map(|pick| times_s.iter().copied().reduce(pick).unwrap());
+        assert!(max - min > 1.0, "{times_s:?}");
+        let lease = handover_time_s(1, ETCD, false);
         assert!((1.9..2.6).contains(&lease), "{lease}");
     }
 
     #[test]
-    fn a_new_leader_starts_the_clock_anew() {
+    fn new_leader_restarts_session_timeout() {
         for seed in 0..3 {
-            let life = outlived_s(seed, ZOOKEEPER_TWICE, true);
-            assert!((18.0..20.6).contains(&life), "{seed}: {life}");
+            let time_s = handover_time_s(seed, ZOOKEEPER_FAILOVER, true);
+            assert!((18.0..20.6).contains(&time_s), "{seed}: {time_s}");
         }
     }
 
     #[test]
-    fn a_clock_that_is_ahead_gives_the_lock_away() {
-        assert_eq!([0, 20_000_000].map(|ahead_us| holders(1, ahead_us)), [1.0, 2.0].map(Sample::Value));
+    fn skewed_replica_grants_lock_twice() {
+        assert_eq!(
+            [0, 20_000_000].map(|ahead_us| holders_after_failover(1, ahead_us)),
+            [1.0, 2.0].map(Sample::Value)
+        );
     }
 }

@@ -1,27 +1,27 @@
-//! The lab of locks: clients add one to a shared counter, each under a lock, or what it takes for one.
+//! The distributed lock lab: clients increment a shared counter under various locks, correct and flawed.
 //!
-//! All variants run the machine of [`faultscope_protocol::lock`]. What the service has promised to whom is kept in
-//! `ledger`, from its notes; what a node shows to pictures and traces is read in `state`.
+//! Every variant runs [`faultscope_protocol::lock`]. `ledger` tracks the service's grants for the monitors,
+//! and `state` derives the node state shown in diagrams and traces.
 
+mod appearance;
 pub(crate) mod coordination;
 mod experiments;
 mod ledger;
-mod looks;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
-/// The lab of locks.
+/// The distributed lock lab.
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::SESSION, &experiments::CLOCK],
     products: experiments::PRODUCTS,
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "lock:ttl-fenced;r1;s4;@400000pause.c1;@900000resume.c1",
-    ..words::LAB
+    ..strings::LAB
 };

@@ -1,42 +1,41 @@
-//! The variants of the lock: one machine, other givers of the lock, or a rule left out; and the load that keeps a run
-//! lively.
+//! The lab's variants, with their settings, commands and workload.
 
 use std::sync::Arc;
 
-use faultscope_protocol::lock::{
-    Command, Fsync, Lock, MUTEX, PARENT, RESOURCE, Rule, SERVICE, SERVICE_DEMANDS, STORE, Setup,
-    Variant as Giver,
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::appearance::{Diagram, NodeAppearance};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    CommandSchema, CommandTarget, ParsedCommand, Setting, SettingStrings, SettingValue, Settings,
+    disabled_rules_setting, engine_settings, preset,
 };
-use faultscope_protocol::{Door, NodeId, coordination};
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, TypedFactory, World};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant, VariantInfo};
+use faultscope_protocol::coordination;
+use faultscope_protocol::lock::{
+    Command, Fsync, LOCK_ROOT, Lock, MUTEX, Params, RESOURCE, Rule, SERVICE, STORE, SWITCHABLE_WITH_SERVICE,
+    Variant as LockKind,
+};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
 use serde_json::{Map, Value};
 
-use super::words::{self, command, setting, variant};
-use super::{looks, properties, state};
-use crate::answered::Cause;
-use crate::lab::{About, Assumptions, Blueprint, Variant};
-use crate::look::{Look, Stage};
-use crate::schema::{
-    CommandSchema, Given, Setting, SettingValue, SettingWords, Settings, Taker, engine_settings, preset,
-    without,
-};
-use crate::words::Lang;
+use super::strings::{self, command, setting, variant};
+use super::{appearance, properties, state};
 
-/// A variant of the lab.
 pub(super) struct LockVariant {
-    about: &'static About,
-    giver: Giver,
-    /// Its settings, where they differ from the others'.
+    info: &'static VariantInfo,
+    protocol: LockKind,
+    /// Overrides of the default settings.
     preset: &'static str,
 }
 
-/// Every fault that leaves disks and clocks alone.
+/// All faults that preserve disk contents and clock accuracy.
 const FAULTS: [FaultKind; 11] = [
     FaultKind::Crash,
     FaultKind::CrashClient,
     FaultKind::Pause,
-    FaultKind::Cut,
-    FaultKind::CutOneWay,
+    FaultKind::Partition,
+    FaultKind::OneWayPartition,
     FaultKind::Loss,
     FaultKind::Duplication,
     FaultKind::Latency,
@@ -45,45 +44,48 @@ const FAULTS: [FaultKind; 11] = [
     FaultKind::SlowProcessor,
 ];
 
-/// What tutorials take for granted, and what this lab's faults do all the same.
-const ASSUMES: Assumptions =
-    Assumptions { faults: &FAULTS, most_down_percent: 100, words: &[words::DISKS_KEEP, words::STORE_CLOCK] };
-
-const FENCED_ASSUMES: Assumptions = Assumptions {
-    words: &[words::NO_FAILOVER, words::CLOCK_FOR_GRANTS, words::READS_CARRY_TOKEN],
-    ..ASSUMES
-};
-
-const REDLOCK_ASSUMES: Assumptions = Assumptions {
+/// The assumptions tutorials make implicitly, and the faults injected nonetheless.
+const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FAULTS,
-    most_down_percent: 50,
-    words: &[words::CLOCKS_ALIKE, words::MASTERS_REMEMBER],
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::STORE_CLOCK],
 };
 
-/// The service bears every fault; what it promises rests on no clock.
-const SERVICE_ASSUMES: Assumptions = Assumptions {
+const FENCED_ASSUMPTIONS: Assumptions = Assumptions {
+    other: &[strings::NO_FAILOVER, strings::CLOCK_FOR_GRANTS, strings::READS_CARRY_TOKEN],
+    ..ASSUMPTIONS
+};
+
+const REDLOCK_ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FAULTS,
+    max_down_percent: 50,
+    other: &[strings::CLOCKS_ALIKE, strings::MASTERS_REMEMBER],
+};
+
+/// The coordination service tolerates every crash-recovery fault, as its guarantees do not depend on clocks.
+const SERVICE_ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
-    most_down_percent: 50,
-    words: &[words::DISKS_KEEP, words::MAJORITY_TALKS],
+    max_down_percent: 50,
+    other: &[strings::DISKS_KEEP, strings::MAJORITY_TALKS],
 };
 
-/// c1 crashes with the lock, and comes back without it.
-pub(super) const HELD_FOR_EVER: &str = "lock:setnx;r1;s1;@18000crash.c1;@50000restart.c1";
+/// c1 crashes while holding the lock and restarts unaware of it.
+pub(super) const ORPHANED_KEY_RUN: &str = "lock:setnx;r1;s1;@18000crash.c1;@50000restart.c1";
 
-/// The same with a znode.
-pub(super) const ZNODE_FOR_EVER: &str = "lock:znode-persistent;r1;s1;increments=0;work_us=500000;\
+/// c1 crashes while holding a persistent znode and restarts unaware of it.
+pub(super) const ORPHANED_ZNODE_RUN: &str = "lock:znode-persistent;r1;s1;increments=0;work_us=500000;\
     @800000do.c1.increment;@1000000crash.c1;@1050000restart.c1;@1100000do.c2.increment";
 
-/// c1 freezes between its read and its write, and c2 adds one meanwhile.
-const REDLOCK_FROZEN: &str = "lock:redlock;r1;s1;increments=0;clients=2;latency_us=2000-2000;\
+/// c1 pauses between its read and its write while c2 increments.
+const REDLOCK_PAUSE_RUN: &str = "lock:redlock;r1;s1;increments=0;clients=2;latency_us=2000-2000;\
     work_us=100000;ttl_us=1000000;@10000do.c1.increment;@60000pause.c1;@1100000do.c2.increment;@1500000resume.c1";
 
-/// The same on one store.
-const TTL_FROZEN: &str = "lock:ttl;r1;s1;increments=0;clients=2;latency_us=2000-2000;\
+/// The same pause as [`REDLOCK_PAUSE_RUN`], with a single store.
+const TTL_PAUSE_RUN: &str = "lock:ttl;r1;s1;increments=0;clients=2;latency_us=2000-2000;\
     work_us=100000;ttl_us=1000000;@10000do.c1.increment;@60000pause.c1;@1100000do.c2.increment;@1500000resume.c1";
 
-/// No answer comes through, so clients give back what they no longer hold, and with it the lock of another.
-const DELETED_BY_OTHERS: &str = "lock:ttl-plain-del;r1;s41;@400000oneway.n1_n2.c1_c2_c3";
+/// All responses are lost, so clients release expired locks and thereby delete those of others.
+const UNSAFE_DELETE_RUN: &str = "lock:ttl-plain-del;r1;s41;@400000oneway.n1_n2.c1_c2_c3";
 
 const EXCLUSIVE: &str = "service-exclusive";
 const COUNTER: &str = "no-lost-increment";
@@ -92,201 +94,213 @@ const TOKENS: &str = "tokens-rise";
 const GRANTED: &str = "lock-granted";
 
 pub(super) static ZNODE: LockVariant = LockVariant {
-    giver: Giver::Znode,
+    protocol: LockKind::Znode,
     preset: "",
-    about: &variant::ZNODE.right(SERVICE_ASSUMES, &[EXCLUSIVE, COUNTER, STALE, TOKENS, "fifo", GRANTED]),
+    info: &variant::ZNODE.correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, "fifo", GRANTED]),
 };
 
 pub(super) static TTL: LockVariant = LockVariant {
-    giver: Giver::Store,
+    protocol: LockKind::Store,
     preset: "without=fence",
-    about: &variant::TTL.naive(TTL_FROZEN, ASSUMES, &[COUNTER, STALE]),
+    info: &variant::TTL.naive(TTL_PAUSE_RUN, ASSUMPTIONS, &[COUNTER, STALE]),
 };
 
-/// The variants; the first is opened first.
+/// All variants, the default first.
 pub(super) static ALL: &[&dyn Variant] = &[
     &LockVariant {
-        giver: Giver::Store,
+        protocol: LockKind::Store,
         preset: "",
-        about: &variant::TTL_FENCED.right(FENCED_ASSUMES, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
+        info: &variant::TTL_FENCED.correct(FENCED_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
     },
     &ZNODE,
     &LockVariant {
-        giver: Giver::Chubby,
+        protocol: LockKind::Chubby,
         preset: "",
-        about: &variant::CHUBBY.right(SERVICE_ASSUMES, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
+        info: &variant::CHUBBY.correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
     },
     &TTL,
     &LockVariant {
-        giver: Giver::Store,
+        protocol: LockKind::Store,
         preset: "without=release+fence",
-        about: &variant::TTL_PLAIN_DEL.naive(DELETED_BY_OTHERS, ASSUMES, &[EXCLUSIVE, COUNTER, STALE]),
+        info: &variant::TTL_PLAIN_DEL.naive(UNSAFE_DELETE_RUN, ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE]),
     },
     &LockVariant {
-        giver: Giver::Redlock,
+        protocol: LockKind::Redlock,
         preset: "fsync=everysec",
-        about: &variant::REDLOCK.naive(REDLOCK_FROZEN, REDLOCK_ASSUMES, &[COUNTER, STALE]),
+        info: &variant::REDLOCK.naive(REDLOCK_PAUSE_RUN, REDLOCK_ASSUMPTIONS, &[COUNTER, STALE]),
     },
     &LockVariant {
-        giver: Giver::ZnodePersistent,
+        protocol: LockKind::ZnodePersistent,
         preset: "",
-        about: &variant::ZNODE_PERSISTENT.naive(ZNODE_FOR_EVER, SERVICE_ASSUMES, &[GRANTED, EXCLUSIVE]),
+        info: &variant::ZNODE_PERSISTENT.naive(
+            ORPHANED_ZNODE_RUN,
+            SERVICE_ASSUMPTIONS,
+            &[GRANTED, EXCLUSIVE],
+        ),
     },
     &LockVariant {
-        giver: Giver::Store,
+        protocol: LockKind::Store,
         preset: "without=release+expiry+fence",
-        about: &variant::SETNX.naive(HELD_FOR_EVER, ASSUMES, &[GRANTED]),
+        info: &variant::SETNX.naive(ORPHANED_KEY_RUN, ASSUMPTIONS, &[GRANTED]),
     },
     &LockVariant {
-        giver: Giver::SetExFirst,
+        protocol: LockKind::SetExFirst,
         preset: "",
-        about: &variant::SETEX_FIRST.naive("lock:setex-first;r1;s0", ASSUMES, &[EXCLUSIVE, COUNTER]),
+        info: &variant::SETEX_FIRST.naive("lock:setex-first;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER]),
     },
     &LockVariant {
-        giver: Giver::LocalMutex,
+        protocol: LockKind::LocalMutex,
         preset: "",
-        about: &variant::LOCAL_MUTEX.naive("lock:local-mutex;r1;s0", ASSUMES, &[EXCLUSIVE, COUNTER]),
+        info: &variant::LOCAL_MUTEX.naive("lock:local-mutex;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER]),
     },
     &LockVariant {
-        giver: Giver::None,
+        protocol: LockKind::None,
         preset: "",
-        about: &variant::NONE.naive("lock:none;r1;s0", ASSUMES, &[COUNTER]),
+        info: &variant::NONE.naive("lock:none;r1;s0", ASSUMPTIONS, &[COUNTER]),
     },
 ];
 
-// ---------------------------------------------------------------------------------------------------------------
-// Commands and load
+// Commands and workload
 
-const INCREMENT: CommandSchema = command::INCREMENT.taken_by(Taker::Client, &[]);
-const PROMOTE: CommandSchema = command::PROMOTE.taken_by(Taker::Role(STORE), &[]);
-const RELEASE: CommandSchema = command::RELEASE.taken_by(Taker::Client, &[]);
+const INCREMENT: CommandSchema = command::INCREMENT.targeting(CommandTarget::Client, &[]);
+const PROMOTE: CommandSchema = command::PROMOTE.targeting(CommandTarget::Role(STORE), &[]);
+const RELEASE: CommandSchema = command::RELEASE.targeting(CommandTarget::Client, &[]);
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    Ok(match Given::read(&[INCREMENT, PROMOTE, RELEASE], words)?.name {
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    Ok(match ParsedCommand::parse(&[INCREMENT, PROMOTE, RELEASE], tokens)?.name {
         "increment" => Command::Increment,
         "promote" => Command::Promote,
         _ => Command::Release,
     })
 }
 
-fn next_command(_: &Setup, _: NodeId, _: u64, _: &mut dyn Door) -> Command {
+fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Command {
     Command::Increment
 }
 
 impl Variant for LockVariant {
-    fn about(&self) -> &'static About {
-        self.about
+    fn info(&self) -> &'static VariantInfo {
+        self.info
     }
 
     fn settings(&self) -> Vec<Setting> {
-        // A Chubby cell needs several rounds for each grant; it stands in one place.
-        let latency_us = if self.giver == Giver::Chubby { (1_000, 2_000) } else { (2_000, 4_000) };
-        let mut settings = own_settings(self.giver);
-        settings.push(without(if self.giver.uses_service() { SERVICE_DEMANDS } else { Rule::DEMANDS }));
+        // A Chubby grant takes several round trips, and a cell is at a single site.
+        let latency_us = if self.protocol == LockKind::Chubby { (1_000, 2_000) } else { (2_000, 4_000) };
+        let mut settings = protocol_settings(self.protocol);
+        settings.push(disabled_rules_setting(if self.protocol.uses_service() {
+            SWITCHABLE_WITH_SERVICE
+        } else {
+            Rule::SWITCHABLE
+        }));
         settings.extend(engine_settings(latency_us, (500, 1_500)));
         preset(settings, self.preset)
     }
 
     fn commands(&self) -> &'static [CommandSchema] {
-        match self.giver {
-            Giver::ZnodePersistent => &[INCREMENT, RELEASE],
+        match self.protocol {
+            LockKind::ZnodePersistent => &[INCREMENT, RELEASE],
             _ if self.has_replicas() => &[INCREMENT, PROMOTE],
             _ => &[INCREMENT],
         }
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let setup = self.setup(settings);
-        let servers = if self.giver.uses_service() { setup.service.count } else { 0 };
-        let roles = [(1, RESOURCE), (setup.stores, STORE), (setup.machines, MUTEX), (servers, SERVICE)];
-        let machine = TypedFactory::<Lock> {
-            setup: Arc::new(setup),
-            load: Some(settings.load(2_000..12_000, settings.number("increments"), next_command)),
-            command: read_command,
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let params = self.params(settings);
+        let servers = if self.protocol.uses_service() { params.service.count } else { 0 };
+        let roles = [(1, RESOURCE), (params.stores, STORE), (params.machines, MUTEX), (servers, SERVICE)];
+        let factory = TypedFactory::<Lock> {
+            params: Arc::new(params),
+            workload: Some(settings.workload(2_000..12_000, settings.number("increments"), next_command)),
+            parse_command: parse_command,
         };
-        Blueprint { lazy_us: LAZY_US, ..Blueprint::of(&roles, settings.number("clients") as u16, machine) }
+        ClusterSpec {
+            writeback_delay_us: LAZY_WRITE_US,
+            ..ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
+        }
     }
 
-    /// What was begun before the world was healed may be overdue, and needs as long again.
-    fn settles_us(&self, settings: &Settings) -> u64 {
-        properties::patience_us(settings).saturating_mul(2).max(crate::lab::QUIET_US)
+    /// Allows two grant timeouts, since a request made before healing may already be overdue.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        properties::grant_timeout_us(settings)
+            .saturating_mul(2)
+            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn unanswered(&self, world: &World, _: &Settings) -> Option<Cause> {
-        state::unanswered(world)
+    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+        state::stall_reason(world)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
-        properties::all(self.giver, settings)
+        properties::all(self.protocol, settings)
     }
 
     fn state(&self, node: &Node) -> Map<String, Value> {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn look(&self, _: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(node, lang)
+    fn appearance(&self, _: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(node, lang)
     }
 
-    fn draw_beside(&self, world: &World, stage: &mut Stage<'_>) {
-        looks::bars(world, stage);
+    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+        appearance::draw_holders(world, diagram);
     }
 
-    /// Clients talk to the resource and to the lock service; a machine's mutex to those on it.
+    /// Links each client to the resource and to the lock service or its local mutex.
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
-        let Some(setup) = world.servers().next().and_then(|node| node.setup::<Setup>()) else {
+        let Some(params) = world.servers().next().and_then(|node| node.params::<Params>()) else {
             return Vec::new();
         };
         let service = |client: NodeId| -> Vec<NodeId> {
-            match self.giver {
-                Giver::LocalMutex => vec![setup.machine_of(client)],
-                giver if giver.uses_service() => setup.service.ensemble().collect(),
-                _ => setup.stores().collect(),
+            match self.protocol {
+                LockKind::LocalMutex => vec![params.machine_of(client)],
+                protocol if protocol.uses_service() => params.service.ensemble().collect(),
+                _ => params.stores().collect(),
             }
         };
         let clients: Vec<NodeId> = world.clients().map(|node| node.id).collect();
-        let of_clients = clients.into_iter().flat_map(|client| {
-            std::iter::once(setup.resource()).chain(service(client)).map(move |server| (client, server))
+        let links = clients.into_iter().flat_map(|client| {
+            std::iter::once(params.resource()).chain(service(client)).map(move |server| (client, server))
         });
-        of_clients.collect()
+        links.collect()
     }
 
-    /// Who holds the lock by what the service says.
-    fn era(&self, world: &World) -> u64 {
-        state::holders(world).first().map_or(0, |&client| looks::era_of(client))
+    /// Returns the epoch of the service's current holder.
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        state::holders(world).first().map_or(0, |&client| appearance::client_epoch(client))
     }
 
-    fn era_words(&self, era: u64) -> String {
-        format!("c{era}")
+    fn epoch_label(&self, epoch: u64) -> String {
+        format!("c{epoch}")
     }
 }
 
 /// Redis without `appendfsync always` writes to the disk every second.
-const LAZY_US: u64 = 1_000_000;
+const LAZY_WRITE_US: u64 = 1_000_000;
 
 impl LockVariant {
     const fn has_replicas(&self) -> bool {
-        matches!(self.giver, Giver::Store | Giver::SetExFirst)
+        matches!(self.protocol, LockKind::Store | LockKind::SetExFirst)
     }
 
-    fn setup(&self, settings: &Settings) -> Setup {
+    fn params(&self, settings: &Settings) -> Params {
         let number = |key: &str| match settings.get(key) {
             Some(SettingValue::Number(number)) => Some(number),
             _ => None,
         };
-        let word = |key: &str| match settings.get(key) {
-            Some(SettingValue::Choice(_, word)) => Some(word),
+        let choice = |key: &str| match settings.get(key) {
+            Some(SettingValue::Choice(_, choice)) => Some(choice),
             _ => None,
         };
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let stores = number("masters").or(number("replicas").map(|replicas| replicas + 1));
-        // Where there is no lock the store stands by all the same, unasked: the picture is the other variants'.
-        let stores = stores.unwrap_or(u64::from(self.giver == Giver::None));
-        Setup {
-            variant: self.giver,
-            without: settings.without(),
+        // Keep an unused store in the no-lock variant so that its diagram matches the others.
+        let stores = stores.unwrap_or(u64::from(self.protocol == LockKind::None));
+        Params {
+            variant: self.protocol,
+            without: settings.disabled_rule_mask(),
             stores: stores as u16,
             machines: number("machines").unwrap_or(0) as u16,
             ttl_us: number("ttl_us").unwrap_or(defaults.ttl_us),
@@ -295,38 +309,38 @@ impl LockVariant {
             retry_us: settings.number("retry_us"),
             backoff_us: settings.range("backoff_us"),
             work_us: settings.number("work_us"),
-            fences_reads: word("fencing") != Some("writes"),
-            fsync: if word("fsync") == Some("everysec") { Fsync::EverySecond } else { Fsync::Always },
-            watches_all: word("watches") == Some("all"),
+            fences_reads: choice("fencing") != Some("writes"),
+            fsync: if choice("fsync") == Some("everysec") { Fsync::EverySecond } else { Fsync::Always },
+            watches_all: choice("watches") == Some("all"),
             grace_us: number("grace_us").unwrap_or(defaults.grace_us),
             lock_delay_us: number("lock_delay_us").unwrap_or(defaults.lock_delay_us),
-            service: Arc::new(coordination::Setup {
-                without: settings.without().behind(Rule::DEMANDS),
+            service: Arc::new(coordination::Params {
+                without: settings.disabled_rule_mask().for_inner(Rule::SWITCHABLE),
                 first: 2,
                 count: number("servers").unwrap_or(0) as u16,
-                roots: &[PARENT],
+                roots: &[LOCK_ROOT],
                 session_timeout_us: number("session_timeout_us").unwrap_or(0),
-                session_least_us: number("session_least_us").unwrap_or(0),
+                min_session_timeout_us: number("session_least_us").unwrap_or(0),
                 session_tick_us: number("session_tick_us").unwrap_or(0),
                 ping_us: number("ping_us").unwrap_or(0),
                 retry_us: settings.number("retry_us"),
-                ..coordination::Setup::default()
+                ..coordination::Params::default()
             }),
         }
     }
 }
 
-/// The longest duration that a setting takes, in microseconds.
+/// Upper limit of duration settings.
 const MINUTE_US: u64 = 60_000_000;
 
-fn own_settings(giver: Giver) -> Vec<Setting> {
-    let defaults = Setup::default();
+fn protocol_settings(protocol: LockKind) -> Vec<Setting> {
+    let defaults = Params::default();
     let mut settings = vec![
         setting::CLIENTS.number(1..=10, 3),
         setting::INCREMENTS.number(0..=1_000_000, 1_000),
         setting::WORK_US.micros(defaults.work_us).within(0..=MINUTE_US),
     ];
-    settings.extend(service_settings(giver, &defaults));
+    settings.extend(service_settings(protocol, &defaults));
     settings.extend([
         setting::RETRY_US.micros(defaults.retry_us).within(1_000..=MINUTE_US),
         setting::BACKOFF_US.range(defaults.backoff_us).within(1_000..=MINUTE_US),
@@ -335,14 +349,14 @@ fn own_settings(giver: Giver) -> Vec<Setting> {
     settings
 }
 
-/// What the lock service of a variant has to set.
-fn service_settings(giver: Giver, defaults: &Setup) -> Vec<Setting> {
-    let micros = |words: SettingWords, default| words.micros(default).within(1_000..=MINUTE_US);
+/// Returns the settings specific to a lock implementation.
+fn service_settings(protocol: LockKind, defaults: &Params) -> Vec<Setting> {
+    let micros = |labels: SettingStrings, default| labels.micros(default).within(1_000..=MINUTE_US);
     let ttl = micros(setting::TTL_US, defaults.ttl_us);
     let replicas = setting::REPLICAS.number(0..=4, 0);
     let fsync = setting::FSYNC.choice();
     let sessions = |servers| {
-        let defaults = coordination::Setup::default();
+        let defaults = coordination::Params::default();
         vec![
             setting::SERVERS.number(1..=7, servers),
             micros(setting::SESSION_TIMEOUT_US, defaults.session_timeout_us).within(10_000..=MINUTE_US),
@@ -353,25 +367,25 @@ fn service_settings(giver: Giver, defaults: &Setup) -> Vec<Setting> {
         settings.extend_from_slice(more);
         settings
     };
-    match giver {
-        Giver::None => Vec::new(),
-        Giver::LocalMutex => vec![setting::MACHINES.number(1..=5, 2)],
-        Giver::SetExFirst => vec![ttl, replicas, fsync],
-        Giver::Store => vec![ttl, replicas, fsync, setting::FENCING.choice()],
-        Giver::ZnodePersistent => sessions(3),
-        Giver::Znode => {
-            let least = setting::SESSION_LEAST_US.micros(0).within(0..=MINUTE_US);
+    match protocol {
+        LockKind::None => Vec::new(),
+        LockKind::LocalMutex => vec![setting::MACHINES.number(1..=5, 2)],
+        LockKind::SetExFirst => vec![ttl, replicas, fsync],
+        LockKind::Store => vec![ttl, replicas, fsync, setting::FENCING.choice()],
+        LockKind::ZnodePersistent => sessions(3),
+        LockKind::Znode => {
+            let min_timeout = setting::SESSION_LEAST_US.micros(0).within(0..=MINUTE_US);
             let tick = setting::SESSION_TICK_US.micros(0).within(0..=MINUTE_US);
-            with(sessions(3), &[least, tick, setting::WATCHES.choice()])
+            with(sessions(3), &[min_timeout, tick, setting::WATCHES.choice()])
         }
-        Giver::Chubby => {
+        LockKind::Chubby => {
             let grace = micros(setting::GRACE_US, defaults.grace_us);
             with(
                 sessions(5),
                 &[grace, setting::LOCK_DELAY_US.micros(defaults.lock_delay_us).within(0..=MINUTE_US)],
             )
         }
-        Giver::Redlock => {
+        LockKind::Redlock => {
             let masters = setting::MASTERS.number(1..=9, 5);
             let timeout = micros(setting::NODE_TIMEOUT_US, defaults.node_timeout_us);
             let drift = setting::DRIFT_PPM.ppm(0..=500_000, defaults.drift_ppm);

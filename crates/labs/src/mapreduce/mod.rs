@@ -1,29 +1,29 @@
-//! The lab of `MapReduce`: words of a text are counted by several workers, and the counts are to be right whoever dies.
+//! The `MapReduce` lab: a distributed word count that must stay correct when workers crash.
 //!
-//! All variants run the machine of [`faultscope_protocol::mapreduce`]. They differ in where the counts go, and in which rule
-//! is missing.
+//! All variants run [`faultscope_protocol::mapreduce`]. They differ in where the output goes and which rule
+//! is disabled.
 
+mod appearance;
 mod experiments;
-mod looks;
 mod program;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod tool;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
-/// The lab of `MapReduce`.
+/// The `MapReduce` lab.
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
-    // A command-line tool has no place in the page.
+    // Keep the CLI tool out of the web build.
     tools: if cfg!(target_arch = "wasm32") { &[] } else { &[tool::TOOL] },
     experiments: &[&experiments::LOST_BLOCK, &experiments::STRAGGLER, &experiments::FAILURES],
     products: experiments::PRODUCTS,
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "mapreduce:mapreduce;r1;s1;@700000crash.n3;@1500000restart.n3",
-    ..words::LAB
+    ..strings::LAB
 };

@@ -1,18 +1,17 @@
-//! A node's state as traces print it and the inspector shows it, and what pictures and verdicts ask of the world.
+//! Node state as JSON for traces and the inspector, and accessors shared by the diagram and the properties.
 
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap as OrderedMap;
+use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::mapreduce::{
-    BlockId, Lines, MapReduce, Master, Outcome, Stable, Task, Work, Worker, part_name,
+    BlockId, JobResult, Lines, MapReduce, Master, Stable, Task, TaskState, Worker, part_name,
 };
-use faultscope_protocol::ordered::Map as OrderedMap;
 use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
-use crate::lab::fields;
-
-/// The state of a node.
+/// Returns a node's state as JSON, or its durable state if it is down.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let value = match node.machine::<MapReduce>() {
         Some(MapReduce::Master(master)) => master_state(master),
@@ -20,13 +19,13 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         None => node.durable::<Stable>().map_or_else(|| json!({}), |disk| disk_state(node, disk)),
     };
     let role = if node.id == MASTER { "master" } else { "worker" };
-    fields([json!({ "role": role }), value])
+    merge_fields([json!({ "role": role }), value])
 }
 
-/// The master stands first.
+/// The master is always the first server.
 pub(super) const MASTER: NodeId = NodeId::server(1);
 
-/// The master's machine, if it is up.
+/// Returns the master's state, if it is up.
 pub(super) fn master(world: &World) -> Option<&Master> {
     match world.node(MASTER)?.machine::<MapReduce>()? {
         MapReduce::Master(master) => Some(master),
@@ -34,33 +33,36 @@ pub(super) fn master(world: &World) -> Option<&Master> {
     }
 }
 
-/// The machine of a worker that is up.
-pub(super) fn worker_of(node: &Node) -> Option<&Worker> {
+/// Returns the node's state, if it is a live worker.
+pub(super) fn as_worker(node: &Node) -> Option<&Worker> {
     match node.machine::<MapReduce>()? {
         MapReduce::Worker(worker) => Some(worker),
         MapReduce::Master(_) => None,
     }
 }
 
-/// The machines of the workers that are up.
+/// Returns the states of all live workers.
 pub(super) fn workers(world: &World) -> impl Iterator<Item = &Worker> {
-    world.servers().filter_map(worker_of)
+    world.servers().filter_map(as_worker)
 }
 
-/// What stands in a block on any disk, whether its worker runs or not.
+/// Returns the contents of a block from any disk, including those of crashed workers.
 fn block_on_disks(world: &World, block: BlockId) -> Option<&Lines> {
     world.servers().find_map(|node| node.durable::<Stable>()?.blocks.get(&block))
 }
 
-/// Everything that a job has come to: counted words, such as `sea 3`.
-pub(super) fn result<'a>(world: &'a World, outcome: &'a Outcome) -> impl Iterator<Item = &'a Arc<str>> {
+/// Returns all output lines of a job, such as `sea 3`.
+pub(super) fn output_lines<'a>(
+    world: &'a World,
+    outcome: &'a JobResult,
+) -> impl Iterator<Item = &'a Arc<str>> {
     let files = outcome.files.iter().flatten();
     let lines = files.filter_map(|block| block_on_disks(world, *block)).chain(&outcome.counts);
     lines.flat_map(|lines| lines.iter())
 }
 
-/// Counted words by their names. What stands there twice counts twice.
-pub(super) fn counts_of<'a>(lines: impl Iterator<Item = &'a Arc<str>>) -> OrderedMap<&'a str, u64> {
+/// Parses output lines into counts by word, summing duplicate entries.
+pub(super) fn parse_counts<'a>(lines: impl Iterator<Item = &'a Arc<str>>) -> OrderedMap<&'a str, u64> {
     let mut counts = OrderedMap::new();
     for (word, count) in lines.filter_map(|line| line.rsplit_once(' ')) {
         *counts.entry(word).or_insert(0) += count.parse::<u64>().unwrap_or(0);
@@ -68,22 +70,22 @@ pub(super) fn counts_of<'a>(lines: impl Iterator<Item = &'a Arc<str>>) -> Ordere
     counts
 }
 
-fn tasks(works: &[Work], name: impl Fn(u16) -> Task) -> Map<String, Value> {
-    let state = |work: &Work| match (work.done, &work.runs[..]) {
+fn task_states(states: &[TaskState], name: impl Fn(u16) -> Task) -> Map<String, Value> {
+    let state = |work: &TaskState| match (work.completed_by, &work.runs[..]) {
         (Some(worker), _) => json!({ "done": worker }),
         (None, []) => json!("idle"),
         (None, runs) => json!({ "runs": runs.iter().map(|run| run.worker).collect::<Vec<_>>() }),
     };
-    (0..).zip(works).map(|(place, work)| (name(place).to_string(), state(work))).collect()
+    (0..).zip(states).map(|(index, work)| (name(index).to_string(), state(work))).collect()
 }
 
 fn master_state(master: &Master) -> Value {
-    let done = |works: &[Work]| works.iter().filter(|work| work.done.is_some()).count() as u64;
-    let mut all = tasks(&master.maps, Task::Map);
-    all.extend(tasks(&master.reduces, Task::Reduce));
+    let done = |states: &[TaskState]| states.iter().filter(|work| work.completed_by.is_some()).count() as u64;
+    let mut all = task_states(&master.maps, Task::Map);
+    all.extend(task_states(&master.reduces, Task::Reduce));
     let started = master.maps.iter().chain(&master.reduces).map(|work| u64::from(work.attempts)).sum::<u64>();
     json!({
-        "job": master.turn,
+        "job": master.jobs_started,
         "running": master.is_running,
         "maps": done(&master.maps),
         "reduces": done(&master.reduces),
@@ -92,7 +94,7 @@ fn master_state(master: &Master) -> Value {
         "tasks": all,
         "workers": master.workers.keys().collect::<Vec<_>>(),
         "missing": master.missing.iter().map(|split| BlockId::Text(*split)).collect::<Vec<_>>(),
-        "finished": master.outcome.turn,
+        "finished": master.outcome.job,
         "counts": master.outcome.counts.iter().flat_map(|lines| lines.iter()).collect::<Vec<_>>(),
     })
 }
@@ -106,7 +108,7 @@ fn worker_state(worker: &Worker) -> Value {
     let tasks = worker.map.iter().map(|map| Task::Map(map.split));
     let tasks = tasks.chain(worker.reduce.iter().map(|reduce| Task::Reduce(reduce.part)));
     json!({
-        "boots": worker.life,
+        "boots": worker.incarnation,
         "blocks": worker.blocks.keys().collect::<Vec<_>>(),
         "task": tasks.map(|task| task.to_string()).collect::<Vec<_>>().join(", "),
         "words": words,
@@ -116,7 +118,7 @@ fn worker_state(worker: &Worker) -> Value {
 
 fn disk_state(node: &Node, disk: &Stable) -> Value {
     match node.id {
-        MASTER => json!({ "job": disk.turn, "finished": disk.outcome.turn }),
-        _ => json!({ "boots": disk.life, "blocks": disk.blocks.keys().collect::<Vec<_>>() }),
+        MASTER => json!({ "job": disk.jobs_started, "finished": disk.outcome.job }),
+        _ => json!({ "boots": disk.incarnation, "blocks": disk.blocks.keys().collect::<Vec<_>>() }),
     }
 }

@@ -1,58 +1,58 @@
-//! What was accepted, and so what is chosen, seen from outside: by the messages that leave the acceptors.
+//! A global record of accepted and chosen values, built by observing the acceptors.
 //!
-//! An acceptance counts when its `Accepted` leaves, which is after its write is durable; or when a crash has saved it on
-//! the disk and swallowed the message. It counts for ever, also where a forgetful acceptor has lost it: a value is chosen
-//! once a majority has accepted it in one ballot.
+//! An acceptance counts when its `Accepted` message is sent, which is after the write is durable, or when a
+//! crash leaves it on disk without sending the message. It counts permanently, even if a flawed acceptor
+//! later forgets it: a value is chosen once a majority has accepted it in one ballot.
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::paxos::{Message, Paxos, Setup, Stable, Vote};
-use faultscope_sim::{Kind, Node, Step, World};
+use faultscope_core::NodeId;
+use faultscope_protocol::paxos::{Message, Params, Paxos, Stable, Vote};
+use faultscope_sim::{Node, Step, StepKind, World};
 
 use super::votes::{self, Votes};
 
-/// Votes and choices of a run, by instance.
+/// The votes and chosen values of a run, by instance.
 #[derive(Clone, Default, Hash)]
 pub(super) struct Ledger(Votes<Vote, u32>);
 
-/// A value was chosen in this step; its place is the instance.
+/// A value chosen in the current step.
 pub(super) type Choice = votes::Choice<Vote, u32>;
 
 impl Ledger {
-    /// Takes in a step; returns what was chosen in it.
+    /// Records the acceptances in `step` and returns the value that they chose, if any.
     pub(super) fn observe(&mut self, world: &World, step: &Step) -> Option<Choice> {
-        let is_crash = step.kind == Kind::Crash;
+        let is_crash = step.kind == StepKind::Crash;
         let node = step.node.filter(|_| is_crash || !step.sent.is_empty()).and_then(|id| world.node(id))?;
-        let setup = node.setup::<Setup>()?;
-        let said = step.sent.iter().filter_map(|sent| match sent.body.get::<Message>() {
+        let params = node.params::<Params>()?;
+        let announced = step.sent.iter().filter_map(|sent| match sent.body.get::<Message>() {
             Some(&Message::Accepted { instance, ballot, value }) => Some((instance, Vote { ballot, value })),
             _ => None,
         });
         let disk = node.durable::<Stable>().filter(|_| is_crash);
         let slots = disk.into_iter().flat_map(|disk| disk.slots.iter());
-        let saved = slots.filter_map(|(&instance, slot)| Some((instance, slot.accepted?)));
-        let votes = said.chain(saved).map(|(instance, vote)| (instance, vote, vote.value));
-        self.0.accept(votes, node.id, |count| setup.is_majority(count))
+        let persisted = slots.filter_map(|(&instance, slot)| Some((instance, slot.accepted?)));
+        let votes = announced.chain(persisted).map(|(instance, vote)| (instance, vote, vote.value));
+        self.0.record(votes, node.id, |count| params.is_majority(count))
     }
 
-    /// What is chosen: what was chosen first.
+    /// Returns the first value chosen in `instance`.
     pub(super) fn chosen(&self, instance: u64) -> Option<u32> {
         self.0.chosen(instance)
     }
 }
 
-/// The machine of the server that a step happened to, if it is up.
-pub(super) fn machine_of<'a>(world: &'a World, step: &Step) -> Option<(NodeId, &'a Paxos)> {
+/// Returns the server that executed `step` and its state machine, if it is up.
+pub(super) fn step_machine<'a>(world: &'a World, step: &Step) -> Option<(NodeId, &'a Paxos)> {
     let id = step.node.filter(|id| !id.is_client())?;
     Some((id, world.node(id)?.machine::<Paxos>()?))
 }
 
-/// The message that was delivered in a step.
-pub(super) fn delivered(step: &Step) -> Option<&Message> {
+/// Returns the message delivered in `step`, if any.
+pub(super) fn delivered_message(step: &Step) -> Option<&Message> {
     step.body.as_ref()?.get::<Message>()
 }
 
-/// What a proposer or a learner takes for chosen.
-pub(super) fn learned_at(machine: &Paxos, instance: u64) -> Option<Vote> {
+/// Returns the proposal that a proposer or learner has learned for `instance`.
+pub(super) fn learned_vote(machine: &Paxos, instance: u64) -> Option<Vote> {
     match machine {
         Paxos::Proposer(proposer) => proposer.learned.get(&instance).copied(),
         Paxos::Learner(learner) => learner.learned.get(&instance).copied(),
@@ -60,12 +60,14 @@ pub(super) fn learned_at(machine: &Paxos, instance: u64) -> Option<Vote> {
     }
 }
 
-/// Whether the picture shows a value as chosen: a majority of the acceptors hold it in one ballot on their disks, or
-/// somebody that is up has learned it.
-pub(super) fn is_chosen_now(world: &World, instance: u64, vote: Vote) -> bool {
-    let Some(setup) = world.servers().next().and_then(Node::setup::<Setup>) else { return false };
-    let holds = |node: &&Node| super::state::slots(node).and_then(|slots| slots.get(&instance)?.accepted);
-    let count = world.servers().filter_map(|node| holds(&node)).filter(|held| *held == vote).count();
-    let learned = |node: &Node| learned_at(node.machine::<Paxos>()?, instance);
-    setup.is_majority(count) || world.servers().filter_map(learned).any(|learned| learned.value == vote.value)
+/// Returns whether to render a value as chosen: either a majority of acceptors holds it durably in one
+/// ballot, or a live node has learned it.
+pub(super) fn is_shown_as_chosen(world: &World, instance: u64, vote: Vote) -> bool {
+    let Some(params) = world.servers().next().and_then(Node::params::<Params>) else { return false };
+    let accepted_vote =
+        |node: &&Node| super::state::durable_slots(node).and_then(|slots| slots.get(&instance)?.accepted);
+    let count = world.servers().filter_map(|node| accepted_vote(&node)).filter(|held| *held == vote).count();
+    let learned = |node: &Node| learned_vote(node.machine::<Paxos>()?, instance);
+    params.is_majority(count)
+        || world.servers().filter_map(learned).any(|learned| learned.value == vote.value)
 }

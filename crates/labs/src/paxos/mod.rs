@@ -1,26 +1,27 @@
-//! The Paxos lab: one value for each instance, chosen by a majority of acceptors, whoever proposes and whoever dies.
+//! The Paxos lab: a majority of acceptors chooses one value per instance, despite competing proposers and
+//! crashes.
 //!
-//! `multi` runs a machine of its own; the others run that of [`faultscope_protocol::paxos`], and the naive
-//! ones differ in one rule each. What the run has accepted and chosen so far is kept in `ledger`, from the
-//! messages that acceptors send.
+//! The `multi` variant has its own state machine. The others run [`faultscope_protocol::paxos`], and each
+//! naive one disables a single rule. `ledger` tracks accepted and chosen values by observing the acceptors'
+//! messages.
 
+mod appearance;
 mod ledger;
-mod looks;
 mod multi;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
 mod votes;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
 /// The Paxos lab.
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "paxos:single;r1;s4;@400000crash.n1;@900000restart.n1",
-    ..words::LAB
+    ..strings::LAB
 };

@@ -1,205 +1,231 @@
-//! What Paxos promises (Lamport 2001, §2.1), checked from outside the nodes after every step.
+//! Paxos properties (Lamport 2001, §2.1), checked against the global state after every step.
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::ordered::{SharedMap, SharedSet};
+use faultscope_core::NodeId;
+use faultscope_core::collections::{PersistentMap, PersistentSet};
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::paxos::{Acceptor, Ballot, ByInstance, Command, Message, Note, Paxos, Reply, Slot};
-use faultscope_sim::{Finding, Kind, Mode, Property, Signal, Status, Step, Watch, World};
+use faultscope_sim::{
+    Evidence, FnMonitor, Observation, Property, PropertyKind, Status, Step, StepKind, World,
+};
 
-use super::ledger::{Ledger, delivered, learned_at, machine_of};
-use crate::schema::Settings;
+use super::ledger::{Ledger, delivered_message, learned_vote, step_machine};
 
-/// Every property of the lab.
+/// Returns the lab's properties.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
-    let progress = Progress { patience_us: patience_us(settings), since: Vec::new() };
+    let progress = Progress { timeout_us: progress_timeout_us(settings), start_times: Vec::new() };
     vec![
-        Property::new("agreement", Mode::Always, Watch::boxed(Ledger::default(), agreement)),
-        Property::new("validity", Mode::Always, Watch::boxed(Proposals::default(), validity)),
-        Property::new("learned-is-chosen", Mode::Always, Watch::boxed(Ledger::default(), learned_is_chosen)),
-        Property::new("promise-kept", Mode::Always, Watch::boxed(Promises::default(), promise_kept)),
-        Property::once_asked("value-learned", Watch::boxed(progress, value_learned)),
-        Property::new("duel", Mode::Sometimes, Watch::boxed(Duels::default(), duel)),
-        Property::new("value-survives", Mode::Sometimes, Watch::boxed((), value_survives)),
+        Property::new("agreement", PropertyKind::Always, FnMonitor::boxed(Ledger::default(), agreement)),
+        Property::new("validity", PropertyKind::Always, FnMonitor::boxed(ValidityState::default(), validity)),
+        Property::new(
+            "learned-is-chosen",
+            PropertyKind::Always,
+            FnMonitor::boxed(Ledger::default(), learned_is_chosen),
+        ),
+        Property::new(
+            "promise-kept",
+            PropertyKind::Always,
+            FnMonitor::boxed(Promises::default(), promise_kept),
+        ),
+        Property::eventually_on_request("value-learned", FnMonitor::boxed(progress, value_learned)),
+        Property::new("duel", PropertyKind::Sometimes, FnMonitor::boxed(Preemptions::default(), duel)),
+        Property::new("value-survives", PropertyKind::Sometimes, FnMonitor::boxed((), value_survives)),
     ]
 }
 
-/// After how long an attempt that has not ended is overdue: ten times a phase that times out and a backoff.
-pub(super) fn patience_us(settings: &Settings) -> u64 {
+/// Returns the time after which an unfinished attempt is overdue: ten phase timeouts, each with a backoff.
+pub(super) fn progress_timeout_us(settings: &Settings) -> u64 {
     let timeout_us = settings.number("phase_timeout_us");
     (timeout_us.saturating_add(settings.range("backoff_us").1)).saturating_mul(10)
 }
 
-fn finding(facts: &[(&'static str, String)]) -> Signal {
-    Signal::Struck(facts.to_vec())
+fn triggered(evidence: &[(&'static str, String)]) -> Observation {
+    Observation::Triggered(evidence.to_vec())
 }
 
-/// Only one value is chosen.
-fn agreement(ledger: &mut Ledger, world: &World, step: &Step) -> Signal {
-    let Some(choice) = ledger.observe(world, step) else { return Signal::Silent };
-    match choice.before.filter(|&before| before != choice.vote.value) {
-        Some(before) => finding(&[
-            ("instance", choice.place.to_string()),
+/// Checks that at most one value is chosen per instance.
+fn agreement(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+    let Some(choice) = ledger.observe(world, step) else { return Observation::NotApplicable };
+    match choice.previous.filter(|&before| before != choice.vote.value) {
+        Some(before) => triggered(&[
+            ("instance", choice.instance.to_string()),
             ("first", before.to_string()),
             ("second", choice.vote.value.to_string()),
             ("ballot", choice.vote.ballot.to_string()),
         ]),
-        None => Signal::Held,
+        None => Observation::Held,
     }
 }
 
-/// What was asked for, by instance and value.
+/// The proposed `(instance, value)` pairs and the chosen values.
 #[derive(Clone, Default, Hash)]
-pub(super) struct Proposals {
-    asked: SharedSet<(u64, u32)>,
+pub(super) struct ValidityState {
+    proposed: PersistentSet<(u64, u32)>,
     ledger: Ledger,
 }
 
-/// Only what somebody has proposed is chosen.
-pub(super) fn validity(memory: &mut Proposals, world: &World, step: &Step) -> Signal {
-    let command = step.body.as_ref().filter(|_| step.kind == Kind::Command);
+/// Checks that only proposed values are chosen.
+pub(super) fn validity(state: &mut ValidityState, world: &World, step: &Step) -> Observation {
+    let command = step.body.as_ref().filter(|_| step.kind == StepKind::Command);
     if let Some(&Command::Propose { instance, value }) = command.and_then(|body| body.get::<Command>()) {
-        memory.asked.insert((instance, value));
+        state.proposed.insert((instance, value));
     }
-    let Some(choice) = memory.ledger.observe(world, step) else { return Signal::Silent };
-    if memory.asked.contains(&(choice.place, choice.vote.value)) {
-        return Signal::Held;
+    let Some(choice) = state.ledger.observe(world, step) else { return Observation::NotApplicable };
+    if state.proposed.contains(&(choice.instance, choice.vote.value)) {
+        return Observation::Held;
     }
-    finding(&[("instance", choice.place.to_string()), ("value", choice.vote.value.to_string())])
+    triggered(&[("instance", choice.instance.to_string()), ("value", choice.vote.value.to_string())])
 }
 
-/// Nobody learns, or tells a client, what is not chosen.
-fn learned_is_chosen(ledger: &mut Ledger, world: &World, step: &Step) -> Signal {
+/// Checks that only chosen values are learned or returned to clients.
+fn learned_is_chosen(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
     ledger.observe(world, step);
-    let Some((node, instance, value)) = learned_in(world, step) else { return Signal::Silent };
+    let Some((node, instance, value)) = learned_in(world, step) else { return Observation::NotApplicable };
     if ledger.chosen(instance) == Some(value) {
-        return Signal::Held;
+        return Observation::Held;
     }
-    finding(&[("node", node.to_string()), ("instance", instance.to_string()), ("value", value.to_string())])
+    triggered(&[("node", node.to_string()), ("instance", instance.to_string()), ("value", value.to_string())])
 }
 
-/// What the node of this step learned in it, or was told.
+/// Returns the node, instance and value learned or returned in `step`.
 fn learned_in(world: &World, step: &Step) -> Option<(NodeId, u64, u32)> {
-    if step.kind == Kind::Reply {
+    if step.kind == StepKind::Reply {
         let reply = step.body.as_ref()?.get::<Reply>()?;
         let &Reply::Chosen { instance, value } = reply else { return None };
         return Some((step.node?, instance, value));
     }
-    let &Message::Accepted { instance, .. } = delivered(step).filter(|_| step.kind == Kind::Deliver)? else {
+    let &Message::Accepted { instance, .. } =
+        delivered_message(step).filter(|_| step.kind == StepKind::Deliver)?
+    else {
         return None;
     };
-    let (id, machine) = machine_of(world, step)?;
-    Some((id, instance, learned_at(machine, instance)?.value))
+    let (id, machine) = step_machine(world, step)?;
+    Some((id, instance, learned_vote(machine, instance)?.value))
 }
 
-/// What acceptors have promised aloud, and what each knew when it was looked at last.
+/// The highest promises that each acceptor has sent, and its slots as last observed.
 #[derive(Clone, Default, Hash)]
 struct Promises {
-    told: SharedMap<(NodeId, u64), Ballot>,
-    seen: SharedMap<NodeId, ByInstance<Slot>>,
+    promised: PersistentMap<(NodeId, u64), Ballot>,
+    last_slots: PersistentMap<NodeId, ByInstance<Slot>>,
 }
 
-/// An acceptor accepts nothing below what it has promised.
-fn promise_kept(memory: &mut Promises, world: &World, step: &Step) -> Signal {
-    let Some((id, Paxos::Acceptor(acceptor))) = machine_of(world, step) else { return Signal::Silent };
-    let signal = match delivered(step).filter(|_| step.kind == Kind::Deliver) {
-        Some(&Message::Accept { instance, ballot, .. }) => {
-            accepted_now(memory, id, acceptor, instance, ballot)
-        }
-        _ => Signal::Silent,
+/// Checks that no acceptor accepts a ballot below its promise.
+fn promise_kept(state: &mut Promises, world: &World, step: &Step) -> Observation {
+    let Some((id, Paxos::Acceptor(acceptor))) = step_machine(world, step) else {
+        return Observation::NotApplicable;
     };
-    memory.seen.insert(id, acceptor.slots.clone());
+    let signal = match delivered_message(step).filter(|_| step.kind == StepKind::Deliver) {
+        Some(&Message::Accept { instance, ballot, .. }) => {
+            check_new_acceptance(state, id, acceptor, instance, ballot)
+        }
+        _ => Observation::NotApplicable,
+    };
+    state.last_slots.insert(id, acceptor.slots.clone());
     for sent in &step.sent {
         if let Some(&Message::Promise { instance, ballot, .. }) = sent.body.get::<Message>() {
-            let told = memory.told.get(&(id, instance)).copied();
-            memory.told.insert((id, instance), told.map_or(ballot, |told| told.max(ballot)));
+            let promised = state.promised.get(&(id, instance)).copied();
+            state.promised.insert((id, instance), promised.map_or(ballot, |promised| promised.max(ballot)));
         }
     }
     signal
 }
 
-fn accepted_now(memory: &Promises, id: NodeId, acceptor: &Acceptor, instance: u64, ballot: Ballot) -> Signal {
-    let has = |slot: Option<&Slot>| slot.and_then(|slot| slot.accepted).is_some_and(|it| it.ballot == ballot);
-    let before = memory.seen.get(&id).and_then(|slots| slots.get(&instance));
-    if has(before) || !has(acceptor.slots.get(&instance)) {
-        return Signal::Silent;
+fn check_new_acceptance(
+    state: &Promises,
+    id: NodeId,
+    acceptor: &Acceptor,
+    instance: u64,
+    ballot: Ballot,
+) -> Observation {
+    let has_accepted =
+        |slot: Option<&Slot>| slot.and_then(|slot| slot.accepted).is_some_and(|vote| vote.ballot == ballot);
+    let before = state.last_slots.get(&id).and_then(|slots| slots.get(&instance));
+    if has_accepted(before) || !has_accepted(acceptor.slots.get(&instance)) {
+        return Observation::NotApplicable;
     }
-    match memory.told.get(&(id, instance)).filter(|told| **told > ballot) {
-        Some(told) => finding(&[
+    match state.promised.get(&(id, instance)).filter(|promised| **promised > ballot) {
+        Some(promised) => triggered(&[
             ("node", id.to_string()),
             ("instance", instance.to_string()),
             ("ballot", ballot.to_string()),
-            ("promised", told.to_string()),
+            ("promised", promised.to_string()),
         ]),
-        None => Signal::Held,
+        None => Observation::Held,
     }
 }
 
-/// Since when each proposer works on each of its open instances.
+/// The start time of each unfinished attempt, by proposer and instance.
 #[derive(Clone, Hash)]
 struct Progress {
-    patience_us: u64,
-    since: Vec<(NodeId, u64, u64)>,
+    timeout_us: u64,
+    start_times: Vec<(NodeId, u64, u64)>,
 }
 
-/// Whoever proposes hears in the end what was chosen. Due while a proposer that is up has been at it for too long.
-fn value_learned(memory: &mut Progress, world: &World, step: &Step) -> Signal {
-    let Some(id) = step.node.filter(|id| !id.is_client()) else { return Signal::Silent };
+/// Checks that every proposer eventually learns the chosen value. Triggers while a live proposer's attempt is
+/// overdue.
+fn value_learned(state: &mut Progress, world: &World, step: &Step) -> Observation {
+    let Some(id) = step.node.filter(|id| !id.is_client()) else { return Observation::NotApplicable };
     let machine = world.node(id).filter(|node| node.status != Status::Down);
     let machine = machine.and_then(|node| node.machine::<Paxos>());
-    let before = memory.since.len();
+    let before = state.start_times.len();
     match machine {
         Some(Paxos::Proposer(proposer)) => {
-            memory
-                .since
+            state
+                .start_times
                 .retain(|(node, instance, _)| *node != id || proposer.attempts.contains_key(instance));
             for &instance in proposer.attempts.keys() {
-                if !memory.since.iter().any(|(node, it, _)| (*node, *it) == (id, instance)) {
-                    memory.since.push((id, instance, step.at_us));
+                if !state.start_times.iter().any(|(node, other, _)| (*node, *other) == (id, instance)) {
+                    state.start_times.push((id, instance, step.at_us));
                 }
             }
         }
         Some(_) => {}
-        None => memory.since.retain(|(node, ..)| *node != id),
+        None => state.start_times.retain(|(node, ..)| *node != id),
     }
-    let is_late = |since_us: u64| step.at_us.saturating_sub(since_us) > memory.patience_us;
-    if memory.since.iter().any(|&(.., since_us)| is_late(since_us)) {
-        return Signal::Struck(Finding::new());
+    let is_overdue = |since_us: u64| step.at_us.saturating_sub(since_us) > state.timeout_us;
+    if state.start_times.iter().any(|&(.., since_us)| is_overdue(since_us)) {
+        return Observation::Triggered(Evidence::new());
     }
-    if memory.since.len() < before { Signal::Held } else { Signal::Silent }
+    if state.start_times.len() < before { Observation::Held } else { Observation::NotApplicable }
 }
 
-/// Who was overtaken by whom, in which instance.
-type Duels = SharedSet<(u64, NodeId, NodeId)>;
+/// The observed preemptions, as instance, preempted proposer and preempting proposer.
+type Preemptions = PersistentSet<(u64, NodeId, NodeId)>;
 
-/// Seen when two proposers have overtaken each other in one instance.
-fn duel(overtaken: &mut Duels, _: &World, step: &Step) -> Signal {
+/// Triggers when two proposers have preempted each other in one instance.
+fn duel(preemptions: &mut Preemptions, _: &World, step: &Step) -> Observation {
     let notes = step.notes.iter().filter_map(|note| note.get::<Note>());
-    let mut now = notes.filter_map(|note| match *note {
+    let mut new_preemptions = notes.filter_map(|note| match *note {
         Note::Overtaken { instance, promised, .. } => Some((instance, promised.proposer)),
         _ => None,
     });
-    let (Some(id), Some((instance, by))) = (step.node, now.next_back()) else { return Signal::Silent };
-    overtaken.insert((instance, id, by));
-    if !overtaken.contains(&(instance, by, id)) {
-        return Signal::Silent;
+    let (Some(id), Some((instance, rival))) = (step.node, new_preemptions.next_back()) else {
+        return Observation::NotApplicable;
+    };
+    preemptions.insert((instance, id, rival));
+    if !preemptions.contains(&(instance, rival, id)) {
+        return Observation::NotApplicable;
     }
-    finding(&[
-        ("first", id.min(by).to_string()),
-        ("second", id.max(by).to_string()),
+    triggered(&[
+        ("first", id.min(rival).to_string()),
+        ("second", id.max(rival).to_string()),
         ("instance", instance.to_string()),
     ])
 }
 
-/// Seen when a proposer goes on with a value that another one has brought in.
-fn value_survives(_: &mut (), _: &World, step: &Step) -> Signal {
+/// Triggers when a proposer adopts another proposer's value.
+fn value_survives(_: &mut (), _: &World, step: &Step) -> Observation {
     let notes = step.notes.iter().filter_map(|note| note.get::<Note>());
-    let mut taken = notes.filter_map(|note| match *note {
+    let mut adopted = notes.filter_map(|note| match *note {
         Note::TookOver { instance, ballot, vote } if vote.ballot.proposer != ballot.proposer => {
             Some((instance, vote))
         }
         _ => None,
     });
-    let (Some(id), Some((instance, vote))) = (step.node, taken.next()) else { return Signal::Silent };
-    finding(&[
+    let (Some(id), Some((instance, vote))) = (step.node, adopted.next()) else {
+        return Observation::NotApplicable;
+    };
+    triggered(&[
         ("node", id.to_string()),
         ("value", vote.value.to_string()),
         ("other", vote.ballot.proposer.to_string()),

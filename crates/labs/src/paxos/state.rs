@@ -1,18 +1,17 @@
-//! A node's state as traces print it and the inspector shows it.
+//! Node state as shown in traces and in the inspector.
 //!
-//! An acceptor's `slots` are what a restart would find: while a forced write is under way, the disk's. Nobody has
-//! heard of what is still being written, and a crash may take it back. Ballots are written `2.n1`: round, proposer.
+//! An acceptor's slots come from disk while a forced write is pending, because the new state is
+//! unacknowledged and a crash could undo it. Ballots are formatted as round and proposer, such as `2.n1`.
 
+use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::paxos::{
-    Acceptor, Ballot, ByInstance, Client, LEARNER, Learner, PROPOSER, Paxos, Proposer, Rule, Setup, Slot,
+    Acceptor, Ballot, ByInstance, Client, LEARNER, Learner, PROPOSER, Params, Paxos, Proposer, Rule, Slot,
     Stable, Vote,
 };
 use faultscope_sim::Node;
 use serde_json::{Map, Value, json};
 
-use crate::lab::fields;
-
-/// The state of a node.
+/// Returns a node's state as JSON fields.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let value = match node.machine::<Paxos>() {
         Some(Paxos::Proposer(proposer)) => proposer_state(proposer),
@@ -21,11 +20,11 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         Some(Paxos::Client(client)) => client_state(client),
         None => node.durable::<Stable>().map_or_else(|| json!({}), disk_state),
     };
-    // A node that has not booted yet has a role, and nothing else.
-    fields([json!({ "role": role_word(node) }), value])
+    // A node that has not booted yet has only a role.
+    merge_fields([json!({ "role": role_name(node) }), value])
 }
 
-fn role_word(node: &Node) -> &'static str {
+fn role_name(node: &Node) -> &'static str {
     match node.role() {
         _ if node.id.is_client() => "client",
         PROPOSER => "proposer",
@@ -34,22 +33,22 @@ fn role_word(node: &Node) -> &'static str {
     }
 }
 
-/// What an acceptor would go by after a restart: the disk's, or, where the variant writes nothing, the memory's.
-pub(super) fn slots(node: &Node) -> Option<&ByInstance<Slot>> {
+/// Returns an acceptor's durable slots, or its in-memory slots in the variant that persists nothing.
+pub(super) fn durable_slots(node: &Node) -> Option<&ByInstance<Slot>> {
     match node.machine::<Paxos>() {
-        Some(Paxos::Acceptor(acceptor)) if !is_writing(node) || is_forgetful(node) => Some(&acceptor.slots),
+        Some(Paxos::Acceptor(acceptor)) if !is_writing(node) || is_volatile(node) => Some(&acceptor.slots),
         Some(Paxos::Acceptor(_)) | None => node.durable::<Stable>().map(|stable| &stable.slots),
         Some(_) => None,
     }
 }
 
-/// Whether a forced write of the node is under way.
+/// Returns whether the node has a forced write pending.
 fn is_writing(node: &Node) -> bool {
     node.pending_writes().any(|write| write.force)
 }
 
-fn is_forgetful(node: &Node) -> bool {
-    node.setup::<Setup>().is_some_and(|setup| !setup.keeps(Rule::StableStorage))
+fn is_volatile(node: &Node) -> bool {
+    node.params::<Params>().is_some_and(|params| !params.is_enabled(Rule::StableStorage))
 }
 
 fn proposer_state(proposer: &Proposer) -> Value {
@@ -65,16 +64,16 @@ fn proposer_state(proposer: &Proposer) -> Value {
         "promises": newest.map_or(json!([]), |(_, attempt)| json!(attempt.promises.keys().collect::<Vec<_>>())),
         "accepted_by": newest.map_or(json!([]), |(_, attempt)| {
             let vote = attempt.value.map(|value| Vote { ballot: attempt.ballot, value });
-            json!(vote.map_or(Vec::new(), |vote| attempt.tally.acceptors_in(vote).collect()))
+            json!(vote.map_or(Vec::new(), |vote| attempt.tally.acceptors_for(vote).collect()))
         }),
         "open": proposer.attempts.keys().collect::<Vec<_>>(),
-        "learned": learned(&proposer.learned),
-        "rounds": rounds(&proposer.rounds),
+        "learned": learned_json(&proposer.learned),
+        "rounds": rounds_json(&proposer.rounds),
     })
 }
 
 fn acceptor_state(node: &Node, acceptor: &Acceptor) -> Value {
-    let mut state = slots_value(slots(node).unwrap_or(&acceptor.slots));
+    let mut state = slots_json(durable_slots(node).unwrap_or(&acceptor.slots));
     if is_writing(node)
         && let (Value::Object(map), Some((instance, slot))) = (&mut state, acceptor.slots.iter().next_back())
     {
@@ -84,11 +83,12 @@ fn acceptor_state(node: &Node, acceptor: &Acceptor) -> Value {
     state
 }
 
-/// The newest instance's slot under short names, and all of them.
-fn slots_value(slots: &ByInstance<Slot>) -> Value {
+/// Returns all slots, with the latest instance's fields repeated at the top level.
+fn slots_json(slots: &ByInstance<Slot>) -> Value {
     let newest = slots.iter().next_back();
     let accepted = newest.and_then(|(_, slot)| slot.accepted);
-    let all: Map<String, Value> = slots.iter().map(|(it, slot)| (it.to_string(), json!(slot))).collect();
+    let all: Map<String, Value> =
+        slots.iter().map(|(instance, slot)| (instance.to_string(), json!(slot))).collect();
     json!({
         "instance": newest.map(|(instance, _)| instance),
         "promised": newest.map(|(_, slot)| slot.promised),
@@ -98,13 +98,13 @@ fn slots_value(slots: &ByInstance<Slot>) -> Value {
     })
 }
 
-/// What is still being written is not shown: a crash may take it back.
+/// Returns a learner's state, omitting values that are not durable yet.
 fn learner_state(node: &Node, learner: &Learner) -> Value {
     let durable = node.durable::<Stable>().filter(|_| is_writing(node)).map(|stable| &stable.learned);
     let open: Map<String, Value> =
-        learner.open.iter().map(|(it, tally)| (it.to_string(), json!(tally))).collect();
+        learner.open.iter().map(|(instance, tally)| (instance.to_string(), json!(tally))).collect();
     let known = durable.unwrap_or(&learner.learned);
-    json!({ "learned": learned(known), "open": open })
+    json!({ "learned": learned_json(known), "open": open })
 }
 
 fn client_state(client: &Client) -> Value {
@@ -118,35 +118,39 @@ fn client_state(client: &Client) -> Value {
 
 fn disk_state(stable: &Stable) -> Value {
     if !stable.slots.is_empty() {
-        slots_value(&stable.slots)
+        slots_json(&stable.slots)
     } else if !stable.learned.is_empty() {
-        json!({ "learned": learned(&stable.learned) })
+        json!({ "learned": learned_json(&stable.learned) })
     } else {
-        json!({ "rounds": rounds(&stable.rounds) })
+        json!({ "rounds": rounds_json(&stable.rounds) })
     }
 }
 
-fn learned(learned: &ByInstance<Vote>) -> Value {
-    learned.iter().map(|(it, vote)| (it.to_string(), json!(vote.value))).collect::<Map<_, _>>().into()
+fn learned_json(learned: &ByInstance<Vote>) -> Value {
+    learned
+        .iter()
+        .map(|(instance, vote)| (instance.to_string(), json!(vote.value)))
+        .collect::<Map<_, _>>()
+        .into()
 }
 
-fn rounds(rounds: &ByInstance<u32>) -> Value {
-    rounds.iter().map(|(it, round)| (it.to_string(), json!(round))).collect::<Map<_, _>>().into()
+fn rounds_json(rounds: &ByInstance<u32>) -> Value {
+    rounds.iter().map(|(instance, round)| (instance.to_string(), json!(round))).collect::<Map<_, _>>().into()
 }
 
-/// Room for so many proposers in the era of a ballot.
-pub(super) const PROPOSERS_MAX: u64 = 5;
+/// The maximum number of proposers, and so the number of epochs per round.
+pub(super) const MAX_PROPOSERS: u64 = 5;
 
-/// The era that tints a ballot: ballots in order, from 1.
-pub(super) fn era_of(ballot: Ballot) -> u64 {
+/// Maps a ballot to the 1-based epoch that determines its tint, preserving order.
+pub(super) fn ballot_epoch(ballot: Ballot) -> u64 {
     let round = u64::from(ballot.round).saturating_sub(1);
-    round * PROPOSERS_MAX + u64::from(ballot.proposer.number()).min(PROPOSERS_MAX)
+    round * MAX_PROPOSERS + u64::from(ballot.proposer.number()).min(MAX_PROPOSERS)
 }
 
-/// What an era's ballot is called.
-pub(super) fn era_words(era: u64) -> String {
-    match era.checked_sub(1) {
-        Some(place) => format!("{}.n{}", place / PROPOSERS_MAX + 1, place % PROPOSERS_MAX + 1),
+/// Formats an epoch as the ballot that it represents.
+pub(super) fn epoch_label(epoch: u64) -> String {
+    match epoch.checked_sub(1) {
+        Some(index) => format!("{}.n{}", index / MAX_PROPOSERS + 1, index % MAX_PROPOSERS + 1),
         None => String::new(),
     }
 }

@@ -1,250 +1,275 @@
-//! Tests of this lab: each check can fail, and what the naive variants break the right one keeps.
+//! Tests that each property can be violated, and that the correct variant survives the naive variants'
+//! counterexamples.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::lab::builder::build_config;
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::paxos::{self, Ballot, Message, Reply, Stable, Vote, multi};
-use faultscope_sim::{Kind, Node, Run, Signal, Step, Verdict};
+use faultscope_sim::{MonitorStatus, Node, Observation, Run, Step, StepKind};
 
 use super::LAB;
-use super::properties::{Proposals, validity};
-use super::state::{era_of, era_words};
-use super::variants::{FORGOTTEN, MISCOUNTED};
-use crate::check::{Faults, Trial};
-use crate::judged_seeds;
-use crate::recipe::plan_of;
-use crate::schema::Settings;
+use super::properties::{ValidityState, validity};
+use super::state::{ballot_epoch, epoch_label};
+use super::variants::{CROSS_BALLOT_COUNT_RUN, FORGETFUL_ACCEPTOR_RUN};
+use crate::oracle_seeds;
 
-fn broken_in(text: &str) -> Vec<&'static str> {
-    let mut session = crate::open(text).expect("a stored run");
+fn violations(spec: &str) -> Vec<&'static str> {
+    let mut session = crate::open(spec).expect("the run spec should parse");
     session.play_ahead(3_000_000, 100_000);
-    session.properties().iter().filter(|property| property.is_broken()).map(|property| property.id).collect()
+    session
+        .properties()
+        .iter()
+        .filter(|property| property.is_violated())
+        .map(|property| property.id)
+        .collect()
 }
 
 #[test]
-fn stored_runs_break_their_variant_alone() {
-    for (text, variant, breaks) in [
-        (FORGOTTEN, "forgetful-acceptor", "agreement"),
-        (MISCOUNTED, "counts-across-ballots", "learned-is-chosen"),
+fn counterexamples_violate_only_flawed_variants() {
+    for (spec, variant, expected) in [
+        (FORGETFUL_ACCEPTOR_RUN, "forgetful-acceptor", "agreement"),
+        (CROSS_BALLOT_COUNT_RUN, "counts-across-ballots", "learned-is-chosen"),
     ] {
-        let broken = broken_in(text);
-        assert!(broken.contains(&breaks), "{variant}: {broken:?}");
-        assert_eq!(broken_in(&text.replace(variant, "single")), Vec::<&str>::new(), "{text}");
+        let violated = violations(spec);
+        assert!(violated.contains(&expected), "{variant}: {violated:?}");
+        assert_eq!(violations(&spec.replace(variant, "single")), Vec::<&str>::new(), "{spec}");
     }
 }
 
-/// n4 promised ballot 1.n2, forgets it, and accepts 1.n1.
+/// n4 promises ballot 1.n2, forgets it in a crash, and accepts 1.n1.
 #[test]
-fn a_forgotten_promise_is_broken() {
-    let text = "paxos:forgetful-acceptor;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;\
+fn volatile_acceptor_violates_promise() {
+    let spec = "paxos:forgetful-acceptor;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;\
                 @1000do.n1.propose.1.7;@5000do.n2.propose.1.8;@17000crash.n4;@18000restart.n4";
-    assert!(broken_in(text).contains(&"promise-kept"), "{:?}", broken_in(text));
-    let right = text.replace("forgetful-acceptor", "single");
-    assert_eq!(broken_in(&right), Vec::<&str>::new());
+    assert!(violations(spec).contains(&"promise-kept"), "{:?}", violations(spec));
+    let correct = spec.replace("forgetful-acceptor", "single");
+    assert_eq!(violations(&correct), Vec::<&str>::new());
 }
 
-/// What the disks and the messages of a run say of agreement, promises and learning. It shares nothing with the monitors.
+/// An oracle that checks agreement, promises and learning from disks and messages. It shares no code with the
+/// monitors.
 #[derive(Default)]
-struct Disks {
-    /// Who has ever accepted a value, by place and ballot.
+struct DiskOracle {
+    /// The acceptors that have ever accepted each `(instance, ballot, value)`.
     votes: BTreeMap<(u64, Ballot, String), BTreeSet<NodeId>>,
     chosen: BTreeMap<u64, BTreeSet<String>>,
     promised: BTreeMap<(NodeId, u64), Ballot>,
-    broken: BTreeSet<&'static str>,
+    violated: BTreeSet<&'static str>,
 }
 
-impl Disks {
-    fn read(text: &str) -> Self {
-        let mut session = crate::open(text).expect("a run");
+impl DiskOracle {
+    fn from_run(spec: &str) -> Self {
+        let mut session = crate::open(spec).expect("the run spec should parse");
         session.play_ahead(8_000_000, u64::MAX);
-        let mut disks = Self::default();
-        session.run().replay(1, session.len(), |moment, step| {
-            let Some(node) = step.node.and_then(|id| moment.world.node(id)) else { return };
-            if text.starts_with("paxos:multi") {
-                disks.look_at_multi(node, step);
+        let mut oracle = Self::default();
+        session.run().replay(1, session.len(), |state, step| {
+            let Some(node) = step.node.and_then(|id| state.world.node(id)) else { return };
+            if spec.starts_with("paxos:multi") {
+                oracle.observe_multi(node, step);
             } else {
-                disks.look(node, step);
+                oracle.observe(node, step);
             }
         });
-        disks
+        oracle
     }
 
-    fn look(&mut self, node: &Node, step: &Step) {
+    fn observe(&mut self, node: &Node, step: &Step) {
         if let Some(disk) = node.durable::<Stable>() {
             for (&instance, slot) in &disk.slots {
                 if let Some(Vote { ballot, value }) = slot.accepted {
-                    self.accepted(node.id, (instance, instance), ballot, value.to_string());
+                    self.record_acceptance(node.id, (instance, instance), ballot, value.to_string());
                 }
             }
-            disk.learned.iter().for_each(|(&instance, vote)| self.learned(instance, vote.value.to_string()));
+            disk.learned
+                .iter()
+                .for_each(|(&instance, vote)| self.check_learned(instance, vote.value.to_string()));
         }
         for message in step.sent.iter().filter_map(|sent| sent.body.get::<Message>()) {
             match *message {
                 Message::Accepted { instance, ballot, value } => {
-                    self.accepted(node.id, (instance, instance), ballot, value.to_string());
+                    self.record_acceptance(node.id, (instance, instance), ballot, value.to_string());
                 }
-                Message::Promise { instance, ballot, .. } => self.promise(node.id, instance, ballot),
+                Message::Promise { instance, ballot, .. } => self.record_promise(node.id, instance, ballot),
                 _ => {}
             }
         }
         let reply =
-            step.body.as_ref().filter(|_| step.kind == Kind::Reply).and_then(|body| body.get::<Reply>());
+            step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get::<Reply>());
         if let Some(&Reply::Chosen { instance, value }) = reply {
-            self.learned(instance, value.to_string());
+            self.check_learned(instance, value.to_string());
         }
     }
 
-    /// There one promise is for all slots.
-    fn look_at_multi(&mut self, node: &Node, step: &Step) {
+    /// Observes a Multi-Paxos step. One promise covers all slots, so it is recorded under instance 0.
+    fn observe_multi(&mut self, node: &Node, step: &Step) {
         if let Some(disk) = node.durable::<multi::Stable>() {
             for (&slot, vote) in &disk.accepted {
-                self.accepted(node.id, (slot, 0), vote.ballot, format!("{:?}", vote.entry));
+                self.record_acceptance(node.id, (slot, 0), vote.ballot, format!("{:?}", vote.entry));
             }
-            disk.log.iter().for_each(|(&slot, entry)| self.learned(slot, format!("{entry:?}")));
+            disk.log.iter().for_each(|(&slot, entry)| self.check_learned(slot, format!("{entry:?}")));
         }
         for message in step.sent.iter().filter_map(|sent| sent.body.get::<multi::Message>()) {
             match *message {
                 multi::Message::Accepted { slot, ballot, entry } => {
-                    self.accepted(node.id, (slot, 0), ballot, format!("{entry:?}"));
+                    self.record_acceptance(node.id, (slot, 0), ballot, format!("{entry:?}"));
                 }
-                multi::Message::Promise { ballot, .. } => self.promise(node.id, 0, ballot),
+                multi::Message::Promise { ballot, .. } => self.record_promise(node.id, 0, ballot),
                 _ => {}
             }
         }
     }
 
-    fn accepted(&mut self, node: NodeId, (place, promise): (u64, u64), ballot: Ballot, value: String) {
-        let voters = self.votes.entry((place, ballot, value.clone())).or_default();
+    fn record_acceptance(
+        &mut self,
+        node: NodeId,
+        (instance, promise_key): (u64, u64),
+        ballot: Ballot,
+        value: String,
+    ) {
+        let voters = self.votes.entry((instance, ballot, value.clone())).or_default();
         if !voters.insert(node) {
             return;
         }
         if voters.len() >= 2 {
-            let chosen = self.chosen.entry(place).or_default();
+            let chosen = self.chosen.entry(instance).or_default();
             chosen.insert(value);
             if chosen.len() > 1 {
-                self.broken.insert("agreement");
+                self.violated.insert("agreement");
             }
         }
-        if self.promised.get(&(node, promise)).is_some_and(|promised| *promised > ballot) {
-            self.broken.insert("promise-kept");
+        if self.promised.get(&(node, promise_key)).is_some_and(|promised| *promised > ballot) {
+            self.violated.insert("promise-kept");
         }
     }
 
-    fn promise(&mut self, node: NodeId, place: u64, ballot: Ballot) {
-        let promised = self.promised.entry((node, place)).or_insert(ballot);
+    fn record_promise(&mut self, node: NodeId, instance: u64, ballot: Ballot) {
+        let promised = self.promised.entry((node, instance)).or_insert(ballot);
         *promised = ballot.max(*promised);
     }
 
-    fn learned(&mut self, place: u64, value: String) {
-        if !self.chosen.get(&place).is_some_and(|chosen| chosen.contains(&value)) {
-            self.broken.insert("learned-is-chosen");
+    fn check_learned(&mut self, instance: u64, value: String) {
+        if !self.chosen.get(&instance).is_some_and(|chosen| chosen.contains(&value)) {
+            self.violated.insert("learned-is-chosen");
         }
     }
 }
 
 #[test]
-fn verdicts_are_those_of_the_disks() {
+fn monitors_agree_with_disk_oracle() {
     let mut seen = BTreeSet::new();
     for variant in LAB.variants {
-        for seed in judged_seeds(10) {
+        for seed in oracle_seeds(10) {
             let settings = Settings::defaults(&variant.settings());
             let faults = Faults::Random(seed);
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 8_000_000 };
-            let judgement = trial.judge();
-            let text = judgement.run.to_string();
-            let disks = Disks::read(&text);
-            assert!(disks.chosen.len() > 5, "{text}");
+            let result = trial.evaluate();
+            let spec = result.run.to_string();
+            let oracle = DiskOracle::from_run(&spec);
+            assert!(oracle.chosen.len() > 5, "{spec}");
             for id in ["agreement", "promise-kept", "learned-is-chosen"] {
-                let is_broken =
-                    judgement.properties.iter().any(|judged| judged.id == id && judged.is_broken());
-                // A proposer can learn what is not chosen, and tell nobody.
-                let may_be_silent = id == "learned-is-chosen" && is_broken;
-                assert!(disks.broken.contains(id) == is_broken || may_be_silent, "{id} {is_broken}: {text}");
+                let is_violated =
+                    result.properties.iter().any(|property| property.id == id && property.is_violated());
+                // A proposer can learn an unchosen value without persisting or reporting it, which the oracle
+                // cannot see.
+                let may_be_unobservable = id == "learned-is-chosen" && is_violated;
+                assert!(
+                    oracle.violated.contains(id) == is_violated || may_be_unobservable,
+                    "{id} {is_violated}: {spec}"
+                );
             }
-            seen.extend(disks.broken);
+            seen.extend(oracle.violated);
         }
     }
     assert!(seen.contains("agreement"));
-    for (text, breaks) in [(FORGOTTEN, "agreement"), (MISCOUNTED, "learned-is-chosen")] {
-        assert!(Disks::read(text).broken.contains(breaks), "{breaks}");
+    for (spec, expected) in
+        [(FORGETFUL_ACCEPTOR_RUN, "agreement"), (CROSS_BALLOT_COUNT_RUN, "learned-is-chosen")]
+    {
+        assert!(DiskOracle::from_run(spec).violated.contains(expected), "{expected}");
     }
 }
 
-/// n3 and n4 accept 7, and n4 crashes with it on its disk before it can say so. It is chosen all the same, and 8 is a
-/// second value.
+/// n3 and n4 accept 7, but n4 crashes after persisting and before responding. 7 is still chosen, so choosing
+/// 8 violates agreement.
 #[test]
-fn what_a_crash_saves_is_accepted() {
-    let text = "paxos:ignores-accepted;r1;s1;clients=0;latency_us=10000-10000;disk_us=5000-5000;\
+fn acceptance_persisted_before_crash_counts() {
+    let spec = "paxos:ignores-accepted;r1;s1;clients=0;latency_us=10000-10000;disk_us=5000-5000;\
                 @1000do.n1.propose.1.7;@33000cut.n5;@43000crash.n4.1;@45000crash.n1;@50000heal;@60000restart.n4;\
                 @61000cut.n3;@70000do.n2.propose.1.8";
-    assert!(broken_in(text).contains(&"agreement"));
-    assert!(Disks::read(text).broken.contains("agreement"));
-    // Had the crash taken it, 8 would be the only one.
-    assert_eq!(broken_in(&text.replace("crash.n4.1", "crash.n4.0")), Vec::<&str>::new());
-    assert_eq!(broken_in(&text.replace("ignores-accepted", "single")), Vec::<&str>::new());
+    assert!(violations(spec).contains(&"agreement"));
+    assert!(DiskOracle::from_run(spec).violated.contains("agreement"));
+    // If the crash loses the write, 8 is the only chosen value.
+    assert_eq!(violations(&spec.replace("crash.n4.1", "crash.n4.0")), Vec::<&str>::new());
+    assert_eq!(violations(&spec.replace("ignores-accepted", "single")), Vec::<&str>::new());
 }
 
-/// No variant breaks validity, so its check is shown to bite where it has not seen the commands.
+/// No variant violates validity, so the test provokes a violation by hiding the first commands from the
+/// monitor.
 #[test]
-fn validity_bites_where_nobody_asked() {
-    let variant = LAB.variant("single").expect("a variant");
-    let plan = Arc::new(plan_of(variant, &Settings::defaults(&variant.settings()), 1, false));
-    let (mut all, mut late) = (Proposals::default(), Proposals::default());
-    let (mut held, mut struck) = (0, 0);
-    Run::new(plan, Vec::new()).play_seen(1_000_000, 100_000, |moment, step| {
-        held += u32::from(validity(&mut all, &moment.world, step) == Signal::Held);
+fn validity_detects_unproposed_value() {
+    let variant = LAB.variant("single").expect("the variant should exist");
+    let config = Arc::new(build_config(variant, &Settings::defaults(&variant.settings()), 1, false));
+    let (mut all, mut late) = (ValidityState::default(), ValidityState::default());
+    let (mut held, mut triggered) = (0, 0);
+    Run::new(config, Vec::new()).play_with_observer(1_000_000, 100_000, |state, step| {
+        held += u32::from(validity(&mut all, &state.world, step) == Observation::Held);
         if step.at_us > 20_000 {
-            struck += u32::from(matches!(validity(&mut late, &moment.world, step), Signal::Struck(_)));
+            triggered +=
+                u32::from(matches!(validity(&mut late, &state.world, step), Observation::Triggered(_)));
         }
     });
-    assert!(held > 5 && struck > 0, "{held} {struck}");
+    assert!(held > 5 && triggered > 0, "{held} {triggered}");
 }
 
-/// Two that ask at once and never wait duel; one alone has nobody to duel with.
+/// Two concurrent proposers without backoff duel. A single proposer cannot.
 #[test]
-fn a_duel_is_seen_where_there_is_one() {
-    let seen = |text: &str| {
-        let mut session = crate::open(text).expect("a run");
+fn duel_is_detected_only_on_mutual_preemption() {
+    let seen = |spec: &str| {
+        let mut session = crate::open(spec).expect("the run spec should parse");
         session.play_ahead(2_000_000, 100_000);
         let duel = session.properties().iter().find(|property| property.id == "duel").expect("it");
-        matches!(duel.verdict, Verdict::Struck { .. })
+        matches!(duel.status, MonitorStatus::Triggered { .. })
     };
     let duel = "paxos:single;r1;s1;acceptors=5;clients=0;latency_us=5000-25000;backoff=none;\
                 @5000do.n1.propose.1.7;@5000do.n2.propose.1.8";
     assert!(seen(duel));
     assert!(!seen("paxos:single;r1;s1;clients=1"));
-    let unheard = duel.replace("@5000", "@1crash.n3;@1crash.n4;@1crash.n5;@1crash.n6;@1crash.n7;@5000");
-    assert!(!seen(&unheard), "who hears from no acceptor is overtaken by nobody");
+    let acceptors_down =
+        duel.replace("@5000", "@1crash.n3;@1crash.n4;@1crash.n5;@1crash.n6;@1crash.n7;@5000");
+    assert!(!seen(&acceptors_down), "no proposer can be preempted while all acceptors are down");
 }
 
-/// Two that try again at once, or after the same time, overtake each other for ever; a random wait ends it.
+/// With no backoff or a fixed one, two proposers preempt each other indefinitely.
 #[test]
 fn only_a_random_backoff_ends_the_livelock() {
     let learned = |backoff: &str| {
-        let text = format!(
+        let spec = format!(
             "paxos:single;r1;s1;learners=0;clients=0;latency_us=10000-10000;disk_us=30000-30000;{backoff};\
              phase_timeout_us=300000;@0disk.n1.0-0;@0disk.n2.0-0;@0disk.n3.0-0;@5000do.n1.propose.1.7;\
              @45000do.n2.propose.1.8"
         );
-        let mut session = crate::open(&text).expect("a run");
+        let mut session = crate::open(&spec).expect("the run spec should parse");
         session.play_ahead(20_000_000, 100_000);
-        let done = session.properties().iter().find(|property| property.id == "value-learned").expect("it");
-        matches!(done.verdict, Verdict::Met { .. })
+        let liveness =
+            session.properties().iter().find(|property| property.id == "value-learned").expect("it");
+        matches!(liveness.status, MonitorStatus::Satisfied { .. })
     };
     assert!(!learned("backoff=none"));
     assert!(!learned("backoff=symmetric;backoff_us=5000-80000"));
     assert!(learned("backoff=random;backoff_us=10000-80000"));
 }
 
-/// Where a majority of the acceptors is away nobody is answered: the check can fail.
+/// Shows that the liveness check can fail: nothing completes while a majority of acceptors is down.
 #[test]
 fn commands_wait_for_a_majority() {
-    let met = |text: &str| {
-        let mut session = crate::open(text).expect("a run");
+    let met = |spec: &str| {
+        let mut session = crate::open(spec).expect("the run spec should parse");
         session.play_ahead(8_000_000, 200_000);
-        let done = session.properties().iter().find(|property| property.id == "answered").expect("it");
-        matches!(done.verdict, Verdict::Met { .. })
+        let liveness = session.properties().iter().find(|property| property.id == "answered").expect("it");
+        matches!(liveness.status, MonitorStatus::Satisfied { .. })
     };
     assert!(met("paxos:multi;r1;s1"));
     assert!(!met("paxos:multi;r1;s1;@500000crash.n3;@500000crash.n4"));
@@ -252,16 +277,16 @@ fn commands_wait_for_a_majority() {
 }
 
 #[test]
-fn every_rule_of_the_machine_is_explained() {
+fn every_rule_is_explained() {
     let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
     let all = paxos::Rule::ALL.iter().chain(multi::Rule::ALL).copied();
     assert_eq!(explained, all.collect::<BTreeSet<_>>());
 }
 
 #[test]
-fn an_era_names_its_ballot() {
+fn epoch_label_matches_ballot() {
     for (round, proposer) in [(1, 1), (1, 5), (2, 1), (40, 3)] {
         let ballot = Ballot { round, proposer: NodeId::server(proposer) };
-        assert_eq!(era_words(era_of(ballot)), ballot.to_string());
+        assert_eq!(epoch_label(ballot_epoch(ballot)), ballot.to_string());
     }
 }

@@ -1,131 +1,145 @@
-//! The variants of Paxos: one machine, with a rule left out in the naive ones; and the load that keeps a run lively.
+//! The Paxos variants and their client workload. Each naive variant disables one rule.
 
 use std::sync::Arc;
 
-use faultscope_protocol::paxos::{ACCEPTOR, Backoff, Command, LEARNER, PROPOSER, Paxos, Rule, Setup};
-use faultscope_protocol::{Door, NodeId};
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, Status, TypedFactory, World};
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings, preset,
+};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_protocol::paxos::{ACCEPTOR, Backoff, Command, LEARNER, PROPOSER, Params, Paxos, Rule};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, Status, TypedFactory, World};
 use serde_json::{Map, Value};
 
 use super::multi::MultiPaxos;
-use super::words::{self, argument, command, setting, variant};
-use super::{looks, properties, state};
-use crate::answered::Cause;
-use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
-use crate::look::Look;
-use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
-};
-use crate::words::Lang;
+use super::strings::{self, argument, command, setting, variant};
+use super::{appearance, properties, state};
 
-/// A variant of the Paxos machine.
+/// A variant of single-decree Paxos.
 struct PaxosVariant {
-    about: &'static About,
-    /// Its settings, where they differ from the others'.
+    info: &'static VariantInfo,
+    /// Overrides of the default settings, in run spec syntax.
     preset: &'static str,
 }
 
-/// Paxos is made for every fault there is: its safety depends on none of them.
-pub(super) const ASSUMES: Assumptions = Assumptions {
+/// Paxos is safe under every fault of the crash-recovery model.
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
-    most_down_percent: 100,
-    words: &[words::DISKS_KEEP, words::NO_FALSE_MESSAGES],
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::NO_FALSE_MESSAGES],
 };
 
-/// Why nobody is answered: no majority of the acceptors runs.
-pub(super) fn unanswered(world: &World) -> Option<Cause> {
+/// Returns a stall reason if no majority of acceptors is running.
+pub(super) fn stall_reason(world: &World) -> Option<StallReason> {
     let acceptors = || world.servers().filter(|node| node.role() == ACCEPTOR);
     let up = acceptors().filter(|node| node.status == Status::Up).count();
-    let all = acceptors().count();
-    (up * 2 <= all).then(|| Cause::new(words::TOO_FEW, &[("up", &up), ("all", &all)]))
+    let total = acceptors().count();
+    (up * 2 <= total).then(|| StallReason::new(strings::TOO_FEW, &[("up", &up), ("all", &total)]))
 }
 
-/// Safety does not rest on it; that anything gets chosen does.
-pub(super) const ASSUMES_OF_SETTINGS: &[SettingRule] = &[SettingRule {
-    words: words::TIMING,
-    holds: |settings| settings.number("phase_timeout_us") > settings.round_us(),
+/// The timing requirement, needed for liveness but not for safety.
+pub(super) const SETTING_CONSTRAINTS: &[SettingConstraint] = &[SettingConstraint {
+    description: strings::TIMING,
+    holds: |settings| settings.number("phase_timeout_us") > settings.round_trip_us(),
 }];
 
-/// 7 is chosen by n3 and n4; n4 forgets it in a crash, and 8 is chosen by n4 and n5.
-pub(super) const FORGOTTEN: &str = "paxos:forgetful-acceptor;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;\
+/// A run in which n3 and n4 choose 7, n4 forgets it in a crash, and n4 and n5 then choose 8.
+pub(super) const FORGETFUL_ACCEPTOR_RUN: &str = "paxos:forgetful-acceptor;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;\
     @1000do.n1.propose.1.7;@1500cut.n5;@60000crash.n4;@70000restart.n4;@80000heal;@81000cut.n3;\
     @90000do.n2.propose.1.8;@200000heal";
 
-/// n3 accepts 7 in ballot 1.n1, n5 accepts 8 in 1.n2, and n4 accepts 7 in 2.n1: n1 takes 7 for chosen. Then 8 is chosen.
-pub(super) const MISCOUNTED: &str = "paxos:counts-across-ballots;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;\
+/// A run in which n3 accepts 7 in ballot 1.n1, n5 accepts 8 in 1.n2, and n4 accepts 7 in 2.n1. n1 wrongly
+/// learns 7, and 8 is then chosen.
+pub(super) const CROSS_BALLOT_COUNT_RUN: &str = "paxos:counts-across-ballots;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;\
     phase_timeout_us=100000;backoff_us=10000-10000;@1000do.n1.propose.1.7;@25000cut.n4;@25001cut.n5;@35000heal;\
     @41000do.n2.propose.1.8;@41001cut.n3;@65000cut.n4;@75000heal;@135000cut.n5;@153000cut.n3;@172000heal;\
     @172001cut.n4";
 
-/// The variants; the first is opened first.
+/// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &PaxosVariant {
-        about: &variant::SINGLE
-            .right(ASSUMES, &["agreement", "validity", "learned-is-chosen", "promise-kept", "value-learned"]),
+        info: &variant::SINGLE.correct(
+            ASSUMPTIONS,
+            &["agreement", "validity", "learned-is-chosen", "promise-kept", "value-learned"],
+        ),
         preset: "",
     },
     &MultiPaxos,
     &PaxosVariant {
-        about: &variant::FORGETFUL_ACCEPTOR.naive(FORGOTTEN, ASSUMES, &["agreement", "promise-kept"]),
+        info: &variant::FORGETFUL_ACCEPTOR.naive(
+            FORGETFUL_ACCEPTOR_RUN,
+            ASSUMPTIONS,
+            &["agreement", "promise-kept"],
+        ),
         preset: "without=stable-storage",
     },
     &PaxosVariant {
-        about: &variant::IGNORES_ACCEPTED.naive("paxos:ignores-accepted;r1;s0", ASSUMES, &["agreement"]),
+        info: &variant::IGNORES_ACCEPTED.naive("paxos:ignores-accepted;r1;s0", ASSUMPTIONS, &["agreement"]),
         preset: "without=phase-2a-bound",
     },
     &PaxosVariant {
-        about: &variant::COUNTS_ACROSS_BALLOTS.naive(MISCOUNTED, ASSUMES, &["learned-is-chosen"]),
+        info: &variant::COUNTS_ACROSS_BALLOTS.naive(
+            CROSS_BALLOT_COUNT_RUN,
+            ASSUMPTIONS,
+            &["learned-is-chosen"],
+        ),
         preset: "without=chosen",
     },
 ];
 
-/// Instances that may be named.
-const INSTANCE_MAX: u64 = 1_000_000;
-/// Values that may be named.
-const VALUE_MAX: u64 = 9_999_999;
+/// The highest instance that a command accepts.
+const MAX_INSTANCE: u64 = 1_000_000;
+/// The highest value that a command accepts.
+const MAX_VALUE: u64 = 9_999_999;
 
 const ARGUMENTS: &[Argument] = &[
-    argument::INSTANCE.of(ArgumentKind::Number { min: 1, max: INSTANCE_MAX, default: 1 }),
-    argument::VALUE.of(ArgumentKind::Number { min: 0, max: VALUE_MAX, default: 7 }),
+    argument::INSTANCE.argument(ArgumentKind::Number { min: 1, max: MAX_INSTANCE, default: 1 }),
+    argument::VALUE.argument(ArgumentKind::Number { min: 0, max: MAX_VALUE, default: 7 }),
 ];
 
-const PROPOSE: CommandSchema = command::PROPOSE.taken_by(Taker::Role(PROPOSER), ARGUMENTS);
+const PROPOSE: CommandSchema = command::PROPOSE.targeting(CommandTarget::Role(PROPOSER), ARGUMENTS);
 
-/// One command with two takers, and a title for each.
-static COMMANDS: &[CommandSchema] =
-    &[CommandSchema { title: words::PROPOSE_THROUGH_CLIENT, taker: Taker::Client, ..PROPOSE }, PROPOSE];
+/// The propose command, listed once for clients and once for proposers with different titles.
+static COMMANDS: &[CommandSchema] = &[
+    CommandSchema { title: strings::PROPOSE_THROUGH_CLIENT, target: CommandTarget::Client, ..PROPOSE },
+    PROPOSE,
+];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let given = Given::read(COMMANDS, words)?;
-    Ok(Command::Propose { instance: given.number(0), value: given.number(1) as u32 })
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
+    Ok(Command::Propose { instance: parsed.number(0), value: parsed.number(1) as u32 })
 }
 
-/// The clients go through the instances one after the other, each with values of its own.
-fn next_command(_: &Setup, client: NodeId, number: u64, _: &mut dyn Door) -> Command {
-    let value = number % (VALUE_MAX / 10) * 10 + u64::from(client.number());
+/// Generates the workload: each client proposes its own distinct values for successive instances.
+fn next_command(_: &Params, client: NodeId, number: u64, _: &mut dyn Environment) -> Command {
+    let value = number % (MAX_VALUE / 10) * 10 + u64::from(client.number());
     Command::Propose { instance: number + 1, value: value as u32 }
 }
 
 impl Variant for PaxosVariant {
-    fn about(&self) -> &'static About {
-        self.about
+    fn info(&self) -> &'static VariantInfo {
+        self.info
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let mut settings = vec![
-            setting::PROPOSERS.number(1..=state::PROPOSERS_MAX, 2),
+            setting::PROPOSERS.number(1..=state::MAX_PROPOSERS, 2),
             setting::ACCEPTORS.number(1..=7, 3),
             setting::LEARNERS.number(0..=3, 1),
             setting::CLIENTS.number(0..=3, 2),
-            setting::PROPOSALS.number(0..=INSTANCE_MAX, INSTANCE_MAX),
+            setting::PROPOSALS.number(0..=MAX_INSTANCE, MAX_INSTANCE),
             setting::PHASE_TIMEOUT_US.micros(defaults.phase_timeout_us),
             setting::BACKOFF.choice(),
             setting::BACKOFF_US.range(defaults.backoff_us),
             setting::QUERY_US.micros(defaults.query_us),
             setting::CLIENT_RETRY_US.micros(defaults.client_retry_us),
             setting::THINK_US.range((5_000, 25_000)),
-            without(Rule::DEMANDS),
+            disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((5_000, 10_000), (1_000, 2_000)));
         preset(settings, self.preset)
@@ -135,29 +149,33 @@ impl Variant for PaxosVariant {
         COMMANDS
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let setup = setup(settings);
-        let roles = [(setup.proposers, PROPOSER), (setup.acceptors, ACCEPTOR), (setup.learners, LEARNER)];
-        let machine = TypedFactory::<Paxos> {
-            setup: Arc::new(setup),
-            load: Some(settings.load(5_000..15_000, settings.number("proposals"), next_command)),
-            command: read_command,
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let params = build_params(settings);
+        let roles = [(params.proposers, PROPOSER), (params.acceptors, ACCEPTOR), (params.learners, LEARNER)];
+        let factory = TypedFactory::<Paxos> {
+            params: Arc::new(params),
+            workload: Some(settings.workload(5_000..15_000, settings.number("proposals"), next_command)),
+            parse_command: parse_command,
         };
-        Blueprint::of(&roles, settings.number("clients") as u16, machine)
+        ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
     }
 
-    /// What was begun before the world was healed may be overdue, and needs as long again.
-    fn settles_us(&self, settings: &Settings) -> u64 {
+    /// Allows twice the progress timeout, because an attempt started before the faults healed may already be
+    /// overdue.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
         let waits_us = settings.number("client_retry_us").max(settings.number("query_us")).saturating_mul(4);
-        properties::patience_us(settings).saturating_mul(2).max(waits_us).max(crate::lab::QUIET_US)
+        properties::progress_timeout_us(settings)
+            .saturating_mul(2)
+            .max(waits_us)
+            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn assumes_of_settings(&self) -> &'static [SettingRule] {
-        ASSUMES_OF_SETTINGS
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+        SETTING_CONSTRAINTS
     }
 
-    fn unanswered(&self, world: &World, _: &Settings) -> Option<Cause> {
-        unanswered(world)
+    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+        stall_reason(world)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -168,52 +186,51 @@ impl Variant for PaxosVariant {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn look(&self, world: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(world, node, lang)
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(world, node, lang)
     }
 
-    /// Proposers and learners talk to acceptors, and not to each other.
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
         links(world)
     }
 
-    fn era(&self, world: &World) -> u64 {
-        looks::era(world)
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        appearance::timeline_epoch(world)
     }
 
-    fn era_words(&self, era: u64) -> String {
-        state::era_words(era)
+    fn epoch_label(&self, epoch: u64) -> String {
+        state::epoch_label(epoch)
     }
 }
 
-/// Each proposer and learner with each acceptor.
+/// Links each proposer and learner to each acceptor. They do not communicate with each other.
 pub(super) fn links(world: &World) -> Vec<(NodeId, NodeId)> {
-    let of = |is_acceptor: bool| -> Vec<NodeId> {
-        let fits = world.servers().filter(|node| (node.role() == ACCEPTOR) == is_acceptor);
-        fits.map(|node| node.id).collect()
+    let select = |is_acceptor: bool| -> Vec<NodeId> {
+        let matching = world.servers().filter(|node| (node.role() == ACCEPTOR) == is_acceptor);
+        matching.map(|node| node.id).collect()
     };
-    let (others, acceptors) = (of(false), of(true));
+    let (others, acceptors) = (select(false), select(true));
     others.iter().flat_map(|&other| acceptors.iter().map(move |&acceptor| (other, acceptor))).collect()
 }
 
-fn setup(settings: &Settings) -> Setup {
-    Setup {
-        without: settings.without(),
+fn build_params(settings: &Settings) -> Params {
+    Params {
+        without: settings.disabled_rule_mask(),
         proposers: settings.number("proposers") as u16,
         acceptors: settings.number("acceptors") as u16,
         learners: settings.number("learners") as u16,
         phase_timeout_us: settings.number("phase_timeout_us"),
-        backoff: backoff_of(settings),
+        backoff: backoff_strategy(settings),
         backoff_us: settings.range("backoff_us"),
         query_us: settings.number("query_us"),
         client_retry_us: settings.number("client_retry_us"),
     }
 }
 
-/// What the setting says.
-pub(super) fn backoff_of(settings: &Settings) -> Backoff {
+/// Returns the backoff strategy selected in `settings`.
+pub(super) fn backoff_strategy(settings: &Settings) -> Backoff {
     match settings.choice("backoff") {
         "none" => Backoff::None,
         "symmetric" => Backoff::Symmetric,

@@ -1,69 +1,69 @@
-//! Who has accepted what, and so what is chosen: the register of both machines of Paxos.
+//! Vote counting shared by the single-decree and Multi-Paxos ledgers.
 
 use std::hash::Hash;
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::ordered::SharedMap;
+use faultscope_core::NodeId;
+use faultscope_core::collections::PersistentMap;
 
-/// Votes and choices of a run, by place: an instance, or a slot of the log. Shared between copies: monitors are cloned
-/// into every snapshot.
+/// The votes and chosen values of a run, by instance or log slot. Clones share structure, because monitors
+/// are cloned into every snapshot.
 #[derive(Clone, Hash)]
 pub(super) struct Votes<V: Ord, C> {
-    /// Who has accepted what: a bit for each acceptor, by its number.
-    votes: SharedMap<(u64, V), u64>,
-    /// What is chosen.
-    chosen: SharedMap<u64, C>,
+    /// The acceptors of each vote, as a bit set indexed by node number.
+    votes: PersistentMap<(u64, V), u64>,
+    /// The first value chosen in each instance.
+    chosen: PersistentMap<u64, C>,
 }
 
 impl<V: Ord, C> Default for Votes<V, C> {
     fn default() -> Self {
-        Self { votes: SharedMap::new(), chosen: SharedMap::new() }
+        Self { votes: PersistentMap::new(), chosen: PersistentMap::new() }
     }
 }
 
-/// Something was chosen in this step.
+/// A vote that has a majority as of the current step.
 pub(super) struct Choice<V, C> {
-    /// The instance or the slot.
-    pub(super) place: u64,
-    /// What is chosen now.
+    /// The instance or log slot.
+    pub(super) instance: u64,
+    /// The vote that has the majority.
     pub(super) vote: V,
-    /// What was chosen before, if anything.
-    pub(super) before: Option<C>,
+    /// The value chosen earlier in this instance, if any.
+    pub(super) previous: Option<C>,
 }
 
 impl<V: Ord + Copy, C: Copy + PartialEq> Votes<V, C> {
-    /// What is chosen at a place: what was chosen first.
-    pub(super) fn chosen(&self, place: u64) -> Option<C> {
-        self.chosen.get(&place).copied()
+    /// Returns the first value chosen in an instance.
+    pub(super) fn chosen(&self, instance: u64) -> Option<C> {
+        self.chosen.get(&instance).copied()
     }
 
-    /// An acceptor has accepted these votes, each at its place and for its value. Returns a choice that a majority has
-    /// made with them; one that contradicts what was chosen before goes first.
-    pub(super) fn accept(
+    /// Records an acceptor's `(instance, vote, value)` acceptances. Returns one that has a majority,
+    /// preferring one that conflicts with an earlier choice.
+    pub(super) fn record(
         &mut self,
         votes: impl Iterator<Item = (u64, V, C)>,
         acceptor: NodeId,
         is_majority: impl Fn(usize) -> bool,
     ) -> Option<Choice<V, C>> {
-        let mut first = None;
-        for (place, vote, value) in votes {
-            let before = self.votes.get(&(place, vote)).copied().unwrap_or(0);
-            let now = before | 1 << (acceptor.number() % 64);
-            if now == before {
+        let mut choice = None;
+        for (instance, vote, value) in votes {
+            let previous = self.votes.get(&(instance, vote)).copied().unwrap_or(0);
+            let voters = previous | 1 << (acceptor.number() % 64);
+            if voters == previous {
                 continue;
             }
-            self.votes.insert((place, vote), now);
-            if !is_majority(now.count_ones() as usize) {
+            self.votes.insert((instance, vote), voters);
+            if !is_majority(voters.count_ones() as usize) {
                 continue;
             }
-            let before = self.chosen(place);
-            if before.is_none() {
-                self.chosen.insert(place, value);
+            let previous = self.chosen(instance);
+            if previous.is_none() {
+                self.chosen.insert(instance, value);
             }
-            if first.is_none() || before.is_some_and(|before| before != value) {
-                first = Some(Choice { place, vote, before });
+            if choice.is_none() || previous.is_some_and(|previous| previous != value) {
+                choice = Some(Choice { instance, vote, previous });
             }
         }
-        first
+        choice
     }
 }

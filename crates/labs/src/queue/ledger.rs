@@ -1,32 +1,36 @@
-//! What the run has acknowledged and committed, from outside: by the answers that leave the leaders, and by how far
-//! their high watermarks are.
+//! Tracks acknowledged and committed records by observing leaders' responses and high watermarks.
 
 use std::ops::Range;
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::ordered::{Map, SharedMap};
-use faultscope_protocol::queue::{Log, Message, Note, Produced, Record, Stamp, TopicPartition};
+use faultscope_core::NodeId;
+use faultscope_core::collections::{PersistentMap, VecMap};
+use faultscope_protocol::queue::{Log, Message, Note, ProduceResult, Record, RecordId, TopicPartition};
 use faultscope_sim::{Step, World};
 
 use super::state;
 
-/// The records before which nothing is undecided any more, as they come.
+/// A cursor that yields each record once, as the last stable offset passes it.
 #[derive(Clone, Default, Hash)]
-pub(super) struct Stable {
-    next: Map<TopicPartition, u64>,
+pub(super) struct StableCursor {
+    next: VecMap<TopicPartition, u64>,
 }
 
-impl Stable {
-    /// What has become stable in this step: partition, offset and record; no markers, and nothing that was aborted.
+impl StableCursor {
+    /// Returns the records that became stable in this step as `(partition, offset, record)`, excluding
+    /// markers and aborted records.
     pub(super) fn observe(&mut self, world: &World, step: &Step) -> Vec<(TopicPartition, u64, Record)> {
-        let decided = self.decided(world, step).into_iter();
+        let decided = self.observe_with_aborted(world, step).into_iter();
         decided.filter(|it| it.3).map(|(partition, offset, record, _)| (partition, offset, record)).collect()
     }
 
-    /// The same with what was aborted, and whether each record counts.
-    pub(super) fn decided(&mut self, world: &World, step: &Step) -> Vec<(TopicPartition, u64, Record, bool)> {
+    /// Like `observe`, but includes aborted records, for which the final flag is `false`.
+    pub(super) fn observe_with_aborted(
+        &mut self,
+        world: &World,
+        step: &Step,
+    ) -> Vec<(TopicPartition, u64, Record, bool)> {
         let mut new = Vec::new();
-        for partition in committed(step) {
+        for partition in advanced_partitions(step) {
             let Some(replica) = step
                 .node
                 .and_then(|id| state::broker(world, id))
@@ -35,8 +39,8 @@ impl Stable {
                 continue;
             };
             let next = self.next.get(&partition).copied().unwrap_or(0);
-            let end = replica.last_stable();
-            let records = replica.log.from(next).take_while(|(offset, _)| *offset < end);
+            let end = replica.last_stable_offset();
+            let records = replica.log.iter_from(next).take_while(|(offset, _)| *offset < end);
             let data = records.filter(|(_, record)| record.is_data());
             new.extend(data.map(|(at, record)| (partition, at, *record, !replica.is_aborted(at, record))));
             self.next.insert(partition, next.max(end));
@@ -45,65 +49,66 @@ impl Stable {
     }
 }
 
-/// The partitions in which this step's node has seen records committed.
-fn committed(step: &Step) -> impl Iterator<Item = TopicPartition> {
+/// Returns the partitions whose high watermark advanced in this step.
+fn advanced_partitions(step: &Step) -> impl Iterator<Item = TopicPartition> {
     step.notes.iter().filter_map(|note| match note.get::<Note>() {
         Some(&Note::Committed { partition, .. }) => Some(partition),
         _ => None,
     })
 }
 
-/// The records whose acknowledgement leaves in this step: partition, offset, client and name.
-pub(super) fn acknowledged(step: &Step) -> impl Iterator<Item = (TopicPartition, u64, NodeId, Stamp)> {
+/// Returns the records acknowledged in this step as `(partition, offset, client, ID)`.
+pub(super) fn acknowledged(step: &Step) -> impl Iterator<Item = (TopicPartition, u64, NodeId, RecordId)> {
     step.sent.iter().filter_map(|sent| match *sent.body.get::<Message>()? {
-        Message::ProduceResponse { partition, stamp, result: Produced::Stored(offset), .. } => {
+        Message::ProduceResponse { partition, stamp, result: ProduceResult::Stored(offset), .. } => {
             Some((partition, offset, sent.to, stamp))
         }
         _ => None,
     })
 }
 
-/// What must stand in the log of every later leader.
+/// The acknowledged or committed records, which every later leader must have.
 #[derive(Clone, Default, Hash)]
-pub(super) struct Kept {
-    records: SharedMap<(TopicPartition, u64), (NodeId, Stamp)>,
-    committed: Map<TopicPartition, u64>,
-    leaders: Map<TopicPartition, (u32, NodeId)>,
+pub(super) struct RequiredRecords {
+    records: PersistentMap<(TopicPartition, u64), (NodeId, RecordId)>,
+    committed: VecMap<TopicPartition, u64>,
+    leaders: VecMap<TopicPartition, (u32, NodeId)>,
 }
 
-/// A record that is gone: partition, offset, and the leader that lacks it.
-pub(super) type Loss = (TopicPartition, u64, NodeId);
+/// A lost record's partition and offset, and the leader that lacks it.
+pub(super) type LostRecord = (TopicPartition, u64, NodeId);
 
-impl Kept {
-    /// Whether anything was put to the test in this step, and what is lost.
-    pub(super) fn observe(&mut self, world: &World, step: &Step) -> (bool, Option<Loss>) {
-        let (mut is_tested, mut loss) = (false, None);
+impl RequiredRecords {
+    /// Returns whether this step exercised the property, and any lost record.
+    pub(super) fn observe(&mut self, world: &World, step: &Step) -> (bool, Option<LostRecord>) {
+        let (mut is_exercised, mut loss) = (false, None);
         for (partition, offset, client, stamp) in acknowledged(step) {
             self.records.insert((partition, offset), (client, stamp));
-            // An old leader may speak after a new one was elected.
+            // A deposed leader may still acknowledge after its successor is elected.
             let newer = self.leaders.get(&partition).filter(|(_, leader)| Some(*leader) != step.node);
-            loss = loss.or(newer.and_then(|(_, leader)| self.lacks(world, partition, offset, *leader)));
+            loss = loss.or(newer.and_then(|(_, leader)| self.missing_at(world, partition, offset, *leader)));
         }
-        let Some(id) = step.node else { return (is_tested, loss) };
+        let Some(id) = step.node else { return (is_exercised, loss) };
         let log = |partition: TopicPartition| {
             state::broker(world, id)?.replicas.get(usize::from(partition)).map(|replica| &replica.log)
         };
         for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
             match *note {
-                // Whoever wakes late may take itself for the leader of an epoch that is over.
+                // A paused broker may resume and assume leadership of a past epoch.
                 Note::BecameLeader { partition, epoch }
                     if self.leaders.get(&partition).is_none_or(|(known, _)| epoch > *known) =>
                 {
                     self.leaders.insert(partition, (epoch, id));
-                    loss = loss.or_else(|| self.lost_in(log(partition)?, partition, 0..u64::MAX, id));
+                    loss = loss.or_else(|| self.first_missing(log(partition)?, partition, 0..u64::MAX, id));
                 }
                 Note::Committed { partition, high_watermark } => {
-                    is_tested = true;
+                    is_exercised = true;
                     let from = self.committed.get(&partition).copied().unwrap_or(0);
                     let Some(log) = log(partition) else { continue };
                     let last = high_watermark.saturating_sub(1)..high_watermark;
-                    loss = loss.or_else(|| self.lost_in(log, partition, last, id));
-                    for (offset, record) in log.from(from).take_while(|(offset, _)| *offset < high_watermark)
+                    loss = loss.or_else(|| self.first_missing(log, partition, last, id));
+                    for (offset, record) in
+                        log.iter_from(from).take_while(|(offset, _)| *offset < high_watermark)
                     {
                         self.records.insert((partition, offset), (record.client, record.stamp));
                     }
@@ -112,27 +117,33 @@ impl Kept {
                 _ => {}
             }
         }
-        (is_tested, loss)
+        (is_exercised, loss)
     }
 
-    fn lacks(&self, world: &World, partition: TopicPartition, offset: u64, leader: NodeId) -> Option<Loss> {
+    fn missing_at(
+        &self,
+        world: &World,
+        partition: TopicPartition,
+        offset: u64,
+        leader: NodeId,
+    ) -> Option<LostRecord> {
         let log = &state::broker(world, leader)?.replicas.get(usize::from(partition))?.log;
-        self.lost_in(log, partition, offset..offset + 1, leader)
+        self.first_missing(log, partition, offset..offset + 1, leader)
     }
 
-    /// The first record between these offsets that a leader's log lacks.
-    fn lost_in(
+    /// Returns the first required record in the offset range that `log` lacks.
+    fn first_missing(
         &self,
         log: &Log,
         partition: TopicPartition,
-        between: Range<u64>,
+        offsets: Range<u64>,
         leader: NodeId,
-    ) -> Option<Loss> {
-        let known = self.records.range((partition, between.start)..(partition, between.end));
-        let is_there = |offset: u64, it: &(NodeId, Stamp)| {
+    ) -> Option<LostRecord> {
+        let known = self.records.range((partition, offsets.start)..(partition, offsets.end));
+        let is_present = |offset: u64, it: &(NodeId, RecordId)| {
             log.get(offset).is_some_and(|record| (record.client, record.stamp) == *it)
         };
-        let mut lost = known.filter(|((_, offset), it)| !is_there(*offset, it));
+        let mut lost = known.filter(|((_, offset), it)| !is_present(*offset, it));
         lost.next().map(|((_, offset), _)| (partition, *offset, leader))
     }
 }

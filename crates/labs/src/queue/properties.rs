@@ -1,47 +1,75 @@
-//! What the queue promises, checked from outside the nodes after every step.
+//! Properties of the replicated log, checked against global state after every step.
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::ordered::{Map, SharedMap, SharedSet};
-use faultscope_protocol::queue::{Message, Note, Queue, Setup, Stamp, State, TopicPartition};
-use faultscope_sim::{Mode, Property, Signal, Step, Watch, World};
+use faultscope_core::NodeId;
+use faultscope_core::collections::{PersistentMap, PersistentSet, VecMap};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_protocol::queue::{Message, Note, Params, Queue, RecordId, TopicPartition, TransactionState};
+use faultscope_sim::{FnMonitor, Observation, Property, PropertyKind, Step, World};
 
-use super::ledger::{Kept, Stable, acknowledged};
-use super::{state, words};
-use crate::schema::Settings;
+use super::ledger::{RequiredRecords, StableCursor, acknowledged};
+use super::{state, strings};
 
-/// Every property that a run with these settings can be checked for.
+/// Returns the properties that apply under these settings.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let has_transactions = settings.choice("transactions") == "on";
     let mut all = vec![
-        Property::new("committed-kept", Mode::Always, Watch::boxed(Kept::default(), committed_kept)),
-        Property::new("in-order", Mode::Always, Watch::boxed(Ordered::default(), in_order)),
-        Property::new("no-duplicate", Mode::Always, Watch::boxed(Ordered::default(), no_duplicate)),
+        Property::new(
+            "committed-kept",
+            PropertyKind::Always,
+            FnMonitor::boxed(RequiredRecords::default(), committed_kept),
+        ),
+        Property::new("in-order", PropertyKind::Always, FnMonitor::boxed(OrderMonitor::default(), in_order)),
+        Property::new(
+            "no-duplicate",
+            PropertyKind::Always,
+            FnMonitor::boxed(OrderMonitor::default(), no_duplicate),
+        ),
     ];
     if !has_transactions {
         // Within a transaction an acknowledged record may still be aborted.
-        all.push(Property::new("no-gap", Mode::Always, Watch::boxed(Sent::default(), no_gap)));
+        all.push(Property::new(
+            "no-gap",
+            PropertyKind::Always,
+            FnMonitor::boxed(GapMonitor::default(), no_gap),
+        ));
     }
     if settings.number("consumers") > 0 {
         all.extend([
-            Property::new("one-owner", Mode::Always, Watch::boxed((), one_owner)),
-            Property::new("none-skipped", Mode::Always, Watch::boxed(Done::default(), none_skipped)),
+            Property::new("one-owner", PropertyKind::Always, FnMonitor::boxed((), one_owner)),
+            Property::new(
+                "none-skipped",
+                PropertyKind::Always,
+                FnMonitor::boxed(SkipMonitor::default(), none_skipped),
+            ),
             Property::new(
                 "processed-twice",
-                Mode::Sometimes,
-                Watch::boxed(SharedSet::default(), processed_twice),
+                PropertyKind::Sometimes,
+                FnMonitor::boxed(PersistentSet::default(), processed_twice),
             ),
         ]);
     }
     if has_transactions {
         all.extend([
-            Property::new("atomic", Mode::Always, Watch::boxed(Outcomes::default(), atomic)),
-            Property::new("no-hanging-transaction", Mode::Always, Watch::boxed((), no_hanging_transaction)),
+            Property::new(
+                "atomic",
+                PropertyKind::Always,
+                FnMonitor::boxed(AtomicityMonitor::default(), atomic),
+            ),
+            Property::new(
+                "no-hanging-transaction",
+                PropertyKind::Always,
+                FnMonitor::boxed((), no_hanging_transaction),
+            ),
         ]);
         if settings.number("consumers") > 0 {
-            all.push(Property::new("aborted-unread", Mode::Always, Watch::boxed(Vec::new(), aborted_unread)));
+            all.push(Property::new(
+                "aborted-unread",
+                PropertyKind::Always,
+                FnMonitor::boxed(Vec::new(), aborted_unread),
+            ));
         }
     }
-    all.push(Property::new("one-in-sync", Mode::Sometimes, Watch::boxed((), one_in_sync)));
+    all.push(Property::new("one-in-sync", PropertyKind::Sometimes, FnMonitor::boxed((), one_in_sync)));
     all
 }
 
@@ -49,115 +77,118 @@ fn notes(step: &Step) -> impl Iterator<Item = &Note> {
     step.notes.iter().filter_map(|note| note.get::<Note>())
 }
 
-/// The worst of some signals.
-fn worst(signals: impl Iterator<Item = Signal>) -> Signal {
-    signals.fold(Signal::Silent, |worst, signal| match (&worst, &signal) {
-        (Signal::Struck(_), _) | (_, Signal::Silent) => worst,
-        _ => signal,
+/// Combines observations, preferring triggered over held over not applicable.
+fn most_severe(observations: impl Iterator<Item = Observation>) -> Observation {
+    observations.fold(Observation::NotApplicable, |worst, observation| match (&worst, &observation) {
+        (Observation::Triggered(_), _) | (_, Observation::NotApplicable) => worst,
+        _ => observation,
     })
 }
 
-fn committed_kept(kept: &mut Kept, world: &World, step: &Step) -> Signal {
-    match kept.observe(world, step) {
-        (_, Some((partition, offset, leader))) => Signal::Struck(vec![
+fn committed_kept(required: &mut RequiredRecords, world: &World, step: &Step) -> Observation {
+    match required.observe(world, step) {
+        (_, Some((partition, offset, leader))) => Observation::Triggered(vec![
             ("partition", partition.to_string()),
             ("offset", offset.to_string()),
             ("leader", leader.to_string()),
         ]),
-        (true, None) => Signal::Held,
-        (false, None) => Signal::Silent,
+        (true, None) => Observation::Held,
+        (false, None) => Observation::NotApplicable,
     }
 }
 
-/// The last record of each producer in each partition, and all of them. Whoever starts anew is another producer, with an id of
-/// its own, unless it has transactions: what it sent before may still be on its way, and arrive behind what it sends now.
+/// The records seen so far, and the last one per producer and partition.
+///
+/// A restarted non-transactional producer gets a new ID and counts as a different producer, since its old
+/// records may still be in flight and arrive after its new ones.
 #[derive(Clone, Default, Hash)]
-struct Ordered {
-    stable: Stable,
-    last: Map<(TopicPartition, NodeId, u32), (Stamp, u32)>,
-    seen: SharedSet<(TopicPartition, NodeId, Stamp)>,
+struct OrderMonitor {
+    stable: StableCursor,
+    last: VecMap<(TopicPartition, NodeId, u32), (RecordId, u32)>,
+    seen: PersistentSet<(TopicPartition, NodeId, RecordId)>,
 }
 
-fn in_order(memory: &mut Ordered, world: &World, step: &Step) -> Signal {
-    let new = memory.stable.observe(world, step);
-    worst(new.into_iter().map(|(partition, _, record)| {
-        let (key, now) = ((partition, record.client, record.producer), (record.stamp, record.value));
-        let is_new = memory.seen.insert((partition, record.client, record.stamp));
-        match memory.last.get(&key).copied().filter(|last| is_new && last.0 > record.stamp) {
-            Some((_, value)) => Signal::Struck(vec![
-                ("first", words::name(record.client, record.value)),
-                ("second", words::name(record.client, value)),
+fn in_order(monitor: &mut OrderMonitor, world: &World, step: &Step) -> Observation {
+    let new = monitor.stable.observe(world, step);
+    most_severe(new.into_iter().map(|(partition, _, record)| {
+        let (key, current) = ((partition, record.client, record.producer), (record.stamp, record.value));
+        let is_new = monitor.seen.insert((partition, record.client, record.stamp));
+        match monitor.last.get(&key).copied().filter(|last| is_new && last.0 > record.stamp) {
+            Some((_, value)) => Observation::Triggered(vec![
+                ("first", strings::value_label(record.client, record.value)),
+                ("second", strings::value_label(record.client, value)),
                 ("partition", partition.to_string()),
             ]),
             None => {
-                memory.last.insert(key, now);
-                Signal::Held
+                monitor.last.insert(key, current);
+                Observation::Held
             }
         }
     }))
 }
 
-fn no_duplicate(memory: &mut Ordered, world: &World, step: &Step) -> Signal {
-    let new = memory.stable.observe(world, step);
-    worst(new.into_iter().map(|(partition, offset, record)| {
-        if memory.seen.insert((partition, record.client, record.stamp)) {
-            return Signal::Held;
+fn no_duplicate(monitor: &mut OrderMonitor, world: &World, step: &Step) -> Observation {
+    let new = monitor.stable.observe(world, step);
+    most_severe(new.into_iter().map(|(partition, offset, record)| {
+        if monitor.seen.insert((partition, record.client, record.stamp)) {
+            return Observation::Held;
         }
-        Signal::Struck(vec![
-            ("record", words::name(record.client, record.value)),
+        Observation::Triggered(vec![
+            ("record", strings::value_label(record.client, record.value)),
             ("partition", partition.to_string()),
             ("offset", offset.to_string()),
         ])
     }))
 }
 
-/// What producers take for stored, with its value, and is not in the log yet; and what is.
+/// The records that producers consider stored but that are not yet stable in the log, and those that are.
 #[derive(Clone, Default, Hash)]
-struct Sent {
-    stable: Stable,
-    owed: Map<(TopicPartition, NodeId, Stamp), u32>,
-    seen: SharedSet<(TopicPartition, NodeId, Stamp)>,
+struct GapMonitor {
+    stable: StableCursor,
+    expected: VecMap<(TopicPartition, NodeId, RecordId), u32>,
+    seen: PersistentSet<(TopicPartition, NodeId, RecordId)>,
 }
 
-fn no_gap(memory: &mut Sent, world: &World, step: &Step) -> Signal {
-    let new = memory.stable.observe(world, step);
-    let signal = worst(new.into_iter().map(|(partition, _, record)| {
-        let it = (partition, record.client, record.stamp);
-        memory.owed.remove(&it);
-        memory.seen.insert(it);
-        match memory.owed.range((partition, record.client, Stamp::default())..it).next() {
-            Some((_, missing)) => Signal::Struck(vec![
-                ("record", words::name(record.client, record.value)),
-                ("missing", words::name(record.client, *missing)),
+fn no_gap(monitor: &mut GapMonitor, world: &World, step: &Step) -> Observation {
+    let new = monitor.stable.observe(world, step);
+    let observation = most_severe(new.into_iter().map(|(partition, _, record)| {
+        let key = (partition, record.client, record.stamp);
+        monitor.expected.remove(&key);
+        monitor.seen.insert(key);
+        match monitor.expected.range((partition, record.client, RecordId::default())..key).next() {
+            Some((_, missing)) => Observation::Triggered(vec![
+                ("record", strings::value_label(record.client, record.value)),
+                ("missing", strings::value_label(record.client, *missing)),
                 ("partition", partition.to_string()),
             ]),
-            None => Signal::Held,
+            None => Observation::Held,
         }
     }));
-    for (it, value) in told(world, step).into_iter().chain(unasked(step)) {
-        if !memory.seen.contains(&it) {
-            memory.owed.insert(it, value);
+    for (key, value) in acked_records(world, step).into_iter().chain(fire_and_forget_records(step)) {
+        if !monitor.seen.contains(&key) {
+            monitor.expected.insert(key, value);
         }
     }
-    signal
+    observation
 }
 
-/// The records that are acknowledged in this step.
-fn told(world: &World, step: &Step) -> Vec<((TopicPartition, NodeId, Stamp), u32)> {
+/// Returns the records acknowledged in this step, with their values.
+fn acked_records(world: &World, step: &Step) -> Vec<((TopicPartition, NodeId, RecordId), u32)> {
     let value = |partition: TopicPartition, offset: u64| {
         let broker = step.node.and_then(|id| state::broker(world, id));
         let replica = broker.and_then(|broker| broker.replicas.get(usize::from(partition)));
         replica.and_then(|replica| replica.log.get(offset)).map_or(0, |record| record.value)
     };
-    let told = acknowledged(step);
-    told.map(|(partition, offset, client, stamp)| ((partition, client, stamp), value(partition, offset)))
+    let acked = acknowledged(step);
+    acked
+        .map(|(partition, offset, client, stamp)| ((partition, client, stamp), value(partition, offset)))
         .collect()
 }
 
-/// With `acks=0` a record counts as stored once it is sent.
-fn unasked(step: &Step) -> impl Iterator<Item = ((TopicPartition, NodeId, Stamp), u32)> {
-    let is_unasked = notes(step).any(|note| matches!(note, Note::SentOff { .. }));
-    step.sent.iter().filter(move |_| is_unasked).filter_map(|sent| match sent.body.get::<Message>()? {
+/// Returns the records sent with `acks=0`, which count as stored immediately.
+fn fire_and_forget_records(step: &Step) -> impl Iterator<Item = ((TopicPartition, NodeId, RecordId), u32)> {
+    let is_acks_zero = notes(step).any(|note| matches!(note, Note::SentOff { .. }));
+    step.sent.iter().filter(move |_| is_acks_zero).filter_map(|sent| match sent.body.get::<Message>()? {
         Message::Produce { partition, record, .. } => {
             Some(((*partition, record.client, record.stamp), record.value))
         }
@@ -165,94 +196,98 @@ fn unasked(step: &Step) -> impl Iterator<Item = ((TopicPartition, NodeId, Stamp)
     })
 }
 
-/// No partition has two owners by the coordinator's word, and only an owner's commit counts. Both are judged as the coordinator
-/// handles what a member says: its notes wait for its disk, and may leave when the partition has its next owner.
-fn one_owner((): &mut (), world: &World, step: &Step) -> Signal {
+/// Checks that the coordinator gives no partition two owners and accepts commits only from the owner.
+///
+/// The check runs when the coordinator handles a request. Its notes wait for the disk, so they may appear
+/// after the partition has been reassigned.
+fn one_owner((): &mut (), world: &World, step: &Step) -> Observation {
     let Some(Queue::Controller(controller)) =
         step.node.and_then(|id| world.node(id)).and_then(|node| node.machine::<Queue>())
     else {
-        return Signal::Silent;
+        return Observation::NotApplicable;
     };
     let message = step.body.as_ref().and_then(|body| body.get::<Message>());
-    let (Some(from), Some(message)) = (step.from, message) else { return Signal::Silent };
+    let (Some(from), Some(message)) = (step.from, message) else { return Observation::NotApplicable };
     let members = &controller.group.members;
-    // An assignment and a commit are written down; a commit that is refused is not.
-    let counts = step.writes > 0;
-    let acts_for = |partition: &TopicPartition| match message {
+    // Assignments and accepted commits are persisted; rejected commits are not.
+    let is_accepted = step.writes > 0;
+    let claims = |partition: &TopicPartition| match message {
         Message::ConsumerGroupHeartbeat { .. } => {
             members.get(&from).is_some_and(|member| member.held.contains(partition))
         }
-        Message::OffsetCommit { partition: committed, .. } => counts && committed == partition,
+        Message::OffsetCommit { partition: committed, .. } => is_accepted && committed == partition,
         _ => false,
     };
     let mut others = members.iter().filter(|(other, _)| **other != from);
-    match (others.find(|(_, other)| other.held.iter().any(acts_for)), message) {
+    match (others.find(|(_, other)| other.held.iter().any(claims)), message) {
         (Some((owner, _)), _) => {
-            Signal::Struck(vec![("first", owner.to_string()), ("second", from.to_string())])
+            Observation::Triggered(vec![("first", owner.to_string()), ("second", from.to_string())])
         }
-        (None, Message::ConsumerGroupHeartbeat { .. } | Message::OffsetCommit { .. }) if counts => {
-            Signal::Held
+        (None, Message::ConsumerGroupHeartbeat { .. } | Message::OffsetCommit { .. }) if is_accepted => {
+            Observation::Held
         }
-        _ => Signal::Silent,
+        _ => Observation::NotApplicable,
     }
 }
 
-/// What was processed, and up to where nothing is left out.
+/// The next offset that the group should process in each partition.
 #[derive(Clone, Default, Hash)]
-struct Done {
-    next: Map<TopicPartition, u64>,
+struct SkipMonitor {
+    next: VecMap<TopicPartition, u64>,
 }
 
-/// The group processes the records of a partition without leaving one out.
-fn none_skipped(memory: &mut Done, world: &World, step: &Step) -> Signal {
-    worst(notes(step).map(|note| {
-        let &Note::Processed { partition, offset, .. } = note else { return Signal::Silent };
-        let next = memory.next.get(&partition).copied().unwrap_or(0);
-        memory.next.insert(partition, next.max(offset + 1));
-        let Some(replica) = state::leading(world, partition) else { return Signal::Silent };
-        let between = replica.log.from(next).take_while(|(at, _)| *at < offset);
-        let mut left = between.filter(|(at, record)| record.is_data() && !replica.is_aborted(*at, record));
-        match left.next() {
-            Some((_, record)) => Signal::Struck(vec![
-                ("record", words::name(record.client, record.value)),
+/// Checks that the group skips no record of a partition.
+fn none_skipped(monitor: &mut SkipMonitor, world: &World, step: &Step) -> Observation {
+    most_severe(notes(step).map(|note| {
+        let &Note::Processed { partition, offset, .. } = note else { return Observation::NotApplicable };
+        let next = monitor.next.get(&partition).copied().unwrap_or(0);
+        monitor.next.insert(partition, next.max(offset + 1));
+        let Some(replica) = state::leader_replica(world, partition) else {
+            return Observation::NotApplicable;
+        };
+        let between = replica.log.iter_from(next).take_while(|(at, _)| *at < offset);
+        let mut skipped = between.filter(|(at, record)| record.is_data() && !replica.is_aborted(*at, record));
+        match skipped.next() {
+            Some((_, record)) => Observation::Triggered(vec![
+                ("record", strings::value_label(record.client, record.value)),
                 ("partition", partition.to_string()),
             ]),
-            None => Signal::Held,
+            None => Observation::Held,
         }
     }))
 }
 
-fn processed_twice(done: &mut SharedSet<(TopicPartition, u64)>, _: &World, step: &Step) -> Signal {
-    worst(notes(step).map(|note| match *note {
+fn processed_twice(done: &mut PersistentSet<(TopicPartition, u64)>, _: &World, step: &Step) -> Observation {
+    most_severe(notes(step).map(|note| match *note {
         Note::Processed { partition, offset, client, value } if !done.insert((partition, offset)) => {
-            Signal::Struck(vec![("record", words::name(client, value))])
+            Observation::Triggered(vec![("record", strings::value_label(client, value))])
         }
-        _ => Signal::Silent,
+        _ => Observation::NotApplicable,
     }))
 }
 
-/// The transactions that are decided in some partition, by producer, epoch and command: where first, and whether they
-/// count there.
+/// The partition in which each transaction was first decided and whether it committed there, keyed by
+/// producer, epoch and command.
 #[derive(Clone, Default, Hash)]
-struct Outcomes {
-    stable: Stable,
-    known: SharedMap<(NodeId, u32, u64), (TopicPartition, bool)>,
+struct AtomicityMonitor {
+    stable: StableCursor,
+    outcomes: PersistentMap<(NodeId, u32, u64), (TopicPartition, bool)>,
 }
 
-/// All records of a transaction count, or none, whatever topics they belong to.
-fn atomic(memory: &mut Outcomes, world: &World, step: &Step) -> Signal {
-    let new = memory.stable.decided(world, step);
-    worst(new.into_iter().map(|(partition, _, record, counts)| {
+/// Checks that a transaction commits in all of its partitions or in none.
+fn atomic(monitor: &mut AtomicityMonitor, world: &World, step: &Step) -> Observation {
+    let new = monitor.stable.observe_with_aborted(world, step);
+    most_severe(new.into_iter().map(|(partition, _, record, is_committed)| {
         let transaction = (record.client, record.producer_epoch, record.stamp.op);
-        let Some(&(other, did_count)) = memory.known.get(&transaction) else {
-            memory.known.insert(transaction, (partition, counts));
-            return Signal::Silent;
+        let Some(&(other, was_committed)) = monitor.outcomes.get(&transaction) else {
+            monitor.outcomes.insert(transaction, (partition, is_committed));
+            return Observation::NotApplicable;
         };
-        let (read, aborted) = if counts { (partition, other) } else { (other, partition) };
-        match counts == did_count {
-            true if partition == other => Signal::Silent,
-            true => Signal::Held,
-            false => Signal::Struck(vec![
+        let (read, aborted) = if is_committed { (partition, other) } else { (other, partition) };
+        match is_committed == was_committed {
+            true if partition == other => Observation::NotApplicable,
+            true => Observation::Held,
+            false => Observation::Triggered(vec![
                 ("client", record.client.to_string()),
                 ("read", read.to_string()),
                 ("aborted", aborted.to_string()),
@@ -261,62 +296,66 @@ fn atomic(memory: &mut Outcomes, world: &World, step: &Step) -> Signal {
     }))
 }
 
-/// No transaction stands open in a log that the coordinator takes for ended: nobody would ever end it.
-fn no_hanging_transaction((): &mut (), world: &World, step: &Step) -> Signal {
-    let Some(broker) = step.node.and_then(|id| state::broker(world, id)) else { return Signal::Silent };
-    let Some(controller) = state::controller(world) else { return Signal::Silent };
-    let Some(setup) = world.servers().next().and_then(|node| node.setup::<Setup>()) else {
-        return Signal::Silent;
+/// Checks that no log has an open transaction that the coordinator considers finished, since it would never
+/// end.
+fn no_hanging_transaction((): &mut (), world: &World, step: &Step) -> Observation {
+    let Some(broker) = step.node.and_then(|id| state::broker(world, id)) else {
+        return Observation::NotApplicable;
     };
-    let current = setup.all_partitions().zip(&broker.replicas).zip(&controller.partitions);
+    let Some(controller) = state::controller(world) else { return Observation::NotApplicable };
+    let Some(params) = world.servers().next().and_then(|node| node.params::<Params>()) else {
+        return Observation::NotApplicable;
+    };
+    let current = params.all_partitions().zip(&broker.replicas).zip(&controller.partitions);
     let led = current.filter(|((_, replica), it)| it.leader == step.node && it.epoch == replica.epoch);
-    worst(led.flat_map(|((partition, replica), _)| {
+    most_severe(led.flat_map(|((partition, replica), _)| {
         controller.transactions.iter().map(move |(client, transaction)| {
-            let open = replica.senders.get(&transaction.producer).and_then(|sender| sender.open);
+            let open = replica.producers.get(&transaction.producer).and_then(|producer| producer.open);
             match open.map(|offset| (offset, transaction.state)) {
-                None => Signal::Silent,
-                Some((offset, State::Empty)) => Signal::Struck(vec![
+                None => Observation::NotApplicable,
+                Some((offset, TransactionState::Empty)) => Observation::Triggered(vec![
                     ("client", client.to_string()),
                     ("partition", partition.to_string()),
                     ("offset", offset.to_string()),
                 ]),
-                Some(_) => Signal::Held,
+                Some(_) => Observation::Held,
             }
         })
     }))
 }
 
-/// Nobody processes a record of a transaction that is aborted, or will be.
-fn aborted_unread(open: &mut Vec<(TopicPartition, u64)>, world: &World, step: &Step) -> Signal {
+/// Checks that no consumer processes a record whose transaction aborts, before or afterwards.
+fn aborted_unread(undecided: &mut Vec<(TopicPartition, u64)>, world: &World, step: &Step) -> Observation {
     let processed = notes(step).filter_map(|note| match *note {
         Note::Processed { partition, offset, .. } => Some((partition, offset)),
         _ => None,
     });
-    open.extend(processed);
-    let mut signal = Signal::Silent;
-    open.retain(|&(partition, offset)| {
-        let Some(replica) = state::leading(world, partition) else { return true };
+    undecided.extend(processed);
+    let mut observation = Observation::NotApplicable;
+    undecided.retain(|&(partition, offset)| {
+        let Some(replica) = state::leader_replica(world, partition) else { return true };
         let Some(record) = replica.log.get(offset) else { return false };
         if replica.is_aborted(offset, record) {
-            let record = words::name(record.client, record.value);
-            signal = Signal::Struck(vec![("record", record), ("partition", partition.to_string())]);
+            let record = strings::value_label(record.client, record.value);
+            observation =
+                Observation::Triggered(vec![("record", record), ("partition", partition.to_string())]);
             return false;
         }
-        let is_decided = replica.last_stable() > offset;
-        if is_decided && !matches!(signal, Signal::Struck(_)) {
-            signal = Signal::Held;
+        let is_decided = replica.last_stable_offset() > offset;
+        if is_decided && !matches!(observation, Observation::Triggered(_)) {
+            observation = Observation::Held;
         }
         !is_decided
     });
-    signal
+    observation
 }
 
-/// Seen when the in-sync replicas of a partition are the leader alone.
-fn one_in_sync((): &mut (), _: &World, step: &Step) -> Signal {
-    worst(notes(step).map(|note| match note {
+/// Triggers when a partition's ISR shrinks to the leader alone.
+fn one_in_sync((): &mut (), _: &World, step: &Step) -> Observation {
+    most_severe(notes(step).map(|note| match note {
         Note::IsrChanged { partition, isr, has_shrunk: true } if isr.len() == 1 => {
-            Signal::Struck(vec![("partition", partition.to_string()), ("leader", isr[0].to_string())])
+            Observation::Triggered(vec![("partition", partition.to_string()), ("leader", isr[0].to_string())])
         }
-        _ => Signal::Silent,
+        _ => Observation::NotApplicable,
     }))
 }

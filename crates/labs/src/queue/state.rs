@@ -1,18 +1,18 @@
-//! A node's state, as traces print it and the inspector shows it. Where there is one partition its fields stand by
-//! themselves, so that stories can say `n2.high_watermark`.
+//! Node state as JSON for traces and the inspector. A single partition's fields are flattened, so that
+//! lessons can refer to `n2.high_watermark`.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_protocol::queue::{
-    Broker, Consumer, Controller, Log, Partition, Producer, Queue, Replica, Setup, Stable, TopicPartition,
+    Broker, Consumer, Controller, Log, Params, Partition, Producer, Queue, Replica, Stable, TopicPartition,
 };
 use faultscope_sim::{Node, Status, World};
 use serde_json::{Map, Value, json};
 
-use super::words;
-use crate::answered::Cause;
-use crate::lab::fields;
+use super::strings;
 
-/// The state of a node.
+/// Returns a node's state as JSON, or its durable state if it is down.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let value = match (node.machine::<Queue>(), node.durable::<Stable>()) {
         (Some(Queue::Controller(controller)), _) | (None, Some(Stable::Controller(controller))) => {
@@ -20,34 +20,36 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         }
         (Some(Queue::Broker(broker)), _) => broker_state(node, broker),
         (None, Some(Stable::Broker { logs, .. })) => {
-            let logs = logs.iter().map(|(log, _)| log_value(log));
-            one_or_all(node, logs.map(|log| json!({ "log": log })).collect())
+            let logs = logs.iter().map(|(log, _)| log_json(log));
+            partitions_json(node, logs.map(|log| json!({ "log": log })).collect())
         }
         (Some(Queue::Producer(producer)), _) => producer_state(producer),
         (Some(Queue::Consumer(consumer)), _) => consumer_state(consumer),
-        (None, Some(Stable::Consumer(built))) => json!({ "processed": built.count, "sum": built.sum }),
+        (None, Some(Stable::Consumer(app_state))) => {
+            json!({ "processed": app_state.count, "sum": app_state.sum })
+        }
         (None, _) => json!({}),
     };
-    fields([value])
+    merge_fields([value])
 }
 
-/// The fields of the only partition, or those of each by its name.
-fn one_or_all(node: &Node, mut partitions: Vec<Value>) -> Value {
-    let Some(setup) = node.setup::<Setup>().filter(|_| partitions.len() != 1) else {
+/// Returns a single partition's fields directly, or nests several under their names.
+fn partitions_json(node: &Node, mut partitions: Vec<Value>) -> Value {
+    let Some(params) = node.params::<Params>().filter(|_| partitions.len() != 1) else {
         return partitions.remove(0);
     };
-    let names = setup.all_partitions().map(|partition| partition.to_string());
+    let names = params.all_partitions().map(|partition| partition.to_string());
     json!({ "partitions": names.zip(partitions).collect::<Map<_, _>>() })
 }
 
-fn log_value(log: &Log) -> Value {
-    log.from(0).map(|(_, record)| json!(words::record_words(record))).collect()
+fn log_json(log: &Log) -> Value {
+    log.iter_from(0).map(|(_, record)| json!(strings::record_label(record))).collect()
 }
 
 fn controller_state(node: &Node, controller: &Controller) -> Value {
     let partition =
         |it: &Partition| json!({ "leader": it.leader, "epoch": it.epoch, "isr": it.isr, "elr": it.elr });
-    let mut state = one_or_all(node, controller.partitions.iter().map(partition).collect());
+    let mut state = partitions_json(node, controller.partitions.iter().map(partition).collect());
     let fenced = controller.brokers.iter().filter(|(_, it)| it.is_fenced).map(|(broker, _)| broker);
     state["role"] = json!("controller");
     state["fenced"] = json!(fenced.collect::<Vec<_>>());
@@ -64,23 +66,23 @@ fn controller_state(node: &Node, controller: &Controller) -> Value {
 }
 
 fn broker_state(node: &Node, broker: &Broker) -> Value {
-    let replica = |(place, it): (usize, &Replica)| {
+    let replica = |(index, it): (usize, &Replica)| {
         json!({
             "role": if it.leader == Some(node.id) { "leader" } else { "follower" },
             "epoch": it.epoch,
-            "log": log_value(&it.log),
+            "log": log_json(&it.log),
             "high_watermark": it.high_watermark,
-            "last_stable": it.last_stable(),
-            "unflushed": unflushed(node, place),
+            "last_stable": it.last_stable_offset(),
+            "unflushed": unflushed(node, index),
             "isr": it.isr,
         })
     };
-    let mut state = one_or_all(node, broker.replicas.iter().enumerate().map(replica).collect());
+    let mut state = partitions_json(node, broker.replicas.iter().enumerate().map(replica).collect());
     state["incarnation"] = json!(broker.incarnation);
     state
 }
 
-/// How many records of a partition a crash may take, for they are in the page cache alone.
+/// Returns the number of a partition's records that exist only in the page cache.
 pub(super) fn unflushed(node: &Node, partition: usize) -> u64 {
     let Some(Queue::Broker(broker)) = node.machine::<Queue>() else { return 0 };
     let end = broker.replicas.get(partition).map_or(0, |replica| replica.log.end());
@@ -96,7 +98,7 @@ fn producer_state(producer: &Producer) -> Value {
         "role": "producer",
         "id": producer.id.map(|(id, _)| id),
         "epoch": producer.id.map(|(_, epoch)| epoch),
-        "unacknowledged": producer.sending.iter().map(|it| it.value).collect::<Vec<_>>(),
+        "unacknowledged": producer.unacked.iter().map(|it| it.value).collect::<Vec<_>>(),
         "doing": producer.jobs.front().map(|job| job.step),
         "waiting": producer.jobs.len() as u64,
     })
@@ -109,12 +111,12 @@ fn consumer_state(consumer: &Consumer) -> Value {
         "epoch": consumer.epoch,
         "owned": consumer.owned.keys().collect::<Vec<_>>(),
         "position": consumer.owned.values().next(),
-        "processed": consumer.built.count,
-        "sum": consumer.built.sum,
+        "processed": consumer.app_state.count,
+        "sum": consumer.app_state.sum,
     })
 }
 
-/// The controller's state, in memory or on its disk.
+/// Returns the controller's state, from disk if it is down.
 pub(super) fn controller(world: &World) -> Option<&Controller> {
     let node = world.servers().next()?;
     match (node.machine::<Queue>(), node.durable::<Stable>()) {
@@ -125,7 +127,7 @@ pub(super) fn controller(world: &World) -> Option<&Controller> {
     }
 }
 
-/// A broker's state, while it is up or stands still.
+/// Returns a broker's state if it is running or paused.
 pub(super) fn broker(world: &World, id: NodeId) -> Option<&Broker> {
     match world.node(id)?.machine::<Queue>() {
         Some(Queue::Broker(broker)) => Some(broker),
@@ -133,9 +135,9 @@ pub(super) fn broker(world: &World, id: NodeId) -> Option<&Broker> {
     }
 }
 
-/// The replica that leads a partition in the newest epoch of which any replica knows; none where that leader is gone, for who
-/// still takes itself for the leader of an older one knows too little.
-pub(super) fn leading(world: &World, partition: TopicPartition) -> Option<&Replica> {
+/// Returns the leader of the newest epoch known to any replica. Returns `None` if that leader is down, since
+/// a stale leader's log may be incomplete.
+pub(super) fn leader_replica(world: &World, partition: TopicPartition) -> Option<&Replica> {
     let replicas = world.servers().filter_map(|node| {
         let replica = broker(world, node.id)?.replicas.get(usize::from(partition))?;
         Some((replica, replica.leader == Some(node.id)))
@@ -144,15 +146,16 @@ pub(super) fn leading(world: &World, partition: TopicPartition) -> Option<&Repli
     leads.then_some(newest)
 }
 
-/// Why producers wait: a partition has no leader, or too few replicas are in sync.
-pub(super) fn unanswered(world: &World, min_isr: u64) -> Option<Cause> {
+/// Explains a stall: the controller is down, a partition has no leader, or an ISR is too small.
+pub(super) fn stall_reason(world: &World, min_isr: u64) -> Option<StallReason> {
     if world.servers().next()?.status != Status::Up {
-        return Some(Cause::new(words::NO_CONTROLLER, &[]));
+        return Some(StallReason::new(strings::NO_CONTROLLER, &[]));
     }
     let partitions = &controller(world)?.partitions;
     if partitions.iter().any(|partition| partition.leader.is_none()) {
-        return Some(Cause::new(words::NO_LEADER, &[]));
+        return Some(StallReason::new(strings::NO_LEADER, &[]));
     }
-    let fewest = partitions.iter().map(|partition| partition.isr.len() as u64).min()?;
-    (fewest < min_isr).then(|| Cause::new(words::TOO_FEW, &[("isr", &fewest), ("min", &min_isr)]))
+    let smallest_isr = partitions.iter().map(|partition| partition.isr.len() as u64).min()?;
+    (smallest_isr < min_isr)
+        .then(|| StallReason::new(strings::TOO_FEW, &[("isr", &smallest_isr), ("min", &min_isr)]))
 }

@@ -1,76 +1,84 @@
-//! Tests of this lab: a judge of its own reads what clients were told and what stands in the logs when all is quiet, and
-//! knows neither notes nor messages.
+//! Tests of the queue lab. The oracle compares client replies with the final logs, without using notes or
+//! messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::analysis::assumptions;
+use faultscope_framework::analysis::assumptions::AssumptionViolation;
+use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::{SettingValue, Settings};
+use faultscope_framework::run::session::Session;
 use faultscope_protocol::queue::{Rule, jobs};
-use faultscope_sim::{Kind, Payload};
+use faultscope_sim::{Payload, StepKind};
 use serde_json::Value;
 
 use super::LAB;
-use crate::check::{Faults, Trial};
-use crate::judged_seeds;
-use crate::schema::{SettingValue, Settings};
-use crate::session::Session;
-use crate::words::Lang;
-use crate::{Beyond, beyond};
+use crate::oracle_seeds;
 
 const UNTIL_US: u64 = 14_000_000;
 
-fn played(text: &str) -> Session {
-    let mut session = crate::open(text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+fn play_to_end(spec: &str) -> Session {
+    let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
     session.play_ahead(UNTIL_US, 500_000);
     session.seek_step(session.len());
     session
 }
 
 fn state(session: &Session, node: &str) -> Value {
-    let node = session.world().node(node.parse().expect("a node")).expect("it is there");
+    let node =
+        session.world().node(node.parse().expect("the node ID should parse")).expect("the node should exist");
     Value::Object(session.variant().state(node))
 }
 
-/// The run of a variant under random faults, until all is quiet: clients give so many commands by themselves.
-fn quiet(variant: &str, set: &[(&'static str, SettingValue)], seed: u64) -> Trial {
-    let variant = LAB.variant(variant).expect("a variant");
+/// Returns a trial with random faults and a bounded workload, so that it ends in a quiescent state.
+fn bounded_trial(variant: &str, overrides: &[(&'static str, SettingValue)], seed: u64) -> Trial {
+    let variant = LAB.variant(variant).expect("the variant should exist");
     let mut settings = Settings::defaults(&variant.settings());
     settings.set("sends", SettingValue::Number(100));
-    set.iter().for_each(|&(key, value)| settings.set(key, value));
+    overrides.iter().for_each(|&(key, value)| settings.set(key, value));
     Trial { lab: &LAB, variant, settings, seed, faults: Faults::Random(seed), until_us: UNTIL_US }
 }
 
-/// The values that count in the log of the only partition, as its leader has it in the end. A record whose transaction was
-/// aborted does not.
-fn log(session: &Session) -> Vec<u64> {
-    log_at(session, "")
+/// Returns the values in the leader's final log of the only partition, excluding aborted transactions.
+fn final_log(session: &Session) -> Vec<u64> {
+    final_log_at(session, "")
 }
 
-/// The same for the partition at this path of a node's state.
-fn log_at(session: &Session, path: &str) -> Vec<u64> {
-    let state_of = |node: &str| state(session, node).pointer(path).expect("a partition").clone();
-    let leader = state_of("n1")["leader"].as_str().expect("a leader").to_owned();
+/// Like `final_log`, for the partition at the given JSON pointer in node state.
+fn final_log_at(session: &Session, path: &str) -> Vec<u64> {
+    let state_of =
+        |node: &str| state(session, node).pointer(path).expect("the partition should exist").clone();
+    let leader = state_of("n1")["leader"].as_str().expect("the partition should have a leader").to_owned();
     let state = state_of(&leader);
-    let words = state["log"].as_array().expect("a log").iter().map(|word| word.as_str().expect("a word"));
+    let entries = state["log"]
+        .as_array()
+        .expect("the log should be an array")
+        .iter()
+        .map(|entry| entry.as_str().expect("a log entry should be a string"));
     let (mut log, mut open) = (Vec::new(), Vec::new());
-    for word in words {
-        match word {
+    for entry in entries {
+        match entry {
             "A" => open.clear(),
             "C" => log.append(&mut open),
-            record => open.push(record[1..].parse().expect("a value")),
+            record => open.push(record[1..].parse().expect("the record value should parse")),
         }
     }
     log.append(&mut open);
     log
 }
 
-/// The values that the producer was told are stored: two for each command.
-fn stored(session: &Session) -> Vec<u64> {
+/// Returns the values acknowledged to the producer, two per command.
+fn acked_values(session: &Session) -> Vec<u64> {
     let (mut open, mut stored) = (Vec::new(), Vec::new());
     session.run().replay(1, session.len(), |_, step| {
-        let word = |body: &Payload| body.value()["send"]["value"].as_u64();
+        let sent_value = |body: &Payload| body.value()["send"]["value"].as_u64();
         match (step.kind, step.op, &step.body) {
-            (Kind::Command, Some(op), Some(body)) => open.extend(word(body).map(|value| (op, value))),
-            (Kind::Reply, Some(op), Some(body)) if body.value() == "stored" => {
+            (StepKind::Command, Some(op), Some(body)) => {
+                open.extend(sent_value(body).map(|value| (op, value)))
+            }
+            (StepKind::Reply, Some(op), Some(body)) if body.value() == "stored" => {
                 stored.extend(open.iter().filter(|it| it.0 == op).flat_map(|it| [it.1, it.1 + 1]));
             }
             _ => {}
@@ -79,63 +87,65 @@ fn stored(session: &Session) -> Vec<u64> {
     stored
 }
 
-/// The log, apart by the starts of the producer that gave each value: whoever starts anew is another producer.
-fn by_start(session: &Session, log: &[u64]) -> BTreeMap<u64, Vec<u64>> {
-    let (mut starts, mut given) = (0, BTreeMap::new());
+/// Splits the log by the producer incarnation that sent each value.
+fn by_incarnation(session: &Session, log: &[u64]) -> BTreeMap<u64, Vec<u64>> {
+    let (mut incarnation, mut sent_by) = (0, BTreeMap::new());
     session.run().replay(1, session.len(), |_, step| {
         let value = step.body.as_ref().and_then(|body| body.value()["send"]["value"].as_u64());
         match (step.kind, value) {
-            (Kind::Crash, _) if step.node == Some(NodeId::client(1)) => starts += 1,
-            (Kind::Command, Some(value)) => given.extend([(value, starts), (value + 1, starts)]),
+            (StepKind::Crash, _) if step.node == Some(NodeId::client(1)) => incarnation += 1,
+            (StepKind::Command, Some(value)) => {
+                sent_by.extend([(value, incarnation), (value + 1, incarnation)])
+            }
             _ => {}
         }
     });
-    let mut apart: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
+    let mut groups: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
     for value in log {
-        apart.entry(given[value]).or_default().push(*value);
+        groups.entry(sent_by[value]).or_default().push(*value);
     }
-    apart
+    groups
 }
 
-/// A record waits 2.6 s in the network while its producer crashes, starts anew and goes on. An idempotent producer gets a new id
-/// then, so nothing holds the old record back; with transactions its old epoch is refused.
+/// A record is delayed by 2.6 s while its producer crashes, restarts and continues. An idempotent producer
+/// gets a new ID, so nothing fences the old record. A transactional producer's old epoch would be rejected.
 #[test]
-fn a_producer_that_starts_anew_may_be_overtaken_by_its_past() {
+fn order_is_not_guaranteed_across_producer_restarts() {
     let late = "r1;s1505;@4200000latency.c1-n2.2637433;@4210000latency.c1-n2.1000-3000;@4700000crash.c1;@4700001restart.c1;\
                 @6200000reordering.182033";
-    let session = played(&format!("queue:eligible-leader-replicas;{late}"));
-    let log = log(&session);
-    assert!(!log.is_sorted() && by_start(&session, &log).values().all(|log| log.is_sorted()));
-    assert!(!session.properties().iter().any(|it| it.id == "in-order" && it.is_broken()));
+    let session = play_to_end(&format!("queue:eligible-leader-replicas;{late}"));
+    let log = final_log(&session);
+    assert!(!log.is_sorted() && by_incarnation(&session, &log).values().all(|log| log.is_sorted()));
+    assert!(!session.properties().iter().any(|it| it.id == "in-order" && it.is_violated()));
 }
 
 #[test]
-fn verdicts_are_those_of_the_logs() {
+fn verdicts_match_log_oracle() {
     let mut seen = BTreeSet::new();
     let variants =
         ["eligible-leader-replicas", "acks-all", "acks-1", "min-isr-1", "no-idempotence", "fire-and-forget"];
     for variant in variants {
-        for seed in judged_seeds(8) {
-            let judgement = quiet(variant, &[], seed).judge();
-            let text = judgement.run.to_string();
-            let broken: BTreeSet<&str> =
-                judgement.properties.iter().filter(|it| it.is_broken()).map(|it| it.id).collect();
-            let session = played(&text);
-            let (log, stored) = (log(&session), stored(&session));
-            assert!(stored.len() > 100, "{text}");
+        for seed in oracle_seeds(8) {
+            let result = bounded_trial(variant, &[], seed).evaluate();
+            let spec = result.run.to_string();
+            let violated: BTreeSet<&str> =
+                result.properties.iter().filter(|it| it.is_violated()).map(|it| it.id).collect();
+            let session = play_to_end(&spec);
+            let (log, stored) = (final_log(&session), acked_values(&session));
+            assert!(stored.len() > 100, "{spec}");
             let unique: BTreeSet<u64> = log.iter().copied().collect();
             if stored.iter().any(|value| !unique.contains(value)) {
                 assert!(
-                    broken.contains("committed-kept") || broken.contains("no-gap"),
-                    "lost: {broken:?} {text}"
+                    violated.contains("committed-kept") || violated.contains("no-gap"),
+                    "lost: {violated:?} {spec}"
                 );
                 seen.insert((variant, "lost"));
             }
             if unique.len() < log.len() {
-                assert!(broken.contains("no-duplicate"), "twice: {broken:?} {text}");
+                assert!(violated.contains("no-duplicate"), "twice: {violated:?} {spec}");
                 seen.insert((variant, "twice"));
-            } else if by_start(&session, &log).values().any(|log| !log.is_sorted()) {
-                assert!(broken.contains("in-order"), "out of order: {broken:?} {text}");
+            } else if by_incarnation(&session, &log).values().any(|log| !log.is_sorted()) {
+                assert!(violated.contains("in-order"), "out of order: {violated:?} {spec}");
             }
         }
     }
@@ -144,82 +154,90 @@ fn verdicts_are_those_of_the_logs() {
     assert!(!seen.iter().any(|it| ["eligible-leader-replicas", "acks-all"].contains(&it.0)), "{seen:?}");
 }
 
-/// Each command writes an odd value to the payments and the next one to the orders.
+/// Each command writes an odd value to `payments` and the next value to `orders`.
 #[test]
-fn both_topics_have_a_transaction_or_neither() {
+fn transactions_are_atomic_across_topics() {
     let mut count = 0;
-    for seed in judged_seeds(8) {
-        let judgement = quiet("transactional", &[], seed).judge();
-        let text = judgement.run.to_string();
-        let session = played(&text);
+    for seed in oracle_seeds(8) {
+        let result = bounded_trial("transactional", &[], seed).evaluate();
+        let spec = result.run.to_string();
+        let session = play_to_end(&spec);
         let topic = |name: &str| -> BTreeSet<u64> {
-            log_at(&session, &format!("/partitions/{name}")).into_iter().collect()
+            final_log_at(&session, &format!("/partitions/{name}")).into_iter().collect()
         };
         let (orders, payments) = (topic("orders-0"), topic("payments-0"));
-        assert_eq!(payments.iter().map(|value| value + 1).collect::<BTreeSet<_>>(), orders, "{text}");
-        assert!(!judgement.properties.iter().any(|it| it.id == "atomic" && it.is_broken()), "{text}");
+        assert_eq!(payments.iter().map(|value| value + 1).collect::<BTreeSet<_>>(), orders, "{spec}");
+        assert!(!result.properties.iter().any(|it| it.id == "atomic" && it.is_violated()), "{spec}");
         count += orders.len();
     }
     assert!(count > 300, "{count}");
 }
 
-/// What a consumer has summed up in the end, whatever happened to it: too little, too much, or what stands in the log.
+/// Under faults, the consumer's final sum is at most, at least or exactly the log's sum, depending on the
+/// commit mode.
 #[test]
-fn offsets_decide_what_counts_how_often() {
-    let (mut less, mut more) = (0, 0);
+fn commit_mode_determines_delivery_semantics() {
+    let (mut undercounts, mut overcounts) = (0, 0);
     for seed in 0..12 {
-        for (place, word) in [(1, "before"), (0, "after"), (2, "together")] {
-            let commit = SettingValue::Choice(place, word);
-            let mut run = quiet("eligible-leader-replicas", &[("offset_commit", commit)], seed).text();
-            // It polls until it has caught up.
+        for (index, mode) in [(1, "before"), (0, "after"), (2, "together")] {
+            let commit = SettingValue::Choice(index, mode);
+            let mut run =
+                bounded_trial("eligible-leader-replicas", &[("offset_commit", commit)], seed).spec();
+            // Keep polling until the consumer catches up.
             let polls = (0..30).map(|poll| format!(";@{}do.c2.poll", 10_000_000 + poll * 100_000));
-            run = (run.to_string() + &polls.collect::<String>()).parse().expect("a run");
-            let session = played(&run.to_string());
-            let (sum, all) = (state(&session, "c2")["sum"].as_u64(), log(&session).iter().sum::<u64>());
-            let sum = sum.expect("a sum");
-            match word {
-                "before" => less += u32::from(sum < all),
-                "after" => more += u32::from(sum > all),
-                _ => assert_eq!(sum, all, "{run}"),
+            run = (run.to_string() + &polls.collect::<String>()).parse().expect("the run spec should parse");
+            let session = play_to_end(&run.to_string());
+            let (sum, total) =
+                (state(&session, "c2")["sum"].as_u64(), final_log(&session).iter().sum::<u64>());
+            let sum = sum.expect("the consumer should have a sum");
+            match mode {
+                "before" => undercounts += u32::from(sum < total),
+                "after" => overcounts += u32::from(sum > total),
+                _ => assert_eq!(sum, total, "{run}"),
             }
-            assert!(word == "before" || sum >= all, "{run}: {sum} of {all}");
-            assert!(word == "after" || sum <= all, "{run}: {sum} of {all}");
+            assert!(mode == "before" || sum >= total, "{run}: {sum} of {total}");
+            assert!(mode == "after" || sum <= total, "{run}: {sum} of {total}");
         }
     }
-    assert!(less > 0 && more > 0, "{less} {more}");
+    assert!(undercounts > 0 && overcounts > 0, "{undercounts} {overcounts}");
 }
 
-/// Who owns a partition is asked when a commit comes, not when the controller's disk has it.
+/// Ownership is checked when a commit arrives, not when it becomes durable.
 #[test]
-fn only_the_owner_of_the_moment_commits() {
-    let is_broken =
-        |text: &str| played(text).properties().iter().any(|it| it.id == "one-owner" && it.is_broken());
-    // n1 wakes, takes the commits of c2 and gives its partition to c3 before any of it is written.
-    assert!(!is_broken("queue:eligible-leader-replicas;r1;s2;consumers=2;@400000pause.n1;@1200000resume.n1"));
-    // An old heartbeat and an old commit of c2 come again when its partition is c3's.
+fn only_current_owner_can_commit() {
+    let is_violated =
+        |spec: &str| play_to_end(spec).properties().iter().any(|it| it.id == "one-owner" && it.is_violated());
+    // n1 resumes, accepts c2's commits and reassigns its partition to c3 before any write completes.
+    assert!(!is_violated(
+        "queue:eligible-leader-replicas;r1;s2;consumers=2;@400000pause.n1;@1200000resume.n1"
+    ));
+    // Duplicates of an old heartbeat and commit from c2 arrive after c3 has taken over the partition.
     let late = "r1;s1;sends=0;consumers=2;partitions=2;work_us=100000;latency_us=2000-2000;@50000do.c1.send.1.1;\
                 @100000do.c2.poll;@150000do.c3.poll;@171000duplicate.c2-n1.4;@171000delay.c2-n1.4.341000;\
                 @211000duplicate.c2-n1.5;@211000delay.c2-n1.5.303000;@400000do.c1.send.3.1;@400001do.c3.poll";
-    assert!(!is_broken(&format!("queue:eligible-leader-replicas;{late}")));
+    assert!(!is_violated(&format!("queue:eligible-leader-replicas;{late}")));
     let late = late.replace("r1;s1;", "r1;s1;without=member-epoch;");
-    assert!(is_broken(&format!("queue:eligible-leader-replicas;{late}")));
+    assert!(is_violated(&format!("queue:eligible-leader-replicas;{late}")));
 }
 
-/// What naive variants set is beyond what the right ones assume; what a variant sets itself never is.
+/// A variant's own preset never violates its assumptions.
 #[test]
-fn naive_settings_are_beyond_a_right_variant() {
-    let is_beyond = |text: &str| {
-        let session = crate::open(text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
-        beyond::of(&session, 0).iter().any(|it| matches!(it, Beyond::Setting(_)))
+fn flawed_settings_violate_correct_variant_assumptions() {
+    let violates_assumptions = |spec: &str| {
+        let session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        assumptions::violations(&session, 0).iter().any(|it| matches!(it, AssumptionViolation::Setting(_)))
     };
     for variant in LAB.variants {
-        let id = variant.about().id;
-        assert!(!is_beyond(&format!("queue:{id};r1;s1")), "{id}");
+        let id = variant.info().id;
+        assert!(!violates_assumptions(&format!("queue:{id};r1;s1")), "{id}");
     }
     let [eligible, flushed, transactional] = ["eligible-leader-replicas", "acks-all", "transactional"];
     for variant in [eligible, flushed, transactional] {
-        for set in ["acks=1", "acks=0", "unclean=true", "offset_reset=latest", "offset_commit=before"] {
-            assert!(is_beyond(&format!("queue:{variant};r1;s1;{set}")), "{variant} {set}");
+        for overrides in ["acks=1", "acks=0", "unclean=true", "offset_reset=latest", "offset_commit=before"] {
+            assert!(
+                violates_assumptions(&format!("queue:{variant};r1;s1;{overrides}")),
+                "{variant} {overrides}"
+            );
         }
     }
     let others = [
@@ -232,20 +250,26 @@ fn naive_settings_are_beyond_a_right_variant() {
         ("work-queue", "delivery_limit=1", true),
         ("confirms", "delivery_limit=1", false),
     ];
-    for (variant, set, expected) in others {
-        assert_eq!(is_beyond(&format!("queue:{variant};r1;s1;{set}")), expected, "{variant} {set}");
+    for (variant, overrides, expected) in others {
+        assert_eq!(
+            violates_assumptions(&format!("queue:{variant};r1;s1;{overrides}")),
+            expected,
+            "{variant} {overrides}"
+        );
     }
 }
 
 #[test]
-fn more_topics_than_partitions_are_refused() {
-    let refused = crate::open("queue:eligible-leader-replicas;r1;s1;topics=3").err().expect("a refusal");
-    let told = refused.message(Lang::En);
-    assert!(told.contains("topics") && told.contains("partitions=1"), "{told}");
+fn more_topics_than_partitions_is_rejected() {
+    let error = crate::open("queue:eligible-leader-replicas;r1;s1;topics=3")
+        .err()
+        .expect("the settings should be rejected");
+    let message = error.message(Lang::En);
+    assert!(message.contains("topics") && message.contains("partitions=1"), "{message}");
 }
 
 #[test]
-fn every_rule_of_the_machine_is_explained() {
+fn every_rule_is_documented() {
     let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
     assert_eq!(explained, Rule::ALL.iter().chain(jobs::Rule::ALL).copied().collect());
 }

@@ -1,157 +1,202 @@
-//! The variants of the queue: one machine, with one setting or rule that differs; and the load that keeps a run lively.
+//! The replicated log's variants, which differ in one setting or rule, and their client workload.
 
 use std::sync::Arc;
 
-use faultscope_protocol::queue::{
-    Acks, BROKER, CONSUMER, CONTROLLER, Command, Commits, PRODUCER, Queue, Rule, Setup, TOPICS,
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings, preset,
 };
-use faultscope_protocol::{Door, NodeId};
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, TypedFactory, World};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_protocol::queue::{
+    Acks, BROKER, CONSUMER, CONTROLLER, Command, CommitMode, PRODUCER, Params, Queue, Rule, TOPICS,
+};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
 use serde_json::{Map, Value};
 
-use super::words::{self, argument, command, setting, variant};
-use super::{jobs, looks, properties, state};
-use crate::answered::Cause;
-use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant};
-use crate::look::{Look, each_two};
-use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
-};
-use crate::words::Lang;
+use super::strings::{self, argument, command, setting, variant};
+use super::{appearance, jobs, properties, state};
 
-/// A variant of the lab.
 struct QueueVariant {
-    about: &'static About,
-    /// Its settings, where they differ from the others'.
+    about: &'static VariantInfo,
+    /// Overrides of the default settings.
     preset: &'static str,
-    assumes_of_settings: &'static [SettingRule],
+    setting_constraints: &'static [SettingConstraint],
 }
 
-/// Any number of brokers may crash, for their disks have whatever was acknowledged.
-const FLUSHED: Assumptions = Assumptions {
+/// Any number of brokers may crash, because acknowledged records are on disk.
+const ANY_CRASHES: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
-    most_down_percent: 100,
-    words: &[words::DISKS_KEEP, words::ONE_CONTROLLER],
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::ONE_CONTROLLER],
 };
 
-/// One broker after the other may lose its tail.
-const ONE_TAIL: Assumptions = Assumptions {
+/// Only one broker at a time may lose its unflushed log tail.
+const ONE_CRASH_AT_A_TIME: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
-    most_down_percent: 25,
-    words: &[words::ONE_TAIL_AT_A_TIME, words::ONE_CONTROLLER],
+    max_down_percent: 25,
+    other: &[strings::ONE_TAIL_AT_A_TIME, strings::ONE_CONTROLLER],
 };
 
-const ALL_HAVE_IT: SettingRule =
-    SettingRule { words: words::ALL_HAVE_IT, holds: |settings| settings.choice("acks") == "all" };
-const TWO_HAVE_IT: SettingRule =
-    SettingRule { words: words::TWO_HAVE_IT, holds: |settings| settings.number("min_isr") >= 2 };
-const EACH_IS_FLUSHED: SettingRule =
-    SettingRule { words: words::EACH_IS_FLUSHED, holds: |settings| settings.choice("flush") == "each" };
-const CLEAN: SettingRule =
-    SettingRule { words: words::CLEAN, holds: |settings| settings.choice("unclean") == "false" };
-/// Transactions number their records whatever `idempotence` says.
-const NUMBERED: SettingRule = SettingRule {
-    words: words::NUMBERED,
+const ACKS_ALL: SettingConstraint = SettingConstraint {
+    description: strings::ALL_HAVE_IT,
+    holds: |settings| settings.choice("acks") == "all",
+};
+const MIN_ISR_TWO: SettingConstraint = SettingConstraint {
+    description: strings::TWO_HAVE_IT,
+    holds: |settings| settings.number("min_isr") >= 2,
+};
+const FLUSH_EACH: SettingConstraint = SettingConstraint {
+    description: strings::EACH_IS_FLUSHED,
+    holds: |settings| settings.choice("flush") == "each",
+};
+const CLEAN_ELECTION: SettingConstraint = SettingConstraint {
+    description: strings::CLEAN,
+    holds: |settings| settings.choice("unclean") == "false",
+};
+/// Transactions imply idempotence, whatever the `idempotence` setting.
+const IDEMPOTENT: SettingConstraint = SettingConstraint {
+    description: strings::NUMBERED,
     holds: |settings| settings.choice("idempotence") == "true" || settings.choice("transactions") == "on",
 };
-const FROM_THE_FIRST: SettingRule = SettingRule {
-    words: words::FROM_THE_FIRST,
+const FROM_EARLIEST: SettingConstraint = SettingConstraint {
+    description: strings::FROM_THE_FIRST,
     holds: |settings| settings.choice("offset_reset") == "earliest",
 };
-const PROCESSED_FIRST: SettingRule = SettingRule {
-    words: words::PROCESSED_FIRST,
+const COMMIT_AFTER_PROCESSING: SettingConstraint = SettingConstraint {
+    description: strings::PROCESSED_FIRST,
     holds: |settings| settings.choice("offset_commit") != "before",
 };
-const READS_COMMITTED: SettingRule = SettingRule {
-    words: words::READS_COMMITTED,
+const READS_COMMITTED: SettingConstraint = SettingConstraint {
+    description: strings::READS_COMMITTED,
     holds: |settings| {
         settings.choice("isolation") == "read_committed" || settings.choice("transactions") == "off"
     },
 };
 
-/// What `acks=all` rests on where copies make up for what a disk does not have yet.
-const COPIES: &[SettingRule] = &[ALL_HAVE_IT, TWO_HAVE_IT, CLEAN, NUMBERED, FROM_THE_FIRST, PROCESSED_FIRST];
-/// The same where the last one in sync may always lead: its disk has everything, so it may be alone.
-const DISKS: &[SettingRule] =
-    &[ALL_HAVE_IT, EACH_IS_FLUSHED, CLEAN, NUMBERED, FROM_THE_FIRST, PROCESSED_FIRST];
-const TRANSACTIONS: &[SettingRule] =
-    &[ALL_HAVE_IT, TWO_HAVE_IT, CLEAN, NUMBERED, FROM_THE_FIRST, PROCESSED_FIRST, READS_COMMITTED];
+/// The constraints under which replication alone protects unflushed records.
+const REPLICATED_CONSTRAINTS: &[SettingConstraint] =
+    &[ACKS_ALL, MIN_ISR_TWO, CLEAN_ELECTION, IDEMPOTENT, FROM_EARLIEST, COMMIT_AFTER_PROCESSING];
+/// The constraints without eligible leader replicas: every record is flushed, so a single in-sync replica is
+/// safe.
+const FLUSHED_CONSTRAINTS: &[SettingConstraint] =
+    &[ACKS_ALL, FLUSH_EACH, CLEAN_ELECTION, IDEMPOTENT, FROM_EARLIEST, COMMIT_AFTER_PROCESSING];
+const TRANSACTIONAL_CONSTRAINTS: &[SettingConstraint] = &[
+    ACKS_ALL,
+    MIN_ISR_TWO,
+    CLEAN_ELECTION,
+    IDEMPOTENT,
+    FROM_EARLIEST,
+    COMMIT_AFTER_PROCESSING,
+    READS_COMMITTED,
+];
 
-/// n3 and n4 are cut off, so that n2 alone is in sync; it acknowledges a record, and loses it.
-const ONE_COPY: &str = "queue:min-isr-1;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
+/// Counterexample: with n3 and n4 partitioned away, n2 alone acknowledges a record and then loses it.
+const SOLE_REPLICA_LOST: &str = "queue:min-isr-1;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
     @50000cut.n2_n1_c1.n3_n4;@500000do.c1.send.1.1;@512000crash.n2;@600000restart.n2;@700000heal";
 
-/// n2 acknowledges a record before anybody has copied it.
-const NOT_COPIED: &str = "queue:acks-1;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
+/// Counterexample: n2 acknowledges a record and crashes before it is replicated.
+const UNREPLICATED_ACK: &str = "queue:acks-1;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
     @50000cut.n2.n3_n4;@60000do.c1.send.1.1;@70000crash.n2;@100000heal";
 
-/// n4 lags behind, and leads when the others are down.
-const BEHIND: &str = "queue:unclean-election;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
+/// Counterexample: the lagging n4 becomes leader while the others are down.
+const LAGGING_LEADER: &str = "queue:unclean-election;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
     @50000cut.n4;@500000do.c1.send.1.1;@600000crash.n2;@600000crash.n3;@700000heal";
 
-/// The answer to c1 gets lost.
+/// Counterexample: a lost acknowledgement makes c1 retry.
 const SENT_TWICE: &str = "queue:no-idempotence;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
     @50000do.c1.send.1.1;@51000oneway.n2.c1;@90000heal";
 
-/// The first record gets lost, the second arrives.
-const NEVER_SENT: &str = "queue:fire-and-forget;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
+/// Counterexample: the first record is lost and the second arrives.
+const LOST_SEND: &str = "queue:fire-and-forget;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
     @50000cut.c1;@51000do.c1.send.1.1;@60000heal;@70000do.c1.send.2.1";
 
-/// The consumer polls for the first time when two records are there.
-const TOO_LATE: &str = "queue:joins-late;r1;s1;sends=0;consumers=1;latency_us=2000-2000;\
+/// Counterexample: the consumer first polls after two records were produced.
+const LATE_JOIN: &str = "queue:joins-late;r1;s1;sends=0;consumers=1;latency_us=2000-2000;\
     @50000do.c1.send.1.2;@150000do.c2.poll;@250000do.c1.send.3.1;@300000do.c2.poll;@400000do.c2.poll";
 
-/// The answer to the commit does not come in time.
+/// Counterexample: the response to a commit times out.
 const COMMITTED_TWICE: &str = "queue:commit-then-abort;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
     @50000do.c1.send.1.1;@75000oneway.n1.c1;@700000heal";
 
-const KEPT: &str = "committed-kept";
-const ORDER: &str = "in-order";
-const ONCE: &str = "no-duplicate";
-const GAP: &str = "no-gap";
-const SKIPPED: &str = "none-skipped";
-const OWNER: &str = "one-owner";
+const COMMITTED_KEPT: &str = "committed-kept";
+const IN_ORDER: &str = "in-order";
+const NO_DUPLICATE: &str = "no-duplicate";
+const NO_GAP: &str = "no-gap";
+const NONE_SKIPPED: &str = "none-skipped";
+const ONE_OWNER: &str = "one-owner";
 const ATOMIC: &str = "atomic";
-const HANGING: &str = "no-hanging-transaction";
-const ABORTED: &str = "aborted-unread";
+const NO_HANGING: &str = "no-hanging-transaction";
+const ABORTED_UNREAD: &str = "aborted-unread";
 
-const fn naive(about: &'static About, preset: &'static str) -> QueueVariant {
-    QueueVariant { about, preset, assumes_of_settings: &[] }
+const fn naive(about: &'static VariantInfo, preset: &'static str) -> QueueVariant {
+    QueueVariant { about, preset, setting_constraints: &[] }
 }
 
-/// The variants; the first is opened first.
+/// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &QueueVariant {
-        about: &variant::ELIGIBLE_LEADER_REPLICAS.right(ONE_TAIL, &[KEPT, ORDER, ONCE, GAP, OWNER, SKIPPED]),
+        about: &variant::ELIGIBLE_LEADER_REPLICAS.correct(
+            ONE_CRASH_AT_A_TIME,
+            &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED],
+        ),
         preset: "",
-        assumes_of_settings: COPIES,
+        setting_constraints: REPLICATED_CONSTRAINTS,
     },
     &QueueVariant {
-        about: &variant::ACKS_ALL.right(FLUSHED, &[KEPT, ORDER, ONCE, GAP, OWNER, SKIPPED]),
+        about: &variant::ACKS_ALL
+            .correct(ANY_CRASHES, &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED]),
         preset: "flush=each;without=eligible-leader",
-        assumes_of_settings: DISKS,
+        setting_constraints: FLUSHED_CONSTRAINTS,
     },
     &QueueVariant {
-        about: &variant::TRANSACTIONAL
-            .right(ONE_TAIL, &[KEPT, ORDER, ONCE, OWNER, SKIPPED, ATOMIC, HANGING, ABORTED]),
+        about: &variant::TRANSACTIONAL.correct(
+            ONE_CRASH_AT_A_TIME,
+            &[
+                COMMITTED_KEPT,
+                IN_ORDER,
+                NO_DUPLICATE,
+                ONE_OWNER,
+                NONE_SKIPPED,
+                ATOMIC,
+                NO_HANGING,
+                ABORTED_UNREAD,
+            ],
+        ),
         preset: "transactions=on;isolation=read_committed;topics=2;partitions=2",
-        assumes_of_settings: TRANSACTIONS,
+        setting_constraints: TRANSACTIONAL_CONSTRAINTS,
     },
-    &naive(&variant::ACKS_1.naive(NOT_COPIED, ONE_TAIL, &[KEPT]), "acks=1"),
-    &naive(&variant::MIN_ISR_1.naive(ONE_COPY, ONE_TAIL, &[KEPT]), "min_isr=1"),
+    &naive(&variant::ACKS_1.naive(UNREPLICATED_ACK, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]), "acks=1"),
+    &naive(&variant::MIN_ISR_1.naive(SOLE_REPLICA_LOST, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]), "min_isr=1"),
     &naive(
-        &variant::UNCLEAN_ELECTION.naive(BEHIND, ONE_TAIL, &[KEPT]),
+        &variant::UNCLEAN_ELECTION.naive(LAGGING_LEADER, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]),
         "unclean=true;without=eligible-leader",
     ),
-    &naive(&variant::NO_IDEMPOTENCE.naive(SENT_TWICE, ONE_TAIL, &[ORDER, ONCE]), "idempotence=false"),
-    &naive(&variant::FIRE_AND_FORGET.naive(NEVER_SENT, ONE_TAIL, &[GAP]), "acks=0;idempotence=false"),
-    &naive(&variant::JOINS_LATE.naive(TOO_LATE, ONE_TAIL, &[SKIPPED]), "offset_reset=latest"),
     &naive(
-        &variant::READ_UNCOMMITTED.naive("queue:read-uncommitted;r1;s1", ONE_TAIL, &[ABORTED]),
+        &variant::NO_IDEMPOTENCE.naive(SENT_TWICE, ONE_CRASH_AT_A_TIME, &[IN_ORDER, NO_DUPLICATE]),
+        "idempotence=false",
+    ),
+    &naive(
+        &variant::FIRE_AND_FORGET.naive(LOST_SEND, ONE_CRASH_AT_A_TIME, &[NO_GAP]),
+        "acks=0;idempotence=false",
+    ),
+    &naive(
+        &variant::JOINS_LATE.naive(LATE_JOIN, ONE_CRASH_AT_A_TIME, &[NONE_SKIPPED]),
+        "offset_reset=latest",
+    ),
+    &naive(
+        &variant::READ_UNCOMMITTED.naive(
+            "queue:read-uncommitted;r1;s1",
+            ONE_CRASH_AT_A_TIME,
+            &[ABORTED_UNREAD],
+        ),
         "transactions=on;isolation=read_uncommitted;topics=2;partitions=2",
     ),
     &naive(
-        &variant::COMMIT_THEN_ABORT.naive(COMMITTED_TWICE, ONE_TAIL, &[ONCE]),
+        &variant::COMMIT_THEN_ABORT.naive(COMMITTED_TWICE, ONE_CRASH_AT_A_TIME, &[NO_DUPLICATE]),
         "transactions=on;isolation=read_committed;topics=2;partitions=2;without=commit-is-retried",
     ),
     &jobs::WORK_QUEUE,
@@ -160,57 +205,56 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &jobs::PERSISTENT_ONLY,
 ];
 
-// ---------------------------------------------------------------------------------------------------------------
-// Commands and load
+// Commands and workload
 
-const VALUE_MAX: u64 = 999_999;
-const COUNT_MAX: u64 = 50;
+const MAX_VALUE: u64 = 999_999;
+const MAX_COUNT: u64 = 50;
 
 const ARGUMENTS: &[Argument] = &[
-    argument::VALUE.of(ArgumentKind::Number { min: 0, max: VALUE_MAX, default: 1 }),
-    argument::COUNT.of(ArgumentKind::Number { min: 1, max: COUNT_MAX, default: 1 }),
+    argument::VALUE.argument(ArgumentKind::Number { min: 0, max: MAX_VALUE, default: 1 }),
+    argument::COUNT.argument(ArgumentKind::Number { min: 1, max: MAX_COUNT, default: 1 }),
 ];
 
 static COMMANDS: &[CommandSchema] = &[
-    command::SEND.taken_by(Taker::ClientRole(PRODUCER), ARGUMENTS),
-    command::ABORT.taken_by(Taker::ClientRole(PRODUCER), ARGUMENTS),
-    command::POLL.taken_by(Taker::ClientRole(CONSUMER), &[]),
-    command::SEEK.taken_by(
-        Taker::ClientRole(CONSUMER),
-        &[argument::OFFSET.of(ArgumentKind::Number { min: 0, max: VALUE_MAX, default: 0 })],
+    command::SEND.targeting(CommandTarget::ClientRole(PRODUCER), ARGUMENTS),
+    command::ABORT.targeting(CommandTarget::ClientRole(PRODUCER), ARGUMENTS),
+    command::POLL.targeting(CommandTarget::ClientRole(CONSUMER), &[]),
+    command::SEEK.targeting(
+        CommandTarget::ClientRole(CONSUMER),
+        &[argument::OFFSET.argument(ArgumentKind::Number { min: 0, max: MAX_VALUE, default: 0 })],
     ),
 ];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let given = Given::read(COMMANDS, words)?;
-    Ok(match given.name {
-        "send" => Command::Send { value: given.number(0) as u32, count: given.number(1) as u32 },
-        "abort" => Command::Abort { value: given.number(0) as u32, count: given.number(1) as u32 },
+fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
+    let parsed = ParsedCommand::parse(COMMANDS, args)?;
+    Ok(match parsed.name {
+        "send" => Command::Send { value: parsed.number(0) as u32, count: parsed.number(1) as u32 },
+        "abort" => Command::Abort { value: parsed.number(0) as u32, count: parsed.number(1) as u32 },
         "poll" => Command::Poll,
-        _ => Command::Seek { offset: given.number(0) },
+        _ => Command::Seek { offset: parsed.number(0) },
     })
 }
 
-/// How many records a producer sends at once: several may be in flight.
-const RECORDS: u32 = 2;
+/// More than one, so that several records can be in flight.
+const RECORDS_PER_SEND: u32 = 2;
 
-/// Producers send, consumers poll. With transactions every fourth is aborted.
-fn next_command(setup: &Setup, client: NodeId, number: u64, _: &mut dyn Door) -> Command {
-    let value = (number % (VALUE_MAX / 4)) as u32 * RECORDS + 1;
-    match setup.is_producer(client) {
-        true if setup.transactions && number % 4 == 3 => Command::Abort { value, count: RECORDS },
-        true => Command::Send { value, count: RECORDS },
+/// Generates the workload: producers send and consumers poll. Every fourth transaction is aborted.
+fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Environment) -> Command {
+    let value = (number % (MAX_VALUE / 4)) as u32 * RECORDS_PER_SEND + 1;
+    match params.is_producer(client) {
+        true if params.transactions && number % 4 == 3 => Command::Abort { value, count: RECORDS_PER_SEND },
+        true => Command::Send { value, count: RECORDS_PER_SEND },
         false => Command::Poll,
     }
 }
 
 impl Variant for QueueVariant {
-    fn about(&self) -> &'static About {
+    fn info(&self) -> &'static VariantInfo {
         self.about
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let mut settings = vec![
             setting::BROKERS.number(1..=5, 3),
             setting::PARTITIONS.number(1..=4, 1),
@@ -226,8 +270,8 @@ impl Variant for QueueVariant {
             setting::FLUSH_US.micros(10_000).within(0..=60_000_000),
             setting::IDEMPOTENCE.choice(),
             setting::IN_FLIGHT.number(1..=5, u64::from(defaults.in_flight)),
-            setting::AHEAD.number(0..=5, u64::from(defaults.ahead)),
-            setting::REFUSED.number(0..=VALUE_MAX, 0),
+            setting::AHEAD.number(0..=5, u64::from(defaults.prepared_requests)),
+            setting::REFUSED.number(0..=MAX_VALUE, 0),
             setting::TRANSACTIONS.choice(),
             setting::ISOLATION.choice(),
             setting::OFFSET_RESET.choice(),
@@ -242,10 +286,10 @@ impl Variant for QueueVariant {
             setting::TRANSACTION_US.micros(defaults.transaction_us),
             setting::POLL_INTERVAL_US.micros(defaults.poll_interval_us),
             setting::THINK_US.range((30_000, 50_000)),
-            without(Rule::DEMANDS),
+            disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (500, 1_500)));
-        // A connection keeps order.
+        // Connections deliver in order.
         preset(preset(settings, "fifo=kept"), self.preset)
     }
 
@@ -253,36 +297,36 @@ impl Variant for QueueVariant {
         COMMANDS
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let setup = setup(settings);
-        let producers = setup.producers;
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let params = params(settings);
+        let producers = params.producers;
         let clients = producers + settings.number("consumers") as u16;
-        let roles = [(1, CONTROLLER), (setup.brokers, BROKER)];
+        let roles = [(1, CONTROLLER), (params.brokers, BROKER)];
         let machine = TypedFactory::<Queue> {
-            setup: Arc::new(setup),
-            load: Some(settings.load(5_000..15_000, settings.number("sends"), next_command)),
-            command: read_command,
+            params: Arc::new(params),
+            workload: Some(settings.workload(5_000..15_000, settings.number("sends"), next_command)),
+            parse_command: parse_command,
         };
-        let mut blueprint = Blueprint::of(&roles, clients, machine);
-        for seat in blueprint.seats.iter_mut().filter(|seat| seat.id.is_client()) {
-            seat.role = if seat.id.number() <= producers { PRODUCER } else { CONSUMER };
+        let mut cluster = ClusterSpec::new(&roles, clients, machine);
+        for node in cluster.nodes.iter_mut().filter(|node| node.id.is_client()) {
+            node.role = if node.id.number() <= producers { PRODUCER } else { CONSUMER };
         }
-        Blueprint { lazy_us: settings.number("flush_us"), ..blueprint }
+        ClusterSpec { writeback_delay_us: settings.number("flush_us"), ..cluster }
     }
 
-    /// Sessions must end, others lead, and whoever gave up begin anew.
-    fn settles_us(&self, settings: &Settings) -> u64 {
-        let waits = ["session_us", "lag_us", "delivery_us", "transaction_us", "poll_interval_us"];
-        let longest_us = waits.into_iter().map(|key| settings.number(key)).max().unwrap_or(0);
-        longest_us.saturating_mul(4).max(crate::lab::QUIET_US)
+    /// Allows time for sessions to expire, leaders to be elected and clients to retry.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let timeouts = ["session_us", "lag_us", "delivery_us", "transaction_us", "poll_interval_us"];
+        let longest_us = timeouts.into_iter().map(|key| settings.number(key)).max().unwrap_or(0);
+        longest_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn assumes_of_settings(&self) -> &'static [SettingRule] {
-        self.assumes_of_settings
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+        self.setting_constraints
     }
 
-    fn unanswered(&self, world: &World, settings: &Settings) -> Option<Cause> {
-        state::unanswered(world, settings.number("min_isr"))
+    fn stall_reason(&self, world: &World, settings: &Settings) -> Option<StallReason> {
+        state::stall_reason(world, settings.number("min_isr"))
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -293,31 +337,31 @@ impl Variant for QueueVariant {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn look(&self, world: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(world, node, lang)
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(world, node, lang)
     }
 
-    /// Brokers talk to the controller, and copy from each other.
+    /// Links all servers, since brokers talk to the controller and to each other.
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
-        each_two(world.servers().map(|node| node.id))
+        all_pairs(world.servers().map(|node| node.id))
     }
 
-    /// The newest epoch of a leader.
-    fn era(&self, world: &World) -> u64 {
+    /// Returns the highest leader epoch.
+    fn timeline_epoch(&self, world: &World) -> u64 {
         let partitions = state::controller(world).map(|controller| &controller.partitions);
         partitions.into_iter().flatten().map(|partition| u64::from(partition.epoch)).max().unwrap_or(0)
     }
 
-    fn era_words(&self, era: u64) -> String {
-        format!("E{era}")
+    fn epoch_label(&self, epoch: u64) -> String {
+        format!("E{epoch}")
     }
 }
 
-fn setup(settings: &Settings) -> Setup {
-    Setup {
-        without: settings.without(),
+fn params(settings: &Settings) -> Params {
+    Params {
+        without: settings.disabled_rule_mask(),
         brokers: settings.number("brokers") as u16,
         topics: settings.number("topics").min(settings.number("partitions")) as u8,
         partitions: settings.number("partitions") as u8,
@@ -333,15 +377,15 @@ fn setup(settings: &Settings) -> Setup {
         flushes: settings.choice("flush") == "each",
         idempotence: settings.choice("idempotence") == "true" || settings.choice("transactions") == "on",
         in_flight: settings.number("in_flight") as u8,
-        ahead: settings.number("ahead") as u8,
-        refused: settings.number("refused") as u32,
+        prepared_requests: settings.number("ahead") as u8,
+        rejected_value: settings.number("refused") as u32,
         transactions: settings.choice("transactions") == "on",
         read_committed: settings.choice("isolation") == "read_committed",
         from_latest: settings.choice("offset_reset") == "latest",
         commits: match settings.choice("offset_commit") {
-            "before" => Commits::Before,
-            "together" => Commits::Together,
-            _ => Commits::After,
+            "before" => CommitMode::Before,
+            "together" => CommitMode::Together,
+            _ => CommitMode::After,
         },
         heartbeat_us: settings.number("heartbeat_us"),
         session_us: settings.number("session_us"),

@@ -1,14 +1,16 @@
-//! How long after a write readers may still miss it: "Probabilistically Bounded Staleness", measured again.
+//! Reproduces "Probabilistically Bounded Staleness": how long after a write a read may still miss it.
 
+use faultscope_core::{NodeId, Outcome, Reply as _};
+use faultscope_framework::lab::builder::{SettingOverrides, after_boots, trial_run};
+use faultscope_framework::lab::experiment::{
+    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::{Setting, Settings};
 use faultscope_protocol::quorum::Reply;
-use faultscope_protocol::{NodeId, Outcome, Reply as _};
-use faultscope_sim::{Action, Kind, Latency, Links, Moment, Payload, Run, Shape, Step};
+use faultscope_sim::{Action, Latency, LatencyDistribution, Links, Payload, Run, SimState, Step, StepKind};
 
 use super::variants::STRICT;
-use crate::experiment::{Experiment, Line, Measure, Said, Sample, Statistic, Told};
-use crate::recipe::{Set, after_boots, run_of};
-use crate::schema::{Setting, Settings};
-use crate::words::Text;
 
 mod words {
     include!(concat!(env!("OUT_DIR"), "/quorum/experiments.rs"));
@@ -16,17 +18,18 @@ mod words {
 
 use words::{experiment, setting};
 
-/// What the paper prints for N = 3, R = W = 1, and a mean of 1 ms for all messages but the writes: their mean, the time since
-/// the write, both in microseconds, and the share of reads that are up to date.
-const PRINTED: [(u64, u64, f64); 4] =
+/// The paper's results for N = 3, R = W = 1 and a 1 ms mean latency for messages other than writes, as (mean
+/// write latency in µs, time since the write in µs, fraction of fresh reads).
+const PUBLISHED: [(u64, u64, f64); 4] =
     [(250, 0, 0.94), (250, 1_000, 0.999), (10_000, 0, 0.41), (10_000, 65_000, 0.999)];
-/// When is read, in halves of the writes' mean latency.
-const HALVES: [u64; 6] = [0, 1, 2, 4, 8, 13];
-/// Nobody gives up or asks again before that, in microseconds.
+/// The delays before the read, in units of half the mean write latency.
+const READ_DELAYS: [u64; 6] = [0, 1, 2, 4, 8, 13];
+/// A timeout long enough that no client retries or fails.
 const NEVER_US: u64 = 10_000_000;
 
-/// The chance of a stale read against the time since the write.
-pub(super) static STALENESS: Experiment = experiment::QUORUM_STALENESS.of(2_000, settings, lines);
+/// The probability of a stale read, by time since the write.
+pub(super) static STALENESS: Experiment =
+    experiment::QUORUM_STALENESS.build(2_000, settings, staleness_series);
 
 fn settings() -> Vec<Setting> {
     vec![
@@ -38,65 +41,69 @@ fn settings() -> Vec<Setting> {
     ]
 }
 
-fn lines(settings: &Settings) -> Result<Vec<Line>, Text> {
-    let [replicas, read, write, writes_us, others_us] =
+fn staleness_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+    let [replicas, read_quorum, write_quorum, writes_us, others_us] =
         ["replicas", "read_quorum", "write_quorum", "writes_us", "others_us"].map(|key| settings.number(key));
-    if read.max(write) > replicas {
+    if read_quorum.max(write_quorum) > replicas {
         return Err(words::TOO_FEW_REPLICAS);
     }
     let means = if writes_us == 0 { vec![250, 10_000] } else { vec![writes_us] };
-    let is_printed = (replicas, read, write, others_us) == (3, 1, 1, 1_000);
-    let line = |(mean_us, after_us): (u64, u64)| {
-        let said = PRINTED.iter().find(|printed| is_printed && (printed.0, printed.1) == (mean_us, after_us));
-        let said = said.map(|printed| Said { value: 1.0 - printed.2, by: words::PAPER });
-        let pair = Pair { replicas, read, write, mean_us, others_us };
-        Line {
-            name: format!("W̄ = {} ms, t = {} ms", in_ms(mean_us), in_ms(after_us)),
-            measure: Measure::Share,
-            told: vec![Told { statistic: Statistic::Mean, said }],
-            trial: Box::new(move |seed| pair.is_stale(seed, after_us)),
+    let is_published = (replicas, read_quorum, write_quorum, others_us) == (3, 1, 1, 1_000);
+    let series = |(mean_us, after_us): (u64, u64)| {
+        let reference = PUBLISHED
+            .iter()
+            .find(|published| is_published && (published.0, published.1) == (mean_us, after_us));
+        let reference =
+            reference.map(|published| ReferenceValue { value: 1.0 - published.2, source: words::PAPER });
+        let scenario = WriteThenRead { replicas, read_quorum, write_quorum, mean_us, others_us };
+        Series {
+            name: format!("W̄ = {} ms, t = {} ms", to_ms(mean_us), to_ms(after_us)),
+            measure: Measure::Fraction,
+            statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference }],
+            trial: Box::new(move |seed| scenario.is_stale(seed, after_us)),
         }
     };
-    let times = |mean_us: u64| HALVES.map(|halves| (mean_us, mean_us * halves / 2));
-    Ok(means.into_iter().flat_map(times).map(line).collect())
+    let times = |mean_us: u64| READ_DELAYS.map(|halves| (mean_us, mean_us * halves / 2));
+    Ok(means.into_iter().flat_map(times).map(series).collect())
 }
 
-fn in_ms(us: u64) -> f64 {
+fn to_ms(us: u64) -> f64 {
     us as f64 / 1_000.0
 }
 
-/// A write by c1, and a read by c2 some time after it has ended.
+/// A write by c1, followed after a delay by a read by c2.
 #[derive(Clone, Copy)]
-struct Pair {
+struct WriteThenRead {
     replicas: u64,
-    read: u64,
-    write: u64,
+    read_quorum: u64,
+    write_quorum: u64,
     mean_us: u64,
     others_us: u64,
 }
 
-impl Pair {
-    /// 1 if the read misses the write.
+impl WriteThenRead {
+    /// Returns 1 if the read misses the write, and 0 otherwise.
     fn is_stale(self, seed: u64, after_us: u64) -> Sample {
         let (c1, c2) = (NodeId::client(1), NodeId::client(2));
-        let mut run = self.begin(seed, c1);
-        if answer(&mut run, c1).is_none() {
-            return Sample::Nothing;
+        let mut run = self.start_write(seed, c1);
+        if await_reply(&mut run, c1).is_none() {
+            return Sample::Discarded;
         }
-        run.act(run.head().world.now_us() + after_us, ask(c2, "read.1"));
-        match answer(&mut run, c2) {
+        run.apply_action(run.head().world.now_us() + after_us, command_action(c2, "read.1"));
+        match await_reply(&mut run, c2) {
             Some(Reply::Value { records, .. }) => Sample::Value(f64::from(u8::from(records.is_empty()))),
-            _ => Sample::Nothing,
+            _ => Sample::Discarded,
         }
     }
 
-    /// Each client message that may be a write takes its own mean; nothing repairs replicas, as in the paper's model.
-    fn begin(self, seed: u64, writer: NodeId) -> Run {
-        let set: Set = vec![
+    /// Starts the write, giving the writer's outgoing links their own mean latency. As in the paper's model,
+    /// replicas are never repaired.
+    fn start_write(self, seed: u64, writer: NodeId) -> Run {
+        let set: SettingOverrides = vec![
             ("servers", self.replicas.to_string()),
             ("replicas", self.replicas.to_string()),
-            ("read_quorum", self.read.to_string()),
-            ("write_quorum", self.write.to_string()),
+            ("read_quorum", self.read_quorum.to_string()),
+            ("write_quorum", self.write_quorum.to_string()),
             ("commands", "0".to_owned()),
             ("patience_us", NEVER_US.to_string()),
             ("timeout_us", NEVER_US.to_string()),
@@ -107,60 +114,67 @@ impl Pair {
         ];
         let slow = |server: u64| {
             let links = Links::One { from: writer, to: NodeId::server(server as u16) };
-            let latency = Latency { shape: Shape::Exponential, range_us: 0..self.mean_us };
+            let latency =
+                Latency { distribution: LatencyDistribution::Exponential, range_us: 0..self.mean_us };
             Action::Latency { links, latency }
         };
-        let actions = (1..=self.replicas).map(slow).chain([ask(writer, "write.1.7")]);
+        let actions = (1..=self.replicas).map(slow).chain([command_action(writer, "write.1.7")]);
         let nodes = self.replicas + 2;
-        let pinned = actions.zip(0..).map(|(action, place)| after_boots(nodes, place, action));
-        run_of(&STRICT, &set, seed, pinned.collect())
+        let scheduled = actions.zip(0..).map(|(action, index)| after_boots(nodes, index, action));
+        trial_run(&STRICT, &set, seed, scheduled.collect())
     }
 }
 
-fn ask(node: NodeId, words: &str) -> Action {
-    Action::Do { node, words: words.split('.').map(str::to_owned).collect() }
+fn command_action(node: NodeId, command: &str) -> Action {
+    Action::Command { node, tokens: command.split('.').map(str::to_owned).collect() }
 }
 
-/// Plays on until a client is answered; none where it gives up.
-fn answer(run: &mut Run, client: NodeId) -> Option<Reply> {
-    let mut answered = None;
-    while answered.is_none() {
-        let played = run.play_seen(u64::MAX, 1, |_: &Moment, step: &Step| {
-            let is_it = step.kind == Kind::Reply && step.node == Some(client);
-            answered = step.body.as_ref().filter(|_| is_it).and_then(Payload::get::<Reply>).cloned();
+/// Runs until `client` gets a reply. Returns `None` if its operation fails.
+fn await_reply(run: &mut Run, client: NodeId) -> Option<Reply> {
+    let mut result = None;
+    while result.is_none() {
+        let played = run.play_with_observer(u64::MAX, 1, |_: &SimState, step: &Step| {
+            let is_reply = step.kind == StepKind::Reply && step.node == Some(client);
+            result = step.body.as_ref().filter(|_| is_reply).and_then(Payload::get::<Reply>).cloned();
         });
         if played == 0 {
             break;
         }
     }
-    answered.filter(|reply| reply.outcome() == Outcome::Ok)
+    result.filter(|reply| reply.outcome() == Outcome::Ok)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// The share of stale reads lies as near to the paper's as chance allows, and overlapping quorums leave none.
+    /// The stale read rate is within sampling error of the paper's, and is zero with overlapping quorums.
     #[test]
-    fn reads_are_as_stale_as_the_paper_says() {
+    fn staleness_matches_the_paper() {
         const TRIALS: u64 = 400;
-        let stale = |line: &Line| {
-            let samples: Vec<f64> = (0..TRIALS).filter_map(|seed| (line.trial)(seed).least()).collect();
-            assert_eq!(samples.len() as u64, TRIALS, "{}", line.name);
+        let stale = |series: &Series| {
+            let samples: Vec<f64> =
+                (0..TRIALS).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
+            assert_eq!(samples.len() as u64, TRIALS, "{}", series.name);
             samples.iter().sum::<f64>() / TRIALS as f64
         };
         let mut settings = Settings::defaults(&settings());
-        let mut printed = 0;
-        for line in lines(&settings).expect("lines") {
-            let Some(said) = line.told[0].said else { continue };
-            let reach = 4.5 * (said.value * (1.0 - said.value) / TRIALS as f64).sqrt() + 0.005;
-            let share = stale(&line);
-            assert!((share - said.value).abs() < reach, "{}: {share} {}", line.name, said.value);
-            printed += 1;
+        let mut published = 0;
+        for series in staleness_series(&settings).expect("lines") {
+            let Some(reference) = series.statistics[0].reference else { continue };
+            let tolerance = 4.5 * (reference.value * (1.0 - reference.value) / TRIALS as f64).sqrt() + 0.005;
+            let rate = stale(&series);
+            assert!(
+                (rate - reference.value).abs() < tolerance,
+                "{}: {rate} {}",
+                series.name,
+                reference.value
+            );
+            published += 1;
         }
-        assert_eq!(printed, PRINTED.len());
-        settings.set("read_quorum", crate::schema::SettingValue::Number(2));
-        settings.set("write_quorum", crate::schema::SettingValue::Number(2));
-        assert!(lines(&settings).expect("lines").iter().all(|line| stale(line) == 0.0));
+        assert_eq!(published, PUBLISHED.len());
+        settings.set("read_quorum", faultscope_framework::lab::schema::SettingValue::Number(2));
+        settings.set("write_quorum", faultscope_framework::lab::schema::SettingValue::Number(2));
+        assert!(staleness_series(&settings).expect("lines").iter().all(|series| stale(series) == 0.0));
     }
 }

@@ -1,24 +1,24 @@
-//! The quorum lab: N replicas of a key, some of which store a write, and some of which answer a read.
+//! The quorum lab: reads and writes that each reach a subset of a key's N replicas.
 //!
-//! All variants run the machine of [`faultscope_protocol::quorum`], under other settings or without some of its rules.
+//! All variants run [`faultscope_protocol::quorum`] with different settings or disabled rules.
 
+mod appearance;
 mod experiments;
-mod looks;
+mod merkle_tree;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
-mod tree;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
 /// The quorum lab.
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::STALENESS],
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "quorum:strict;r1;s4;@400000crash.n1;@900000restart.n1",
-    ..words::LAB
+    ..strings::LAB
 };

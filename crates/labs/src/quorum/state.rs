@@ -1,20 +1,20 @@
-//! A node's state as traces print it and the inspector shows it, and what looks, words and properties read of a node.
+//! Node state as JSON for traces and the inspector, and accessors and formatting shared across the lab.
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::ordered::Map as FlatMap;
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap as FlatMap;
 use faultscope_protocol::quorum::{
-    Call, Client, Command, Phase, Quorum, Record, Records, Setup, Stable, Version,
+    Client, Command, Operation, Params, Phase, Quorum, Record, Records, Stable, Version,
 };
 use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
-/// What a server holds as a replica, by key.
+/// A server's records, by key.
 pub(super) type Store = FlatMap<u8, Records>;
-/// What a server keeps for others, by these and by key.
+/// A server's hinted writes, by intended replica and key.
 pub(super) type Hints = FlatMap<(NodeId, u8), Records>;
 
-/// What a server has: in its memory, or on its disk while it is down.
-pub(super) fn held(node: &Node) -> Option<(&Store, &Hints)> {
+/// Returns a server's records and hints, from disk if it is down.
+pub(super) fn storage(node: &Node) -> Option<(&Store, &Hints)> {
     match node.machine::<Quorum>() {
         Some(Quorum::Replica(replica)) => Some((&replica.store, &replica.hints)),
         Some(Quorum::Client(_)) => None,
@@ -22,28 +22,28 @@ pub(super) fn held(node: &Node) -> Option<(&Store, &Hints)> {
     }
 }
 
-/// The servers that hold a key as its replicas.
+/// Returns the replicas of `key`.
 pub(super) fn replicas(world: &World, key: u8) -> impl Iterator<Item = NodeId> {
-    let setup = world.servers().next().and_then(|node| node.setup::<Setup>());
-    setup.into_iter().flat_map(move |setup| setup.replicas_of(key, &world.plan().servers))
+    let params = world.servers().next().and_then(|node| node.params::<Params>());
+    params.into_iter().flat_map(move |params| params.replicas_of(key, &world.config().servers))
 }
 
-/// The state of a node.
+/// Returns a node's state as JSON.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let role = if node.id.is_client() { "client" } else { "replica" };
     let mut state = Map::from_iter([("role".to_owned(), json!(role))]);
     if let Some(Quorum::Client(client)) = node.machine::<Quorum>() {
         client_state(client, &mut state);
     }
-    if let Some((store, hints)) = held(node) {
+    if let Some((store, hints)) = storage(node) {
         for (key, records) in store {
-            state.insert(format!("k{key}"), value_of(records));
+            state.insert(format!("k{key}"), value_json(records));
         }
         let versions = store.iter().map(|(key, records)| {
             (format!("k{key}"), json!(records.iter().map(|record| &record.version).collect::<Vec<_>>()))
         });
         state.insert("versions".to_owned(), Value::Object(versions.collect()));
-        let hint = |((owner, key), records): (&(NodeId, u8), &Records)| json!({ "owner": owner, "key": format!("k{key}"), "value": value_of(records) });
+        let hint = |((owner, key), records): (&(NodeId, u8), &Records)| json!({ "owner": owner, "key": format!("k{key}"), "value": value_json(records) });
         state.insert("hints".to_owned(), hints.iter().map(hint).collect());
     }
     state
@@ -60,46 +60,47 @@ fn client_state(client: &Client, state: &mut Map<String, Value>) {
     let values = [
         ("command", json!(command)),
         ("phase", json!(call.map(|call| call.phase))),
-        ("answers", json!(call.map(answers))),
+        ("answers", json!(call.map(response_count))),
         ("last", json!(client.last.map(|(_, outcome)| outcome))),
         ("queue", json!(client.queue.len() as u64)),
-        ("reads", client.reads.iter().map(|read| value_of(&read.records)).collect()),
+        ("reads", client.reads.iter().map(|read| value_json(&read.records)).collect()),
     ];
     state.extend(values.map(|(key, value)| (key.to_owned(), value)));
 }
 
-/// How many servers have done what a client waits for.
-pub(super) fn answers(call: &Call) -> u64 {
-    let servers = if call.phase == Phase::Asking { call.answers.len() } else { call.stored.len() };
+/// Returns the number of servers that have responded in the operation's current phase.
+pub(super) fn response_count(call: &Operation) -> u64 {
+    let servers = if call.phase == Phase::Querying { call.responses.len() } else { call.stored.len() };
     servers as u64
 }
 
-/// A number for one item, a list for siblings, and words for the rest.
-fn value_of(records: &Records) -> Value {
+/// Encodes one item as a number, siblings as a list, and anything else as a string.
+fn value_json(records: &Records) -> Value {
     match &records[..] {
         [Record { items, .. }] if items.len() == 1 => json!(items[0]),
-        [] | [_] => json!(value_words(records)),
-        _ => records.iter().map(|record| json!(list(&record.items))).collect(),
+        [] | [_] => json!(format_value(records)),
+        _ => records.iter().map(|record| json!(format_items(&record.items))).collect(),
     }
 }
 
-/// A value as people read it: `7`, a cart `6+7`, siblings `6 | 7`, and `–` where there is nothing.
-pub(super) fn value_words(records: &Records) -> String {
-    let siblings: Vec<String> = records.iter().map(|record| list(&record.items)).collect();
-    if siblings.is_empty() { list(&[]) } else { siblings.join(" | ") }
+/// Formats a value as `7`, a cart as `6+7`, siblings as `6 | 7`, and no value as `–`.
+pub(super) fn format_value(records: &Records) -> String {
+    let siblings: Vec<String> = records.iter().map(|record| format_items(&record.items)).collect();
+    if siblings.is_empty() { format_items(&[]) } else { siblings.join(" | ") }
 }
 
-/// The items of a cart.
-pub(super) fn list(items: &[u32]) -> String {
+/// Formats a cart as `6+7`, or `–` if it is empty.
+pub(super) fn format_items(items: &[u32]) -> String {
     let items: Vec<String> = items.iter().map(u32::to_string).collect();
     if items.is_empty() { "–".to_owned() } else { items.join("+") }
 }
 
-/// From here on a version's number is the time of a clock, in microseconds.
-const CLOCK_US: u64 = 10_000;
+/// Version numbers from this value up are treated as timestamps in microseconds.
+const MIN_TIMESTAMP_US: u64 = 10_000;
 
-/// The era that tints a version: neighbours differ, and so do versions of one number by two clients.
-pub(super) fn era_of(version: &Version) -> u64 {
+/// Returns a version's colour index, which differs between consecutive versions and between two clients'
+/// versions of the same number.
+pub(super) fn version_epoch(version: &Version) -> u64 {
     let writers = match version {
         Version::Number(_, writer) => u64::from(writer.client.number()),
         Version::Vector(entries) => {
@@ -109,11 +110,11 @@ pub(super) fn era_of(version: &Version) -> u64 {
     version.number().saturating_mul(2) + writers % 2
 }
 
-/// What an era's version is called.
-pub(super) fn era_words(era: u64) -> String {
-    match era / 2 {
+/// Formats a colour index as a version number or timestamp.
+pub(super) fn epoch_label(epoch: u64) -> String {
+    match epoch / 2 {
         0 => String::new(),
-        number if number < CLOCK_US => format!("v{number}"),
+        number if number < MIN_TIMESTAMP_US => format!("v{number}"),
         time_us => format!("{}.{}s", time_us / 1_000_000, time_us / 100_000 % 10),
     }
 }

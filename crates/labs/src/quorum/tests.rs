@@ -1,41 +1,45 @@
-//! Tests of this lab: each check can fail, and what the naive variants break the right ones keep.
+//! Tests that each property can fail, and that the correct variants survive the flawed variants'
+//! counterexamples.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_core::{NodeId, Outcome, Reply as _};
+use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::quorum::{Command, Message, Quorum, Reply, Rule, Stable};
-use faultscope_protocol::{NodeId, Outcome, Reply as _};
-use faultscope_sim::{Kind, Moment, Step, Verdict};
+use faultscope_sim::{MonitorStatus, SimState, Step, StepKind};
 
 use super::LAB;
-use super::variants::{LATE_CLOCK, MISSED, NOT_THERE, STOOD_IN};
-use crate::check::{Faults, Trial};
-use crate::judged_seeds;
-use crate::schema::Settings;
+use super::variants::{DISJOINT_QUORUMS, MISSED_WRITE, SKEWED_CLOCK, SLOPPY_WRITE};
+use crate::oracle_seeds;
 
-fn struck_in(text: &str, until_us: u64) -> Vec<&'static str> {
-    let mut session = crate::open(text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+fn triggered_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
+    let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
     session.play_ahead(until_us, 100_000);
-    let is_struck = |verdict: &Verdict| matches!(verdict, Verdict::Struck { .. });
-    session.properties().iter().filter(|it| is_struck(&it.verdict)).map(|property| property.id).collect()
+    let is_triggered = |verdict: &MonitorStatus| matches!(verdict, MonitorStatus::Triggered { .. });
+    session.properties().iter().filter(|it| is_triggered(&it.status)).map(|property| property.id).collect()
 }
 
 #[test]
-fn stored_runs_break_their_variant_alone() {
-    for (text, from, to, breaks) in [
-        (NOT_THERE, "weak;r1;s1", "strict;r1;s1", "fresh"),
-        (MISSED, "no-versions;r1;s1", "strict;r1;s1", "fresh"),
-        (STOOD_IN, "sloppy;r1;s1", "strict;r1;s1;servers=5", "fresh"),
-        (STOOD_IN, "sloppy;r1;s1", "abd;r1;s1;servers=5", "fresh"),
-        (LATE_CLOCK, "lww;r1;s1", "strict;r1;s1", "fresh"),
-        (LATE_CLOCK, "lww;r1;s1", "siblings;r1;s1", "no-update-lost"),
+fn counterexamples_violate_only_flawed_variants() {
+    for (spec, from, to, property) in [
+        (DISJOINT_QUORUMS, "weak;r1;s1", "strict;r1;s1", "fresh"),
+        (MISSED_WRITE, "no-versions;r1;s1", "strict;r1;s1", "fresh"),
+        (SLOPPY_WRITE, "sloppy;r1;s1", "strict;r1;s1;servers=5", "fresh"),
+        (SLOPPY_WRITE, "sloppy;r1;s1", "abd;r1;s1;servers=5", "fresh"),
+        (SKEWED_CLOCK, "lww;r1;s1", "strict;r1;s1", "fresh"),
+        (SKEWED_CLOCK, "lww;r1;s1", "siblings;r1;s1", "no-update-lost"),
     ] {
-        assert!(struck_in(text, 3_000_000).contains(&breaks), "{text}");
-        let right = text.replace(from, to);
-        assert!(right != text && !struck_in(&right, 3_000_000).contains(&breaks), "{right}");
+        assert!(triggered_properties(spec, 3_000_000).contains(&property), "{spec}");
+        let correct = spec.replace(from, to);
+        assert!(
+            correct != spec && !triggered_properties(&correct, 3_000_000).contains(&property),
+            "{correct}"
+        );
     }
 }
 
-/// One command, as its client saw it.
+/// A completed operation, as its client observed it.
 struct Call {
     command: Command,
     called_us: u64,
@@ -43,12 +47,12 @@ struct Call {
     read: Option<Vec<Vec<u32>>>,
 }
 
-/// What clients asked and were told, and what messages and disks say. It shares nothing with the monitors.
+/// An oracle built from client histories, messages and stored data, sharing no code with the monitors.
 #[derive(Default)]
 struct History {
     open: BTreeMap<u64, (Command, u64)>,
     calls: Vec<Call>,
-    /// What each client has seen before it wrote, and what it wrote before.
+    /// The items that each client has read or written.
     seen: BTreeMap<NodeId, BTreeSet<u32>>,
     replaced: BTreeSet<u32>,
     stored: BTreeSet<u32>,
@@ -56,20 +60,22 @@ struct History {
 }
 
 impl History {
-    fn of(text: &str) -> Self {
-        let mut session = crate::open(text).expect("a run");
+    fn from_spec(spec: &str) -> Self {
+        let mut session = crate::open(spec).expect("the run spec should parse");
         session.play_ahead(8_000_000, u64::MAX);
         let mut history = Self::default();
-        session.run().replay(1, session.len(), |moment, step| history.look(moment, step));
+        session.run().replay(1, session.len(), |state, step| history.observe(state, step));
         history
     }
 
-    fn look(&mut self, moment: &Moment, step: &Step) {
+    fn observe(&mut self, state: &SimState, step: &Step) {
         let body = step.body.as_ref();
-        if let (Kind::Command, Some(op), Some(command)) = (step.kind, step.op, body.and_then(|it| it.get())) {
+        if let (StepKind::Command, Some(op), Some(command)) =
+            (step.kind, step.op, body.and_then(|it| it.get()))
+        {
             self.open.insert(op, (*command, step.at_us));
         }
-        let reply: Option<&Reply> = body.filter(|_| step.kind == Kind::Reply).and_then(|body| body.get());
+        let reply: Option<&Reply> = body.filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get());
         if let (Some(reply), Some(op)) = (reply, step.op)
             && let Some((command, called_us)) = self.open.remove(&op)
             && reply.outcome() == Outcome::Ok
@@ -85,7 +91,7 @@ impl History {
             }
             self.calls.push(Call { command, called_us, ended_us: step.at_us, read });
         }
-        let Some(client) = step.node.filter(|id| id.is_client()) else { return self.look_at_disks(moment) };
+        let Some(client) = step.node.filter(|id| id.is_client()) else { return self.check_storage(state) };
         if let Some(Message::Found { records, .. }) = body.and_then(|body| body.get()) {
             let items = records.iter().flat_map(|record| record.items.iter().copied());
             self.seen.entry(client).or_default().extend(items);
@@ -97,12 +103,12 @@ impl History {
             self.replaced.extend(seen.difference(&new));
             seen.extend(new);
         }
-        self.look_at_disks(moment);
+        self.check_storage(state);
     }
 
-    fn look_at_disks(&mut self, moment: &Moment) {
+    fn check_storage(&mut self, state: &SimState) {
         let mut held = BTreeSet::new();
-        for node in moment.world.servers() {
+        for node in state.world.servers() {
             let (store, hints) = match (node.machine::<Quorum>(), node.durable::<Stable>()) {
                 (Some(Quorum::Replica(replica)), _) => (&replica.store, &replica.hints),
                 (None, Some(disk)) => (&disk.store, &disk.hints),
@@ -114,7 +120,7 @@ impl History {
         self.has_lost |= self.stored.iter().any(|item| !self.replaced.contains(item) && !held.contains(item));
     }
 
-    /// Whether a read returned what was overwritten before it began: another write began after that one had ended, and
+    /// Returns whether a read returned an overwritten value: a second write began after the first ended, and
     /// ended before the read began.
     fn has_stale_read(&self) -> bool {
         let writes = || self.calls.iter().filter(|call| call.read.is_none());
@@ -138,62 +144,64 @@ impl History {
 }
 
 #[test]
-fn verdicts_are_those_of_the_history() {
+fn verdicts_match_history_oracle() {
     let mut seen = BTreeSet::new();
     for variant in LAB.variants {
-        for seed in judged_seeds(8) {
+        for seed in oracle_seeds(8) {
             let settings = Settings::defaults(&variant.settings());
             let faults = Faults::Random(seed);
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 8_000_000 };
-            let judgement = trial.judge();
-            let text = judgement.run.to_string();
-            let history = History::of(&text);
-            assert!(history.calls.len() > 50, "{text}");
-            for (id, is_so) in [("fresh", history.has_stale_read()), ("no-update-lost", history.has_lost)] {
-                let Some(judged) = judgement.properties.iter().find(|judged| judged.id == id) else {
+            let result = trial.evaluate();
+            let spec = result.run.to_string();
+            let history = History::from_spec(&spec);
+            assert!(history.calls.len() > 50, "{spec}");
+            for (id, expected) in [("fresh", history.has_stale_read()), ("no-update-lost", history.has_lost)]
+            {
+                let Some(checked) = result.properties.iter().find(|checked| checked.id == id) else {
                     continue;
                 };
-                assert_eq!(judged.is_broken(), is_so, "{id}: {text}");
-                seen.extend(is_so.then_some((id, variant.about().id)));
+                assert_eq!(checked.is_violated(), expected, "{id}: {spec}");
+                seen.extend(expected.then_some((id, variant.info().id)));
             }
         }
     }
-    for broken in [("fresh", "weak"), ("fresh", "no-versions"), ("no-update-lost", "lww")] {
-        assert!(seen.contains(&broken), "{broken:?}: {seen:?}");
+    for violated in [("fresh", "weak"), ("fresh", "no-versions"), ("no-update-lost", "lww")] {
+        assert!(seen.contains(&violated), "{violated:?}: {seen:?}");
     }
 }
 
-/// While c1 writes 2, c2 reads it from n1 and n2, and after it c3 reads 1 from n2 and n3; not where c2 writes it back.
+/// While c1 writes 2, c2 reads it from n1 and n2, and then c3 reads 1 from n2 and n3. A write-back by c2
+/// prevents this.
 #[test]
-fn older_values_return_without_write_back_alone() {
+fn read_inversion_occurs_only_without_write_back() {
     let run = "quorum:strict;r1;s1;clients=3;commands=0;without=write-back+read-repair;latency_us=5000-5000;\
         disk_us=1000-1000;patience_us=1000000;timeout_us=3000000;@20000do.c1.write.1.1;\
         @100000latency.c1-n2.300000-300000;@100000latency.c1-n3.300000-300000;@100000do.c1.write.1.2;\
         @409000latency.n3-c2.100000-100000;@409000latency.n1-c3.100000-100000;@410000do.c2.read.1;\
         @421000do.c3.read.1";
-    assert_eq!(struck_in(run, 1_000_000), ["older-again"]);
-    let right = run.replace("strict;", "abd;").replace("write-back+read-repair", "read-repair");
-    assert_eq!(struck_in(&right, 1_000_000), Vec::<&str>::new());
-    let wrong = run.replace("strict;", "abd;");
-    assert_eq!(struck_in(&wrong, 1_000_000), ["linearizable", "older-again"]);
+    assert_eq!(triggered_properties(run, 1_000_000), ["older-again"]);
+    let correct = run.replace("strict;", "abd;").replace("write-back+read-repair", "read-repair");
+    assert_eq!(triggered_properties(&correct, 1_000_000), Vec::<&str>::new());
+    let flawed = run.replace("strict;", "abd;");
+    assert_eq!(triggered_properties(&flawed, 1_000_000), ["linearizable", "older-again"]);
 }
 
-/// Nobody reads, and replicas do not compare themselves: then n1 stays behind.
+/// Without reads or anti-entropy, n1 stays stale.
 #[test]
-fn replicas_do_not_converge_by_themselves() {
-    let run = MISSED.replace("no-versions;r1;s1", "strict;r1;s1").replace(";@250000do.c2.read.1", "");
-    let is_met = |run: &str| {
-        let mut session = crate::open(run).expect("a run");
+fn convergence_requires_anti_entropy() {
+    let run = MISSED_WRITE.replace("no-versions;r1;s1", "strict;r1;s1").replace(";@250000do.c2.read.1", "");
+    let does_converge = |run: &str| {
+        let mut session = crate::open(run).expect("the run spec should parse");
         session.play_ahead(20_000_000, 100_000);
         let converges = session.properties().iter().find(|property| property.id == "converges").expect("it");
-        crate::verdict::of(&session, converges).is_good()
+        faultscope_framework::analysis::verdict::for_session(&session, converges).is_satisfied()
     };
-    assert!(is_met(&run));
-    assert!(!is_met(&run.replace("r1;s1", "r1;s1;without=write-back+anti-entropy")));
+    assert!(does_converge(&run));
+    assert!(!does_converge(&run.replace("r1;s1", "r1;s1;without=write-back+anti-entropy")));
 }
 
 #[test]
-fn every_rule_of_the_machine_is_explained() {
+fn every_rule_is_documented() {
     let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
     assert_eq!(explained, Rule::ALL.iter().copied().collect());
 }

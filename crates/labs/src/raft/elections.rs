@@ -1,10 +1,10 @@
-//! Elections as an experiment sees them: who leads, and when the others hear of it.
+//! Queries that experiments use to observe elections.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
 use faultscope_protocol::raft::{Message, Raft, Role};
-use faultscope_sim::{Kind, Status, Step, World};
+use faultscope_sim::{Status, Step, StepKind, World};
 
-/// The server that is up and leads the greatest term, with that term; none where nobody leads.
+/// Returns the running leader with the highest term, and that term.
 pub fn leader(world: &World) -> Option<(NodeId, u64)> {
     let up = world.servers().filter(|node| node.status == Status::Up);
     let leaders = up.filter_map(|node| {
@@ -14,15 +14,15 @@ pub fn leader(world: &World) -> Option<(NodeId, u64)> {
     leaders.max_by_key(|&(_, term)| term)
 }
 
-/// Who won an election in this step, and for which term.
-pub fn elected(world: &World, step: &Step) -> Option<(NodeId, u64)> {
+/// Returns the winner and term of an election won in `step`.
+pub fn election_winner(world: &World, step: &Step) -> Option<(NodeId, u64)> {
     let node = step.node.filter(|_| step.notes.iter().any(|note| note.name() == "became leader"))?;
     Some((node, world.node(node)?.machine::<Raft>()?.as_server()?.current_term))
 }
 
-/// Whose AppendEntries (a heartbeat, or one with entries) arrived in this step: the listener, the leader, its term.
-pub fn heard(step: &Step) -> Option<(NodeId, NodeId, u64)> {
-    if step.kind != Kind::Deliver {
+/// Returns the recipient, leader and term of an AppendEntries delivered in `step`, including heartbeats.
+pub fn delivered_append_entries(step: &Step) -> Option<(NodeId, NodeId, u64)> {
+    if step.kind != StepKind::Deliver {
         return None;
     }
     match step.body.as_ref()?.get::<Message>()? {
@@ -31,15 +31,15 @@ pub fn heard(step: &Step) -> Option<(NodeId, NodeId, u64)> {
     }
 }
 
-/// Whether every server that is up leads this term or has accepted its leader. One that refused it, because it is in a
-/// later term already, has not.
-pub fn is_followed(world: &World, term: u64) -> bool {
+/// Returns whether every running server is in `term` and knows its leader. A server in a later term has
+/// rejected that leader.
+pub fn is_leader_established(world: &World, term: u64) -> bool {
     let up = world.servers().filter(|node| node.status == Status::Up);
     let mut servers = up.filter_map(|node| node.machine::<Raft>()?.as_server());
     servers.all(|server| server.current_term == term && server.leader_id.is_some())
 }
 
-/// The term of a server that is up.
-pub fn term_of(world: &World, node: NodeId) -> Option<u64> {
+/// Returns a server's current term, or `None` if it is down.
+pub fn current_term(world: &World, node: NodeId) -> Option<u64> {
     Some(world.node(node)?.machine::<Raft>()?.as_server()?.current_term)
 }

@@ -1,351 +1,374 @@
-//! What Raft's authors measured, measured again: how long a cluster is without a leader, and how often votes split.
+//! Reproductions of the Raft authors' measurements of leaderless time and split votes.
 
-use faultscope_protocol::NodeId;
-use faultscope_sim::{Action, Draw, Moment, Pin, Pinned, Run, Step};
+use faultscope_core::NodeId;
+use faultscope_framework::lab::builder::{SettingOverrides, after_boots, trial_run};
+use faultscope_framework::lab::experiment::{
+    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::{Setting, Settings};
+use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, SimState, Step};
 
 use super::elections;
 use super::variants::BASIC;
-use crate::experiment::{Experiment, Line, Measure, Said, Sample, Statistic, Told};
-use crate::recipe::{Set, after_boots, run_of};
-use crate::schema::{Setting, Settings};
-use crate::words::Text;
 
 pub(super) mod etcd;
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/raft/experiments.rs"));
 }
 
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
-/// Trials are broken off here, in microseconds of virtual time, or after [`PATIENCE_TIMEOUTS`] if that is later.
-const PATIENCE_US: u64 = 20_000_000;
-/// See [`PATIENCE_US`]: so many of the longest election timeouts.
-const PATIENCE_TIMEOUTS: u64 = 20;
+/// The virtual time at which a trial is censored, unless [`TRIAL_LIMIT_TIMEOUTS`] gives a later one.
+const TRIAL_LIMIT_US: u64 = 20_000_000;
+/// The trial limit as a multiple of the maximum election timeout.
+const TRIAL_LIMIT_TIMEOUTS: u64 = 20;
 
-/// Figure 16: from a leader's crash until the others hear from the next.
+/// Figure 16: the time from a leader's crash until all other servers follow a new one.
 pub(super) static DOWNTIME: Experiment =
-    experiment::RAFT_DOWNTIME.of(1_000, downtime_settings, downtime_lines);
+    experiment::RAFT_DOWNTIME.build(1_000, downtime_settings, downtime_series);
 
 /// A range of timeouts in milliseconds.
-type Milliseconds = (u64, u64);
+type RangeMs = (u64, u64);
 
-/// What the paper prints: the range of timeouts in milliseconds, a statistic, and its value in microseconds.
-const PRINTED: [(Milliseconds, &[(Statistic, f64)]); 10] = [
+/// The published results: each timeout range in milliseconds, with its statistics in microseconds.
+const PUBLISHED: [(RangeMs, &[(Statistic, f64)]); 10] = [
     ((150, 150), &[]),
     ((150, 151), &[]),
     ((150, 155), &[(Statistic::MEDIAN, 287_000.0)]),
     ((150, 175), &[]),
-    ((150, 200), &[(Statistic::Most, 513_000.0)]),
+    ((150, 200), &[(Statistic::Max, 513_000.0)]),
     ((150, 300), &[]),
-    ((12, 24), &[(Statistic::Mean, 35_000.0), (Statistic::Most, 152_000.0)]),
+    ((12, 24), &[(Statistic::Mean, 35_000.0), (Statistic::Max, 152_000.0)]),
     ((25, 50), &[]),
     ((50, 100), &[]),
     ((100, 200), &[]),
 ];
 
-/// The least timeout of all that it prints, in microseconds.
-const SHORTEST_PRINTED_US: u64 = 12_000;
+/// The shortest timeout among the published results.
+const MIN_PUBLISHED_TIMEOUT_US: u64 = 12_000;
 
-const PAPER: Text = words::PAPER;
+const PAPER: LocalizedText = strings::PAPER;
 
 fn downtime_settings() -> Vec<Setting> {
     vec![
-        servers(),
+        servers_setting(),
         setting::ELECTION_TIMEOUT_US.range((0, 0)).within(2_000..=10_000_000),
-        latency((2_000, 4_000)),
+        latency_setting((2_000, 4_000)),
         setting::DISK_US.range((0, 0)).within(0..=10_000_000),
         setting::LOGS.choice(),
     ]
 }
 
-fn servers() -> Setting {
+fn servers_setting() -> Setting {
     setting::SERVERS.number(3..=9, 5)
 }
 
-fn latency(default: (u64, u64)) -> Setting {
+fn latency_setting(default: (u64, u64)) -> Setting {
     setting::LATENCY_US.range(default).within(0..=10_000_000)
 }
 
-fn downtime_lines(settings: &Settings) -> Result<Vec<Line>, Text> {
-    let line = |(low_us, high_us): (u64, u64), printed: &[(Statistic, f64)]| {
+fn downtime_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+    let series = |(low_us, high_us): (u64, u64), published: &[(Statistic, f64)]| {
         let heartbeat_us = (low_us / 2).max(1_000);
         let cluster = Cluster::new(
             settings,
             (low_us, high_us),
             vec![
                 ("heartbeat_us", heartbeat_us.to_string()),
-                ("disk_us", pair(settings.range("disk_us"))),
+                ("disk_us", format_range(settings.range("disk_us"))),
                 (
                     "starting_logs",
                     (if settings.choice("logs") == "equal" { "empty" } else { "unequal" }).to_owned(),
                 ),
             ],
         );
-        let printed = printed.iter().map(|&(statistic, value)| Told::printed(statistic, value, PAPER));
-        Line {
+        let published = published
+            .iter()
+            .map(|&(statistic, value)| ReportedStatistic::with_reference(statistic, value, PAPER));
+        Series {
             name: format!("{}–{} ms", low_us / 1_000, high_us / 1_000),
             measure: Measure::Time,
-            told: with_usual(printed.collect(), &[Statistic::MEDIAN, Statistic::Mean, Statistic::Most]),
+            statistics: with_default_statistics(
+                published.collect(),
+                &[Statistic::MEDIAN, Statistic::Mean, Statistic::Max],
+            ),
             trial: Box::new(move |seed| cluster.downtime(seed, heartbeat_us)),
         }
     };
-    let slowest_us = settings.range("latency_us").1;
+    let max_latency_us = settings.range("latency_us").1;
     match settings.range("election_timeout_us") {
-        (0, 0) if slowest_us > SHORTEST_PRINTED_US => Err(words::SLOWER_THAN_PRINTED),
-        (0, 0) => Ok((PRINTED.iter())
-            .map(|&((low, high), printed)| line((low * 1_000, high * 1_000), printed))
+        (0, 0) if max_latency_us > MIN_PUBLISHED_TIMEOUT_US => Err(strings::SLOWER_THAN_PRINTED),
+        (0, 0) => Ok((PUBLISHED.iter())
+            .map(|&((low, high), published)| series((low * 1_000, high * 1_000), published))
             .collect()),
-        (low, _) if slowest_us > low => Err(words::SLOWER_THAN_TIMEOUT),
-        range => Ok(vec![line(range, &[])]),
+        (low, _) if max_latency_us > low => Err(strings::SLOWER_THAN_TIMEOUT),
+        range => Ok(vec![series(range, &[])]),
     }
 }
 
-/// What is printed, and the rest of what is usually told, in the usual order.
-fn with_usual(printed: Vec<Told>, usual: &[Statistic]) -> Vec<Told> {
-    let told = |&statistic: &Statistic| {
-        printed.iter().find(|told| told.statistic == statistic).cloned().unwrap_or(Told::alone(statistic))
+/// Returns the statistics in `defaults`, in order, each with its published value if there is one.
+fn with_default_statistics(
+    published: Vec<ReportedStatistic>,
+    defaults: &[Statistic],
+) -> Vec<ReportedStatistic> {
+    let reported = |&statistic: &Statistic| {
+        published
+            .iter()
+            .find(|reported| reported.statistic == statistic)
+            .cloned()
+            .unwrap_or(ReportedStatistic::new(statistic))
     };
-    usual.iter().map(told).collect()
+    defaults.iter().map(reported).collect()
 }
 
-/// A range as in a run's text.
-fn pair((low, high): (u64, u64)) -> String {
+/// Formats a range in run spec syntax.
+fn format_range((low, high): (u64, u64)) -> String {
     format!("{low}-{high}")
 }
 
-/// Chapter 9 of the dissertation: a cluster over a wide area that starts without a leader.
-pub(super) static WAN: Experiment = experiment::RAFT_WAN.of(
+/// Chapter 9 of the dissertation: the time to elect the first leader over a wide-area network.
+pub(super) static WAN: Experiment = experiment::RAFT_WAN.build(
     10_000,
-    || vec![servers(), timeouts((300_000, 600_000)), latency((30_000, 40_000))],
-    wan_lines,
+    || vec![servers_setting(), timeouts_setting((300_000, 600_000)), latency_setting((30_000, 40_000))],
+    wan_series,
 );
 
-fn timeouts(default: (u64, u64)) -> Setting {
+fn timeouts_setting(default: (u64, u64)) -> Setting {
     setting::TIMEOUTS_US.range(default).within(2_000..=10_000_000)
 }
 
-fn wan_lines(settings: &Settings) -> Result<Vec<Line>, Text> {
+fn wan_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     let servers = settings.number("servers");
-    let line = |down: u64| {
+    let series = |down: u64| {
         let cluster = Cluster::new(settings, settings.range("election_timeout_us"), Vec::new());
-        // The figure is about this set-up alone.
-        let is_printed = down == 1
+        // The published value applies only to this configuration.
+        let is_published = down == 1
             && servers == 5
             && settings.range("latency_us") == (30_000, 40_000)
             && settings.range("election_timeout_us") == (300_000, 600_000);
-        let printed = Told::printed(Statistic::Mean, 475_000.0, words::CHAPTER_9);
-        Line {
+        let published = ReportedStatistic::with_reference(Statistic::Mean, 475_000.0, strings::CHAPTER_9);
+        Series {
             name: format!("{down} / {servers} down"),
             measure: Measure::Time,
-            told: with_usual(
-                if is_printed { vec![printed] } else { Vec::new() },
+            statistics: with_default_statistics(
+                if is_published { vec![published] } else { Vec::new() },
                 &[Statistic::Mean, Statistic::MEDIAN, Statistic::Quantile(999)],
             ),
             trial: Box::new(move |seed| cluster.first_leader(seed, down)),
         }
     };
-    Ok((0..=(servers - 1) / 2).map(line).collect())
+    Ok((0..=(servers - 1) / 2).map(series).collect())
 }
 
-/// How often nobody wins an election, beside the dissertation's formula.
-pub(super) static SPLIT_VOTES: Experiment = experiment::RAFT_SPLIT_VOTES.of(
+/// The split vote rate, compared with the dissertation's formula.
+pub(super) static SPLIT_VOTES: Experiment = experiment::RAFT_SPLIT_VOTES.build(
     5_000,
     || {
         vec![
-            servers(),
+            servers_setting(),
             setting::DOWN.number(0..=4, 1),
-            timeouts((150_000, 300_000)),
+            timeouts_setting((150_000, 300_000)),
             setting::LATENCIES_US.range((1_500, 45_000)).within(0..=10_000_000),
         ]
     },
-    split_lines,
+    split_vote_series,
 );
 
-/// How many latencies are measured between the least and the greatest.
-const LATENCIES: u64 = 6;
+/// The number of evenly spaced latencies to measure.
+const LATENCY_STEPS: u64 = 6;
 
-fn split_lines(settings: &Settings) -> Result<Vec<Line>, Text> {
+fn split_vote_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     let (servers, down) = (settings.number("servers"), settings.number("down"));
     if down > (servers - 1) / 2 {
-        return Err(words::NO_MAJORITY);
+        return Err(strings::NO_MAJORITY);
     }
     let (low_us, high_us) = settings.range("election_timeout_us");
-    let (least_us, most_us) = settings.range("latency_us");
-    if low_us >= high_us || most_us > low_us {
-        return Err(words::NO_RANGE);
+    let (min_us, max_us) = settings.range("latency_us");
+    if low_us >= high_us || max_us > low_us {
+        return Err(strings::NO_RANGE);
     }
-    let line = |place: u64| {
-        let latency_us = least_us + (most_us - least_us) * place / (LATENCIES - 1);
-        let latency = ("latency_us", pair((latency_us, latency_us)));
+    let series = |index: u64| {
+        let latency_us = min_us + (max_us - min_us) * index / (LATENCY_STEPS - 1);
+        let latency = ("latency_us", format_range((latency_us, latency_us)));
         let cluster = Cluster::new(settings, (low_us, high_us), vec![latency]);
-        let share = latency_us as f64 / (high_us - low_us) as f64;
-        let said = Said { value: split_chance(servers, servers - down, share), by: words::FORMULA };
-        Line {
+        let fraction = latency_us as f64 / (high_us - low_us) as f64;
+        let reference = ReferenceValue {
+            value: split_vote_probability(servers, servers - down, fraction),
+            source: strings::FORMULA,
+        };
+        Series {
             name: format!("{:.1} ms", latency_us as f64 / 1_000.0),
-            measure: Measure::Share,
-            told: vec![Told { statistic: Statistic::Mean, said: Some(said) }],
-            trial: Box::new(move |seed| cluster.is_split(seed, down)),
+            measure: Measure::Fraction,
+            statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }],
+            trial: Box::new(move |seed| cluster.sample_split_vote(seed, down)),
         }
     };
-    let mut lines: Vec<Line> = (0..LATENCIES).map(line).collect();
-    lines.dedup_by(|one, other| one.name == other.name);
-    Ok(lines)
+    let mut all_series: Vec<Series> = (0..LATENCY_STEPS).map(series).collect();
+    all_series.dedup_by(|first, other| first.name == other.name);
+    Ok(all_series)
 }
 
-/// The chance of a split vote: `servers` in all, `up` of them available, a one-way latency of `share` of the range of
-/// timeouts (dissertation, chapter 9).
-fn split_chance(servers: u64, up: u64, share: f64) -> f64 {
-    let share = share.clamp(0.0, 1.0);
-    let chance = |hits: u64| {
-        let mut chance = 1.0;
-        for place in 0..up {
-            chance *=
-                if place < hits { share * (up - place) as f64 / (hits - place) as f64 } else { 1.0 - share };
+/// Returns the probability of a split vote when `up` of `servers` are available and the one-way latency is
+/// `fraction` of the timeout range (dissertation, chapter 9).
+fn split_vote_probability(servers: u64, up: u64, fraction: f64) -> f64 {
+    let fraction = fraction.clamp(0.0, 1.0);
+    let probability = |hits: u64| {
+        let mut probability = 1.0;
+        for index in 0..up {
+            probability *= if index < hits {
+                fraction * (up - index) as f64 / (hits - index) as f64
+            } else {
+                1.0 - fraction
+            };
         }
-        chance
+        probability
     };
-    (up - servers / 2..=up).map(chance).sum()
+    (up - servers / 2..=up).map(probability).sum()
 }
 
-/// A cluster under the settings of an experiment.
+/// The cluster configuration for an experiment's trials.
 struct Cluster {
     servers: u64,
     latency_us: (u64, u64),
-    patience_us: u64,
-    set: Set,
+    trial_limit_us: u64,
+    overrides: SettingOverrides,
 }
 
 impl Cluster {
-    fn new(settings: &Settings, timeout_us: (u64, u64), set: Set) -> Self {
+    fn new(settings: &Settings, timeout_us: (u64, u64), overrides: SettingOverrides) -> Self {
         let servers = settings.number("servers");
-        let own = [
+        let base = [
             ("servers", servers.to_string()),
             ("clients", "0".to_owned()),
-            ("latency_us", pair(settings.range("latency_us"))),
-            ("disk_us", pair((0, 0))),
-            ("election_timeout_us", pair(timeout_us)),
+            ("latency_us", format_range(settings.range("latency_us"))),
+            ("disk_us", format_range((0, 0))),
+            ("election_timeout_us", format_range(timeout_us)),
         ];
         let latency_us = settings.range("latency_us");
-        let patience_us = PATIENCE_US.max(timeout_us.1.saturating_mul(PATIENCE_TIMEOUTS));
-        Self { servers, latency_us, patience_us, set: own.into_iter().chain(set).collect() }
+        let trial_limit_us = TRIAL_LIMIT_US.max(timeout_us.1.saturating_mul(TRIAL_LIMIT_TIMEOUTS));
+        Self { servers, latency_us, trial_limit_us, overrides: base.into_iter().chain(overrides).collect() }
     }
 
-    /// A run in which the first `down` servers crash as soon as all have started.
-    fn run(&self, seed: u64, down: u64, others: Vec<Pinned>) -> Run {
+    /// Creates a run in which the first `down` servers crash right after boot.
+    fn run(&self, seed: u64, down: u64, others: Vec<ScheduledAction>) -> Run {
         let crash = |server: u64| {
             let node = NodeId::server(server as u16);
             after_boots(self.servers, 0, Action::Crash { node, keep: 0 })
         };
-        run_of(&BASIC, &self.set, seed, (1..=down).map(crash).chain(others).collect())
+        trial_run(&BASIC, &self.overrides, seed, (1..=down).map(crash).chain(others).collect())
     }
 
-    /// The leader was n1, and sent its last heartbeat to all at 0. A survivor begins as it arrives: with its timer just
-    /// started.
+    /// Measures the downtime after leader n1 crashes. Its last heartbeat leaves at time 0, and is modelled by
+    /// booting each survivor, with a fresh election timer, when the heartbeat would arrive.
     fn downtime(&self, seed: u64, heartbeat_us: u64) -> Sample {
-        let crash_us = Draw::new(seed, "crash", 0, 0).in_range(&(0..heartbeat_us));
+        let crash_us = KeyedRandom::new(seed, "crash", 0, 0).in_range(&(0..heartbeat_us));
         let survivors = (2..=self.servers).map(|server| {
             let (low_us, high_us) = self.latency_us;
-            (server, Draw::new(seed, "last heartbeat", server, 0).in_range(&(low_us..high_us)))
+            (server, KeyedRandom::new(seed, "last heartbeat", server, 0).in_range(&(low_us..high_us)))
         });
-        let late = survivors.filter(|(_, arrives_us)| *arrives_us > 0).flat_map(|(server, arrives_us)| {
-            let node = NodeId::server(server as u16);
-            let begins = Pin { at_us: arrives_us, after_steps: 0 };
-            [
-                after_boots(self.servers, 0, Action::Crash { node, keep: 0 }),
-                Pinned { pin: begins, action: Action::Restart(node) },
-            ]
+        let delayed_boots =
+            survivors.filter(|(_, arrival_us)| *arrival_us > 0).flat_map(|(server, arrival_us)| {
+                let node = NodeId::server(server as u16);
+                let boot_pin = ActionTime { at_us: arrival_us, after_steps: 0 };
+                [
+                    after_boots(self.servers, 0, Action::Crash { node, keep: 0 }),
+                    ScheduledAction { time: boot_pin, action: Action::Restart(node) },
+                ]
+            });
+        let sample = self.measure(self.run(seed, 1, delayed_boots.collect()), |state, step| {
+            let (_, _, term) = elections::delivered_append_entries(step)?;
+            let is_established = elections::is_leader_established(&state.world, term);
+            is_established.then(|| step.at_us.saturating_sub(crash_us) as f64)
         });
-        let sample = self.watch(self.run(seed, 1, late.collect()), |moment, step| {
-            let (_, _, term) = elections::heard(step)?;
-            let is_over = elections::is_followed(&moment.world, term);
-            is_over.then(|| step.at_us.saturating_sub(crash_us) as f64)
-        });
-        if let Sample::Beyond(until_us) = sample {
-            Sample::Beyond(until_us - crash_us as f64)
+        if let Sample::Censored(until_us) = sample {
+            Sample::Censored(until_us - crash_us as f64)
         } else {
             sample
         }
     }
 
     fn first_leader(&self, seed: u64, down: u64) -> Sample {
-        self.watch(self.run(seed, down, Vec::new()), |moment, step| {
-            elections::elected(&moment.world, step).map(|_| step.at_us as f64)
+        self.measure(self.run(seed, down, Vec::new()), |state, step| {
+            elections::election_winner(&state.world, step).map(|_| step.at_us as f64)
         })
     }
 
-    fn is_split(&self, seed: u64, down: u64) -> Sample {
+    fn sample_split_vote(&self, seed: u64, down: u64) -> Sample {
         let mut first = None;
-        let sample = self.watch(self.run(seed, down, Vec::new()), |moment, step| {
+        let sample = self.measure(self.run(seed, down, Vec::new()), |state, step| {
             if step.notes.iter().any(|note| note.name() == "became candidate") {
-                first = first.or_else(|| elections::term_of(&moment.world, step.node?));
+                first = first.or_else(|| elections::current_term(&state.world, step.node?));
             }
-            let (_, term) = elections::elected(&moment.world, step)?;
+            let (_, term) = elections::election_winner(&state.world, step)?;
             Some(f64::from(u8::from(first.is_some_and(|first| term > first))))
         });
-        // Nobody won for a long time, so nobody won the first election.
-        if let Sample::Beyond(_) = sample { Sample::Value(1.0) } else { sample }
+        // A censored trial elected no leader, so its first election was split.
+        if let Sample::Censored(_) = sample { Sample::Value(1.0) } else { sample }
     }
 
-    /// Plays until `see` has a value.
-    fn watch(&self, mut run: Run, mut see: impl FnMut(&Moment, &Step) -> Option<f64>) -> Sample {
-        let mut seen = None;
-        while seen.is_none() {
-            let played =
-                run.play_seen(self.patience_us, 64, |moment, step| seen = seen.or_else(|| see(moment, step)));
+    /// Plays the run until `observe` returns a value or the trial limit is reached.
+    fn measure(&self, mut run: Run, mut observe: impl FnMut(&SimState, &Step) -> Option<f64>) -> Sample {
+        let mut observed = None;
+        while observed.is_none() {
+            let played = run.play_with_observer(self.trial_limit_us, 64, |state, step| {
+                observed = observed.or_else(|| observe(state, step))
+            });
             if played == 0 {
-                return seen.map_or(Sample::Beyond(self.patience_us as f64), Sample::Value);
+                return observed.map_or(Sample::Censored(self.trial_limit_us as f64), Sample::Value);
             }
         }
-        seen.map_or(Sample::Nothing, Sample::Value)
+        observed.map_or(Sample::Discarded, Sample::Value)
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use faultscope_framework::lab::schema::SettingValue;
+
     use super::*;
-    use crate::schema::SettingValue;
 
     #[test]
-    fn the_formula_is_that_of_the_dissertation() {
-        // Five servers, all up: three must time out within the latency of the first... by hand for l = 1/10.
-        let by_hand = 10.0 * 0.001 * 0.81 + 5.0 * 0.0001 * 0.9 + 0.00001;
-        assert!((split_chance(5, 5, 0.1) - by_hand).abs() < 1e-12);
-        // Four of five up: two of four.
-        let by_hand = 6.0 * 0.01 * 0.81 + 4.0 * 0.001 * 0.9 + 0.0001;
-        assert!((split_chance(5, 4, 0.1) - by_hand).abs() < 1e-12);
-        assert!(split_chance(5, 5, 0.0) == 0.0 && split_chance(5, 5, 1.0) == 1.0);
+    fn split_vote_formula_matches_dissertation() {
+        // All five servers up: three more must time out within one latency of the first. Computed by hand for
+        // l = 1/10.
+        let expected = 10.0 * 0.001 * 0.81 + 5.0 * 0.0001 * 0.9 + 0.00001;
+        assert!((split_vote_probability(5, 5, 0.1) - expected).abs() < 1e-12);
+        // Four of five servers up: two more suffice.
+        let expected = 6.0 * 0.01 * 0.81 + 4.0 * 0.001 * 0.9 + 0.0001;
+        assert!((split_vote_probability(5, 4, 0.1) - expected).abs() < 1e-12);
+        assert!(split_vote_probability(5, 5, 0.0) == 0.0 && split_vote_probability(5, 5, 1.0) == 1.0);
     }
 
     #[test]
-    fn without_randomness_an_election_does_not_end() {
+    fn fixed_timeout_never_elects_leader() {
         let mut settings = Settings::defaults(&downtime_settings());
         settings.set("election_timeout_us", SettingValue::Range(150_000, 150_000));
-        let line = &downtime_lines(&settings).unwrap()[0];
-        // Told from the crash on, which comes before the next heartbeat.
-        let least_us = (PATIENCE_US - 75_000) as f64;
-        let sample = (line.trial)(1);
+        let series = &downtime_series(&settings).unwrap()[0];
+        // Downtime is measured from the crash, which happens within one heartbeat interval.
+        let min_us = (TRIAL_LIMIT_US - 75_000) as f64;
+        let sample = (series.trial)(1);
         assert!(
-            matches!(sample, Sample::Beyond(us) if least_us < us && us <= PATIENCE_US as f64),
+            matches!(sample, Sample::Censored(us) if min_us < us && us <= TRIAL_LIMIT_US as f64),
             "{sample:?}"
         );
     }
 
-    // ---------------------------------------------------------------------------------------------------------------
-    // An independent judge: the rules of elections alone, as a list of events. It shares no code with the machines.
+    // The oracle: a discrete-event model of elections only, which shares no code with the protocol.
 
-    /// What happens to a server: its timer runs out, or a message arrives.
+    /// A timeout or message delivery at one server.
     #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
     enum Event {
         Timeout { timer: u64 },
-        Ask { from: usize },
+        RequestVote { from: usize },
         Vote,
         Refusal,
         Heartbeat { from: usize },
     }
 
     #[derive(Clone, Copy, Default)]
-    struct Elector {
+    struct ModelServer {
         term: u64,
         voted: Option<usize>,
         votes: usize,
@@ -353,9 +376,9 @@ mod tests {
         leader: Option<usize>,
     }
 
-    /// The mistakes that the experiment once made; the model can make them too, to show that the tests tell.
+    /// Measurement errors that the model can inject, to show how sensitive the comparison is.
     #[derive(Clone, Copy, Default)]
-    struct Mistakes {
+    struct InjectedErrors {
         heartbeat_takes_no_time: bool,
         refused_heartbeats_count: bool,
     }
@@ -365,102 +388,103 @@ mod tests {
         timeout_us: (u64, u64),
         latency_us: (u64, u64),
         unequal_logs: bool,
-        mistakes: Mistakes,
-        random: u64,
-        /// When, to whom, in which term, what; earliest last.
+        errors: InjectedErrors,
+        rng_state: u64,
+        /// The pending `(time, recipient, term, event)` tuples, earliest last.
         events: Vec<(u64, usize, u64, Event)>,
-        all: Vec<Elector>,
+        nodes: Vec<ModelServer>,
     }
 
     impl Model {
         fn new(seed: u64, servers: usize, timeout_us: (u64, u64), latency_us: (u64, u64)) -> Self {
-            let (random, all) =
-                (seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1, vec![Elector::default(); servers]);
-            let (events, mistakes) = (Vec::new(), Mistakes::default());
-            Self { servers, timeout_us, latency_us, unequal_logs: false, mistakes, random, events, all }
+            let (rng_state, nodes) =
+                (seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1, vec![ModelServer::default(); servers]);
+            let (events, errors) = (Vec::new(), InjectedErrors::default());
+            Self { servers, timeout_us, latency_us, unequal_logs: false, errors, rng_state, events, nodes }
         }
 
-        fn draw(&mut self, (low, high): (u64, u64)) -> u64 {
+        fn sample(&mut self, (low, high): (u64, u64)) -> u64 {
             // xorshift64*
-            self.random ^= self.random >> 12;
-            self.random ^= self.random << 25;
-            self.random ^= self.random >> 27;
-            low + (self.random.wrapping_mul(0x2545_F491_4F6C_DD1D) >> 11) % (high - low).max(1)
+            self.rng_state ^= self.rng_state >> 12;
+            self.rng_state ^= self.rng_state << 25;
+            self.rng_state ^= self.rng_state >> 27;
+            low + (self.rng_state.wrapping_mul(0x2545_F491_4F6C_DD1D) >> 11) % (high - low).max(1)
         }
 
-        fn at(&mut self, at_us: u64, to: usize, term: u64, event: Event) {
+        fn schedule(&mut self, at_us: u64, to: usize, term: u64, event: Event) {
             self.events.push((at_us, to, term, event));
-            self.events.sort_by(|one, other| other.cmp(one));
+            self.events.sort_by(|first, other| other.cmp(first));
         }
 
         fn send(&mut self, now_us: u64, to: usize, term: u64, event: Event) {
-            let latency_us = self.draw(self.latency_us);
-            self.at(now_us + latency_us, to, term, event);
+            let latency_us = self.sample(self.latency_us);
+            self.schedule(now_us + latency_us, to, term, event);
         }
 
         fn restart_timer(&mut self, now_us: u64, server: usize) {
-            self.all[server].timer += 1;
-            let (timer, after_us) = (self.all[server].timer, self.draw(self.timeout_us));
-            self.at(now_us + after_us, server, 0, Event::Timeout { timer });
+            self.nodes[server].timer += 1;
+            let (timer, after_us) = (self.nodes[server].timer, self.sample(self.timeout_us));
+            self.schedule(now_us + after_us, server, 0, Event::Timeout { timer });
         }
 
-        /// Server 0 led. Returns the time from its crash until all others follow another.
+        /// Returns the time from the crash of leader 0 until all other servers follow a new leader.
         fn downtime(&mut self) -> f64 {
-            let crash_us = self.draw((0, (self.timeout_us.0 / 2).max(1_000)));
+            let crash_us = self.sample((0, (self.timeout_us.0 / 2).max(1_000)));
             for server in 1..self.servers {
                 let late_us =
-                    if self.mistakes.heartbeat_takes_no_time { 0 } else { self.draw(self.latency_us) };
+                    if self.errors.heartbeat_takes_no_time { 0 } else { self.sample(self.latency_us) };
                 self.restart_timer(late_us, server);
             }
-            let (over_us, _) = self.play(1, true);
-            over_us as f64 - crash_us as f64
+            let (end_us, _) = self.play(1, true);
+            end_us as f64 - crash_us as f64
         }
 
-        /// The first `down` servers are down. Returns when another is elected, and in which term.
+        /// Returns the time and term of the first election win, with the first `down` servers crashed.
         fn first_leader(&mut self, down: usize) -> (u64, u64) {
             (down..self.servers).for_each(|server| self.restart_timer(0, server));
             self.play(down, false)
         }
 
         fn play(&mut self, down: usize, until_followed: bool) -> (u64, u64) {
-            let mut heard = vec![0; self.servers];
+            let mut heartbeat_terms = vec![0; self.servers];
             while let Some((now_us, to, term, event)) = self.events.pop() {
-                if to < down || now_us > PATIENCE_US {
+                if to < down || now_us > TRIAL_LIMIT_US {
                     continue;
                 }
                 if let Event::Timeout { timer } = event {
-                    if self.all[to].timer == timer && self.all[to].leader != Some(to) {
-                        self.stand(now_us, to);
+                    if self.nodes[to].timer == timer && self.nodes[to].leader != Some(to) {
+                        self.start_election(now_us, to);
                     }
                     continue;
                 }
-                if term > self.all[to].term {
-                    let led = self.all[to].leader == Some(to);
-                    self.all[to] = Elector { term, timer: self.all[to].timer, ..Elector::default() };
-                    if led {
+                if term > self.nodes[to].term {
+                    let was_leader = self.nodes[to].leader == Some(to);
+                    self.nodes[to] =
+                        ModelServer { term, timer: self.nodes[to].timer, ..ModelServer::default() };
+                    if was_leader {
                         self.restart_timer(now_us, to);
                     }
                 }
-                let is_current = term == self.all[to].term;
+                let is_current = term == self.nodes[to].term;
                 match event {
-                    Event::Ask { from } => {
-                        let is_free = self.all[to].voted.is_none_or(|voted| voted == from);
-                        if is_current && is_free && (!self.unequal_logs || from < to) {
-                            self.all[to].voted = Some(from);
+                    Event::RequestVote { from } => {
+                        let can_vote = self.nodes[to].voted.is_none_or(|voted| voted == from);
+                        if is_current && can_vote && (!self.unequal_logs || from < to) {
+                            self.nodes[to].voted = Some(from);
                             self.restart_timer(now_us, to);
                             self.send(now_us, from, term, Event::Vote);
                         } else {
-                            self.send(now_us, from, self.all[to].term, Event::Refusal);
+                            self.send(now_us, from, self.nodes[to].term, Event::Refusal);
                         }
                     }
-                    Event::Vote if is_current && self.all[to].leader.is_none() => {
-                        self.all[to].votes += 1;
-                        if self.all[to].votes * 2 > self.servers {
+                    Event::Vote if is_current && self.nodes[to].leader.is_none() => {
+                        self.nodes[to].votes += 1;
+                        if self.nodes[to].votes * 2 > self.servers {
                             if !until_followed {
                                 return (now_us, term);
                             }
-                            self.all[to].leader = Some(to);
-                            heard[to] = term;
+                            self.nodes[to].leader = Some(to);
+                            heartbeat_terms[to] = term;
                             let others: Vec<usize> = (0..self.servers).filter(|&other| other != to).collect();
                             others.into_iter().for_each(|other| {
                                 self.send(now_us, other, term, Event::Heartbeat { from: to });
@@ -469,66 +493,66 @@ mod tests {
                     }
                     Event::Heartbeat { from } => {
                         if is_current {
-                            self.all[to].leader = Some(from);
+                            self.nodes[to].leader = Some(from);
                             self.restart_timer(now_us, to);
                         } else {
-                            self.send(now_us, from, self.all[to].term, Event::Refusal);
+                            self.send(now_us, from, self.nodes[to].term, Event::Refusal);
                         }
-                        heard[to] = term;
+                        heartbeat_terms[to] = term;
                         let follows = |server: usize| {
-                            self.all[server].term == term && self.all[server].leader == Some(from)
+                            self.nodes[server].term == term && self.nodes[server].leader == Some(from)
                         };
-                        let is_over = if self.mistakes.refused_heartbeats_count {
-                            (down..self.servers).all(|server| heard[server] == term)
+                        let is_established = if self.errors.refused_heartbeats_count {
+                            (down..self.servers).all(|server| heartbeat_terms[server] == term)
                         } else {
                             (down..self.servers).all(follows)
                         };
-                        if is_over {
+                        if is_established {
                             return (now_us, term);
                         }
                     }
                     _ => {}
                 }
             }
-            (PATIENCE_US, 0)
+            (TRIAL_LIMIT_US, 0)
         }
 
-        fn stand(&mut self, now_us: u64, server: usize) {
-            let own = &mut self.all[server];
-            (own.term, own.voted, own.votes, own.leader) = (own.term + 1, Some(server), 1, None);
-            let term = own.term;
+        fn start_election(&mut self, now_us: u64, server: usize) {
+            let node = &mut self.nodes[server];
+            (node.term, node.voted, node.votes, node.leader) = (node.term + 1, Some(server), 1, None);
+            let term = node.term;
             self.restart_timer(now_us, server);
             for other in (0..self.servers).filter(|&other| other != server) {
-                self.send(now_us, other, term, Event::Ask { from: server });
+                self.send(now_us, other, term, Event::RequestVote { from: server });
             }
         }
     }
 
-    /// The mean of samples, and how far it may be off.
-    fn mean(samples: &[f64]) -> (f64, f64) {
+    /// Returns the sample mean and its standard error.
+    fn mean_and_error(samples: &[f64]) -> (f64, f64) {
         let count = samples.len() as f64;
         let mean = samples.iter().sum::<f64>() / count;
         let squares: f64 = samples.iter().map(|sample| (sample - mean) * (sample - mean)).sum();
         (mean, (squares / (count * (count - 1.0))).sqrt())
     }
 
-    /// By how many of its errors one mean is greater than another.
-    fn apart(one: (f64, f64), other: (f64, f64)) -> f64 {
-        (one.0 - other.0) / one.1.hypot(other.1)
+    /// Returns the difference between two means, in standard errors.
+    fn z_score(first: (f64, f64), other: (f64, f64)) -> f64 {
+        (first.0 - other.0) / first.1.hypot(other.1)
     }
 
-    fn measured(line: &Line, trials: u64) -> (f64, f64) {
-        let samples: Vec<f64> = (0..trials).filter_map(|seed| (line.trial)(seed).least()).collect();
-        mean(&samples)
+    fn run_trials(series: &Series, trials: u64) -> (f64, f64) {
+        let samples: Vec<f64> = (0..trials).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
+        mean_and_error(&samples)
     }
 
     fn settings(
-        of: fn() -> Vec<Setting>,
+        schema: fn() -> Vec<Setting>,
         servers: usize,
         timeout_us: (u64, u64),
         latency_us: (u64, u64),
     ) -> Settings {
-        let mut settings = Settings::defaults(&of());
+        let mut settings = Settings::defaults(&schema());
         settings.set("servers", SettingValue::Number(servers as u64));
         settings.set("election_timeout_us", SettingValue::Range(timeout_us.0, timeout_us.1));
         settings.set("latency_us", SettingValue::Range(latency_us.0, latency_us.1));
@@ -536,10 +560,11 @@ mod tests {
     }
 
     /// A range in microseconds.
-    type Micros = (u64, u64);
+    type RangeUs = (u64, u64);
 
-    /// Five settings that no paper has: servers, timeouts, latencies, and whether the logs are of different lengths.
-    const SETTINGS: [(usize, Micros, Micros, bool); 5] = [
+    /// Five unpublished configurations: server count, timeout range, latency range and whether the logs are
+    /// unequal.
+    const SETTINGS: [(usize, RangeUs, RangeUs, bool); 5] = [
         (5, (12_000, 24_000), (7_500, 7_500), true),
         (5, (60_000, 70_000), (9_000, 10_000), false),
         (3, (200_000, 900_000), (50_000, 120_000), true),
@@ -548,51 +573,51 @@ mod tests {
     ];
 
     #[test]
-    fn an_independent_model_measures_the_same_downtime() {
+    fn downtime_matches_oracle() {
         for (servers, timeout_us, latency_us, unequal_logs) in SETTINGS {
             let mut settings = settings(downtime_settings, servers, timeout_us, latency_us);
             if !unequal_logs {
                 settings.set("logs", SettingValue::Choice(1, "equal"));
             }
-            let of_model = |mistakes: Mistakes| {
+            let model_mean = |errors: InjectedErrors| {
                 let trials = (1..=1_500).map(|seed| {
                     let model = Model::new(seed, servers, timeout_us, latency_us);
-                    Model { unequal_logs, mistakes, ..model }.downtime()
+                    Model { unequal_logs, errors, ..model }.downtime()
                 });
-                mean(&trials.collect::<Vec<f64>>())
+                mean_and_error(&trials.collect::<Vec<f64>>())
             };
-            let of_lab = measured(&downtime_lines(&settings).unwrap()[0], 300);
-            let right = of_model(Mistakes::default());
-            println!("{servers} {timeout_us:?} {latency_us:?}: {of_lab:?}, model {right:?}");
-            for mistakes in [
-                Mistakes { heartbeat_takes_no_time: true, ..Mistakes::default() },
-                Mistakes { refused_heartbeats_count: true, ..Mistakes::default() },
+            let lab_mean = run_trials(&downtime_series(&settings).unwrap()[0], 300);
+            let correct = model_mean(InjectedErrors::default());
+            println!("{servers} {timeout_us:?} {latency_us:?}: {lab_mean:?}, model {correct:?}");
+            for errors in [
+                InjectedErrors { heartbeat_takes_no_time: true, ..InjectedErrors::default() },
+                InjectedErrors { refused_heartbeats_count: true, ..InjectedErrors::default() },
             ] {
-                let wrong = of_model(mistakes);
-                println!("  with a mistake: {wrong:?}, apart {:.1}", apart(of_lab, wrong));
+                let flawed = model_mean(errors);
+                println!("  with injected error: {flawed:?}, z = {:.1}", z_score(lab_mean, flawed));
             }
-            assert!(apart(of_lab, right).abs() < 4.5, "{of_lab:?} {right:?}");
+            assert!(z_score(lab_mean, correct).abs() < 4.5, "{lab_mean:?} {correct:?}");
         }
     }
 
     #[test]
-    fn an_independent_model_elects_the_first_leader_as_fast() {
+    fn first_election_time_matches_oracle() {
         for (servers, timeout_us, latency_us, _) in SETTINGS {
-            let lines = wan_lines(&settings(WAN.settings, servers, timeout_us, latency_us)).unwrap();
-            for down in [0, lines.len() - 1] {
+            let all_series = wan_series(&settings(WAN.settings, servers, timeout_us, latency_us)).unwrap();
+            for down in [0, all_series.len() - 1] {
                 let trials = (1..=1_500).map(|seed| {
                     Model::new(seed, servers, timeout_us, latency_us).first_leader(down).0 as f64
                 });
-                let of_model = mean(&trials.collect::<Vec<f64>>());
-                let of_lab = measured(&lines[down], 300);
-                println!("{servers}, {down} down: {of_lab:?}, model {of_model:?}");
-                assert!(apart(of_lab, of_model).abs() < 4.5, "{of_lab:?} {of_model:?}");
+                let model_mean = mean_and_error(&trials.collect::<Vec<f64>>());
+                let lab_mean = run_trials(&all_series[down], 300);
+                println!("{servers}, {down} down: {lab_mean:?}, model {model_mean:?}");
+                assert!(z_score(lab_mean, model_mean).abs() < 4.5, "{lab_mean:?} {model_mean:?}");
             }
         }
     }
 
     #[test]
-    fn an_independent_model_splits_as_many_votes() {
+    fn split_vote_rate_matches_oracle() {
         for (servers, timeout_us, latency_us, down) in [
             (3, (100_000, 200_000), 30_000, 0),
             (4, (80_000, 160_000), 21_000, 1),
@@ -607,21 +632,24 @@ mod tests {
                 let (_, term) = Model::new(seed, servers, timeout_us, latency_us).first_leader(down);
                 f64::from(u8::from(term != 1))
             });
-            let of_model = mean(&trials.collect::<Vec<f64>>());
-            let lines = split_lines(&settings).unwrap();
-            let of_lab = measured(&lines[0], 400);
-            println!("{servers}, {down} down: {of_lab:?}, model {of_model:?}, {:?}", lines[0].told);
-            assert!(apart(of_lab, of_model).abs() < 4.5, "{of_lab:?} {of_model:?}");
+            let model_mean = mean_and_error(&trials.collect::<Vec<f64>>());
+            let all_series = split_vote_series(&settings).unwrap();
+            let lab_mean = run_trials(&all_series[0], 400);
+            println!(
+                "{servers}, {down} down: {lab_mean:?}, model {model_mean:?}, {:?}",
+                all_series[0].statistics
+            );
+            assert!(z_score(lab_mean, model_mean).abs() < 4.5, "{lab_mean:?} {model_mean:?}");
         }
     }
 
-    /// Elections that last for long are not cut off after a few.
+    /// Trials with long election timeouts must not be censored after only a few rounds.
     #[test]
-    fn a_trial_lasts_for_many_timeouts() {
+    fn trial_limit_scales_with_election_timeout() {
         let settings = settings(WAN.settings, 5, (9_500_000, 10_000_000), (200_000, 200_000));
-        let line = &wan_lines(&settings).unwrap()[0];
-        let samples: Vec<Sample> = (1..=20).map(line.trial.as_ref()).collect();
+        let series = &wan_series(&settings).unwrap()[0];
+        let samples: Vec<Sample> = (1..=20).map(series.trial.as_ref()).collect();
         assert!(samples.iter().all(|sample| matches!(sample, Sample::Value(_))), "{samples:?}");
-        assert!(samples.iter().any(|sample| sample.least() > Some(20_000_000.0)), "{samples:?}");
+        assert!(samples.iter().any(|sample| sample.lower_bound() > Some(20_000_000.0)), "{samples:?}");
     }
 }

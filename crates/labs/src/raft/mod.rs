@@ -1,17 +1,16 @@
-//! The Raft lab: elections, one log, and what breaks when a rule is left out.
+//! The Raft lab: leader election, log replication, and the violations caused by disabling each rule.
 
+mod appearance;
 pub mod elections;
 mod experiments;
-mod looks;
 mod properties;
+mod stall;
+mod strings;
 #[cfg(test)]
 mod tests;
-mod unanswered;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
-
+use faultscope_framework::lab::Lab;
 pub use variants::FIGURE_8;
 
 /// The Raft lab.
@@ -24,7 +23,7 @@ pub static LAB: Lab = Lab {
         &experiments::etcd::OUTAGE,
     ],
     products: experiments::etcd::PRODUCTS,
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "raft:basic;r1;s4;servers=5;clients=1;@900000crash.n1;@1500000restart.n1;t40",
-    ..words::LAB
+    ..strings::LAB
 };

@@ -1,437 +1,461 @@
-//! Raft's properties (Figure 3 of the extended paper), checked from outside the servers after every step.
+//! Raft's properties (Figure 3 of the extended paper), checked against the global state after every step.
 //!
-//! What a monitor remembers sits in structures that share, because it is cloned into every snapshot.
+//! Monitor state uses persistent data structures, because it is cloned into every snapshot.
 
 use std::hash::{Hash, Hasher};
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::ordered::SharedMap;
+use faultscope_core::NodeId;
+use faultscope_core::collections::PersistentMap;
+use faultscope_framework::lab::linearizability;
+use faultscope_framework::lab::linearizability::{HistoryAdapter, KeyOperation, KeyResult};
 use faultscope_protocol::raft::{
-    Command, Config, Log, Op, Raft, Reply, Role, Server, Setup, Stable, Value, key_name,
+    Command, Config, Log, Op, Params, Raft, Reply, Role, Server, Stable, Value, key_name,
 };
 use faultscope_sim::{
-    Finding, Mode, Node, Payload, Property, Signal, Status, Step, Watch, World, stable_hash,
+    Evidence, FnMonitor, Node, Observation, Payload, Property, PropertyKind, Status, Step, World, stable_hash,
 };
 use rpds::VectorSync;
 use serde_json::{Value as Json, json};
 
-use super::looks::is_writing;
-use crate::linear::{self, Answer, Ask, Reading};
+use super::appearance::is_writing;
 
 pub(super) fn all() -> Vec<Property> {
-    let always = |id, monitor| Property::new(id, Mode::Always, monitor).of_gist(gist);
-    let two_claim = Watch::told(Claims::default(), two_claim_to_lead, |claims| claims.plain(hashed));
+    let always = |id, monitor| Property::new(id, PropertyKind::Always, monitor).with_digest(server_digest);
+    let concurrent_leaders_monitor =
+        FnMonitor::with_serializer(LeaderFlags::default(), concurrent_leaders, |flags| {
+            flags.to_json(hash_json)
+        });
     vec![
-        always("election-safety", Watch::told(Leaders::default(), election_safety, Leaders::plain)),
+        always(
+            "election-safety",
+            FnMonitor::with_serializer(Leaders::default(), election_safety, Leaders::to_json),
+        ),
         always(
             "one-vote-a-term",
-            Watch::told(Votes::default(), one_vote_a_term, |votes| votes.plain(|vote| json!(vote))),
+            FnMonitor::with_serializer(Votes::default(), one_vote_per_term, |votes| {
+                votes.to_json(|vote| json!(vote))
+            }),
         ),
         always(
             "term-monotone",
-            Watch::told(ByServer::default(), term_monotone, |terms| terms.plain(|term| json!(term))),
+            FnMonitor::with_serializer(ByServer::default(), term_monotone, |terms| {
+                terms.to_json(|term| json!(term))
+            }),
         ),
         always(
             "leader-append-only",
-            Watch::told(Leading::default(), leader_append_only, |leading| leading.plain(hashed)),
+            FnMonitor::with_serializer(LeaderLogs::default(), leader_append_only, |leader_logs| {
+                leader_logs.to_json(hash_json)
+            }),
         ),
         always(
             "log-matching",
-            Watch::told(Matching::default(), log_matching, |memory| {
-                json!([hashed(&memory.entries), memory.seen.plain(hashed)])
+            FnMonitor::with_serializer(LogMatchingState::default(), log_matching, |state| {
+                json!([hash_json(&state.entries), state.last_logs.to_json(hash_json)])
             }),
         ),
         always(
             "leader-completeness",
-            Watch::told(Committed::default(), leader_completeness, |memory| {
-                json!([hashed(&memory.entries), memory.leads.plain(hashed)])
+            FnMonitor::with_serializer(CommittedEntries::default(), leader_completeness, |state| {
+                json!([hash_json(&state.entries), state.leader_terms.to_json(hash_json)])
             }),
         ),
         always(
             "state-machine-safety",
-            Watch::told(Applied::default(), state_machine_safety, |memory| {
-                json!([hashed(&memory.entries), memory.reached.plain(hashed)])
+            FnMonitor::with_serializer(AppliedEntries::default(), state_machine_safety, |state| {
+                json!([hash_json(&state.entries), state.last_applied.to_json(hash_json)])
             }),
         ),
-        Property::new("leader-elected", Mode::Eventually, Watch::boxed(Elected::default(), leader_elected)),
-        linear::property(READING),
-        Property::new("split-vote", Mode::Sometimes, Watch::plain((), split_vote)),
-        Property::new("two-claim-to-lead", Mode::Sometimes, two_claim).of_gist(gist),
+        Property::new(
+            "leader-elected",
+            PropertyKind::Eventually,
+            FnMonitor::boxed(LeaderLiveness::default(), leader_elected),
+        ),
+        linearizability::property(HISTORY_ADAPTER),
+        Property::new("split-vote", PropertyKind::Sometimes, FnMonitor::serializable((), split_vote)),
+        Property::new("two-claim-to-lead", PropertyKind::Sometimes, concurrent_leaders_monitor)
+            .with_digest(server_digest),
     ]
 }
 
-/// What the properties of safety read of a server. Of a log that has not grown they read the last entry.
-fn gist(node: &Node) -> u64 {
+/// Hashes the server state that the safety monitors read. The log contributes only its length and last entry.
+fn server_digest(node: &Node) -> u64 {
     let Some(server) = node.machine::<Raft>().and_then(Raft::as_server) else { return 0 };
     let Server { role, current_term, voted_for, commit_index, last_applied, log, .. } = server;
     let end = (log.last_index(), log.get(log.last_index()));
     stable_hash(&(role, current_term, voted_for, is_writing(node), commit_index, last_applied, end))
 }
 
-/// Commands and replies as asks and answers of one register a key.
-const READING: Reading = Reading { ask: asked, answer: answered };
+/// Maps commands and replies to operations on one register per key.
+const HISTORY_ADAPTER: HistoryAdapter = HistoryAdapter { operation: key_operation, result: key_result };
 
-fn asked(command: &Payload) -> Option<(String, Ask)> {
+fn key_operation(command: &Payload) -> Option<(String, KeyOperation)> {
     Some(match *command.get::<Command>()? {
-        Command::Write { key, value } => (key_name(key), Ask::Write(u64::from(value))),
-        Command::Read { key } => (key_name(key), Ask::Read),
+        Command::Write { key, value } => (key_name(key), KeyOperation::Write(u64::from(value))),
+        Command::Read { key } => (key_name(key), KeyOperation::Read),
         Command::Add { .. } | Command::Remove { .. } | Command::Replace { .. } | Command::Enter => {
             return None;
         }
     })
 }
 
-fn answered(reply: &Payload) -> Option<Answer> {
+fn key_result(reply: &Payload) -> Option<KeyResult> {
     match *reply.get::<Reply>()? {
-        Reply::Done(Value::Written) => Some(Answer::Written),
-        Reply::Done(Value::Read(found)) => Some(Answer::Found(found.map(u64::from))),
+        Reply::Done(Value::Written) => Some(KeyResult::Written),
+        Reply::Done(Value::Read(found)) => Some(KeyResult::Found(found.map(u64::from))),
         Reply::Done(Value::Members(_)) | Reply::NotLeader { .. } | Reply::Overwritten | Reply::Covered => {
             None
         }
     }
 }
 
-/// Something about each server, by its number. Servers are few, and every step looks here.
+/// Per-server values, indexed by server number. A vector suits the few servers and the lookup on every step.
 #[derive(Clone, Default)]
 struct ByServer<T>(Vec<T>);
 
-// A search tells states apart by this: how far the list has grown on the way is no difference.
+// Skip default values, so that a search does not distinguish states by the vector's length.
 impl<T: Default + PartialEq + Hash> Hash for ByServer<T> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        let nothing = T::default();
-        for known in self.0.iter().enumerate().filter(|(_, value)| **value != nothing) {
-            known.hash(hasher);
+        let default_value = T::default();
+        for recorded in self.0.iter().enumerate().filter(|(_, value)| **value != default_value) {
+            recorded.hash(hasher);
         }
     }
 }
 
 impl<T: Default + PartialEq> ByServer<T> {
-    /// By name, so that servers can be renamed.
-    fn plain(&self, value: impl Fn(&T) -> Json) -> Json {
-        let nothing = T::default();
-        let known = (1..).map(NodeId::server).zip(&self.0).filter(|(_, known)| **known != nothing);
-        known.map(|(server, known)| (server.to_string(), value(known))).collect()
+    /// Serialises the values keyed by server id, so that symmetry reduction can permute the servers.
+    fn to_json(&self, value: impl Fn(&T) -> Json) -> Json {
+        let default_value = T::default();
+        let recorded =
+            (1..).map(NodeId::server).zip(&self.0).filter(|(_, recorded)| **recorded != default_value);
+        recorded.map(|(server, recorded)| (server.to_string(), value(recorded))).collect()
     }
 }
 
-/// What names no server tells as much by its hash.
-fn hashed<T: Hash>(value: &T) -> Json {
+/// Serialises a value as its hash, which suffices if it contains no server ids.
+fn hash_json<T: Hash>(value: &T) -> Json {
     stable_hash(value).into()
 }
 
 impl<T: Default> ByServer<T> {
-    fn of(&mut self, server: NodeId) -> &mut T {
-        let place = usize::from(server.number()) - 1;
-        if place >= self.0.len() {
-            self.0.resize_with(place + 1, T::default);
+    fn get_or_default(&mut self, server: NodeId) -> &mut T {
+        let offset = usize::from(server.number()) - 1;
+        if offset >= self.0.len() {
+            self.0.resize_with(offset + 1, T::default);
         }
-        &mut self.0[place]
+        &mut self.0[offset]
     }
 }
 
-/// The server that the step happened to, if it is up.
-fn server_of<'a>(world: &'a World, step: &Step) -> Option<(NodeId, &'a Server)> {
+/// Returns the server that executed `step`, if it is up.
+fn step_server<'a>(world: &'a World, step: &Step) -> Option<(NodeId, &'a Server)> {
     let id = step.node.filter(|id| !id.is_client())?;
     Some((id, world.node(id)?.machine::<Raft>()?.as_server()?))
 }
 
-fn finding(facts: &[(&'static str, String)]) -> Signal {
-    Signal::Struck(facts.to_vec())
+fn triggered(evidence: &[(&'static str, String)]) -> Observation {
+    Observation::Triggered(evidence.to_vec())
 }
 
-/// Who led each term.
+/// The leader of each term.
 #[derive(Clone, Default, Hash)]
 struct Leaders {
-    by_term: SharedMap<u64, NodeId>,
+    by_term: PersistentMap<u64, NodeId>,
 }
 
 impl Leaders {
-    fn plain(&self) -> Json {
+    fn to_json(&self) -> Json {
         self.by_term.iter().map(|(term, leader)| (term.to_string(), json!(leader))).collect()
     }
 }
 
-fn election_safety(leaders: &mut Leaders, world: &World, step: &Step) -> Signal {
-    let Some((id, server)) = server_of(world, step).filter(|(_, server)| server.role == Role::Leader) else {
-        return Signal::Silent;
+fn election_safety(leaders: &mut Leaders, world: &World, step: &Step) -> Observation {
+    let Some((id, server)) = step_server(world, step).filter(|(_, server)| server.role == Role::Leader)
+    else {
+        return Observation::NotApplicable;
     };
     match leaders.by_term.get(&server.current_term) {
-        Some(&other) if other != id => finding(&[
+        Some(&other) if other != id => triggered(&[
             ("first", other.to_string()),
             ("second", id.to_string()),
             ("term", server.current_term.to_string()),
         ]),
-        Some(_) => Signal::Held,
+        Some(_) => Observation::Held,
         None => {
             leaders.by_term.insert(server.current_term, id);
-            Signal::Held
+            Observation::Held
         }
     }
 }
 
-/// The latest term of each server, and its vote there.
+/// The latest term in which each server voted, and its vote.
 type Votes = ByServer<(u64, Option<NodeId>)>;
 
-fn one_vote_a_term(votes: &mut Votes, world: &World, step: &Step) -> Signal {
-    let Some((id, server)) = server_of(world, step) else { return Signal::Silent };
-    // A vote that is still being written is no vote yet: nobody has heard of it, and a crash may take it back.
+fn one_vote_per_term(votes: &mut Votes, world: &World, step: &Step) -> Observation {
+    let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
+    // A vote counts only once it is durable. Until then it has not been sent, and a crash may undo it.
     if world.node(id).is_none_or(is_writing) {
-        return Signal::Silent;
+        return Observation::NotApplicable;
     }
-    let known = votes.of(id);
-    match (*known, server.voted_for) {
-        ((term, Some(first)), Some(second)) if term == server.current_term && first != second => finding(&[
-            ("node", id.to_string()),
-            ("first", first.to_string()),
-            ("second", second.to_string()),
-            ("term", term.to_string()),
-        ]),
-        (_, Some(vote)) => {
-            *known = (server.current_term, Some(vote));
-            Signal::Held
+    let recorded = votes.get_or_default(id);
+    match (*recorded, server.voted_for) {
+        ((term, Some(first)), Some(second)) if term == server.current_term && first != second => {
+            triggered(&[
+                ("node", id.to_string()),
+                ("first", first.to_string()),
+                ("second", second.to_string()),
+                ("term", term.to_string()),
+            ])
         }
-        (_, None) => Signal::Silent,
+        (_, Some(vote)) => {
+            *recorded = (server.current_term, Some(vote));
+            Observation::Held
+        }
+        (_, None) => Observation::NotApplicable,
     }
 }
 
-fn term_monotone(terms: &mut ByServer<u64>, world: &World, step: &Step) -> Signal {
-    let Some((id, server)) = server_of(world, step) else { return Signal::Silent };
-    let known = terms.of(id);
-    if server.current_term < *known {
-        return finding(&[
+fn term_monotone(terms: &mut ByServer<u64>, world: &World, step: &Step) -> Observation {
+    let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
+    let recorded = terms.get_or_default(id);
+    if server.current_term < *recorded {
+        return triggered(&[
             ("node", id.to_string()),
-            ("before", known.to_string()),
+            ("before", recorded.to_string()),
             ("after", server.current_term.to_string()),
         ]);
     }
-    // A term counts once it is durable; before, nobody has heard of it, and a crash may take it back with the write.
-    if server.current_term > *known && world.node(id).is_some_and(|node| !is_writing(node)) {
-        *known = server.current_term;
+    // A term counts only once it is durable. Until then it has not been sent, and a crash may undo it.
+    if server.current_term > *recorded && world.node(id).is_some_and(|node| !is_writing(node)) {
+        *recorded = server.current_term;
     }
-    Signal::Held
+    Observation::Held
 }
 
-/// The log of each server while it leads, with its term.
-type Leading = ByServer<(u64, Log)>;
+/// The term and log of each server when last observed as leader.
+type LeaderLogs = ByServer<(u64, Log)>;
 
-fn leader_append_only(leading: &mut Leading, world: &World, step: &Step) -> Signal {
-    let Some((id, server)) = server_of(world, step) else { return Signal::Silent };
+fn leader_append_only(leader_logs: &mut LeaderLogs, world: &World, step: &Step) -> Observation {
+    let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
     if server.role != Role::Leader {
-        return Signal::Silent;
+        return Observation::NotApplicable;
     }
-    let (term, before) = leading.of(id);
+    let (term, previous) = leader_logs.get_or_default(id);
     let is_new = *term != server.current_term;
-    if !is_new && !extends(before, &server.log) {
-        return finding(&[("node", id.to_string()), ("term", server.current_term.to_string())]);
+    if !is_new && !is_prefix(previous, &server.log) {
+        return triggered(&[("node", id.to_string()), ("term", server.current_term.to_string())]);
     }
-    if is_new || before.last_index() != server.log.last_index() {
-        (*term, *before) = (server.current_term, server.log.clone());
+    if is_new || previous.last_index() != server.log.last_index() {
+        (*term, *previous) = (server.current_term, server.log.clone());
     }
-    Signal::Held
+    Observation::Held
 }
 
-/// Whether `now` begins with `before`, where no snapshot took the place of entries. As long as nothing was added, the
-/// last entry tells; else the newest few do.
-fn extends(before: &Log, now: &Log) -> bool {
-    let last = before.last_index();
-    let is_same = |index: u64| index <= now.snapshot_index() || before.get(index) == now.get(index);
-    if last == now.last_index() {
+/// Returns whether `previous` is a prefix of `current`, ignoring compacted entries. Compares only the last
+/// entry if the length is unchanged, and only the last few otherwise.
+fn is_prefix(previous: &Log, current: &Log) -> bool {
+    let last = previous.last_index();
+    let is_same = |index: u64| index <= current.snapshot_index() || previous.get(index) == current.get(index);
+    if last == current.last_index() {
         return is_same(last);
     }
     let first = last.saturating_sub(16).max(1);
-    last < now.last_index() && (first..=last).all(is_same)
+    last < current.last_index() && (first..=last).all(is_same)
 }
 
-/// What stands at each (index, term) in any log of the run, with the term before it; and each server's log as it was
-/// looked at last.
+/// The preceding term and operation of every `(index, term)` seen in the run, and each server's last observed
+/// log.
 #[derive(Clone, Default, Hash)]
-struct Matching {
-    entries: SharedMap<(u64, u64), (u64, Op)>,
-    seen: ByServer<Log>,
+struct LogMatchingState {
+    entries: PersistentMap<(u64, u64), (u64, Op)>,
+    last_logs: ByServer<Log>,
 }
 
-/// The property over all history: index and term determine an entry and everything before it, in any log at any
-/// time. Logs are judged link by link, each entry with the term before it.
-fn log_matching(memory: &mut Matching, world: &World, step: &Step) -> Signal {
-    let Some((id, server)) = server_of(world, step) else { return Signal::Silent };
-    let before = memory.seen.of(id);
+/// Checks that index and term determine an entry and its prefix, across all logs at all times. By induction,
+/// it suffices to compare each entry and the term before it.
+fn log_matching(state: &mut LogMatchingState, world: &World, step: &Step) -> Observation {
+    let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
+    let previous = state.last_logs.get_or_default(id);
     let mut index = server.log.last_index();
-    let is_seen = |index: u64| before.get(index) == server.log.get(index);
-    if index == before.last_index() && (index == 0 || is_seen(index)) {
-        return if index == 0 { Signal::Silent } else { Signal::Held };
+    let is_seen = |index: u64| previous.get(index) == server.log.get(index);
+    if index == previous.last_index() && (index == 0 || is_seen(index)) {
+        return if index == 0 { Observation::NotApplicable } else { Observation::Held };
     }
-    let mut fresh = Vec::new();
+    let mut new_indexes = Vec::new();
     while index > server.log.snapshot_index() && !is_seen(index) {
-        fresh.push(index);
+        new_indexes.push(index);
         index -= 1;
     }
-    for index in fresh {
+    for index in new_indexes {
         let (Some(entry), Some(term_before)) = (server.log.get(index), server.log.term_at(index - 1)) else {
             continue;
         };
-        let place = (index, entry.term);
-        match memory.entries.get(&place) {
+        let key = (index, entry.term);
+        match state.entries.get(&key) {
             Some((known_before, known_op)) if *known_before != term_before || *known_op != entry.op => {
-                return finding(&[
+                return triggered(&[
                     ("node", id.to_string()),
                     ("index", index.to_string()),
                     ("term", entry.term.to_string()),
                 ]);
             }
             Some(_) => {}
-            None => drop(memory.entries.insert(place, (term_before, entry.op))),
+            None => drop(state.entries.insert(key, (term_before, entry.op))),
         }
     }
-    *memory.seen.of(id) = server.log.clone();
-    Signal::Held
+    *state.last_logs.get_or_default(id) = server.log.clone();
+    Observation::Held
 }
 
-/// Every committed entry's term, and the term in which it was committed; and the term that each server leads.
+/// The term and commit term of every committed entry, and the latest term that each server has led.
 #[derive(Clone, Default, Hash)]
-struct Committed {
+struct CommittedEntries {
     entries: VectorSync<(u64, u64)>,
-    leads: ByServer<u64>,
+    leader_terms: ByServer<u64>,
 }
 
-fn leader_completeness(memory: &mut Committed, world: &World, step: &Step) -> Signal {
-    let Some((id, server)) = server_of(world, step).filter(|(_, server)| server.role == Role::Leader) else {
-        return Signal::Silent;
+fn leader_completeness(state: &mut CommittedEntries, world: &World, step: &Step) -> Observation {
+    let Some((id, server)) = step_server(world, step).filter(|(_, server)| server.role == Role::Leader)
+    else {
+        return Observation::NotApplicable;
     };
-    if *memory.leads.of(id) != server.current_term {
-        *memory.leads.of(id) = server.current_term;
-        if let Some(signal) = missing_entry(memory, id, server) {
+    if *state.leader_terms.get_or_default(id) != server.current_term {
+        *state.leader_terms.get_or_default(id) = server.current_term;
+        if let Some(signal) = missing_entry(state, id, server) {
             return signal;
         }
     }
-    while (memory.entries.len() as u64) < server.commit_index {
-        let index = memory.entries.len() as u64 + 1;
+    while (state.entries.len() as u64) < server.commit_index {
+        let index = state.entries.len() as u64 + 1;
         let Some(term) = server.log.term_at(index) else { break };
-        memory.entries.push_back_mut((term, server.current_term));
+        state.entries.push_back_mut((term, server.current_term));
     }
-    if memory.entries.is_empty() { Signal::Silent } else { Signal::Held }
+    if state.entries.is_empty() { Observation::NotApplicable } else { Observation::Held }
 }
 
-fn missing_entry(memory: &Committed, id: NodeId, server: &Server) -> Option<Signal> {
-    let entries = memory.entries.iter().enumerate();
+fn missing_entry(state: &CommittedEntries, id: NodeId, server: &Server) -> Option<Observation> {
+    let entries = state.entries.iter().enumerate();
     let mut earlier = entries.filter(|(_, (_, committed_in))| *committed_in < server.current_term);
     let is_missing = |index: u64, term: u64| {
         index >= server.log.snapshot_index() && server.log.term_at(index) != Some(term)
     };
-    let (place, _) = earlier.find(|&(place, &(term, _))| is_missing(place as u64 + 1, term))?;
-    Some(finding(&[
+    let (offset, _) = earlier.find(|&(offset, &(term, _))| is_missing(offset as u64 + 1, term))?;
+    Some(triggered(&[
         ("node", id.to_string()),
         ("term", server.current_term.to_string()),
-        ("index", (place + 1).to_string()),
+        ("index", (offset + 1).to_string()),
     ]))
 }
 
-/// What was applied at each index, by anybody; and how far each server has applied in its present life.
+/// The entry first applied at each index, and each server's last applied index in its current incarnation.
 #[derive(Clone, Default, Hash)]
-struct Applied {
+struct AppliedEntries {
     entries: VectorSync<(u64, Op)>,
-    reached: ByServer<u64>,
+    last_applied: ByServer<u64>,
 }
 
-fn state_machine_safety(memory: &mut Applied, world: &World, step: &Step) -> Signal {
-    let Some((id, server)) = server_of(world, step) else { return Signal::Silent };
-    let reached = *memory.reached.of(id);
-    let from = if server.last_applied < reached { 0 } else { reached };
-    if server.last_applied == reached {
-        return Signal::Silent;
+fn state_machine_safety(state: &mut AppliedEntries, world: &World, step: &Step) -> Observation {
+    let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
+    let last_applied = *state.last_applied.get_or_default(id);
+    let from = if server.last_applied < last_applied { 0 } else { last_applied };
+    if server.last_applied == last_applied {
+        return Observation::NotApplicable;
     }
     for index in from + 1..=server.last_applied {
-        let known = memory.entries.get(index as usize - 1);
-        let is_other = match (known, server.log.get(index)) {
+        let recorded = state.entries.get(index as usize - 1);
+        let conflicts = match (recorded, server.log.get(index)) {
             (Some((term, op)), Some(entry)) => *term != entry.term || *op != entry.op,
-            // Of what a snapshot stands for, the last entry's term is known.
+            // Of the compacted entries, only the last one's term is known.
             (Some((term, _)), None) => server.log.term_at(index).is_some_and(|other| other != *term),
             (None, _) => false,
         };
-        if is_other {
-            return finding(&[("node", id.to_string()), ("index", index.to_string())]);
+        if conflicts {
+            return triggered(&[("node", id.to_string()), ("index", index.to_string())]);
         }
-        if let (None, Some(entry)) = (known, server.log.get(index)) {
-            memory.entries.push_back_mut((entry.term, entry.op));
+        if let (None, Some(entry)) = (recorded, server.log.get(index)) {
+            state.entries.push_back_mut((entry.term, entry.op));
         }
     }
-    *memory.reached.of(id) = server.last_applied;
-    Signal::Held
+    *state.last_applied.get_or_default(id) = server.last_applied;
+    Observation::Held
 }
 
-/// What each server that is up looks like, as far as it matters here, and whether there is a leader.
+/// A summary of each running server, and a cached result for whether there is a leader.
 #[derive(Clone, Default)]
-struct Elected {
-    seen: ByServer<Option<ServerStanding>>,
-    is_led: Option<bool>,
-    /// Since when there is no leader.
-    lost_us: Option<u64>,
+struct LeaderLiveness {
+    summaries: ByServer<Option<ServerSummary>>,
+    has_leader: Option<bool>,
+    /// The time since which there has been no leader.
+    leaderless_since_us: Option<u64>,
 }
 
-// When it was lost is of interest to runs alone: in a search time stands still.
-impl Hash for Elected {
+// The timestamp is excluded, because time does not advance during a search.
+impl Hash for LeaderLiveness {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        (&self.seen, self.is_led).hash(hasher);
+        (&self.summaries, self.has_leader).hash(hasher);
     }
 }
 
-/// Met while a majority is up and follows one leader that is up, in its term. Where clients may remove the leader, one
-/// election now and then is no harm: only a cluster that stays without a leader for long loses what it had met.
-fn leader_elected(memory: &mut Elected, world: &World, step: &Step) -> Signal {
+/// Holds while a running majority follows one running leader in its term. If clients can remove the leader,
+/// occasional elections are expected, and only a long leaderless period counts against the property.
+fn leader_elected(state: &mut LeaderLiveness, world: &World, step: &Step) -> Observation {
     if step.action.is_some() {
-        // It may have changed any server.
-        memory.is_led = None;
+        // An action may have changed any server.
+        state.has_leader = None;
     }
-    let Some(id) = step.node.filter(|id| !id.is_client()) else { return Signal::Silent };
-    let now = world.node(id).and_then(standing);
-    let seen = memory.seen.of(id);
-    if *seen != now {
-        *seen = now;
-        memory.is_led = None;
+    let Some(id) = step.node.filter(|id| !id.is_client()) else { return Observation::NotApplicable };
+    let current = world.node(id).and_then(server_summary);
+    let seen = state.summaries.get_or_default(id);
+    if *seen != current {
+        *seen = current;
+        state.has_leader = None;
     }
-    if *memory.is_led.get_or_insert_with(|| is_led(world)) {
-        memory.lost_us = None;
-        return Signal::Held;
+    if *state.has_leader.get_or_insert_with(|| has_established_leader(world)) {
+        state.leaderless_since_us = None;
+        return Observation::Held;
     }
-    let lost_us = *memory.lost_us.get_or_insert(step.at_us);
-    if step.at_us - lost_us < world.node(id).map_or(0, change_over_us) {
-        return Signal::Silent;
+    let since_us = *state.leaderless_since_us.get_or_insert(step.at_us);
+    if step.at_us - since_us < world.node(id).map_or(0, handover_grace_us) {
+        return Observation::NotApplicable;
     }
-    Signal::Struck(Finding::new())
+    Observation::Triggered(Evidence::new())
 }
 
-/// For how long a cluster may be without a leader because a client removed it: ten election timeouts.
-fn change_over_us(node: &Node) -> u64 {
-    let setup = node.setup::<Setup>().filter(|setup| setup.changes_members());
-    setup.map_or(0, |setup| setup.election_timeout_us.1.saturating_mul(10))
+/// Returns the tolerated leaderless time: ten election timeouts if clients can remove the leader, otherwise
+/// 0.
+fn handover_grace_us(node: &Node) -> u64 {
+    let params = node.params::<Params>().filter(|params| params.allows_membership_changes());
+    params.map_or(0, |params| params.election_timeout_us.1.saturating_mul(10))
 }
 
 /// A server's role, term, leader and configuration.
-type ServerStanding = (Role, u64, Option<NodeId>, Config);
+type ServerSummary = (Role, u64, Option<NodeId>, Config);
 
-/// How a server stands, if it is up.
-fn standing(node: &Node) -> Option<ServerStanding> {
+/// Returns a server's summary, or `None` if it is not running.
+fn server_summary(node: &Node) -> Option<ServerSummary> {
     let server = node.machine::<Raft>().filter(|_| node.status == Status::Up)?.as_server()?;
     Some((server.role, server.current_term, server.leader_id, server.config))
 }
 
-/// Whether a leader is followed by a majority of its configuration.
-fn is_led(world: &World) -> bool {
-    let follows = |server: NodeId, leader: NodeId, led: u64| {
-        let standing = world.node(server).and_then(standing);
-        standing.is_some_and(|(_, term, leader_id, _)| term == led && leader_id == Some(leader))
+/// Returns whether some leader is followed by a majority of its configuration.
+fn has_established_leader(world: &World) -> bool {
+    let follows = |server: NodeId, leader: NodeId, leader_term: u64| {
+        let summary = world.node(server).and_then(server_summary);
+        summary.is_some_and(|(_, term, leader_id, _)| term == leader_term && leader_id == Some(leader))
     };
-    world.servers().any(|node| match standing(node) {
+    world.servers().any(|node| match server_summary(node) {
         Some((Role::Leader, term, _, config)) => config.is_majority(|server| follows(server, node.id, term)),
         _ => false,
     })
 }
 
-/// Seen when a term has two candidates or more, and its votes are spread so that nobody can have a majority of them.
-/// Whoever runs and has not voted yet may still decide it; whoever is down cannot.
-fn split_vote(_: &mut (), world: &World, step: &Step) -> Signal {
-    // Where somebody leads, no vote is under way.
-    let Some((_, server)) = server_of(world, step).filter(|(_, server)| server.leader_id.is_none()) else {
-        return Signal::Silent;
+/// Triggers when a term has at least two candidates and no server can still win a majority. Live servers that
+/// have not voted count as potential votes; crashed ones do not.
+fn split_vote(_: &mut (), world: &World, step: &Step) -> Observation {
+    // The election is over if the server knows a leader.
+    let Some((_, server)) = step_server(world, step).filter(|(_, server)| server.leader_id.is_none()) else {
+        return Observation::NotApplicable;
     };
     let term = server.current_term;
     let is_candidate = |node: &&Node| {
@@ -439,50 +463,54 @@ fn split_vote(_: &mut (), world: &World, step: &Step) -> Signal {
         server.is_some_and(|server| server.role == Role::Candidate && server.current_term == term)
     };
     let mut candidates = world.servers().filter(is_candidate).map(|node| node.id);
-    let (Some(first), Some(second)) = (candidates.next(), candidates.next()) else { return Signal::Silent };
+    let (Some(first), Some(second)) = (candidates.next(), candidates.next()) else {
+        return Observation::NotApplicable;
+    };
     let may_win = |candidate: NodeId| {
         let may_vote = |voter| world.node(voter).is_some_and(|voter| may_vote_for(voter, candidate, term));
         server.config.is_majority(may_vote)
     };
     if world.servers().any(|node| may_win(node.id)) {
-        return Signal::Silent;
+        return Observation::NotApplicable;
     }
-    finding(&[("first", first.to_string()), ("second", second.to_string()), ("term", term.to_string())])
+    triggered(&[("first", first.to_string()), ("second", second.to_string()), ("term", term.to_string())])
 }
 
-/// Whether a server has voted for the candidate in this term, or still may.
+/// Returns whether `voter` has voted for `candidate` in `term`, or still can.
 fn may_vote_for(voter: &Node, candidate: NodeId, term: u64) -> bool {
-    let (now, vote, is_up) = match voter.machine::<Raft>().and_then(Raft::as_server) {
+    let (voter_term, vote, is_up) = match voter.machine::<Raft>().and_then(Raft::as_server) {
         Some(server) => (server.current_term, server.voted_for, true),
         None => match voter.durable::<Stable>() {
             Some(stable) => (stable.current_term, stable.voted_for, false),
             None => return false,
         },
     };
-    let is_open = is_up && (now < term || now == term && vote.is_none());
-    is_open || (now, vote) == (term, Some(candidate))
+    let can_still_vote = is_up && (voter_term < term || voter_term == term && vote.is_none());
+    can_still_vote || (voter_term, vote) == (term, Some(candidate))
 }
 
-/// Which servers believe that they lead, as they were looked at last.
-type Claims = ByServer<bool>;
+/// Whether each server was leader when last observed.
+type LeaderFlags = ByServer<bool>;
 
-/// Seen when two servers believe at once that they lead. In different terms that is no harm, and no surprise.
-fn two_claim_to_lead(claims: &mut Claims, world: &World, step: &Step) -> Signal {
-    let Some(id) = step.node.filter(|id| !id.is_client()) else { return Signal::Silent };
-    let is_leader = server_of(world, step).is_some_and(|(_, server)| server.role == Role::Leader);
-    let is_new = std::mem::replace(claims.of(id), is_leader) != is_leader;
-    // Who claimed alone before claims alone still, unless another has begun to: its own step tells of that.
+/// Triggers when two servers consider themselves leader at once. This is safe and expected if their terms
+/// differ.
+fn concurrent_leaders(flags: &mut LeaderFlags, world: &World, step: &Step) -> Observation {
+    let Some(id) = step.node.filter(|id| !id.is_client()) else { return Observation::NotApplicable };
+    let is_leader = step_server(world, step).is_some_and(|(_, server)| server.role == Role::Leader);
+    let is_new = std::mem::replace(flags.get_or_default(id), is_leader) != is_leader;
+    // A second leader can only appear in the step in which it becomes leader.
     if !is_leader || !is_new {
-        return Signal::Silent;
+        return Observation::NotApplicable;
     }
-    other_leader(world, id)
-        .map_or(Signal::Silent, |other| finding(&[("first", other.to_string()), ("second", id.to_string())]))
+    other_leader(world, id).map_or(Observation::NotApplicable, |other| {
+        triggered(&[("first", other.to_string()), ("second", id.to_string())])
+    })
 }
 
 fn other_leader(world: &World, id: NodeId) -> Option<NodeId> {
-    let leads = |node: &&Node| {
+    let is_other_leader = |node: &&Node| {
         let server = node.machine::<Raft>().and_then(Raft::as_server);
         node.id != id && server.is_some_and(|server| server.role == Role::Leader)
     };
-    world.servers().find(leads).map(|node| node.id)
+    world.servers().find(is_other_leader).map(|node| node.id)
 }

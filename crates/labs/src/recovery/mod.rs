@@ -1,23 +1,24 @@
-//! The recovery lab: branches of a bank that save what they have, and go back to it after a crash.
+//! The rollback recovery lab: bank branches that take checkpoints and restore them after a crash.
 //!
-//! All variants run the machine of [`faultscope_protocol::recovery`]: another way to save, or without one of its rules.
+//! All variants run [`faultscope_protocol::recovery`], each with a different checkpointing method or a
+//! disabled rule.
 
+mod appearance;
 mod experiments;
-mod looks;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
 /// The recovery lab.
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
-    experiments: &[&experiments::ANSWER, &experiments::INTERVAL],
-    needs: include_str!("needs.txt"),
+    experiments: &[&experiments::RESPONSE_LATENCY, &experiments::INTERVAL],
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "recovery:coordinated;r1;s4;@450000crash.n2;@800000restart.n2",
-    ..words::LAB
+    ..strings::LAB
 };

@@ -1,15 +1,14 @@
-//! A node's state as traces print it and the inspector shows it, and what looks and properties read of a node.
+//! Node state as JSON for traces and the inspector, and accessors used by rendering and properties.
 
+use faultscope_framework::lab::ConservedQuantity;
 use faultscope_protocol::recovery::{
-    Account, Bank, Branch, Checkpoint, Client, Event, Method, Saved, Setup, Stable,
+    Account, Bank, Branch, BranchStorage, Checkpoint, CheckpointMethod, Client, Event, Params, Stable,
 };
 use faultscope_sim::Node;
 use serde_json::{Map, Value, json};
 
-use crate::lab::Holding;
-
-/// What a branch has on its disk, or will soon have.
-pub(super) fn saved(node: &Node) -> Option<&Saved> {
+/// Returns a branch's durable state, including writes still in progress.
+pub(super) fn storage(node: &Node) -> Option<&BranchStorage> {
     match node.machine::<Bank>() {
         Some(Bank::Branch(branch)) => Some(&branch.saved),
         Some(Bank::Client(_)) => None,
@@ -17,7 +16,7 @@ pub(super) fn saved(node: &Node) -> Option<&Saved> {
     }
 }
 
-/// A branch that is up.
+/// Returns the node's state if it is a running branch.
 pub(super) fn branch(node: &Node) -> Option<&Branch> {
     match node.machine::<Bank>() {
         Some(Bank::Branch(branch)) => Some(branch),
@@ -25,7 +24,7 @@ pub(super) fn branch(node: &Node) -> Option<&Branch> {
     }
 }
 
-/// The state of a node.
+/// Returns a node's state as JSON fields.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let mut state = Map::new();
     let mut put = |key: &str, value: Value| drop(state.insert(key.to_owned(), value));
@@ -48,55 +47,62 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         None => {}
     }
     put("role", json!(if node.id.is_client() { "client" } else { "branch" }));
-    if let Some(saved) = saved(node) {
-        put("life", json!(saved.life));
-        put("line", json!(saved.line));
-        put("checkpoints", saved.checkpoints.iter().map(|it| json!(it.restored().balance)).collect());
-        let caught = saved.checkpoints.last().map(|it| it.channels.values().sum::<u32>());
-        put("moving", json!(caught));
-        put("log", saved.log.iter().map(|event| json!(event_words(event))).collect());
+    if let Some(saved) = storage(node) {
+        put("life", json!(saved.incarnation));
+        put("line", json!(saved.recovery_line));
+        put(
+            "checkpoints",
+            saved.checkpoints.iter().map(|checkpoint| json!(checkpoint.restored().balance)).collect(),
+        );
+        let in_flight = saved.checkpoints.last().map(|checkpoint| checkpoint.channels.values().sum::<u32>());
+        put("moving", json!(in_flight));
+        put("log", saved.log.iter().map(|event| json!(format_event(event))).collect());
     }
     state
 }
 
-/// What a branch is doing about checkpoints.
+/// Returns the name of a branch's checkpointing phase.
 pub(super) fn phase(node: &Node, branch: &Branch) -> &'static str {
-    let is_two_phase = node.setup::<Setup>().is_some_and(|setup| setup.method == Method::TwoPhase);
+    let is_two_phase =
+        node.params::<Params>().is_some_and(|params| params.method == CheckpointMethod::TwoPhase);
     match branch {
         Branch { recording: Some(_), .. } => "recording",
-        Branch { waits_for: Some(_), .. } if is_two_phase => "silent",
+        Branch { tentative: Some(_), .. } if is_two_phase => "silent",
         _ => "open",
     }
 }
 
-/// What a checkpoint holds: `80`, and `80+20` where 20 were on their way.
-pub(super) fn checkpoint_words(checkpoint: &Checkpoint) -> String {
-    let moving: u32 = checkpoint.channels.values().sum();
+/// Formats a checkpoint as `80`, or as `80+20` if 20 were in flight.
+pub(super) fn format_checkpoint(checkpoint: &Checkpoint) -> String {
+    let in_flight: u32 = checkpoint.channels.values().sum();
     let balance = checkpoint.account.balance;
-    if moving == 0 { balance.to_string() } else { format!("{balance}+{moving}") }
+    if in_flight == 0 { balance.to_string() } else { format!("{balance}+{in_flight}") }
 }
 
-/// An event of a log: `−20` for an order, `+20` for money that came.
-pub(super) fn event_words(event: &Event) -> String {
+/// Formats a logged event: `−20` for an order and `+20` for an incoming transfer.
+pub(super) fn format_event(event: &Event) -> String {
     match event {
         Event::Order { order, .. } => format!("−{}", order.amount()),
         Event::Money { amount, .. } => format!("+{amount}"),
     }
 }
 
-/// The account with which a branch would go on if it crashed now: from its newest checkpoint and its log.
-pub(super) fn recoverable(saved: &Saved) -> Option<Account> {
+/// Returns the account that a branch would recover from its newest checkpoint and log.
+pub(super) fn recoverable_account(saved: &BranchStorage) -> Option<Account> {
     let mut account = saved.checkpoints.last()?.restored();
     saved.log.iter().for_each(|&event| account.apply(event));
     Some(account)
 }
 
-/// What a branch has, with the cash that it has paid out: all branches together always have the same.
-pub(super) fn holding(node: &Node) -> Option<Holding> {
+/// Returns a branch's share of the conserved total: its balance plus the cash withdrawn.
+pub(super) fn conserved_quantity(node: &Node) -> Option<ConservedQuantity> {
     let account = match branch(node) {
         Some(branch) => branch.account.clone(),
-        None => recoverable(saved(node)?)?,
+        None => recoverable_account(storage(node)?)?,
     };
     let links = account.links.iter().map(|(&peer, link)| (peer, link.sent.into(), link.received.into()));
-    Some(Holding { own: u64::from(account.balance) + u64::from(account.paid_out), links: links.collect() })
+    Some(ConservedQuantity {
+        balance: u64::from(account.balance) + u64::from(account.paid_out),
+        transfers: links.collect(),
+    })
 }

@@ -1,18 +1,18 @@
-//! The replication lab: one primary, its standbys, and what a failover leaves of the writes that were acknowledged.
+//! The replication lab: a primary, its standbys, and which acknowledged writes survive a failover.
 //!
-//! All variants run the machine of [`faultscope_protocol::replication`]. They differ in for how many standbys a write
-//! waits, how many the promotion asks, and which rule is missing.
+//! All variants run [`faultscope_protocol::replication`]. They differ in how many standbys confirm a write,
+//! how many are consulted before a promotion, and which rule is disabled.
 
+mod appearance;
 mod experiments;
-mod looks;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
 /// The replication lab.
 pub static LAB: Lab = Lab {
@@ -25,7 +25,7 @@ pub static LAB: Lab = Lab {
         &experiments::PLANNED_HANDOVER,
     ],
     products: experiments::PRODUCTS,
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "replication:quorum-ack;r1;s1;@600000crash.n1;@1800000restart.n1",
-    ..words::LAB
+    ..strings::LAB
 };

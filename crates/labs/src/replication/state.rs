@@ -1,16 +1,15 @@
-//! A node's state as traces print it and the inspector shows it, and what pictures and verdicts ask of the world.
+//! Node state as JSON for traces and the inspector, and accessors shared by the diagram and the properties.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
+use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::replication::{
-    Client, Log, MANAGER, Manager, Record, Replication, SERVER, Server, Setup, Stable, Write,
+    Client, Log, MANAGER, Manager, Params, Record, Replication, SERVER, Server, Stable, Write,
 };
 use faultscope_sim::{Node, Status, World};
 use serde_json::{Map, Value, json};
 
-use crate::lab::fields;
-use crate::look::CELLS_SHOWN;
-
-/// The state of a node.
+/// Returns a node's state as JSON, or its durable state if it is down.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
     let value = match node.machine::<Replication>() {
         Some(Replication::Server(server)) => server_state(node, server),
@@ -18,12 +17,12 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
         Some(Replication::Client(client)) => client_state(client),
         None => node.durable::<Stable>().map_or_else(|| json!({}), disk_state),
     };
-    // A node that has not booted yet has a role, and nothing else.
-    fields([json!({ "role": role_word(node) }), value])
+    // A node that has not booted yet has only a role.
+    merge_fields([json!({ "role": role_name(node) }), value])
 }
 
-fn role_word(node: &Node) -> &'static str {
-    match server_of(node) {
+fn role_name(node: &Node) -> &'static str {
+    match as_server(node) {
         _ if node.id.is_client() => "client",
         _ if node.role() == MANAGER => "manager",
         Some(server) if server.leading.is_some() => "primary",
@@ -32,15 +31,15 @@ fn role_word(node: &Node) -> &'static str {
     }
 }
 
-/// The machine of a server that keeps data and is up.
-pub(super) fn server_of(node: &Node) -> Option<&Server> {
+/// Returns the node's state, if it is a live data server.
+pub(super) fn as_server(node: &Node) -> Option<&Server> {
     match node.machine::<Replication>()? {
         Replication::Server(server) => Some(server),
         Replication::Manager(_) | Replication::Client(_) => None,
     }
 }
 
-/// The epoch that a server, or the manager, knows of.
+/// Returns the epoch of a live server or manager.
 pub(super) fn epoch_of(node: &Node) -> Option<u32> {
     match node.machine::<Replication>()? {
         Replication::Server(server) => Some(server.epoch),
@@ -49,75 +48,82 @@ pub(super) fn epoch_of(node: &Node) -> Option<u32> {
     }
 }
 
-/// What an epoch is called.
-pub(super) fn epoch_words(epoch: u32) -> String {
+/// Returns a label such as `E2`, or an empty string for epoch 0.
+pub(super) fn format_epoch(epoch: u32) -> String {
     if epoch == 0 { String::new() } else { format!("E{epoch}") }
 }
 
-/// What a record is called: its write, or the epoch that begins.
-pub(super) fn record_words(record: Record) -> String {
-    record.write.map_or_else(|| epoch_words(record.epoch), |write| write.to_string())
+/// Labels a record with its write, or with the epoch that it opens.
+pub(super) fn record_label(record: Record) -> String {
+    record.write.map_or_else(|| format_epoch(record.epoch), |write| write.to_string())
 }
 
-/// Up to where a server's log is on its disk.
-pub(super) fn flushed(node: &Node) -> u64 {
+/// Returns the last LSN on a server's disk.
+pub(super) fn flushed_lsn(node: &Node) -> u64 {
     node.durable::<Stable>().map_or(0, |disk| disk.log.end())
 }
 
-/// Up to where reads on a server see the log: what it says waits until the disk has it.
-pub(super) fn applied(node: &Node, server: &Server) -> u64 {
-    server.applied.min(flushed(node))
+/// Returns the last LSN visible to reads. This is capped at the flushed LSN because responses wait for the
+/// disk.
+pub(super) fn applied_lsn(node: &Node, server: &Server) -> u64 {
+    server.applied.min(flushed_lsn(node))
 }
 
-/// The primary of the latest epoch that is up; of two in one epoch, the one that became it last.
+/// Returns the live primary with the highest epoch, preferring the one promoted last.
 pub(super) fn primary(world: &World) -> Option<&Node> {
     let rank = |node: &Node| {
-        let server = server_of(node)?;
-        Some((server.epoch, server.leading.as_ref()?.since, node.id))
+        let server = as_server(node)?;
+        Some((server.epoch, server.leading.as_ref()?.epoch_start_lsn, node.id))
     };
     let leading = world.servers().filter_map(|node| Some((rank(node)?, node)));
     leading.max_by_key(|(rank, _)| *rank).map(|(_, node)| node)
 }
 
-/// For how many standbys a primary waits, and how many of them it reaches.
-pub(super) fn standbys_of(world: &World, primary: &Node) -> Option<(usize, usize)> {
-    let setup = primary.setup::<Setup>()?;
-    let is_reached = |node: &&Node| {
-        node.status == Status::Up && !world.is_cut(primary.id, node.id) && !world.is_cut(node.id, primary.id)
+/// Returns how many standbys a primary needs, and how many of the candidates are reachable.
+pub(super) fn standby_availability(world: &World, primary: &Node) -> Option<(usize, usize)> {
+    let params = primary.params::<Params>()?;
+    let is_reachable = |node: &&Node| {
+        node.status == Status::Up
+            && !world.is_partitioned(primary.id, node.id)
+            && !world.is_partitioned(node.id, primary.id)
     };
     let standbys = world.servers().filter(|node| node.role() == SERVER && node.id != primary.id);
-    let named = standbys.take(usize::from(setup.named));
-    let needed = usize::from(setup.wait_for.min(setup.named).min(setup.standbys));
-    Some((needed, named.filter(is_reached).count()))
+    let candidates = standbys.take(usize::from(params.sync_candidates));
+    let needed = usize::from(params.wait_for.min(params.sync_candidates).min(params.standbys));
+    Some((needed, candidates.filter(is_reachable).count()))
 }
 
-/// For how many more writes a lost one is shown.
-const LOST_SHOWN: u32 = 20;
+/// The number of later writes for which a lost write stays on display.
+const LOST_WRITE_WINDOW: u32 = 20;
 
-/// The write that the picture follows by its name, and whether it was acknowledged: one that c1 was told of and that the
-/// primary does not have; or the last one before another primary took over, until every server that runs has it; else
-/// the write of c1 that is under way, or its last one.
-pub(super) fn followed(world: &World) -> Option<(Write, bool)> {
+/// Returns the write of c1 that the diagram tracks, and whether it was acknowledged.
+///
+/// In order of preference: an acknowledged write that the primary lacks, the last write before a failover
+/// until every live server has it, the write in progress, or the last write.
+pub(super) fn tracked_write(world: &World) -> Option<(Write, bool)> {
     let client = world.clients().find_map(|node| match node.machine::<Replication>()? {
         Replication::Client(client) => Some(client),
         Replication::Server(_) | Replication::Manager(_) => None,
     })?;
-    let [before, last] = [client.followed, client.last].map(|told| told.map(|told| told.write));
-    let leading = primary(world).and_then(server_of);
-    let is_recent = |write: &Write| client.serial < write.serial.saturating_add(LOST_SHOWN);
-    let is_lost = |write: &Write| is_recent(write) && leading.is_some_and(|server| !server.log.has(*write));
+    let [before, last] =
+        [client.last_before_failover, client.last].map(|acked| acked.map(|acked| acked.write));
+    let leading = primary(world).and_then(as_server);
+    let is_recent = |write: &Write| client.serial < write.serial.saturating_add(LOST_WRITE_WINDOW);
+    let is_lost =
+        |write: &Write| is_recent(write) && leading.is_some_and(|server| !server.log.contains(*write));
     let is_missed = |write: &Write| {
-        is_recent(write) && world.servers().filter_map(server_of).any(|server| !server.log.has(*write))
+        is_recent(write) && world.servers().filter_map(as_server).any(|server| !server.log.contains(*write))
     };
-    let told = before.filter(is_lost).or(last.filter(is_lost)).or(before.filter(is_missed));
-    let under_way = client.call.and_then(|call| call.write).map(|write| (write, false));
-    told.map(|write| (write, true)).or(under_way).or(last.map(|write| (write, true)))
+    let acked = before.filter(is_lost).or(last.filter(is_lost)).or(before.filter(is_missed));
+    let pending = client.call.and_then(|call| call.write).map(|write| (write, false));
+    acked.map(|write| (write, true)).or(pending).or(last.map(|write| (write, true)))
 }
 
 fn server_state(node: &Node, server: &Server) -> Value {
     let standbys = server.leading.as_ref().map(|leading| {
-        let each = leading.standbys.iter().map(|(standby, progress)| (standby.to_string(), json!(progress)));
-        each.collect::<Map<_, _>>()
+        let entries =
+            leading.standbys.iter().map(|(standby, progress)| (standby.to_string(), json!(progress)));
+        entries.collect::<Map<_, _>>()
     });
     let waiting = server
         .leading
@@ -127,10 +133,10 @@ fn server_state(node: &Node, server: &Server) -> Value {
         "epoch": server.epoch,
         "primary": server.primary,
         "end": server.log.end(),
-        "flushed": flushed(node),
-        "applied": applied(node, server),
-        "unapplied": server.log.end() - applied(node, server),
-        "log": newest(&server.log),
+        "flushed": flushed_lsn(node),
+        "applied": applied_lsn(node, server),
+        "unapplied": server.log.end() - applied_lsn(node, server),
+        "log": log_tail(&server.log),
         "standbys": standbys,
         "waiting": waiting,
         "degraded": server.leading.as_ref().is_some_and(|leading| leading.is_degraded),
@@ -138,10 +144,10 @@ fn server_state(node: &Node, server: &Server) -> Value {
     })
 }
 
-/// The newest records by their names, oldest first.
-fn newest(log: &Log) -> Vec<String> {
+/// Returns the labels of the newest records, oldest first.
+fn log_tail(log: &Log) -> Vec<String> {
     let mut names: Vec<String> =
-        log.iter().rev().take(CELLS_SHOWN).map(|(_, record)| record_words(record)).collect();
+        log.iter().rev().take(MAX_VISIBLE_CELLS).map(|(_, record)| record_label(record)).collect();
     names.reverse();
     names
 }
@@ -151,7 +157,7 @@ fn manager_state(manager: &Manager) -> Value {
         "epoch": manager.epoch,
         "primary": manager.primary,
         "confirmed": manager.is_confirmed,
-        "answers": manager.answers.iter().map(|(server, _)| *server).collect::<Vec<NodeId>>(),
+        "answers": manager.positions.iter().map(|(server, _)| *server).collect::<Vec<NodeId>>(),
     })
 }
 
@@ -166,5 +172,5 @@ fn client_state(client: &Client) -> Value {
 }
 
 fn disk_state(disk: &Stable) -> Value {
-    json!({ "epoch": disk.epoch, "primary": disk.primary, "end": disk.log.end(), "log": newest(&disk.log) })
+    json!({ "epoch": disk.epoch, "primary": disk.primary, "end": disk.log.end(), "log": log_tail(&disk.log) })
 }

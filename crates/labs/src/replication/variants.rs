@@ -1,147 +1,162 @@
-//! The variants: one machine under other settings, with a rule left out in some of the naive ones.
+//! The lab's variants, which differ in settings and disabled rules.
 
 use std::sync::Arc;
 
-use faultscope_protocol::replication::{
-    Command, Confirm, Copying, MANAGER, Replication, Rule, SERVER, Setup, Stable,
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::appearance::{Diagram, NodeAppearance};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings, preset,
 };
-use faultscope_protocol::{Door, NodeId};
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, Status, TypedFactory, World};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
+};
+use faultscope_protocol::replication::{
+    Command, ConfirmLevel, MANAGER, Params, Replication, ReplicationMode, Rule, SERVER, Stable,
+};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, Status, TypedFactory, World};
 use serde_json::{Map, Value};
 
-use super::words::{self, argument, command, setting, variant};
-use super::{looks, properties, state};
-use crate::answered::Cause;
-use crate::lab::{About, Assumptions, Blueprint, SettingRule, Standing, Variant};
-use crate::look::{Look, Stage};
-use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
-};
-use crate::words::Lang;
+use super::strings::{self, argument, command, setting, variant};
+use super::{appearance, properties, state};
 
-/// A variant of the machine.
 pub(super) struct ReplicationVariant {
-    about: &'static About,
-    /// Its settings, where they differ from the others'.
+    about: &'static VariantInfo,
+    /// Overrides of the default settings.
     preset: &'static str,
 }
 
-/// Its safety rests on disks alone, whatever the network and the clocks do.
-const ASSUMES: Assumptions = Assumptions {
+/// Safety depends only on durable disks, not on the network or clocks.
+const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
-    most_down_percent: 100,
-    words: &[words::DISKS_KEEP, words::ONE_MANAGER],
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::ONE_MANAGER],
 };
 
-const ASSUMES_OF_SETTINGS: &[SettingRule] = &[
-    SettingRule {
-        words: words::OVERLAP,
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::OVERLAP,
         holds: |settings| {
             let standbys = settings.number("standbys");
             let confirmed = settings.number("wait_for").min(settings.number("named")).min(standbys);
             confirmed + settings.number("ask").min(standbys) > standbys
         },
     },
-    SettingRule { words: words::ON_DISK, holds: |settings| settings.choice("confirm") != "written" },
-    SettingRule {
-        words: words::TIMING,
-        holds: |settings| settings.number("detect_us") > settings.number("ping_us") + settings.round_us(),
+    SettingConstraint {
+        description: strings::ON_DISK,
+        holds: |settings| settings.choice("confirm") != "written",
     },
-    SettingRule { words: words::STREAMED, holds: |settings| settings.choice("copying") == "stream" },
+    SettingConstraint {
+        description: strings::TIMING,
+        holds: |settings| {
+            settings.number("detect_us") > settings.number("ping_us") + settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::STREAMED,
+        holds: |settings| settings.choice("copying") == "stream",
+    },
 ];
 
-/// n1 acknowledges a1 alone, for nobody hears it, and dies with it.
-pub(super) const LOST: &str = "replication:async;r1;s1;clients=1;operations=0;latency_us=5000-5000;disk_us=1000-1000;\
+/// Counterexample: the partitioned n1 acknowledges a1 without replicating it, then crashes.
+pub(super) const LOST_WRITE: &str = "replication:async;r1;s1;clients=1;operations=0;latency_us=5000-5000;disk_us=1000-1000;\
     @300000cut.n1.n2_n3;@301000do.c1.write;@400000crash.n1;@401000heal";
 
-/// The only standby is away for longer than the primary waits; what it acknowledges alone after that dies with it.
+/// Counterexample: the only standby is down past the semi-synchronous timeout, and the primary crashes after
+/// acknowledging alone.
 pub(super) const DEGRADED: &str = "replication:semi-sync;r1;s1;clients=1;operations=0;latency_us=5000-5000;\
     disk_us=1000-1000;@300000crash.n2;@301000do.c1.write;@1500000crash.n1;@1501000restart.n2";
 
-/// The manager hears n1 no more, the clients do: two servers take writes.
+/// Counterexample: n1 is partitioned from the manager but not from its client, so two servers accept writes.
 pub(super) const TWO_WRITERS: &str = "replication:no-fencing;r1;s1;clients=2;operations=0;latency_us=5000-5000;\
     disk_us=1000-1000;@300000cut.n1_c1.n2_n3_n4_c2;@1200000do.c1.write;@1200000do.c2.write";
 
-/// The standbys are cut off for a while, take the primary for dead, and stop copying. Then it really dies.
-pub(super) const BLAMED: &str = "replication:pull-copy;r1;s1;clients=1;operations=30;@1500000cut.n1.n2_n3;\
+/// Counterexample: a temporary partition makes the standbys stop replicating, and the primary later crashes.
+pub(super) const FALSE_SUSPICION: &str = "replication:pull-copy;r1;s1;clients=1;operations=30;@1500000cut.n1.n2_n3;\
     @4000000heal;@6000000crash.n1;@7000000restart.n1";
 
-/// One standby confirms, all are asked.
+/// One standby confirms each write, and a failover consults all of them.
 pub(super) static QUORUM_ACK: ReplicationVariant =
-    ReplicationVariant { about: &variant::QUORUM_ACK.right(ASSUMES, CLAIMS), preset: "" };
+    ReplicationVariant { about: &variant::QUORUM_ACK.correct(ASSUMPTIONS, CLAIMS), preset: "" };
 
-/// Nobody confirms.
+/// Writes are acknowledged without confirmation.
 pub(super) static ASYNC: ReplicationVariant = ReplicationVariant {
-    about: &variant::ASYNC.naive(LOST, ASSUMES, &["acknowledged-survive"]),
+    about: &variant::ASYNC.naive(LOST_WRITE, ASSUMPTIONS, &["acknowledged-survive"]),
     preset: "wait_for=0",
 };
 
-/// One standby confirms, if it does so in time.
+/// One standby confirms each write, unless the primary times out.
 pub(super) static SEMI_SYNC: ReplicationVariant = ReplicationVariant {
-    about: &variant::SEMI_SYNC.naive(DEGRADED, ASSUMES, &["acknowledged-survive"]),
+    about: &variant::SEMI_SYNC.naive(DEGRADED, ASSUMPTIONS, &["acknowledged-survive"]),
     preset: "standbys=1;ask=1;without=keep-waiting",
 };
 
-/// Nobody confirms, and nobody tells the old primary that it is one no more.
+/// Asynchronous replication without fencing of the old primary.
 pub(super) static NO_FENCING: ReplicationVariant = ReplicationVariant {
     about: &variant::NO_FENCING.naive(
         TWO_WRITERS,
-        ASSUMES,
+        ASSUMPTIONS,
         &["one-writer", "acknowledged-survive", "log-prefix"],
     ),
     preset: "wait_for=0;without=fence",
 };
 
-/// The variants; the first is opened first.
+/// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &QUORUM_ACK,
-    &ReplicationVariant { about: &variant::SYNC.right(ASSUMES, CLAIMS), preset: "wait_for=4;ask=1" },
+    &ReplicationVariant { about: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS), preset: "wait_for=4;ask=1" },
     &ASYNC,
     &SEMI_SYNC,
     &NO_FENCING,
     &ReplicationVariant {
-        about: &variant::PULL_COPY.naive(BLAMED, ASSUMES, &["caught-up", "acknowledged-survive"]),
+        about: &variant::PULL_COPY.naive(
+            FALSE_SUSPICION,
+            ASSUMPTIONS,
+            &["caught-up", "acknowledged-survive"],
+        ),
         preset: "wait_for=0;copying=pull;without=pull-again",
     },
 ];
 
 const CLAIMS: &[&str] = &["acknowledged-survive", "log-prefix", "one-writer", "primary-reads", "caught-up"];
 
-const READ_ARGUMENTS: &[Argument] = &[argument::SERVER.of(ArgumentKind::Server)];
+const READ_ARGUMENTS: &[Argument] = &[argument::SERVER.argument(ArgumentKind::Server)];
 
 static COMMANDS: &[CommandSchema] = &[
-    command::WRITE.taken_by(Taker::Client, &[]),
-    command::READ.taken_by(Taker::Client, READ_ARGUMENTS),
-    command::CANCEL.taken_by(Taker::Client, &[]),
-    command::HANDOVER.taken_by(Taker::Role(MANAGER), &[]),
+    command::WRITE.targeting(CommandTarget::Client, &[]),
+    command::READ.targeting(CommandTarget::Client, READ_ARGUMENTS),
+    command::CANCEL.targeting(CommandTarget::Client, &[]),
+    command::HANDOVER.targeting(CommandTarget::Role(MANAGER), &[]),
 ];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let given = Given::read(COMMANDS, words)?;
-    Ok(match given.name {
+fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
+    let parsed = ParsedCommand::parse(COMMANDS, args)?;
+    Ok(match parsed.name {
         "write" => Command::Write,
-        "read" => Command::Read { at: given.node(0) },
+        "read" => Command::Read { at: parsed.node(0) },
         "cancel" => Command::Cancel,
         _ => Command::Handover,
     })
 }
 
-/// Two writes, then a read at one of the servers, each in turn.
-fn next_command(setup: &Setup, client: NodeId, number: u64, _: &mut dyn Door) -> Command {
-    let turn = (number / 3 + u64::from(client.number())) % (u64::from(setup.standbys) + 1);
-    match setup.servers().nth(turn as usize).filter(|_| number % 3 == 2) {
+/// Generates the workload: two writes, then a read at a server chosen round-robin.
+fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Environment) -> Command {
+    let index = (number / 3 + u64::from(client.number())) % (u64::from(params.standbys) + 1);
+    match params.servers().nth(index as usize).filter(|_| number % 3 == 2) {
         Some(at) => Command::Read { at },
         None => Command::Write,
     }
 }
 
 impl Variant for ReplicationVariant {
-    fn about(&self) -> &'static About {
+    fn info(&self) -> &'static VariantInfo {
         self.about
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let mut settings = vec![
             setting::STANDBYS.number(1..=4, 2),
             setting::WAIT_FOR.number(0..=4, 1),
@@ -161,7 +176,7 @@ impl Variant for ReplicationVariant {
             setting::PULL_US.micros(defaults.pull_us),
             setting::RESEND_US.micros(defaults.resend_us),
             setting::CLIENT_RETRY_US.micros(defaults.client_retry_us),
-            without(Rule::DEMANDS),
+            disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((2_000, 5_000), (1_000, 2_000)));
         preset(settings, self.preset)
@@ -171,40 +186,40 @@ impl Variant for ReplicationVariant {
         COMMANDS
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let setup = setup(settings);
-        let servers = setup.standbys + 1;
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let params = params(settings);
+        let servers = params.standbys + 1;
         let machine = TypedFactory::<Replication> {
-            setup: Arc::new(setup),
-            load: Some(settings.load(20_000..60_000, settings.number("operations"), next_command)),
-            command: read_command,
+            params: Arc::new(params),
+            workload: Some(settings.workload(20_000..60_000, settings.number("operations"), next_command)),
+            parse_command: parse_command,
         };
-        Blueprint::of(&[(servers, SERVER), (1, MANAGER)], settings.number("clients") as u16, machine)
+        ClusterSpec::new(&[(servers, SERVER), (1, MANAGER)], settings.number("clients") as u16, machine)
     }
 
-    /// A failover, and clients that find the new primary.
-    fn settles_us(&self, settings: &Settings) -> u64 {
-        let found_us = settings.number("detect_us") + settings.number("client_retry_us") * 5;
-        (found_us + settings.number("resend_us") * 5).max(crate::lab::QUIET_US)
+    /// Allows time for a failover and for clients to find the new primary.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let failover_us = settings.number("detect_us") + settings.number("client_retry_us") * 5;
+        (failover_us + settings.number("resend_us") * 5).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn assumes_of_settings(&self) -> &'static [SettingRule] {
-        match self.about.standing {
-            Standing::Right => ASSUMES_OF_SETTINGS,
-            Standing::Naive { .. } => &[],
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+        match self.about.correctness {
+            Correctness::Correct => SETTING_CONSTRAINTS,
+            Correctness::Naive { .. } => &[],
         }
     }
 
-    /// Whoever writes waits for the primary, and it for its standbys.
-    fn unanswered(&self, world: &World, _: &Settings) -> Option<Cause> {
+    /// Explains a stall: there is no primary, or it cannot reach enough standbys.
+    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
         let Some(primary) = state::primary(world) else {
-            return Some(Cause::new(words::NO_PRIMARY, &[]));
+            return Some(StallReason::new(strings::NO_PRIMARY, &[]));
         };
-        let (needed, up) = state::standbys_of(world, primary)?;
-        let is_waiting = state::server_of(primary)?.leading.as_ref().is_some_and(|it| !it.waiting.is_empty());
+        let (needed, up) = state::standby_availability(world, primary)?;
+        let is_waiting = state::as_server(primary)?.leading.as_ref().is_some_and(|it| !it.waiting.is_empty());
         let facts: &[(&'static str, &dyn ToString)] =
             &[("primary", &primary.id), ("needed", &needed), ("up", &up)];
-        (is_waiting && up < needed).then(|| Cause::new(words::TOO_FEW, facts))
+        (is_waiting && up < needed).then(|| StallReason::new(strings::TOO_FEW, facts))
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -215,47 +230,51 @@ impl Variant for ReplicationVariant {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn look(&self, world: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(world, node, lang)
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(world, node, lang)
     }
 
-    fn draw_beside(&self, world: &World, stage: &mut Stage<'_>) {
-        looks::positions(world, stage);
+    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+        appearance::draw_positions(world, diagram);
     }
 
-    /// The primary and its standbys; whoever watches them needs no line.
+    /// Links the primary to its standbys, omitting the manager.
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
         let Some(primary) = state::primary(world) else { return Vec::new() };
         let standbys = world.servers().filter(|node| node.role() == SERVER && node.id != primary.id);
         standbys.map(|standby| (primary.id, standby.id)).collect()
     }
 
-    fn era(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: &World) -> u64 {
         let epoch = |node: &Node| state::epoch_of(node).or_else(|| Some(node.durable::<Stable>()?.epoch));
         let running = world.servers().filter(|node| node.status != Status::Absent);
         running.filter_map(epoch).max().map_or(0, u64::from)
     }
 
-    fn era_words(&self, era: u64) -> String {
-        state::epoch_words(era as u32)
+    fn epoch_label(&self, epoch: u64) -> String {
+        state::format_epoch(epoch as u32)
     }
 }
 
-fn setup(settings: &Settings) -> Setup {
-    Setup {
-        without: settings.without(),
+fn params(settings: &Settings) -> Params {
+    Params {
+        without: settings.disabled_rule_mask(),
         standbys: settings.number("standbys") as u16,
         wait_for: settings.number("wait_for") as u16,
-        named: settings.number("named") as u16,
+        sync_candidates: settings.number("named") as u16,
         confirm: match settings.choice("confirm") {
-            "written" => Confirm::Written,
-            "applied" => Confirm::Applied,
-            _ => Confirm::Flushed,
+            "written" => ConfirmLevel::Written,
+            "applied" => ConfirmLevel::Applied,
+            _ => ConfirmLevel::Flushed,
         },
         ask: settings.number("ask") as u16,
-        copying: if settings.choice("copying") == "pull" { Copying::Pull } else { Copying::Stream },
+        mode: if settings.choice("copying") == "pull" {
+            ReplicationMode::Pull
+        } else {
+            ReplicationMode::Stream
+        },
         apply_us: settings.number("apply_us"),
         busy_one_in: settings.number("busy_one_in") as u32,
         degrade_us: settings.number("degrade_us"),

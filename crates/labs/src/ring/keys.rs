@@ -1,118 +1,117 @@
-//! What the picture says of keys: which of them move, how far they are, and where on the dial they lie.
+//! The migration state and dial position of each key.
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::ordered::{Set, sort};
-use faultscope_protocol::ring::{ChangeKind, Items, Message, Setup, View};
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecSet, sort};
+use faultscope_protocol::ring::{ChangeKind, Items, Message, Params, View};
 use faultscope_sim::World;
 
-use super::{items_of, readers};
+use super::{items_of, read_members};
 
-/// How far a key is under the change under way.
+/// The migration state of a key, ordered so that its least advanced copy is the maximum.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum KeyState {
-    /// It stays where it is.
+    /// Unaffected by the change.
     #[default]
-    Resting,
-    /// It is on every node that had to get it.
+    Stationary,
+    /// Stored on all of its new replicas.
     Arrived,
-    /// A message carries it.
-    OnTheWay,
-    /// It has still to be sent.
+    /// Carried by a message.
+    InFlight,
+    /// Not yet sent.
     Waiting,
 }
 
-/// The copies that the change under way makes necessary.
+/// Counts of the key copies that the pending change requires.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Copies {
-    /// All of them.
+pub(super) struct CopyCounts {
     pub(super) total: u64,
-    /// On the receiver already.
+    /// The copies already stored by their recipient.
     pub(super) arrived: u64,
-    /// In a message.
-    pub(super) on_the_way: u64,
+    pub(super) in_flight: u64,
 }
 
-impl Copies {
-    /// Those that have still to be sent.
+impl CopyCounts {
+    /// Returns the number of copies not yet sent.
     pub(super) fn waiting(self) -> u64 {
-        self.total.saturating_sub(self.arrived + self.on_the_way)
+        self.total.saturating_sub(self.arrived + self.in_flight)
     }
 }
 
-/// All keys of a run, as the newest view sees them.
-pub(super) struct Keys<'a> {
-    /// The newest view.
+/// The migration state of all keys under the newest view.
+pub(super) struct KeyStates<'a> {
     pub(super) view: &'a View,
-    /// How many keys there were at the beginning.
+    /// The number of preloaded keys.
     pub(super) count: u32,
-    /// The copies that move.
-    pub(super) copies: Copies,
+    pub(super) copies: CopyCounts,
     states: Vec<KeyState>,
 }
 
-impl<'a> Keys<'a> {
-    pub(super) fn of(world: &World, view: &'a View, setup: &Setup) -> Self {
-        let count = setup.key_count();
-        let mut keys =
-            Self { view, count, copies: Copies::default(), states: vec![KeyState::Resting; count as usize] };
+impl<'a> KeyStates<'a> {
+    pub(super) fn new(world: &World, view: &'a View, params: &Params) -> Self {
+        let count = params.key_count();
+        let mut keys = Self {
+            view,
+            count,
+            copies: CopyCounts::default(),
+            states: vec![KeyState::Stationary; count as usize],
+        };
         if view.change().is_none() {
             return keys;
         }
-        let carried = carried(world);
-        for moved in view.moves() {
-            let has_it = |items: &Items| items.contains_key(&moved.key);
-            let state = if world.node(moved.to).and_then(items_of).is_some_and(has_it) {
+        let in_flight = keys_in_flight(world);
+        for moved in view.all_transfers() {
+            let has_key = |items: &Items| items.contains_key(&moved.key);
+            let state = if world.node(moved.to).and_then(items_of).is_some_and(has_key) {
                 keys.copies.arrived += 1;
                 KeyState::Arrived
-            } else if carried.contains(&(moved.to, moved.key)) {
-                keys.copies.on_the_way += 1;
-                KeyState::OnTheWay
+            } else if in_flight.contains(&(moved.to, moved.key)) {
+                keys.copies.in_flight += 1;
+                KeyState::InFlight
             } else {
                 KeyState::Waiting
             };
             keys.copies.total += 1;
-            if let Some(known) = keys.states.get_mut(moved.key as usize) {
-                *known = state.max(*known);
+            if let Some(current) = keys.states.get_mut(moved.key as usize) {
+                *current = state.max(*current);
             }
         }
         keys
     }
 
-    /// The states of the keys in each of `columns` columns around the dial, those that rest first.
+    /// Groups the key states into `columns` columns around the dial, stationary keys first.
     pub(super) fn columns(&self, columns: u32) -> Vec<Vec<KeyState>> {
-        let mut found = vec![Vec::new(); columns as usize];
+        let mut grouped = vec![Vec::new(); columns as usize];
         for (key, &state) in (0u32..).zip(&self.states) {
-            if let Some(column) = found.get_mut(column_of(self.view, key, columns) as usize) {
+            if let Some(column) = grouped.get_mut(column_of(self.view, key, columns) as usize) {
                 column.push(state);
             }
         }
-        for column in &mut found {
+        for column in &mut grouped {
             sort(column);
         }
-        found
+        grouped
     }
 }
 
-/// The keys in messages, with their receivers.
-fn carried(world: &World) -> Set<(NodeId, u32)> {
-    let transfers = world.flights().filter_map(|flight| match flight.body.get::<Message>() {
-        Some(Message::Transfer { items, .. }) => Some((flight.to, items)),
+/// Returns the keys in flight, with their recipients.
+fn keys_in_flight(world: &World) -> VecSet<(NodeId, u32)> {
+    let transfers = world.messages_in_flight().filter_map(|message| match message.body.get::<Message>() {
+        Some(Message::Transfer { items, .. }) => Some((message.to, items)),
         _ => None,
     });
     transfers.flat_map(|(to, items)| items.iter().map(move |&(key, _)| (to, key))).collect()
 }
 
-/// In which of `columns` columns a key lies: by its place on the circle; without a circle, somewhere in the sector
-/// of its owner.
+/// Returns a key's column, by ring position or, without a ring, within its owner's sector.
 fn column_of(view: &View, key: u32, columns: u32) -> u32 {
     let position = view.position(key);
     let columns = u64::from(columns);
-    let column = match view.placement().scheme().algorithm.circle_bits() {
+    let column = match view.placement().scheme().algorithm.ring_bits() {
         Some(bits) => ((u128::from(position) * u128::from(columns)) >> bits) as u64,
         None => {
-            let count = readers(view).len().max(1) as u64;
+            let count = read_members(view).len().max(1) as u64;
             let nodes =
-                if view.members() == readers(view) { view.placement() } else { view.placement_next() };
+                if view.members() == read_members(view) { view.placement() } else { view.placement_next() };
             let (sector, rank) = (u64::from(nodes.owner(position).unwrap_or(0)), position / count);
             let (start, end) = (sector * columns / count, (sector + 1) * columns / count);
             start + rank % (end - start).max(1)
@@ -121,7 +120,8 @@ fn column_of(view: &View, key: u32, columns: u32) -> u32 {
     u32::try_from(column).unwrap_or(0)
 }
 
-/// How many copies a change would move if each node had an even share, as a ring does on average.
+/// Returns the number of copies that the change would move with perfectly even shares, which is a ring's
+/// average.
 pub(super) fn ideal_moves(view: &View, keys: u32, replicas: u32) -> Option<u64> {
     let change = view.change()?;
     let (before, after) = (view.members().len() as u64, view.members_next().len() as u64);
@@ -135,19 +135,19 @@ pub(super) fn ideal_moves(view: &View, keys: u32, replicas: u32) -> Option<u64> 
     })
 }
 
-/// How many copies the change would move under `k mod n`: counted over one period of remainders.
+/// Returns the number of copies that the change would move under `k mod n`, counted over one period.
 pub(super) fn modulo_moves(view: &View, keys: u32, replicas: u32) -> Option<u64> {
     view.change()?;
     let (before, after) = (view.members(), view.members_next());
     let period = (before.len() * after.len()).max(1);
-    let hosts = |members: &[NodeId], rest: usize| -> Vec<NodeId> {
+    let hosts = |members: &[NodeId], remainder: usize| -> Vec<NodeId> {
         let count = members.len().min(replicas as usize);
-        (0..count).filter_map(|step| members.get((rest + step) % members.len()).copied()).collect()
+        (0..count).filter_map(|step| members.get((remainder + step) % members.len()).copied()).collect()
     };
     let moved: usize = (0..period)
-        .map(|rest| {
-            let old = hosts(before, rest);
-            hosts(after, rest).iter().filter(|node| !old.contains(node)).count()
+        .map(|remainder| {
+            let old = hosts(before, remainder);
+            hosts(after, remainder).iter().filter(|node| !old.contains(node)).count()
         })
         .sum();
     Some(u64::from(keys) * moved as u64 / period as u64)
@@ -158,13 +158,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_waits_is_what_is_left() {
-        assert_eq!(Copies { total: 9, arrived: 4, on_the_way: 2 }.waiting(), 3);
-        assert_eq!(Copies::default().waiting(), 0);
+    fn waiting_excludes_arrived_and_in_flight() {
+        assert_eq!(CopyCounts { total: 9, arrived: 4, in_flight: 2 }.waiting(), 3);
+        assert_eq!(CopyCounts::default().waiting(), 0);
     }
 
     #[test]
-    fn the_state_of_a_key_is_that_of_its_latest_copy() {
-        assert!(KeyState::Resting < KeyState::Arrived && KeyState::OnTheWay < KeyState::Waiting);
+    fn less_advanced_states_sort_higher() {
+        assert!(KeyState::Stationary < KeyState::Arrived && KeyState::InFlight < KeyState::Waiting);
     }
 }

@@ -1,146 +1,151 @@
-//! What is read beside the dial: how many copies move, and how evenly the keys lie on the nodes. On a narrow stage
-//! one line says the first.
+//! The panel beside the dial, showing migration progress and per-node load.
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::ordered::Map;
-use faultscope_protocol::ring::{ChangeKind, Setup};
-use faultscope_scene::{Ink, Layer, Lettering, Point, Rect, Style, Subject};
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::appearance::Diagram;
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_protocol::ring::{ChangeKind, Params};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle};
 use faultscope_sim::{Status, World};
 
 use super::dial::{MOVING, dot_style};
-use super::keys::{KeyState, Keys, ideal_moves, modulo_moves};
-use super::words::{self, thousands};
-use super::{items_of, readers};
-use crate::look::Stage;
-use crate::words::Text;
+use super::keys::{KeyState, KeyStates, ideal_moves, modulo_moves};
+use super::strings::{self, format_thousands};
+use super::{items_of, read_members};
 
-/// Draws the panel, or on a narrow stage its first line.
-pub(super) fn draw(world: &World, stage: &mut Stage<'_>, keys: &Keys<'_>, setup: &Setup, per_dot: u32) {
-    let Some(area) = stage.beside else { return draw_line(stage, keys, setup) };
+/// Draws the panel, or a one-line summary if the diagram is narrow.
+pub(super) fn draw(
+    world: &World,
+    diagram: &mut Diagram<'_>,
+    keys: &KeyStates<'_>,
+    params: &Params,
+    per_dot: u32,
+) {
+    let Some(area) = diagram.side_area else { return draw_summary(diagram, keys, params) };
     let mut panel = Panel { area, y: area.y };
-    panel.readout(stage, keys, setup);
-    panel.legend(stage, keys, per_dot);
-    panel.bars(stage, world, keys, setup);
+    panel.draw_migration(diagram, keys, params);
+    panel.draw_legend(diagram, keys, per_dot);
+    panel.draw_loads(diagram, world, keys, params);
 }
 
-/// What is counted: keys, or copies of them; in full, and shorter.
-fn things(setup: &Setup) -> [Text; 2] {
-    if setup.replication_factor > 1 {
-        [words::COPIES_MOVE, words::COPIES]
+/// Returns the long and short captions for the unit counted: keys or copies.
+fn unit_captions(params: &Params) -> [LocalizedText; 2] {
+    if params.replication_factor > 1 {
+        [strings::COPIES_MOVE, strings::COPIES]
     } else {
-        [words::KEYS_MOVE, words::KEYS_IN_ALL]
+        [strings::KEYS_MOVE, strings::KEYS_IN_ALL]
     }
 }
 
-/// How many copies of keys there are in all, with so many nodes.
-fn all_copies(setup: &Setup, nodes: usize) -> u64 {
-    u64::from(setup.key_count()) * u64::from(setup.replication_factor.max(1)).min(nodes as u64)
+/// Returns the total number of key copies in a cluster of `nodes` nodes.
+fn total_copies(params: &Params, nodes: usize) -> u64 {
+    u64::from(params.key_count()) * u64::from(params.replication_factor.max(1)).min(nodes as u64)
 }
 
-fn draw_line(stage: &mut Stage<'_>, keys: &Keys<'_>, setup: &Setup) {
-    let lang = stage.frame.lang;
-    let words = if keys.view.change().is_some() {
-        let (arrived, total) = (thousands(keys.copies.arrived), thousands(keys.copies.total));
-        let text = if setup.replication_factor > 1 { words::COPIES_MOVED } else { words::KEYS_MOVED };
+fn draw_summary(diagram: &mut Diagram<'_>, keys: &KeyStates<'_>, params: &Params) {
+    let lang = diagram.options.lang;
+    let label = if keys.view.change().is_some() {
+        let (arrived, total) = (format_thousands(keys.copies.arrived), format_thousands(keys.copies.total));
+        let text = if params.replication_factor > 1 { strings::COPIES_MOVED } else { strings::KEYS_MOVED };
         text.fill(lang, &[("arrived", &arrived), ("total", &total)])
     } else {
-        let count = thousands(u64::from(keys.count));
-        words::NONE_MOVES_OF.fill(lang, &[("count", &count)])
+        let count = format_thousands(u64::from(keys.count));
+        strings::NONE_MOVES_OF.fill(lang, &[("count", &count)])
     };
-    let spots = [Point::new(8.0, 18.0), Point::new(8.0, stage.frame.height - 8.0)];
-    stage.label_at_one_of(&spots, &words, Lettering::sans(12.0), Ink::InkSoft, Subject::None);
+    let candidates = [Point::new(8.0, 18.0), Point::new(8.0, diagram.options.height - 8.0)];
+    diagram.try_draw_label(&candidates, &label, TextStyle::sans(12.0), ColorToken::InkSoft, HitTarget::None);
 }
 
 struct Panel {
     area: Rect,
-    /// Where the next line begins.
+    /// The vertical position of the current line.
     y: f64,
 }
 
 impl Panel {
-    fn write(&self, stage: &mut Stage<'_>, x: f64, words: &str, lettering: Lettering, ink: Ink) {
-        stage.write(Point::new(self.area.x + x, self.y), words, lettering, ink, Subject::None);
+    fn write(&self, diagram: &mut Diagram<'_>, x: f64, label: &str, text_style: TextStyle, ink: ColorToken) {
+        diagram.draw_label(Point::new(self.area.x + x, self.y), label, text_style, ink, HitTarget::None);
     }
 
-    /// The number of copies that move, what it should be, and the bar.
-    fn readout(&mut self, stage: &mut Stage<'_>, keys: &Keys<'_>, setup: &Setup) {
-        let lang = stage.frame.lang;
-        let small = Lettering::sans(12.0);
-        let Some(under_way) = keys.view.change() else { return self.at_rest(stage, keys, setup) };
-        let all = thousands(all_copies(setup, keys.view.members_next().len()));
-        let beside = things(setup).map(|text| text.fill(lang, &[("all", &all)]));
-        self.number(stage, keys.copies.total, &beside);
+    /// Draws the number of migrating copies, reference values and a progress bar.
+    fn draw_migration(&mut self, diagram: &mut Diagram<'_>, keys: &KeyStates<'_>, params: &Params) {
+        let lang = diagram.options.lang;
+        let small = TextStyle::sans(12.0);
+        let Some(pending) = keys.view.change() else { return self.draw_idle(diagram, keys, params) };
+        let all = format_thousands(total_copies(params, keys.view.members_next().len()));
+        let captions = unit_captions(params).map(|text| text.fill(lang, &[("all", &all)]));
+        self.draw_headline(diagram, keys.copies.total, &captions);
         self.y += 18.0;
-        let what = format!("{} {}", under_way.node, words::does(&under_way.kind, lang));
-        self.write(stage, 0.0, &what, small.bold(), Ink::Ink);
+        let change_label = format!("{} {}", pending.node, strings::does(&pending.kind, lang));
+        self.write(diagram, 0.0, &change_label, small.bold(), ColorToken::ColorToken);
         self.y += 17.0;
-        let how = words::how(&under_way.phase, lang);
-        self.write(stage, 0.0, &how, small, Ink::InkSoft);
+        let phase_label = strings::how(&pending.phase, lang);
+        self.write(diagram, 0.0, &phase_label, small, ColorToken::InkSoft);
         self.y += 17.0;
-        if let Some(compared) = self.compared(stage, keys, setup, small) {
-            self.write(stage, 0.0, &compared, small, Ink::Quiet);
+        if let Some(compared) = self.format_comparison(diagram, keys, params, small) {
+            self.write(diagram, 0.0, &compared, small, ColorToken::Quiet);
         }
         self.y += 9.0;
-        self.bar(stage, keys);
+        self.draw_progress_bar(diagram, keys);
     }
 
-    /// What is there while nothing moves.
-    fn at_rest(&mut self, stage: &mut Stage<'_>, keys: &Keys<'_>, setup: &Setup) {
-        let lang = stage.frame.lang;
-        let copies = u64::from(setup.replication_factor.max(1)).min(keys.view.members().len() as u64);
-        let text = if copies > 1 { words::COPIES_EACH } else { words::ONE_COPY_EACH };
-        let short = words::KEYS_ALONE.get(lang).to_owned();
-        self.number(
-            stage,
+    /// Draws the key count while no change is pending.
+    fn draw_idle(&mut self, diagram: &mut Diagram<'_>, keys: &KeyStates<'_>, params: &Params) {
+        let lang = diagram.options.lang;
+        let copies = u64::from(params.replication_factor.max(1)).min(keys.view.members().len() as u64);
+        let text = if copies > 1 { strings::COPIES_EACH } else { strings::ONE_COPY_EACH };
+        let short = strings::KEYS_ALONE.get(lang).to_owned();
+        self.draw_headline(
+            diagram,
             u64::from(keys.count),
             &[text.fill(lang, &[("copies", &copies.to_string())]), short],
         );
         self.y += 18.0;
-        let words = stage.say(words::NONE_MOVES);
-        self.write(stage, 0.0, words, Lettering::sans(12.0).bold(), Ink::Ink);
+        let label = diagram.localize(strings::NONE_MOVES);
+        self.write(diagram, 0.0, label, TextStyle::sans(12.0).bold(), ColorToken::ColorToken);
         self.y += 4.0;
     }
 
-    /// A number in large type, and beside it the longer of two texts, if it fits, else the shorter.
-    fn number(&mut self, stage: &mut Stage<'_>, number: u64, beside: &[String; 2]) {
-        let (large, small) = (Lettering::sans(24.0), Lettering::sans(12.0));
-        let number = thousands(number);
+    /// Draws a large number with the longer of two captions that fits.
+    fn draw_headline(&mut self, diagram: &mut Diagram<'_>, number: u64, captions: &[String; 2]) {
+        let (large, small) = (TextStyle::sans(24.0), TextStyle::sans(12.0));
+        let number = format_thousands(number);
         self.y += 22.0;
-        self.write(stage, 0.0, &number, large, Ink::Ink);
+        self.write(diagram, 0.0, &number, large, ColorToken::ColorToken);
         let x = large.width_of(&number) + 8.0;
-        let [full, short] = beside;
-        let words = if x + small.width_of(full) <= self.area.width { full } else { short };
-        self.write(stage, x, words, small, Ink::InkSoft);
+        let [full, short] = captions;
+        let label = if x + small.width_of(full) <= self.area.width { full } else { short };
+        self.write(diagram, x, label, small, ColorToken::InkSoft);
     }
 
-    /// What the number should be, as far as there is room.
-    fn compared(
+    /// Formats the ideal number of moves, and the mod-n number if it fits.
+    fn format_comparison(
         &self,
-        stage: &Stage<'_>,
-        keys: &Keys<'_>,
-        setup: &Setup,
-        lettering: Lettering,
+        diagram: &Diagram<'_>,
+        keys: &KeyStates<'_>,
+        params: &Params,
+        text_style: TextStyle,
     ) -> Option<String> {
-        let lang = stage.frame.lang;
-        let ideal = thousands(ideal_moves(keys.view, keys.count, setup.replication_factor)?);
-        let modulo = thousands(modulo_moves(keys.view, keys.count, setup.replication_factor)?);
-        let whole = words::COMPARED.fill(lang, &[("ideal", &ideal), ("modulo", &modulo)]);
-        if lettering.width_of(&whole) <= self.area.width {
+        let lang = diagram.options.lang;
+        let ideal = format_thousands(ideal_moves(keys.view, keys.count, params.replication_factor)?);
+        let modulo = format_thousands(modulo_moves(keys.view, keys.count, params.replication_factor)?);
+        let whole = strings::COMPARED.fill(lang, &[("ideal", &ideal), ("modulo", &modulo)]);
+        if text_style.width_of(&whole) <= self.area.width {
             return Some(whole);
         }
-        Some(words::EVEN_SHARE.fill(lang, &[("ideal", &ideal)]))
+        Some(strings::EVEN_SHARE.fill(lang, &[("ideal", &ideal)]))
     }
 
-    fn bar(&mut self, stage: &mut Stage<'_>, keys: &Keys<'_>) {
+    fn draw_progress_bar(&mut self, diagram: &mut Diagram<'_>, keys: &KeyStates<'_>) {
         let copies = keys.copies;
         let track = Rect::new(self.area.x, self.y, self.area.width, 8.0);
-        let mut pen = stage.scene.pen(Layer::Strips, Subject::None);
-        pen.rect(track, 0.0, Style::fill(Ink::Sunk).with_stroke(Ink::Rule, 1.0));
-        let part = |count: u64| track.width * count as f64 / copies.total.max(1) as f64;
-        let arrived = Rect::new(track.x, track.y, part(copies.arrived), track.height);
-        let on_the_way = Rect::new(arrived.right(), track.y, part(copies.on_the_way), track.height);
-        if copies.on_the_way > 0 {
-            pen.rect(on_the_way, 0.0, Style::fill(Ink::Sheet).with_stroke(MOVING, 1.5));
+        let mut pen = diagram.scene.pen(Layer::Strips, HitTarget::None);
+        pen.rect(track, 0.0, Style::fill(ColorToken::Sunk).with_stroke(ColorToken::Rule, 1.0));
+        let width_for = |count: u64| track.width * count as f64 / copies.total.max(1) as f64;
+        let arrived = Rect::new(track.x, track.y, width_for(copies.arrived), track.height);
+        let in_flight = Rect::new(arrived.right(), track.y, width_for(copies.in_flight), track.height);
+        if copies.in_flight > 0 {
+            pen.rect(in_flight, 0.0, Style::fill(ColorToken::Sheet).with_stroke(MOVING, 1.5));
         }
         if copies.arrived > 0 {
             pen.rect(arrived, 0.0, Style::fill(MOVING));
@@ -148,136 +153,152 @@ impl Panel {
         self.y += 8.0;
     }
 
-    /// What the dots mean; with the counts while keys move.
-    fn legend(&mut self, stage: &mut Stage<'_>, keys: &Keys<'_>, per_dot: u32) {
-        let lang = stage.frame.lang;
+    /// Draws the legend of the key dots, with counts during a migration.
+    fn draw_legend(&mut self, diagram: &mut Diagram<'_>, keys: &KeyStates<'_>, per_dot: u32) {
+        let lang = diagram.options.lang;
         let copies = keys.copies;
         let mut rows = Vec::new();
         if keys.view.change().is_some() {
             rows.extend([
-                (KeyState::Arrived, words::ARRIVED, copies.arrived),
-                (KeyState::OnTheWay, words::ON_THE_WAY, copies.on_the_way),
-                (KeyState::Waiting, words::WAIT, copies.waiting()),
+                (KeyState::Arrived, strings::ARRIVED, copies.arrived),
+                (KeyState::InFlight, strings::ON_THE_WAY, copies.in_flight),
+                (KeyState::Waiting, strings::WAIT, copies.waiting()),
             ]);
         }
-        let dot = if per_dot == 1 { words::ONE_DOT } else { words::DOTS };
-        rows.push((KeyState::Resting, dot, u64::from(per_dot)));
-        let lettering = Lettering::sans(12.0);
+        let dot = if per_dot == 1 { strings::ONE_DOT } else { strings::DOTS };
+        rows.push((KeyState::Stationary, dot, u64::from(per_dot)));
+        let text_style = TextStyle::sans(12.0);
         for (state, text, count) in rows {
             self.y += 17.0;
             let at = Point::new(self.area.x + 5.0, self.y - 4.0);
-            stage.scene.pen(Layer::Strips, Subject::None).circle(at, 3.5, dot_style(state));
-            let words = text.fill(lang, &[("count", &thousands(count))]);
-            self.write(stage, 16.0, &words, lettering, Ink::InkSoft);
+            diagram.scene.pen(Layer::Strips, HitTarget::None).circle(at, 3.5, dot_style(state));
+            let label = text.fill(lang, &[("count", &format_thousands(count))]);
+            self.write(diagram, 16.0, &label, text_style, ColorToken::InkSoft);
         }
         self.y += 12.0;
     }
 
-    /// How many keys each node holds, against an even share.
-    fn bars(&mut self, stage: &mut Stage<'_>, world: &World, keys: &Keys<'_>, setup: &Setup) {
-        let loads = Load::all(world, keys);
-        let room = self.area.bottom() - self.y - 26.0;
-        let pitch = (room / loads.len().max(1) as f64).min(22.0);
+    /// Draws each node's load against the mean.
+    fn draw_loads(
+        &mut self,
+        diagram: &mut Diagram<'_>,
+        world: &World,
+        keys: &KeyStates<'_>,
+        params: &Params,
+    ) {
+        let loads = NodeLoad::all(world, keys);
+        let available_height = self.area.bottom() - self.y - 26.0;
+        let pitch = (available_height / loads.len().max(1) as f64).min(22.0);
         if pitch < 14.0 {
             return;
         }
         self.y += 20.0;
-        let heading = words::HEADING;
-        self.write(stage, 0.0, stage.say(heading), Lettering::sans(12.0).bold(), Ink::InkSoft);
-        let count = readers(keys.view).len().max(1);
-        let ideal = all_copies(setup, count) as f64 / count as f64;
-        let most = loads.iter().map(|load| load.held + load.to_come).max().unwrap_or(0) as f64;
+        let heading = strings::HEADING;
+        self.write(
+            diagram,
+            0.0,
+            diagram.localize(heading),
+            TextStyle::sans(12.0).bold(),
+            ColorToken::InkSoft,
+        );
+        let count = read_members(keys.view).len().max(1);
+        let ideal = total_copies(params, count) as f64 / count as f64;
+        let max_load = loads.iter().map(|load| load.held + load.incoming).max().unwrap_or(0) as f64;
         let scale = Scale {
             left: self.area.x + 30.0,
-            pixels: (self.area.width - 30.0 - 52.0).max(20.0) / most.max(ideal * 1.25).max(1.0),
+            pixels_per_key: (self.area.width - 30.0 - 52.0).max(20.0) / max_load.max(ideal * 1.25).max(1.0),
             ideal,
         };
         let top = self.y + 6.0;
         for load in &loads {
             self.y += pitch;
-            self.draw_load(stage, load, &scale, pitch);
+            self.draw_load(diagram, load, &scale, pitch);
         }
-        let x = scale.left + ideal * scale.pixels;
-        stage.scene.pen(Layer::Strips, Subject::None).line(
+        let x = scale.left + ideal * scale.pixels_per_key;
+        diagram.scene.pen(Layer::Strips, HitTarget::None).line(
             Point::new(x, top),
             Point::new(x, self.y + 5.0),
-            Style::stroke(Ink::Ink, 1.0),
+            Style::stroke(ColorToken::ColorToken, 1.0),
         );
     }
 
-    fn draw_load(&self, stage: &mut Stage<'_>, load: &Load, scale: &Scale, pitch: f64) {
+    fn draw_load(&self, diagram: &mut Diagram<'_>, load: &NodeLoad, scale: &Scale, pitch: f64) {
         let height = (pitch - 8.0).clamp(6.0, 12.0);
         let top = self.y - 4.0 - height / 2.0;
-        let subject = Subject::Node(load.node.code());
-        let mut pen = stage.scene.pen(Layer::Strips, subject);
-        let length = |count: u64| count as f64 * scale.pixels;
-        let held = Rect::new(scale.left, top, length(load.held - load.to_go), height);
+        let subject = HitTarget::Node(load.node.code());
+        let mut pen = diagram.scene.pen(Layer::Strips, subject);
+        let length = |count: u64| count as f64 * scale.pixels_per_key;
+        let held = Rect::new(scale.left, top, length(load.held - load.outgoing), height);
         let style = if load.is_down {
             Style::down()
-        } else if load.is_coming {
+        } else if load.is_joining {
             Style::fill(MOVING)
         } else {
-            Style::fill(Ink::Control)
+            Style::fill(ColorToken::Control)
         };
         pen.rect(held, 0.0, style);
-        let beyond = Rect::new(held.right(), top, length(load.to_go + load.to_come), height);
-        if load.to_go + load.to_come > 0 {
-            let ink = if load.to_come > 0 { MOVING } else { Ink::Control };
-            pen.rect(beyond, 0.0, Style::stroke(ink, 1.0).dashed(3.0, 2.0));
+        let migrating = Rect::new(held.right(), top, length(load.outgoing + load.incoming), height);
+        if load.outgoing + load.incoming > 0 {
+            let ink = if load.incoming > 0 { MOVING } else { ColorToken::Control };
+            pen.rect(migrating, 0.0, Style::stroke(ink, 1.0).dashed(3.0, 2.0));
         }
-        let name = Lettering::sans(12.0);
-        self.write(stage, 0.0, &load.node.to_string(), name, Ink::Ink);
-        let off = ((load.held as f64 / scale.ideal.max(1.0) - 1.0) * 100.0).round() as i64;
-        let percent = if off < 0 { format!("−{} %", -off) } else { format!("+{off} %") };
+        let name = TextStyle::sans(12.0);
+        self.write(diagram, 0.0, &load.node.to_string(), name, ColorToken::ColorToken);
+        let deviation = ((load.held as f64 / scale.ideal.max(1.0) - 1.0) * 100.0).round() as i64;
+        let percent = if deviation < 0 { format!("−{} %", -deviation) } else { format!("+{deviation} %") };
         let at = Point::new(self.area.right(), self.y);
-        let lettering = if off >= 20 { name.bold().end() } else { name.end() };
-        stage.write(at, &percent, lettering, if off >= 20 { Ink::Ink } else { Ink::InkSoft }, Subject::None);
+        let text_style = if deviation >= 20 { name.bold().end() } else { name.end() };
+        diagram.draw_label(
+            at,
+            &percent,
+            text_style,
+            if deviation >= 20 { ColorToken::ColorToken } else { ColorToken::InkSoft },
+            HitTarget::None,
+        );
     }
 }
 
 struct Scale {
     left: f64,
-    /// Pixels for one key.
-    pixels: f64,
+    pixels_per_key: f64,
     ideal: f64,
 }
 
-/// What a node holds, and what will come and go.
-struct Load {
+/// A node's current, incoming and outgoing key counts.
+struct NodeLoad {
     node: NodeId,
     held: u64,
-    to_come: u64,
-    to_go: u64,
+    incoming: u64,
+    outgoing: u64,
     is_down: bool,
-    /// Whether it joins.
-    is_coming: bool,
+    is_joining: bool,
 }
 
-impl Load {
-    /// The loads of all who take part, by number.
-    fn all(world: &World, keys: &Keys<'_>) -> Vec<Self> {
-        let (mut to_come, mut to_go) = (Map::<NodeId, u64>::new(), Map::<NodeId, u64>::new());
-        let under_way = keys.view.change();
-        for moved in keys.view.moves().iter().filter(|_| under_way.is_some()) {
-            let has_it = |node| {
+impl NodeLoad {
+    /// Returns the load of every member or joining node, in ID order.
+    fn all(world: &World, keys: &KeyStates<'_>) -> Vec<Self> {
+        let (mut incoming, mut outgoing) = (VecMap::<NodeId, u64>::new(), VecMap::<NodeId, u64>::new());
+        let pending = keys.view.change();
+        for moved in keys.view.all_transfers().iter().filter(|_| pending.is_some()) {
+            let has_key = |node| {
                 world.node(node).and_then(items_of).is_some_and(|items| items.contains_key(&moved.key))
             };
-            *to_come.entry(moved.to).or_default() += u64::from(!has_it(moved.to));
-            // Who sends gives its place up, except for a node that is gone.
-            let gives_up = under_way.is_some_and(|change| change.kind != ChangeKind::Remove);
-            *to_go.entry(moved.from).or_default() += u64::from(gives_up && has_it(moved.from));
+            *incoming.entry(moved.to).or_default() += u64::from(!has_key(moved.to));
+            // The sender drops its copy, unless it is replacing a dead node's.
+            let drops_copy = pending.is_some_and(|change| change.kind != ChangeKind::Remove);
+            *outgoing.entry(moved.from).or_default() += u64::from(drops_copy && has_key(moved.from));
         }
         let load = |node: NodeId| {
             let found = world.node(node)?;
             let held = items_of(found).map_or(0, |items| items.len() as u64);
-            let to_go = to_go.get(&node).copied().unwrap_or(0).min(held);
+            let outgoing = outgoing.get(&node).copied().unwrap_or(0).min(held);
             Some(Self {
                 node,
                 held,
-                to_come: to_come.get(&node).copied().unwrap_or(0),
-                to_go,
+                incoming: incoming.get(&node).copied().unwrap_or(0),
+                outgoing,
                 is_down: found.status == Status::Down,
-                is_coming: under_way
+                is_joining: pending
                     .is_some_and(|change| (change.kind, change.node) == (ChangeKind::Join, node)),
             })
         };

@@ -1,19 +1,20 @@
-//! The state of a node as traces print it and the inspector shows it: counts, never thousands of keys.
+//! Node state as JSON for traces and the inspector, with keys summarised as counts.
 
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::ordered;
-use faultscope_protocol::ring::{Call, Client, Items, Phase, Refusal, Ring, Setup, Stable, Store, View};
+use faultscope_core::{NodeId, collections};
+use faultscope_protocol::ring::{
+    Client, Items, Operation, Params, Phase, RejectReason, Ring, Stable, Store, View,
+};
 use faultscope_sim::Node;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use super::variants::STEWARD;
-use super::{Part, disk};
+use super::variants::COORDINATOR;
+use super::{MemberStatus, durable_store};
 
-/// Up to so many keys in a run, a node lists those that it owns.
-const LISTED_KEYS_MAX: u32 = 300;
+/// Owned keys are listed only in runs with at most this many keys.
+const MAX_LISTED_KEYS: u32 = 300;
 
 #[derive(Serialize)]
 struct StoreFields {
@@ -26,10 +27,10 @@ struct StoreFields {
     primary: u64,
     arriving: u64,
     leaving: u64,
-    sending: ordered::Map<String, [u32; 2]>,
+    sending: collections::VecMap<String, [u32; 2]>,
     writes_pending: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
-    refused: Option<Refusal>,
+    refused: Option<RejectReason>,
     #[serde(skip_serializing_if = "Option::is_none")]
     queue: Option<Vec<String>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -48,7 +49,7 @@ struct ClientFields {
     queue: u64,
 }
 
-/// What the disk of a client holds, or that of a server which was never written.
+/// The fields of a crashed client, or of a server with an unwritten disk.
 #[derive(Serialize)]
 struct DiskFields {
     role: &'static str,
@@ -56,74 +57,76 @@ struct DiskFields {
     clock: u64,
 }
 
-/// The fields of a node. It may be down: then what the disk holds.
+/// Returns a node's state as JSON, or its durable state if it is down.
 pub(super) fn fields(node: &Node) -> Map<String, Value> {
-    let value = match (node.machine::<Ring>(), disk(node)) {
+    let value = match (node.machine::<Ring>(), durable_store(node)) {
         (Some(Ring::Store(store)), _) => {
             serde_json::to_value(store_fields(node, store.view(), store.items(), Some(store)))
         }
         (Some(Ring::Client(client)), _) => serde_json::to_value(client_fields(client)),
-        (None, Some(found)) => serde_json::to_value(store_fields(node, &found.view, &found.items, None)),
+        (None, Some(durable)) => {
+            serde_json::to_value(store_fields(node, &durable.view, &durable.items, None))
+        }
         (None, None) => serde_json::to_value(disk_fields(node)),
     };
     match value {
         Ok(Value::Object(fields)) => fields,
-        other => unreachable!("plain fields are an object: {other:?}"),
+        other => unreachable!("a struct should serialize to an object: {other:?}"),
     }
 }
 
 fn disk_fields(node: &Node) -> DiskFields {
     let role = if node.id.is_client() { "client" } else { "server" };
-    let found = node.durable::<Stable>().map(|stable| stable.client).unwrap_or_default();
-    DiskFields { role, boots: found.boots, clock: found.clock }
+    let durable = node.durable::<Stable>().map(|stable| stable.client).unwrap_or_default();
+    DiskFields { role, boots: durable.boots, clock: durable.clock }
 }
 
 fn store_fields(node: &Node, view: &Arc<View>, items: &Items, store: Option<&Store>) -> StoreFields {
-    let is_mine = |key: &u32| view.owner(*key) == Some(node.id);
-    let setup = node.setup::<Setup>();
-    let lists_keys = setup.is_some_and(|setup| setup.key_count() <= LISTED_KEYS_MAX);
-    let queue = store.and_then(Store::steward).map(|steward| {
-        steward
+    let is_owned = |key: &u32| view.owner(*key) == Some(node.id);
+    let params = node.params::<Params>();
+    let lists_keys = params.is_some_and(|params| params.key_count() <= MAX_LISTED_KEYS);
+    let queue = store.and_then(Store::coordinator).map(|coordinator| {
+        coordinator
             .queue()
             .iter()
-            .map(|(kind, node)| format!("{} {node}", super::words::change_word(*kind)))
+            .map(|(kind, node)| format!("{} {node}", super::strings::change_name(*kind)))
             .collect()
     });
-    let is_steward = node.role() == STEWARD;
+    let is_coordinator = node.role() == COORDINATOR;
     let sending = store.map(Store::outgoing).into_iter().flatten();
     StoreFields {
-        role: Part::of(view, node.id, is_steward).name(),
+        role: MemberStatus::in_view(view, node.id, is_coordinator).name(),
         view: view.version(),
-        phase: phase_word(view),
+        phase: phase_name(view),
         members: view.members().to_vec(),
         change: view
             .change()
-            .map(|change| format!("{} {}", super::words::change_word(change.kind), change.node)),
+            .map(|change| format!("{} {}", super::strings::change_name(change.kind), change.node)),
         keys: items.len() as u64,
-        primary: items.keys().filter(|key| is_mine(key)).count() as u64,
-        arriving: arriving(view, node.id, items),
-        leaving: store.map_or(0, handing_over),
+        primary: items.keys().filter(|key| is_owned(key)).count() as u64,
+        arriving: incoming_count(view, node.id, items),
+        leaving: store.map_or(0, outgoing_count),
         sending: sending
             .map(|(to, outgoing)| (to.to_string(), [outgoing.acknowledged(), outgoing.total()]))
             .collect(),
         writes_pending: store.map_or(0, Store::writes_pending),
         refused: store.and_then(Store::refused),
         queue,
-        owned: lists_keys.then(|| items.keys().copied().filter(is_mine).collect()),
+        owned: lists_keys.then(|| items.keys().copied().filter(is_owned).collect()),
     }
 }
 
-/// How many copies this node waits for.
-fn arriving(view: &View, node: NodeId, items: &Items) -> u64 {
-    if !view.copies() {
+/// Returns the number of copies that the node has yet to receive.
+fn incoming_count(view: &View, node: NodeId, items: &Items) -> u64 {
+    if !view.is_copying() {
         return 0;
     }
     let is_missing = |key: u32| !items.contains_key(&key);
-    view.moves().iter().filter(|moved| moved.to == node && is_missing(moved.key)).count() as u64
+    view.all_transfers().iter().filter(|moved| moved.to == node && is_missing(moved.key)).count() as u64
 }
 
-/// How many copies this node has still to hand over.
-fn handing_over(store: &Store) -> u64 {
+/// Returns the number of copies that the node has yet to hand off.
+fn outgoing_count(store: &Store) -> u64 {
     store.outgoing().values().map(|outgoing| outgoing.waiting().len() as u64).sum()
 }
 
@@ -133,16 +136,16 @@ fn client_fields(client: &Client) -> ClientFields {
         role: "client",
         view: client.view().version(),
         operation: call.map(|call| if call.item().is_some() { "put" } else { "get" }),
-        key: call.map(Call::key),
-        asked: call.and_then(Call::asked),
-        tries: call.map_or(0, Call::tries),
+        key: call.map(Operation::key),
+        asked: call.and_then(Operation::target),
+        tries: call.map_or(0, Operation::tries),
         missing: call.map(|call| call.missing().iter().copied().collect()).unwrap_or_default(),
         queue: client.queue().len() as u64,
     }
 }
 
-/// The phase of the change under way, in a word.
-pub(super) fn phase_word(view: &View) -> &'static str {
+/// Returns the trace name of the current phase.
+pub(super) fn phase_name(view: &View) -> &'static str {
     match view.change().map(|change| change.phase) {
         None => "steady",
         Some(Phase::Copy) => "copy",

@@ -1,93 +1,96 @@
-//! `faultscope ring`: which node owns which key, and which keys move when the list of nodes changes.
+//! `faultscope ring`: prints the owner of each key, and the keys that move when the node list changes.
 //!
-//! Files have one name a line; blank lines and comments behind `#` mean nothing. For `ketama` a server may have a weight
-//! behind its name, as in libketama's own lists. With `--as nutcracker` the lines are those of its configuration. The
-//! answer in JSON is `{"owner": {key: node}}`, and with `--then` also `"then": {key: node}` and `"moved": {key:
-//! {"from": node, "to": node}}`.
+//! Input files have one name per line; blank lines and `#` comments are ignored. For `ketama`, a weight may
+//! follow a server's name, as in libketama's server lists. With `--as nutcracker`, lines use nutcracker's
+//! config syntax.
+//!
+//! JSON output is `{"owner": {key: node}}`. `--then` adds `"then": {key: node}` and
+//! `"moved": {key: {"from": node, "to": node}}`.
 
 use std::collections::BTreeMap;
 use std::io::Write;
 
+use faultscope_framework::lab::tool::{Arguments, ReadFile, Tool, ToolError, unknown_name_message};
 use faultscope_protocol::ring::placement::{
     Algorithm, Balance, KETAMA_DIGESTS, Moved, Placement, Scheme, moved,
 };
 use serde_json::{Map, Value, json};
 
 use super::nutcracker;
-use crate::tool::{Arguments, ReadFile, Tool, ToolError, unknown};
 
-/// The tool.
 pub(super) const TOOL: Tool = Tool {
     name: "ring",
-    about: super::words::PLACES_KEYS,
-    form: "--algo ring|ketama|jump|rendezvous|bounded-load|slots|mod-n|mod-360|off-by-ring|by-position|unmixed \
+    about: super::strings::PLACES_KEYS,
+    usage: "--algo ring|ketama|jump|rendezvous|bounded-load|slots|mod-n|mod-360|off-by-ring|by-position|unmixed \
            --nodes FILE --keys FILE [--then FILE] [--virtual-nodes N] [--bound PERCENT] [--hashed] \
            [--as nutcracker [--hash NAME]] [--json]",
     run,
 };
 
-fn run(words: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
-    let arguments = Arguments::read(
-        words,
+fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
+    let arguments = Arguments::parse(
+        args,
         &["--algo", "--nodes", "--keys", "--then", "--virtual-nodes", "--bound", "--as", "--hash"],
         &["--hashed", "--json"],
     )?;
-    let scheme = scheme_of(&arguments)?;
-    let keys_path = arguments.must("--keys")?;
-    let hash = hash_of(&arguments, scheme.algorithm)?;
+    let scheme = parse_scheme(&arguments)?;
+    let keys_path = arguments.required("--keys")?;
+    let hash = parse_hash(&arguments, scheme.algorithm)?;
     let mut read_nodes = |path: &str| match hash {
-        None => placement(scheme, path, read),
-        Some(_) => of_nutcracker(path, read),
+        None => read_placement(scheme, path, read),
+        Some(_) => read_nutcracker_placement(path, read),
     };
-    let placement = read_nodes(arguments.must("--nodes")?)?;
+    let placement = read_nodes(arguments.required("--nodes")?)?;
     let later = arguments.value("--then").map(read_nodes).transpose()?;
-    let later = later.map(|later| placement.followed_by(later));
-    let keys = keys(keys_path, read)?;
+    let later = later.map(|later| placement.rebalance_to(later));
+    let keys = read_keys(keys_path, read)?;
     let before = owners(&placement, &keys, hash);
     let after = later.as_ref().map(|later| owners(later, &keys, hash));
     if arguments.has("--json") {
-        write_value(&before, after.as_ref(), out)
+        write_json(&before, after.as_ref(), out)
     } else {
-        write_words(&placement, &before, after.as_ref(), out)
+        write_text(&placement, &before, after.as_ref(), out)
     }
 }
 
-fn scheme_of(arguments: &Arguments) -> Result<Scheme, ToolError> {
-    let name = arguments.must("--algo")?;
+fn parse_scheme(arguments: &Arguments) -> Result<Scheme, ToolError> {
+    let name = arguments.required("--algo")?;
     let known: Vec<&str> = Algorithm::ALL.iter().map(|algorithm| algorithm.name()).collect();
-    let algorithm =
-        Algorithm::from_name(name).ok_or_else(|| ToolError::Input(unknown("algorithm", name, &known)))?;
-    let idle = |option: &str, of: Algorithm| {
-        let of = of.name();
-        Err(ToolError::Input(format!("{option} has no effect with --algo {name}: it belongs to --algo {of}")))
+    let algorithm = Algorithm::from_name(name)
+        .ok_or_else(|| ToolError::Input(unknown_name_message("algorithm", name, &known)))?;
+    let inapplicable = |option: &str, owner: Algorithm| {
+        let owner = owner.name();
+        Err(ToolError::Input(format!(
+            "{option} has no effect with --algo {name}: it belongs to --algo {owner}"
+        )))
     };
-    let mut scheme = Scheme { hashed_keys: arguments.has("--hashed"), ..Scheme::of(algorithm) };
+    let mut scheme = Scheme { hashed_keys: arguments.has("--hashed"), ..Scheme::new(algorithm) };
     if scheme.hashed_keys && algorithm != Algorithm::ModN {
-        return idle("--hashed", Algorithm::ModN);
+        return inapplicable("--hashed", Algorithm::ModN);
     }
     if let Some(text) = arguments.value("--virtual-nodes") {
         if !algorithm.has_virtual_nodes() {
-            return idle("--virtual-nodes", Algorithm::Ring);
+            return inapplicable("--virtual-nodes", Algorithm::Ring);
         }
-        let most = Scheme::VIRTUAL_NODES_MAX;
-        let count = text.parse().ok().filter(|count| (1..=most).contains(count));
-        let refuse = || ToolError::Input(format!("--virtual-nodes {text}: expected 1..{most}"));
-        scheme.virtual_nodes = count.ok_or_else(refuse)?;
+        let max = Scheme::MAX_VIRTUAL_NODES;
+        let count = text.parse().ok().filter(|count| (1..=max).contains(count));
+        let invalid = || ToolError::Input(format!("--virtual-nodes {text}: expected 1..{max}"));
+        scheme.virtual_nodes = count.ok_or_else(invalid)?;
     }
     if let Some(text) = arguments.value("--bound") {
         if algorithm != Algorithm::BoundedLoad {
-            return idle("--bound", Algorithm::BoundedLoad);
+            return inapplicable("--bound", Algorithm::BoundedLoad);
         }
         let percent = text.parse().ok().filter(|percent| (100..=10_000).contains(percent));
-        let refuse =
+        let invalid =
             || ToolError::Input(format!("--bound {text}: expected 100..10000, in percent of an even share"));
-        scheme.bound_percent = percent.ok_or_else(refuse)?;
+        scheme.bound_percent = percent.ok_or_else(invalid)?;
     }
     Ok(scheme)
 }
 
-/// The hash of keys, where the owners are to be nutcracker's.
-fn hash_of(arguments: &Arguments, algorithm: Algorithm) -> Result<Option<nutcracker::Hash>, ToolError> {
+/// Returns the key hash if `--as nutcracker` was given.
+fn parse_hash(arguments: &Arguments, algorithm: Algorithm) -> Result<Option<nutcracker::KeyHash>, ToolError> {
     let known = nutcracker::HASHES.map(|(name, _)| name);
     let name = match (arguments.value("--as"), arguments.value("--hash")) {
         (None, None) => return Ok(None),
@@ -95,63 +98,67 @@ fn hash_of(arguments: &Arguments, algorithm: Algorithm) -> Result<Option<nutcrac
             return Err(ToolError::Input("--hash has no effect without --as nutcracker".into()));
         }
         (Some("nutcracker"), name) => name.unwrap_or(known[0]),
-        (Some(other), _) => return Err(ToolError::Input(unknown("program", other, &["nutcracker"]))),
+        (Some(other), _) => {
+            return Err(ToolError::Input(unknown_name_message("program", other, &["nutcracker"])));
+        }
     };
     if algorithm != Algorithm::Ketama {
         return Err(ToolError::Input("--as nutcracker belongs to --algo ketama".into()));
     }
     let found = nutcracker::HASHES.into_iter().find(|(known, _)| *known == name);
-    found.map(|(_, hash)| Some(hash)).ok_or_else(|| ToolError::Input(unknown("hash", name, &known)))
+    found
+        .map(|(_, hash)| Some(hash))
+        .ok_or_else(|| ToolError::Input(unknown_name_message("hash", name, &known)))
 }
 
-/// The owner of each key.
-fn owners<'a>(placement: &'a Placement, keys: &'a [String], hash: Option<nutcracker::Hash>) -> Owners<'a> {
+/// Returns the owner of each key.
+fn owners<'a>(placement: &'a Placement, keys: &'a [String], hash: Option<nutcracker::KeyHash>) -> Owners<'a> {
     let keys = keys.iter().map(String::as_str);
     let Some(hash) = hash else { return placement.place(keys) };
     let owner = |key| placement.nodes().get(placement.owner(u64::from(hash(key)))? as usize);
     keys.filter_map(|key| Some((key, owner(key)?.as_str()))).collect()
 }
 
-/// A line of a file that has more than blanks in it, with what an error says of its place.
-struct Line<'a> {
+/// A non-blank input line, with its `path:line` location for errors.
+struct InputLine<'a> {
     text: &'a str,
-    place: String,
+    location: String,
 }
 
-impl Line<'_> {
-    fn refuse(&self, why: &str) -> ToolError {
-        ToolError::Input(format!("{}: {why}", self.place))
+impl InputLine<'_> {
+    fn error(&self, reason: &str) -> ToolError {
+        ToolError::Input(format!("{}: {reason}", self.location))
     }
 }
 
-/// The lines of a file. A mark of the byte order is no part of the first.
-fn lines<'a>(path: &str, text: &'a str) -> Result<Vec<Line<'a>>, ToolError> {
+/// Returns the non-blank lines of a file, ignoring a byte order mark and rejecting control characters.
+fn input_lines<'a>(path: &str, text: &'a str) -> Result<Vec<InputLine<'a>>, ToolError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let lines = (1..).zip(text.lines().map(str::trim)).filter(|(_, text)| !text.is_empty());
-    let lines: Vec<Line<'a>> =
-        lines.map(|(number, text)| Line { text, place: format!("{path}:{number}") }).collect();
-    let is_odd = |letter: char| letter.is_control() && letter != '\t';
-    match lines.iter().find(|line| line.text.contains(is_odd)) {
+    let lines: Vec<InputLine<'a>> =
+        lines.map(|(number, text)| InputLine { text, location: format!("{path}:{number}") }).collect();
+    let is_control = |ch: char| ch.is_control() && ch != '\t';
+    match lines.iter().find(|line| line.text.contains(is_control)) {
         Some(line) => {
-            Err(line.refuse("a control character stands in it; expected a text with one name a line"))
+            Err(line.error("a control character stands in it; expected a text with one name a line"))
         }
         None => Ok(lines),
     }
 }
 
-/// The keys of a file: a line is one, whatever letters it has. `# ` begins a comment.
-fn keys(path: &str, read: &mut ReadFile<'_>) -> Result<Vec<String>, ToolError> {
+/// Reads one key per line. Lines that start with `# ` are comments.
+fn read_keys(path: &str, read: &mut ReadFile<'_>) -> Result<Vec<String>, ToolError> {
     let text = read(path).map_err(ToolError::Input)?;
     let mut keys = Vec::new();
-    for line in lines(path, &text)? {
+    for line in input_lines(path, &text)? {
         if line.text == "#" || line.text.starts_with("# ") {
             continue;
         }
         if line.text.starts_with('#') {
-            return Err(line.refuse("a key or a comment? Write “\\#” for a key, and “# ” for a comment"));
+            return Err(line.error("a key or a comment? Write “\\#” for a key, and “# ” for a comment"));
         }
         if line.text.contains('\t') {
-            return Err(line.refuse("a tab stands in it; expected one key a line, and nothing else"));
+            return Err(line.error("a tab stands in it; expected one key a line, and nothing else"));
         }
         let key = if line.text.starts_with("\\#") { &line.text[1..] } else { line.text };
         keys.push(key.to_owned());
@@ -159,24 +166,24 @@ fn keys(path: &str, read: &mut ReadFile<'_>) -> Result<Vec<String>, ToolError> {
     if keys.is_empty() { Err(ToolError::Input(format!("{path}: no key stands in it"))) } else { Ok(keys) }
 }
 
-/// The nodes of a file, as libketama writes its servers: `#` begins a comment, and a weight may follow a name.
-fn placement(scheme: Scheme, path: &str, read: &mut ReadFile<'_>) -> Result<Placement, ToolError> {
+/// Reads a node list in libketama's format: a name and an optional weight per line, with `#` comments.
+fn read_placement(scheme: Scheme, path: &str, read: &mut ReadFile<'_>) -> Result<Placement, ToolError> {
     let text = read(path).map_err(ToolError::Input)?;
     let mut nodes: Vec<(String, Option<u32>)> = Vec::new();
-    for line in lines(path, &text)? {
+    for line in input_lines(path, &text)? {
         if line.text.starts_with('#') {
             continue;
         }
-        let (name, weight) = node_of(&line)?;
+        let (name, weight) = parse_node(&line)?;
         if nodes.iter().any(|(known, _)| known == name) {
-            return Err(line.refuse(&format!("the node “{name}” stands twice")));
+            return Err(line.error(&format!("the node “{name}” stands twice")));
         }
         if weight.is_some() && scheme.algorithm != Algorithm::Ketama {
             let algorithm = scheme.algorithm.name();
-            return Err(line.refuse(&format!("--algo {algorithm} knows no weights; --algo ketama does")));
+            return Err(line.error(&format!("--algo {algorithm} knows no weights; --algo ketama does")));
         }
         if nodes.first().is_some_and(|(_, first)| first.is_some() != weight.is_some()) {
-            return Err(line.refuse("either every server has a weight, or none"));
+            return Err(line.error("either every server has a weight, or none"));
         }
         nodes.push((name.to_owned(), weight));
     }
@@ -191,16 +198,16 @@ fn placement(scheme: Scheme, path: &str, read: &mut ReadFile<'_>) -> Result<Plac
     })
 }
 
-/// The nodes of a file, as nutcracker's configuration lists them below `servers:`.
-fn of_nutcracker(path: &str, read: &mut ReadFile<'_>) -> Result<Placement, ToolError> {
+/// Reads a node list in the format of nutcracker's `servers:` section.
+fn read_nutcracker_placement(path: &str, read: &mut ReadFile<'_>) -> Result<Placement, ToolError> {
     let text = read(path).map_err(ToolError::Input)?;
     let mut servers: Vec<nutcracker::Server> = Vec::new();
-    for line in lines(path, &text)?.into_iter().filter(|line| !line.text.starts_with('#')) {
-        let refuse =
-            || line.refuse("expected a server as in nutcracker's list, such as “- 10.0.1.1:11211:1”");
-        let server = nutcracker::server(line.text).ok_or_else(refuse)?;
+    for line in input_lines(path, &text)?.into_iter().filter(|line| !line.text.starts_with('#')) {
+        let invalid =
+            || line.error("expected a server as in nutcracker's list, such as “- 10.0.1.1:11211:1”");
+        let server = nutcracker::parse_server(line.text).ok_or_else(invalid)?;
         if servers.iter().any(|known| known.name == server.name) {
-            return Err(line.refuse(&format!("the node “{}” stands twice", server.name)));
+            return Err(line.error(&format!("the node “{}” stands twice", server.name)));
         }
         servers.push(server);
     }
@@ -210,27 +217,28 @@ fn of_nutcracker(path: &str, read: &mut ReadFile<'_>) -> Result<Placement, ToolE
     Ok(nutcracker::placement(servers))
 }
 
-fn node_of<'a>(line: &Line<'a>) -> Result<(&'a str, Option<u32>), ToolError> {
-    let mut words = line.text.split_whitespace();
-    let name = words.next().unwrap_or_default();
+fn parse_node<'a>(line: &InputLine<'a>) -> Result<(&'a str, Option<u32>), ToolError> {
+    let mut tokens = line.text.split_whitespace();
+    let name = tokens.next().unwrap_or_default();
     if name == "-" || name.contains([',', ';', '"', '\'', '{', '}', '<', '>']) {
-        return Err(line.refuse("expected one name a line, and perhaps a weight behind it"));
+        return Err(line.error("expected one name a line, and perhaps a weight behind it"));
     }
     if let [_, port, weight] = name.split(':').collect::<Vec<_>>()[..] {
-        // As twemproxy and others write it. Taken for a part of the name, the weight would change every owner.
+        // Reject twemproxy's `host:port:weight` syntax: hashing the weight as part of the name would change
+        // every owner.
         if [port, weight].iter().all(|part| part.parse::<u32>().is_ok()) {
-            return Err(line.refuse("a weight stands behind a blank, as in “10.0.1.1:11211 600”"));
+            return Err(line.error("a weight stands behind a blank, as in “10.0.1.1:11211 600”"));
         }
     }
-    let Some(word) = words.next() else { return Ok((name, None)) };
-    let weight = word.parse().ok().filter(|&weight: &u32| weight > 0 && !word.starts_with('+'));
-    match (weight, words.next()) {
+    let Some(token) = tokens.next() else { return Ok((name, None)) };
+    let weight = token.parse().ok().filter(|&weight: &u32| weight > 0 && !token.starts_with('+'));
+    match (weight, tokens.next()) {
         (Some(weight), None) => Ok((name, Some(weight))),
-        _ => Err(line.refuse("behind a name may stand its weight, a whole number above 0, and nothing else")),
+        _ => Err(line.error("behind a name may stand its weight, a whole number above 0, and nothing else")),
     }
 }
 
-/// How many digests each server has by its weight, rounded as libketama's `float` and `double` round it.
+/// Returns each server's digest count by weight, reproducing libketama's `float` and `double` rounding.
 fn ketama_digests(weights: &[u32]) -> Vec<u32> {
     let total: u64 = weights.iter().copied().map(u64::from).sum();
     let digests = |weight: &u32| {
@@ -242,28 +250,24 @@ fn ketama_digests(weights: &[u32]) -> Vec<u32> {
 
 type Owners<'a> = BTreeMap<&'a str, &'a str>;
 
-fn write_value(
-    before: &Owners<'_>,
-    after: Option<&Owners<'_>>,
-    out: &mut dyn Write,
-) -> Result<(), ToolError> {
+fn write_json(before: &Owners<'_>, after: Option<&Owners<'_>>, out: &mut dyn Write) -> Result<(), ToolError> {
     let owners = |owners: &Owners<'_>| -> Value {
         owners.iter().map(|(key, node)| ((*key).to_owned(), Value::from(*node))).collect::<Map<_, _>>().into()
     };
-    let mut answer = Map::new();
-    answer.insert("owner".into(), owners(before));
+    let mut output = Map::new();
+    output.insert("owner".into(), owners(before));
     if let Some(after) = after {
         let changes: Map<String, Value> = moved(before, after)
             .into_iter()
             .map(|Moved { key, from, to }| (key.to_owned(), json!({"from": from, "to": to})))
             .collect();
-        answer.insert("then".into(), owners(after));
-        answer.insert("moved".into(), changes.into());
+        output.insert("then".into(), owners(after));
+        output.insert("moved".into(), changes.into());
     }
-    Ok(writeln!(out, "{}", Value::Object(answer))?)
+    Ok(writeln!(out, "{}", Value::Object(output))?)
 }
 
-fn write_words(
+fn write_text(
     placement: &Placement,
     before: &Owners<'_>,
     after: Option<&Owners<'_>>,
@@ -279,12 +283,12 @@ fn write_words(
     for (node, load) in placement.nodes().iter().zip(&loads) {
         writeln!(out, "# {node}: {load} keys")?;
     }
-    let balance = Balance::of(&loads);
+    let balance = Balance::from_loads(&loads);
     writeln!(
         out,
         "# most to mean {}.{:03}, variation {}.{:03}",
-        balance.most_to_mean_ppm / 1_000_000,
-        balance.most_to_mean_ppm % 1_000_000 / 1000,
+        balance.max_to_mean_ppm / 1_000_000,
+        balance.max_to_mean_ppm % 1_000_000 / 1000,
         balance.variation_ppm / 1_000_000,
         balance.variation_ppm % 1_000_000 / 1000
     )?;
@@ -298,14 +302,14 @@ fn write_words(
 mod tests {
     use super::*;
 
-    fn call(words: &str, files: &[(&str, &str)]) -> Result<String, String> {
-        let words: Vec<String> = words.split_whitespace().map(str::to_owned).collect();
+    fn run_tool(args: &str, files: &[(&str, &str)]) -> Result<String, String> {
+        let args: Vec<String> = args.split_whitespace().map(str::to_owned).collect();
         let mut read = |path: &str| {
             let found = files.iter().find(|(name, _)| *name == path);
             found.map(|(_, text)| (*text).to_owned()).ok_or_else(|| format!("{path}: not found"))
         };
         let mut out = Vec::new();
-        match run(&words, &mut read, &mut out) {
+        match run(&args, &mut read, &mut out) {
             Ok(()) => Ok(String::from_utf8(out).expect("text")),
             Err(ToolError::Input(line)) => Err(line),
             Err(ToolError::Output(error)) => panic!("{error}"),
@@ -317,56 +321,56 @@ mod tests {
     const KEYS: (&str, &str) = ("keys", "0\n1\n2\n3\n4\n5\n");
 
     #[test]
-    fn the_remainder_places_keys_in_list_order() {
-        let answer = call("--algo mod-n --nodes nodes --keys=keys --json", &[NODES, KEYS]);
+    fn mod_n_places_keys_in_list_order() {
+        let output = run_tool("--algo mod-n --nodes nodes --keys=keys --json", &[NODES, KEYS]);
         let expected = r#"{"owner":{"0":"a","1":"b","2":"c","3":"a","4":"b","5":"c"}}"#;
-        assert_eq!(answer.as_deref().map(str::trim), Ok(expected));
+        assert_eq!(output.as_deref().map(str::trim), Ok(expected));
     }
 
     #[test]
-    fn a_newcomer_on_the_ring_takes_keys_and_no_other_key_moves() {
+    fn keys_move_only_to_the_new_node() {
         let keys: String = (0..500).map(|key| format!("key-{key}\n")).collect();
         let files = [NODES, MORE, ("keys", keys.as_str())];
         for algorithm in ["ring", "ketama", "jump", "rendezvous"] {
-            let call =
-                call(&format!("--algo {algorithm} --nodes nodes --keys keys --then more --json"), &files);
-            let answer: Value = serde_json::from_str(&call.expect("an answer")).expect("JSON");
-            let moved = answer["moved"].as_object().expect("an object");
+            let result =
+                run_tool(&format!("--algo {algorithm} --nodes nodes --keys keys --then more --json"), &files);
+            let output: Value =
+                serde_json::from_str(&result.expect("the tool should succeed")).expect("JSON");
+            let moved = output["moved"].as_object().expect("the field should be an object");
             assert!(!moved.is_empty() && moved.len() < 300, "{algorithm}: {}", moved.len());
             assert!(moved.values().all(|change| change["to"] == "d"), "{algorithm}");
-            assert!(moved.iter().all(|(key, change)| answer["owner"][key] == change["from"]), "{algorithm}");
+            assert!(moved.iter().all(|(key, change)| output["owner"][key] == change["from"]), "{algorithm}");
         }
     }
 
     #[test]
-    fn words_tell_the_same() {
-        let answer = call("--algo mod-n --nodes nodes --keys keys --then more", &[NODES, MORE, KEYS]);
-        let answer = answer.expect("an answer");
-        assert!(answer.contains("3\ta\td\n") && answer.ends_with("# 3 of 6 keys moved\n"), "{answer}");
+    fn text_output_reports_moves() {
+        let output = run_tool("--algo mod-n --nodes nodes --keys keys --then more", &[NODES, MORE, KEYS]);
+        let output = output.expect("the tool should succeed");
+        assert!(output.contains("3\ta\td\n") && output.ends_with("# 3 of 6 keys moved\n"), "{output}");
     }
 
-    /// The owners are those that libketama itself names for these servers.
+    /// The expected owners were recorded from libketama.
     #[test]
-    fn a_server_list_with_weights_gives_the_owners_of_libketama() {
+    fn weighted_owners_match_libketama() {
         let servers = "\u{feff}#------ Server -------\t-Mem-#\r\n#255.255.255.255:65535\t66666#\n10.0.1.1:11211\t600\n\
             10.0.1.2:11211\t300\n10.0.1.3:11211\t200\n10.0.1.4:11211\t350\n10.0.1.5:11211\t1000\n\
             10.0.1.6:11211\t800\n10.0.1.7:11211  950\n10.0.1.8:11211\t100\n";
         let owners =
             [(0, 1), (1, 7), (2, 1), (3, 5), (4, 6), (5, 7), (6, 3), (7, 7), (8, 7), (9, 5), (999, 7)];
         let keys: String = owners.iter().map(|(key, _)| format!("user:{key}\n")).collect();
-        let answer =
-            call("--algo ketama --nodes servers --keys keys", &[("servers", servers), ("keys", &keys)]);
-        let answer = answer.expect("an answer");
+        let output =
+            run_tool("--algo ketama --nodes servers --keys keys", &[("servers", servers), ("keys", &keys)]);
+        let output = output.expect("the tool should succeed");
         for (key, owner) in owners {
-            assert!(answer.contains(&format!("user:{key}\t10.0.1.{owner}:11211\n")), "{key}: {answer}");
+            assert!(output.contains(&format!("user:{key}\t10.0.1.{owner}:11211\n")), "{key}: {output}");
         }
-        assert!(!answer.contains("Server") && !answer.contains("255"), "{answer}");
+        assert!(!output.contains("Server") && !output.contains("255"), "{output}");
     }
 
-    /// The owners are those that nutcracker 0.5.0 itself asked, for the same keys, with servers behind it that answer
-    /// with their names.
+    /// The expected owners were recorded from nutcracker 0.5.0 with self-identifying servers.
     #[test]
-    fn owners_are_those_of_nutcracker() {
+    fn owners_match_nutcracker() {
         let keys = [
             "user:0", "user:1", "user:2", "user:3", "user:4", "user:5", "user:6", "user:7", "alpha", "键",
             "Zürich",
@@ -387,38 +391,40 @@ mod tests {
             (weighted, "fnv1a_32", [4, 4, 1, 4, 4, 3, 1, 2, 4, 2, 1]),
             (weighted, "crc32a", [4, 1, 4, 4, 2, 3, 4, 2, 4, 3, 3]),
         ] {
-            let words = format!("--algo ketama --as nutcracker --hash {hash} --nodes nodes --keys keys");
-            let answer = call(&words, &[("nodes", servers), ("keys", &keys.join("\n"))]).expect("an answer");
+            let args = format!("--algo ketama --as nutcracker --hash {hash} --nodes nodes --keys keys");
+            let output = run_tool(&args, &[("nodes", servers), ("keys", &keys.join("\n"))])
+                .expect("the tool should succeed");
             for (key, owner) in keys.iter().zip(owners) {
                 let line = format!("{key}\t127.0.0.{owner}:");
-                assert!(answer.lines().any(|it| it.starts_with(&line)), "{hash} {line}: {answer}");
+                assert!(output.lines().any(|it| it.starts_with(&line)), "{hash} {line}: {output}");
             }
         }
-        // Its default hash does not mix: of 1,000 numbered keys half lie on one server, and none on another.
+        // The default hash does not mix: of 1,000 numbered keys, one server gets half and another none.
         let numbered: Vec<String> = (0..1000).map(|key| format!("key-{key}")).collect();
         let files = [("nodes", even), ("keys", &numbered.join("\n"))];
-        let answer =
-            call("--algo ketama --as nutcracker --nodes nodes --keys keys", &files).expect("an answer");
+        let output = run_tool("--algo ketama --as nutcracker --nodes nodes --keys keys", &files)
+            .expect("the tool should succeed");
         for line in ["1:11211: 130", "2:11211: 360", "3:22122: 510", "4:22122: 0"] {
-            assert!(answer.contains(&format!("# 127.0.0.{line} keys")), "{line}: {answer}");
+            assert!(output.contains(&format!("# 127.0.0.{line} keys")), "{line}: {output}");
         }
     }
 
     #[test]
-    fn comments_and_marks_are_no_names() {
+    fn comments_and_bom_are_ignored() {
         let files = [("nodes", "\u{feff}# mine\na\n#b\nc\n"), ("keys", "\u{feff}0\n# two of them\n\\#1\n")];
-        let answer = call("--algo mod-n --nodes nodes --keys keys --json", &files).expect("an answer");
-        let answer: Value = serde_json::from_str(&answer).expect("JSON");
-        let owners = answer["owner"].as_object().expect("an object");
+        let output = run_tool("--algo mod-n --nodes nodes --keys keys --json", &files)
+            .expect("the tool should succeed");
+        let output: Value = serde_json::from_str(&output).expect("JSON");
+        let owners = output["owner"].as_object().expect("the field should be an object");
         assert_eq!(owners.keys().collect::<Vec<_>>(), ["#1", "0"]);
         assert_eq!(owners["0"], "a");
     }
 
     #[test]
-    fn what_a_list_cannot_say_is_refused_with_its_line() {
-        let one = |algorithm: &str, nodes: &str, keys: &str| {
-            let words = format!("--algo {algorithm} --nodes nodes --keys keys");
-            call(&words, &[("nodes", nodes), ("keys", keys)]).expect_err(nodes)
+    fn invalid_lists_are_rejected_with_line_numbers() {
+        let error_for = |algorithm: &str, nodes: &str, keys: &str| {
+            let args = format!("--algo {algorithm} --nodes nodes --keys keys");
+            run_tool(&args, &[("nodes", nodes), ("keys", keys)]).expect_err(nodes)
         };
         for (algorithm, nodes, keys, part) in [
             ("ring", "a 1\nb 2", "0", "nodes:1: --algo ring knows no weights"),
@@ -433,15 +439,15 @@ mod tests {
             ("ring", "a", "0\n#1", "keys:2: a key or a comment?"),
             ("ring", "a", "# none", "keys: no key"),
         ] {
-            let error = one(algorithm, nodes, keys);
+            let error = error_for(algorithm, nodes, keys);
             assert!(error.contains(part) && !error.contains('\n'), "{nodes:?} {keys:?}: {error}");
         }
     }
 
     #[test]
-    fn bad_input_is_one_clear_line() {
+    fn errors_are_single_lines() {
         let files = [NODES, KEYS, ("empty", "\n"), ("twice", "a\nb\na")];
-        for (words, part) in [
+        for (args, part) in [
             ("", "--algo is missing"),
             ("--algo rng --nodes nodes --keys keys", "unknown algorithm “rng”; did you mean “ring”?"),
             ("--algo ring --keys keys", "--nodes is missing"),
@@ -478,8 +484,8 @@ mod tests {
             ("--algo ring --bound 110 --nodes nodes --keys keys", "--bound has no effect with --algo ring"),
             ("--algo ring --hashed --nodes nodes --keys keys", "--hashed has no effect with --algo ring"),
         ] {
-            let error = call(words, &files).expect_err(words);
-            assert!(error.contains(part) && !error.contains('\n'), "{words}: {error}");
+            let error = run_tool(args, &files).expect_err(args);
+            assert!(error.contains(part) && !error.contains('\n'), "{args}: {error}");
         }
     }
 }

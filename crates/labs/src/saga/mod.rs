@@ -1,25 +1,24 @@
-//! The lab of sagas: a trip is paid and booked with several services, and none of them waits with a lock.
+//! The saga lab: a trip is paid for and booked across several services without holding locks.
 //!
-//! All variants run the machine of [`faultscope_protocol::saga`]; they differ in who sees to it that all steps are done or
-//! undone, and the naive ones lack a rule. What the nodes have and owe together is counted in `state`, for the picture
-//! and the properties alike.
+//! Every variant runs [`faultscope_protocol::saga`] in one coordination style; each naive variant disables
+//! one rule. `state` totals the money across nodes for both the diagram and the monitors.
 
+mod appearance;
 mod experiments;
-mod looks;
 mod properties;
 mod state;
+mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
-mod words;
 
-use crate::lab::Lab;
+use faultscope_framework::lab::Lab;
 
-/// The lab of sagas.
+/// The saga lab.
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::LATENCY],
-    needs: include_str!("needs.txt"),
+    rule_counterexamples: include_str!("ablations.txt"),
     miniature: "saga:orchestrated;r1;s4;@400000crash.n1;@900000restart.n1",
-    ..words::LAB
+    ..strings::LAB
 };

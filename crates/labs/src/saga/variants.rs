@@ -1,138 +1,144 @@
-//! The variants: one machine in four styles, and three that lack a rule.
+//! The lab's variants: four coordination styles, and three naive variants that each disable a rule.
 
 use std::sync::Arc;
 
-use faultscope_protocol::saga::{
-    Command, ORDER_SERVICE, ORDERS, PAYMENT, Rule, SELLER, Saga, Setup, Style, price,
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings, preset,
 };
-use faultscope_protocol::{Door, NodeId};
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, TypedFactory, World};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, MIN_SETTLE_TIME_US, SettingConstraint, Variant, VariantInfo,
+};
+use faultscope_protocol::saga::{
+    Command, ORDER_SERVICE, ORDERS, PAYMENT, Params, Rule, SELLER, Saga, Style, price,
+};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
 use serde_json::{Map, Value};
 
-use super::words::{self, argument, command, setting, variant};
-use super::{looks, properties, state};
-use crate::answered::Cause;
-use crate::lab::{About, Assumptions, Blueprint, QUIET_US, SettingRule, Variant};
-use crate::look::{Arrangement, Look, Stage};
-use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
-};
-use crate::words::Lang;
+use super::strings::{self, argument, command, setting, variant};
+use super::{appearance, properties, state};
 
-/// A variant of the machine.
 struct SagaVariant {
-    about: &'static About,
+    info: &'static VariantInfo,
     style: Style,
-    /// Its settings, where they differ from the others'.
+    /// Overrides of the default settings.
     preset: &'static str,
 }
 
-/// Made for every fault: money may be on its way for long, but not for ever.
-const ASSUMES: Assumptions = Assumptions {
+/// Allows every crash-recovery fault: money in transit may be delayed but eventually arrives.
+const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
-    most_down_percent: 100,
-    words: &[words::ALL_COME_BACK, words::CAN_BE_UNDONE],
+    max_down_percent: 100,
+    other: &[strings::ALL_COME_BACK, strings::CAN_BE_UNDONE],
 };
 
-/// Where nothing can be undone, nothing may be refused.
-const ASSUMES_NO_REFUSAL: Assumptions =
-    Assumptions { words: &[words::ALL_COME_BACK, words::NOBODY_REFUSES], ..ASSUMES };
+/// Without compensation, no later step may be rejected.
+const OUTBOX_ASSUMPTIONS: Assumptions =
+    Assumptions { other: &[strings::ALL_COME_BACK, strings::NOBODY_REFUSES], ..ASSUMPTIONS };
 
 const CLAIMS: &[&str] = &["money-conserved", "all-or-nothing", "order-ends"];
-const CLAIMS_OF_TCC: &[&str] = &["money-conserved", "all-or-nothing", "order-ends", "no-hold-left"];
+const TCC_CLAIMS: &[&str] = &["money-conserved", "all-or-nothing", "order-ends", "no-hold-left"];
 
-/// Some answers are lost, so services are asked twice.
-const TWICE: &str = "saga:no-idempotence;r1;s10;@400000loss.285605";
-/// Some messages are late, so that a Cancel overtakes its Try.
-const LATE: &str = "saga:suspended-try;r1;s1;@1100000latency.exponential.9409-106059";
+/// Lost responses cause duplicate requests.
+const DUPLICATE_REQUEST_RUN: &str = "saga:no-idempotence;r1;s10;@400000loss.285605";
+/// Variable latency lets a Cancel overtake its Try.
+const LATE_TRY_RUN: &str = "saga:suspended-try;r1;s1;@1100000latency.exponential.9409-106059";
 
-/// An event is lost while the airline is cut off, and nobody sends it again.
-const LOST: &str = "saga:dual-write;r1;s1;@500000cut.n3;@700000heal";
+/// An event is lost while the airline is partitioned and is never resent.
+const LOST_EVENT_RUN: &str = "saga:dual-write;r1;s1;@500000cut.n3;@700000heal";
 
-/// The variants; the first is opened first.
+/// All variants, the default first.
 pub(super) static ALL: &[&dyn Variant] = &[
     &SagaVariant {
-        about: &variant::ORCHESTRATED.right(ASSUMES, CLAIMS),
+        info: &variant::ORCHESTRATED.correct(ASSUMPTIONS, CLAIMS),
         style: Style::Orchestrated,
         preset: "",
     },
     &SagaVariant {
-        about: &variant::CHOREOGRAPHED.right(ASSUMES, CLAIMS),
+        info: &variant::CHOREOGRAPHED.correct(ASSUMPTIONS, CLAIMS),
         style: Style::Choreographed,
         preset: "",
     },
-    &SagaVariant { about: &variant::TCC.right(ASSUMES, CLAIMS_OF_TCC), style: Style::Tcc, preset: "" },
+    &SagaVariant { info: &variant::TCC.correct(ASSUMPTIONS, TCC_CLAIMS), style: Style::Tcc, preset: "" },
     &SagaVariant {
-        about: &variant::OUTBOX.right(ASSUMES_NO_REFUSAL, CLAIMS),
+        info: &variant::OUTBOX.correct(OUTBOX_ASSUMPTIONS, CLAIMS),
         style: Style::Outbox,
         preset: "rooms=3",
     },
     &SagaVariant {
-        about: &variant::NO_IDEMPOTENCE.naive(TWICE, ASSUMES, &["money-conserved", "all-or-nothing"]),
+        info: &variant::NO_IDEMPOTENCE.naive(
+            DUPLICATE_REQUEST_RUN,
+            ASSUMPTIONS,
+            &["money-conserved", "all-or-nothing"],
+        ),
         style: Style::Orchestrated,
         preset: "without=idempotence",
     },
     &SagaVariant {
-        about: &variant::DUAL_WRITE.naive(LOST, ASSUMES, &["order-ends"]),
+        info: &variant::DUAL_WRITE.naive(LOST_EVENT_RUN, ASSUMPTIONS, &["order-ends"]),
         style: Style::Choreographed,
         preset: "without=outbox",
     },
     &SagaVariant {
-        about: &variant::SUSPENDED_TRY.naive(LATE, ASSUMES, &["no-hold-left"]),
+        info: &variant::SUSPENDED_TRY.naive(LATE_TRY_RUN, ASSUMPTIONS, &["no-hold-left"]),
         style: Style::Tcc,
         preset: "without=late-try",
     },
 ];
 
-const PLACES_MAX: u64 = 99;
+const MAX_STOCK: u64 = 99;
 
-const PLACES: &[Argument] =
-    &[argument::COUNT.of(ArgumentKind::Number { min: 0, max: PLACES_MAX, default: 0 })];
-const TIMES: &[Argument] =
-    &[argument::COUNT.of(ArgumentKind::Number { min: 0, max: PLACES_MAX, default: 2 })];
+const STOCK_ARGUMENTS: &[Argument] =
+    &[argument::COUNT.argument(ArgumentKind::Number { min: 0, max: MAX_STOCK, default: 0 })];
+const FAIL_ARGUMENTS: &[Argument] =
+    &[argument::COUNT.argument(ArgumentKind::Number { min: 0, max: MAX_STOCK, default: 2 })];
 
 static COMMANDS: &[CommandSchema] = &[
-    command::BOOK.taken_by(Taker::Client, &[]),
-    command::RETURN.taken_by(Taker::Client, &[]),
-    command::READ.taken_by(Taker::Server, &[]),
-    command::PLACES.taken_by(Taker::Role(SELLER), PLACES),
-    command::FAIL.taken_by(Taker::Server, TIMES),
+    command::BOOK.targeting(CommandTarget::Client, &[]),
+    command::RETURN.targeting(CommandTarget::Client, &[]),
+    command::READ.targeting(CommandTarget::Server, &[]),
+    command::PLACES.targeting(CommandTarget::Role(SELLER), STOCK_ARGUMENTS),
+    command::FAIL.targeting(CommandTarget::Server, FAIL_ARGUMENTS),
 ];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let given = Given::read(COMMANDS, words)?;
-    Ok(match given.name {
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
+    Ok(match parsed.name {
         "book" => Command::Book,
         "return" => Command::Return,
         "read" => Command::Read,
-        "places" => Command::Places { count: given.number(0) as u32 },
-        _ => Command::Fail { count: given.number(0) as u32 },
+        "places" => Command::Places { count: parsed.number(0) as u32 },
+        _ => Command::Fail { count: parsed.number(0) as u32 },
     })
 }
 
-/// Each trip is given back, so that the money never ends.
-fn next_command(_: &Setup, _: NodeId, number: u64, _: &mut dyn Door) -> Command {
+/// Alternates bookings and returns so that the money never runs out.
+fn next_command(_: &Params, _: NodeId, number: u64, _: &mut dyn Environment) -> Command {
     if number.is_multiple_of(2) { Command::Book } else { Command::Return }
 }
 
 impl SagaVariant {
-    fn is_chain(&self) -> bool {
+    fn is_event_driven(&self) -> bool {
         matches!(self.style, Style::Choreographed | Style::Outbox)
     }
 }
 
 impl Variant for SagaVariant {
-    fn about(&self) -> &'static About {
-        self.about
+    fn info(&self) -> &'static VariantInfo {
+        self.info
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let mut settings = vec![
             setting::SELLERS.number(1..=4, u64::from(defaults.sellers)),
             setting::MONEY.number(0..=1_000_000, defaults.money as u64),
-            setting::SEATS.number(0..=PLACES_MAX, defaults.seats as u64),
-            setting::ROOMS.number(0..=PLACES_MAX, defaults.rooms as u64),
+            setting::SEATS.number(0..=MAX_STOCK, defaults.seats as u64),
+            setting::ROOMS.number(0..=MAX_STOCK, defaults.rooms as u64),
             setting::CLIENTS.number(0..=4, 3),
             setting::ORDERS.number(0..=1_000_000, 1_000_000),
             setting::THINK_US.range((10_000, 40_000)),
@@ -141,7 +147,7 @@ impl Variant for SagaVariant {
         if self.style == Style::Tcc {
             settings.push(setting::TRY_TIMEOUT_US.micros(defaults.try_timeout_us));
         }
-        settings.push(without(Rule::DEMANDS));
+        settings.push(disabled_rules_setting(Rule::SWITCHABLE));
         settings.extend(engine_settings((5_000, 15_000), (1_000, 3_000)));
         preset(settings, self.preset)
     }
@@ -150,13 +156,13 @@ impl Variant for SagaVariant {
         COMMANDS
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let defaults = Setup::default();
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let defaults = Params::default();
         let sellers = settings.number("sellers") as u16;
         let count = |key: &str| settings.number(key) as i32;
-        let setup = Setup {
+        let params = Params {
             style: self.style,
-            without: settings.without(),
+            without: settings.disabled_rule_mask(),
             sellers,
             money: count("money"),
             seats: count("seats"),
@@ -167,29 +173,29 @@ impl Variant for SagaVariant {
                 _ => defaults.try_timeout_us,
             },
         };
-        let machine = TypedFactory::<Saga> {
-            setup: Arc::new(setup),
-            load: Some(settings.load(5_000..25_000, settings.number("orders"), next_command)),
-            command: read_command,
+        let factory = TypedFactory::<Saga> {
+            params: Arc::new(params),
+            workload: Some(settings.workload(5_000..25_000, settings.number("orders"), next_command)),
+            parse_command: parse_command,
         };
         let roles = [(1, ORDERS), (1, PAYMENT), (sellers, SELLER)];
-        Blueprint::of(&roles, settings.number("clients") as u16, machine)
+        ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
     }
 
-    /// An order that is taken back goes through all services twice, and everybody may have to be asked again.
-    fn settles_us(&self, settings: &Settings) -> u64 {
+    /// Allows for a rollback, which visits every service twice, with a retry at each step.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
         let steps = 2 * (settings.number("sellers") + 2);
-        (2 * steps * (settings.number("retry_us") + settings.round_us())).max(QUIET_US)
+        (2 * steps * (settings.number("retry_us") + settings.round_trip_us())).max(MIN_SETTLE_TIME_US)
     }
 
-    fn assumes_of_settings(&self) -> &'static [SettingRule] {
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
         match self.style {
-            Style::Tcc => &[SettingRule {
-                words: words::LONG_TRY_TIMEOUT,
-                holds: |settings| settings.number("try_timeout_us") > settings.round_us(),
+            Style::Tcc => &[SettingConstraint {
+                description: strings::LONG_TRY_TIMEOUT,
+                holds: |settings| settings.number("try_timeout_us") > settings.round_trip_us(),
             }],
-            Style::Outbox => &[SettingRule {
-                words: words::ENOUGH_PLACES,
+            Style::Outbox => &[SettingConstraint {
+                description: strings::ENOUGH_PLACES,
                 holds: |settings| {
                     let trips = settings.number("money") / price(settings.number("sellers") as u16) as u64;
                     settings.number("seats") >= trips && settings.number("rooms") >= trips
@@ -199,50 +205,50 @@ impl Variant for SagaVariant {
         }
     }
 
-    fn unanswered(&self, world: &World, _: &Settings) -> Option<Cause> {
-        let order = state::newest(state::orders(world)?)?;
-        Some(Cause::new(words::NOT_ENDED, &[("order", &order)]))
+    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+        let order = state::newest_open_order(state::order_service(world)?)?;
+        Some(StallReason::new(strings::NOT_ENDED, &[("order", &order)]))
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
-        properties::all(self.style, self.settles_us(settings))
+        properties::all(self.style, self.settle_time_us(settings))
     }
 
     fn state(&self, node: &Node) -> Map<String, Value> {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn arrangement(&self, _: &World) -> Arrangement {
-        if self.is_chain() { Arrangement::Circle } else { Arrangement::Star(ORDER_SERVICE) }
+    fn layout(&self, _: &World) -> NodeLayout {
+        if self.is_event_driven() { NodeLayout::Circle } else { NodeLayout::Star(ORDER_SERVICE) }
     }
 
-    fn look(&self, world: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(world, node, lang)
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(world, node, lang)
     }
 
-    fn draw_beside(&self, world: &World, stage: &mut Stage<'_>) {
-        looks::draw_money(world, stage);
+    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+        appearance::draw_money(world, diagram);
     }
 
-    /// Where services move each other, from each to the next one; else between all and the order service.
+    /// Links the servers in a ring for event-driven styles, and in a star around the order service otherwise.
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
         let clients = world.nodes().map(|node| node.id).filter(|id| id.is_client());
         let servers: Vec<NodeId> = world.servers().map(|node| node.id).collect();
         let others = servers.iter().copied().skip(1);
-        let pairs: Vec<(NodeId, NodeId)> = match self.is_chain() {
+        let pairs: Vec<(NodeId, NodeId)> = match self.is_event_driven() {
             true => servers.iter().copied().zip(others.chain([ORDER_SERVICE])).collect(),
             false => others.map(|id| (ORDER_SERVICE, id)).collect(),
         };
         pairs.into_iter().chain(clients.map(|id| (ORDER_SERVICE, id))).collect()
     }
 
-    fn era(&self, world: &World) -> u64 {
-        state::orders(world).and_then(state::newest).map_or(0, looks::era_of)
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        state::order_service(world).and_then(state::newest_open_order).map_or(0, appearance::order_epoch)
     }
 
-    fn era_words(&self, era: u64) -> String {
-        looks::era_words(era)
+    fn epoch_label(&self, epoch: u64) -> String {
+        appearance::epoch_label(epoch)
     }
 }

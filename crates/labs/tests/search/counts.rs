@@ -1,61 +1,67 @@
-//! Our search and Stateright's checker count the same unique states of the same machines.
+//! Tests that Faultscope's search and Stateright's checker find the same number of unique states.
 
-use crate::actors::Faults;
+use crate::actors::FaultModel;
 use crate::models::{
-    CALM, Pair, RAFT, RAFT_CLIENT, RING, TWO_PHASE, TWO_PHASE_ORDERED, ours, raft, raft_client, ring, theirs,
-    two_phase,
+    ModelCase, NO_FAULTS, RAFT, RAFT_CLIENT, RING, TWO_PHASE, TWO_PHASE_ORDERED, count_with_faultscope,
+    count_with_stateright, raft, raft_client, ring, two_phase,
 };
 
 /// The models whose counts must be equal.
-const PAIRS: &[Pair] = &[
-    Pair { name: "2PC", text: TWO_PHASE, depth: Some(12), faults: CALM, theirs: two_phase },
-    Pair {
+const MODELS: &[ModelCase] = &[
+    ModelCase {
+        name: "2PC",
+        spec: TWO_PHASE,
+        depth: Some(12),
+        faults: NO_FAULTS,
+        count_with_stateright: two_phase,
+    },
+    ModelCase {
         name: "2PC, lossy",
-        text: TWO_PHASE,
+        spec: TWO_PHASE,
         depth: Some(8),
-        faults: Faults { drops: true, ..CALM },
-        theirs: two_phase,
+        faults: FaultModel { drops: true, ..NO_FAULTS },
+        count_with_stateright: two_phase,
     },
-    Pair {
+    ModelCase {
         name: "2PC, crashes",
-        text: TWO_PHASE,
+        spec: TWO_PHASE,
         depth: Some(7),
-        faults: Faults { most_down: 1, ..CALM },
-        theirs: two_phase,
+        faults: FaultModel { max_down: 1, ..NO_FAULTS },
+        count_with_stateright: two_phase,
     },
-    Pair {
+    ModelCase {
         name: "2PC, ordered",
-        text: TWO_PHASE_ORDERED,
+        spec: TWO_PHASE_ORDERED,
         depth: Some(10),
-        faults: Faults { fifo: true, ..CALM },
-        theirs: two_phase,
+        faults: FaultModel { fifo: true, ..NO_FAULTS },
+        count_with_stateright: two_phase,
     },
-    Pair { name: "Raft", text: RAFT, depth: Some(7), faults: CALM, theirs: raft },
-    Pair {
+    ModelCase { name: "Raft", spec: RAFT, depth: Some(7), faults: NO_FAULTS, count_with_stateright: raft },
+    ModelCase {
         name: "Raft, crashes",
-        text: RAFT,
+        spec: RAFT,
         depth: Some(5),
-        faults: Faults { most_down: 1, ..CALM },
-        theirs: raft,
+        faults: FaultModel { max_down: 1, ..NO_FAULTS },
+        count_with_stateright: raft,
     },
-    Pair {
+    ModelCase {
         name: "Raft, one server and a client",
-        text: RAFT_CLIENT,
+        spec: RAFT_CLIENT,
         depth: Some(9),
-        faults: CALM,
-        theirs: raft_client,
+        faults: NO_FAULTS,
+        count_with_stateright: raft_client,
     },
-    Pair { name: "ring", text: RING, depth: Some(5), faults: CALM, theirs: ring },
+    ModelCase { name: "ring", spec: RING, depth: Some(5), faults: NO_FAULTS, count_with_stateright: ring },
 ];
 
 #[test]
 fn both_searches_count_the_same_unique_states() {
-    for pair in PAIRS {
-        let (ours, (unique, generated)) = (ours(pair), theirs(pair));
+    for model in MODELS {
+        let (ours, (unique, generated)) = (count_with_faultscope(model), count_with_stateright(model));
         println!(
             "{}, depth {:?}: ours {} unique of {}, Stateright {unique} of {generated}",
-            pair.name, pair.depth, ours.unique, ours.generated
+            model.name, model.depth, ours.unique, ours.generated
         );
-        assert_eq!(ours.unique, unique, "{}", pair.name);
+        assert_eq!(ours.unique, unique, "{}", model.name);
     }
 }

@@ -1,8 +1,8 @@
-//! The search over the labs' machines: what it must find, what it must exhaust, and that it counts as many states as
-//! Stateright does.
+//! Model checking tests: known counterexamples, exhaustive searches, symmetry reduction and state counts
+//! compared with Stateright.
 
 mod actors;
+mod counterexamples;
 mod counts;
-mod finds;
 mod models;
 mod symmetry;

@@ -1,114 +1,119 @@
-//! A client: it sends requests one by one, for users who wait for their answers, or at a rate that waits for nothing.
+//! The client, which generates single requests, closed-loop load (users) or open-loop load (a fixed rate).
 
+use faultscope_core::collections::VecMap;
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Status, Timer};
 use super::note::Note;
-use super::{Balance, Fx, Stable, begin, duration_us};
-use crate::ordered::Map;
-use crate::{Input, NodeId};
+use super::{Balance, Fx, Stable, sample_duration_us, start_incarnation};
 
-/// How long users wait before they ask again who were turned away, in microseconds.
-const AGAIN_US: u64 = 100_000;
+/// The delay before a rejected user sends another request.
+const USER_BACKOFF_US: u64 = 100_000;
 
-/// Who waits for a request.
+/// The source of a client request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Origin {
-    /// The command of this number.
+pub enum RequestOrigin {
+    /// The command with this operation id.
     Command(u64),
-    /// A user, who asks again afterwards.
+    /// A closed-loop user, who sends the next request when this one completes.
     User,
-    /// Nobody: the next one comes in any case.
+    /// The open-loop generator, which does not wait for responses.
     Rate,
 }
 
 /// A client's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
-    /// Whom it takes for the balancer.
+    /// The balancer believed to hold the virtual address.
     pub address: NodeId,
-    /// The number of its last request.
-    pub last: u64,
-    /// Requests that have not ended.
-    pub open: Map<u64, Origin>,
-    /// How many users it has.
+    /// The number of the most recent request.
+    #[serde(rename = "last")]
+    pub last_number: u64,
+    /// Outstanding requests, keyed by request number.
+    pub open: VecMap<u64, RequestOrigin>,
+    /// The number of closed-loop users.
     pub users: u32,
-    /// How many requests it sends each second beside.
+    /// The open-loop rate, in requests per second.
     pub rate: u32,
-    /// How many requests were answered well.
+    /// The number of successful requests.
     pub ok: u64,
-    /// How many ended otherwise.
+    /// The number of failed requests.
     pub failed: u64,
 }
 
 impl Client {
     pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        let last = begin(stable, fx);
+        let last_number = start_incarnation(stable, fx);
         let address = NodeId::server(1);
-        Self { address, last, open: Map::new(), users: 0, rate: 0, ok: 0, failed: 0 }
+        Self { address, last_number, open: VecMap::new(), users: 0, rate: 0, ok: 0, failed: 0 }
     }
 
     pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut Fx<'_>) {
         match input {
-            Input::Message { body: Message::Response { number, status }, .. } => self.end(number, status, fx),
+            Input::Message { body: Message::Response { number, status }, .. } => {
+                self.complete_request(number, status, fx)
+            }
             Input::Message { from, body: Message::Advertise } => self.address = from,
-            Input::Timer(Timer::Patience(number)) => self.end(number, Status::Timeout, fx),
-            Input::Timer(Timer::Arrival) => self.arrive(fx),
-            Input::Timer(Timer::Again) => self.seat_users(fx),
-            Input::Command { op, body } => self.obey(op, body, fx),
+            Input::Timer(Timer::Patience(number)) => self.complete_request(number, Status::Timeout, fx),
+            Input::Timer(Timer::Arrival) => self.on_arrival(fx),
+            Input::Timer(Timer::Again) => self.send_user_requests(fx),
+            Input::Command { op, body } => self.on_command(op, body, fx),
             Input::Message { .. } | Input::Timer(_) => {}
         }
     }
 
-    fn obey(&mut self, op: u64, command: Command, fx: &mut Fx<'_>) {
+    fn on_command(&mut self, op: u64, command: Command, fx: &mut Fx<'_>) {
         match command {
-            Command::Get { is_slow } => return self.ask(Origin::Command(op), is_slow, fx),
+            Command::Get { is_slow } => return self.send_request(RequestOrigin::Command(op), is_slow, fx),
             Command::Users { count } => {
                 self.users = count;
-                self.seat_users(fx);
+                self.send_user_requests(fx);
             }
             Command::Rate { per_second } => {
                 self.rate = per_second;
                 fx.cancel_timer(Timer::Arrival);
-                self.arrive(fx);
+                self.on_arrival(fx);
             }
             Command::Answer { .. } | Command::Hang => return fx.reply(op, Reply::WrongRole),
         }
         fx.reply(op, Reply::Set);
     }
 
-    fn ask(&mut self, origin: Origin, is_slow: bool, fx: &mut Fx<'_>) {
-        self.last += 1;
-        self.open.insert(self.last, origin);
-        fx.send(self.address, Message::Request { number: self.last, is_slow });
-        fx.set_timer(Timer::Patience(self.last), fx.setup().client_timeout_us);
+    fn send_request(&mut self, origin: RequestOrigin, is_slow: bool, fx: &mut Fx<'_>) {
+        self.last_number += 1;
+        self.open.insert(self.last_number, origin);
+        fx.send(self.address, Message::Request { number: self.last_number, is_slow });
+        fx.set_timer(Timer::Patience(self.last_number), fx.params().client_timeout_us);
     }
 
-    /// Every user who waits for nothing asks.
-    fn seat_users(&mut self, fx: &mut Fx<'_>) {
-        let waiting = self.open.values().filter(|&&origin| origin == Origin::User).count() as u32;
-        (waiting..self.users).for_each(|_| self.ask(Origin::User, false, fx));
+    /// Sends a request for every idle user.
+    fn send_user_requests(&mut self, fx: &mut Fx<'_>) {
+        let waiting = self.open.values().filter(|&&origin| origin == RequestOrigin::User).count() as u32;
+        (waiting..self.users).for_each(|_| self.send_request(RequestOrigin::User, false, fx));
     }
 
-    fn arrive(&mut self, fx: &mut Fx<'_>) {
-        let Some(every_us) = 1_000_000_u64.checked_div(u64::from(self.rate)) else { return };
-        self.ask(Origin::Rate, false, fx);
-        let after_us = duration_us("arrival", every_us, fx);
+    fn on_arrival(&mut self, fx: &mut Fx<'_>) {
+        let Some(interval_us) = 1_000_000_u64.checked_div(u64::from(self.rate)) else { return };
+        self.send_request(RequestOrigin::Rate, false, fx);
+        let after_us = sample_duration_us("arrival", interval_us, fx);
         fx.set_timer(Timer::Arrival, after_us);
     }
 
-    /// A request ends once: what comes later, or twice, nobody waits for.
-    fn end(&mut self, number: u64, status: Status, fx: &mut Fx<'_>) {
+    /// Completes a request. Late and duplicate responses are ignored.
+    fn complete_request(&mut self, number: u64, status: Status, fx: &mut Fx<'_>) {
         let Some(origin) = self.open.remove(&number) else { return };
         fx.cancel_timer(Timer::Patience(number));
         *(if status == Status::Ok { &mut self.ok } else { &mut self.failed }) += 1;
         fx.note(Note::Ended { number, status });
         match origin {
-            Origin::Command(op) => fx.reply(op, Reply::Ended(status)),
-            Origin::User if status == Status::Unavailable => fx.set_timer(Timer::Again, AGAIN_US),
-            Origin::User => self.seat_users(fx),
-            Origin::Rate => {}
+            RequestOrigin::Command(op) => fx.reply(op, Reply::Ended(status)),
+            RequestOrigin::User if status == Status::Unavailable => {
+                fx.set_timer(Timer::Again, USER_BACKOFF_US)
+            }
+            RequestOrigin::User => self.send_user_requests(fx),
+            RequestOrigin::Rate => {}
         }
     }
 }

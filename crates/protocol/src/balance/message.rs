@@ -1,25 +1,24 @@
-//! What the nodes say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies of the load balancing protocol.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
-use crate::{NodeId, Outcome};
-
-/// How a request ended.
+/// The HTTP-style status of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Status {
-    /// 200: it was answered.
+    /// 200: the request succeeded.
     Ok,
-    /// 500: the server failed at it.
+    /// 500: the server returned an error.
     Error,
-    /// 503: nobody took it.
+    /// 503: no server accepted the request.
     Unavailable,
-    /// 504: nobody answered in time.
+    /// 504: no response arrived in time.
     Timeout,
 }
 
 impl Status {
-    /// Its number in HTTP.
+    /// Returns the HTTP status code.
     pub const fn code(self) -> u16 {
         match self {
             Self::Ok => 200,
@@ -30,57 +29,58 @@ impl Status {
     }
 }
 
-/// A message.
+/// A message between clients, balancers, servers and the registry.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Message {
-    /// A client asks a balancer, or a balancer a server.
+    /// A request from a client to a balancer, or from a balancer to a server.
     Request {
-        /// Its number at the sender.
+        /// The request number, assigned by the sender.
         number: u64,
-        /// Whether it is one of those that take long.
+        /// Whether the request has the slow service time.
         is_slow: bool,
     },
-    /// The answer.
+    /// The response to a request.
     Response {
         /// The number of the request.
         number: u64,
-        /// How it ended.
+        /// The outcome of the request.
         status: Status,
     },
-    /// A balancer asks a server whether it is there.
+    /// An active health check from a balancer.
     Check {
         /// The number of the check.
         number: u64,
     },
-    /// It is.
+    /// A server's response to a health check.
     Healthy {
         /// The number of the check.
         number: u64,
     },
-    /// The sender has the balancers' address.
+    /// An announcement that the sender holds the virtual address.
     Advertise,
-    /// A server asks for its lease in the registry to go on.
+    /// A server's renewal of its registry lease.
     Renew,
-    /// A balancer asks the registry for the servers.
+    /// A balancer's request for the registry's server list.
     Fetch {
-        /// The number of the question.
+        /// The number of the fetch.
         number: u64,
     },
-    /// Those whose lease runs.
+    /// The registry's response to a fetch.
     List {
-        /// The number of the question.
+        /// The number of the fetch.
         number: u64,
-        /// The servers.
+        /// The servers with an unexpired lease.
         servers: Vec<NodeId>,
     },
-    /// A server has taken a request: the connection was made. Said only where that matters to the balancer.
+    /// An acknowledgement that a server accepted the connection. Sent only if the balancer's config depends
+    /// on it.
     Accepted {
         /// The number of the request.
         number: u64,
     },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Request { .. } => "Request",
@@ -103,42 +103,42 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A timer of a client, server, registry or balancer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A client waits no longer for the answer to its request of this number.
+    /// The client's timeout for the request with this number.
     Patience(u64),
-    /// A client that asks at a fixed rate asks again.
+    /// The next open-loop request is due.
     Arrival,
-    /// Users who were turned away try again.
+    /// Rejected users retry.
     Again,
-    /// A server is done with the request of this balancer and number.
+    /// A server finishes the request with this balancer and number.
     Work(NodeId, u64),
     /// A server renews its lease.
     Renew,
-    /// The lease of a server is over.
+    /// A server's lease expires.
     Lease(NodeId),
-    /// The registry has been up for a lease, and knows every server.
+    /// The registry has been up for one lease period, so its list is complete.
     Complete,
     /// A balancer checks a server.
     Check(NodeId),
-    /// The answer to a check is late.
+    /// A health check times out.
     CheckTimeout(NodeId),
-    /// The answer to the request of this number is late.
+    /// The balancer's timeout for the request with this number.
     Server(u64),
-    /// A server that was taken out is tried again.
+    /// A server's ejection ends.
     Eject(NodeId),
-    /// A server that is back gets a little more.
+    /// A server's slow start advances one step.
     Warm(NodeId),
-    /// A balancer reads the registry.
+    /// A balancer polls the registry.
     Fetch,
-    /// The active balancer says so.
+    /// The active balancer sends its next advertisement.
     Advertise,
-    /// The active balancer has been silent for too long.
+    /// The standby times out waiting for an advertisement.
     Takeover,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Patience(_) => "client timeout",
@@ -160,35 +160,35 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be asked of a client or a server.
+/// A command for a client or a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// A client sends one request.
+    /// Makes a client send one request.
     Get {
-        /// Whether it is one of those that take long.
+        /// Whether the request has the slow service time.
         is_slow: bool,
     },
-    /// From now on a client has so many users, each of whom asks again as soon as the answer is there.
+    /// Sets a client's closed-loop load: each user sends a request as soon as the previous one completes.
     Users {
-        /// How many.
+        /// The number of users.
         count: u32,
     },
-    /// From now on a client sends so many requests each second, whether or not they are answered.
+    /// Sets a client's open-loop load, which is independent of responses.
     Rate {
-        /// How many.
+        /// The number of requests per second.
         per_second: u32,
     },
-    /// From now on a server answers every request with an error, at once; or works again.
+    /// Makes a server fail every request immediately, or restores normal service.
     Answer {
-        /// Whether these are errors.
+        /// Whether to respond with errors.
         errors: bool,
     },
-    /// From now on a server hangs: its host takes connections for it, and nobody answers.
+    /// Makes a server hang: its host accepts connections, but the process does not respond.
     Hang,
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Get { .. } => "get",
@@ -199,23 +199,23 @@ impl crate::Command for Command {
     }
 }
 
-/// How a command ended.
+/// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// The request ended like this.
+    /// The request completed with this status.
     Ended(Status),
-    /// It is set.
+    /// The setting was applied.
     Set,
-    /// This node does not do that.
+    /// The command does not apply to this node's role.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Ended(Status::Ok) | Self::Set => Outcome::Ok,
-            // Nobody can tell whether a server still works on it.
+            // A server may still be processing the request.
             Self::Ended(Status::Timeout) => Outcome::Info,
             Self::Ended(Status::Error | Status::Unavailable) | Self::WrongRole => Outcome::Fail,
         }

@@ -1,15 +1,16 @@
-//! Load balancing: clients ask a balancer, which passes each request on to one of several equal servers.
+//! Load balancing: a balancer forwards each client request to one of several interchangeable servers.
 //!
-//! Which one, an [`Algorithm`] says. Which ones are left out, [`Checks`] say: the balancer asks each server again and again
-//! (active), judges it by the requests that fail (passive), or reads the list of a service registry, where servers keep
-//! a lease. A request that a server does not answer in time is tried on another one, within a budget. Of two balancers
-//! one has the address, and the other takes it over when it falls silent.
+//! An [`Algorithm`] selects the server. [`Checks`] determine how unhealthy servers are excluded: by periodic
+//! probes (active), by counting failed requests (passive), or by polling a service registry in which each
+//! server holds a lease. A request that times out is retried on another server, subject to a retry budget.
+//! With two balancers, one holds the virtual address and the standby takes it over when advertisements stop.
 //!
-//! What no balancer can promise: that nobody notices a crash. Until a server is marked down, its share of the requests
-//! goes there. And all that is repeated here may be repeated: requests only read.
+//! No balancer can hide a crash completely: a dead server receives its share of requests until it is marked
+//! down. All requests are read-only, so retrying them is safe.
 //!
-//! Sources: the manuals of HAProxy 2.6 and nginx 1.22, Envoy's documentation (outlier detection, retry budget), VRRP
-//! (RFC 5798), Eureka; Mitzenmacher, "The Power of Two Choices in Randomized Load Balancing", 2001.
+//! Sources: the manuals of HAProxy 2.6 and nginx 1.22, Envoy's documentation (outlier detection, retry
+//! budget), VRRP (RFC 5798), Eureka; Mitzenmacher, "The Power of Two Choices in Randomized Load Balancing",
+//! 2001.
 
 mod balancer;
 mod client;
@@ -21,20 +22,17 @@ mod server;
 #[cfg(test)]
 mod tests;
 
-use serde::Serialize;
-
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
-pub use balancer::{Balancer, Call};
-pub use client::{Client, Origin};
+pub use balancer::{Balancer, PendingRequest};
+pub use client::{Client, RequestOrigin};
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use message::{Command, Message, Reply, Status, Timer};
 pub use note::Note;
-pub use pick::{Backend, WARM, pick};
+pub use pick::{Backend, FULL_WARMTH, pick};
 pub use registry::Registry;
+use serde::Serialize;
 pub use server::{Job, Server};
 
-/// The role of a balancer in [`crate::Seat::role`].
+/// The role of a balancer in [`faultscope_core::NodeConfig::role`].
 pub const BALANCER: u8 = 1;
 /// The role of a server.
 pub const SERVER: u8 = 2;
@@ -43,7 +41,7 @@ pub const REGISTRY: u8 = 3;
 
 rules! {
     /// The rules of load balancing.
-    demand {
+    switchable {
         SkipDown = "skip-down",
         MarkDown = "mark-down",
         CountOut = "count-out",
@@ -53,7 +51,7 @@ rules! {
         Takeover = "takeover",
         SelfPreservation = "self-preservation",
     }
-    name {
+    descriptive {
         Random = "pick-random",
         RoundRobin = "pick-round-robin",
         LeastConnections = "pick-least-connections",
@@ -68,111 +66,113 @@ rules! {
     }
 }
 
-/// How a server is picked.
+/// The algorithm that selects a server for each request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Algorithm {
-    /// Any.
+    /// A random server, in proportion to its weight.
     Random,
-    /// One after the other, the heavier ones more often.
+    /// Each server in turn, in proportion to its weight.
     #[default]
     RoundRobin,
-    /// The one with the fewest open requests.
+    /// The server with the fewest outstanding requests.
     LeastConnections,
-    /// The better one of two that are drawn.
+    /// The less loaded of two randomly chosen servers.
     TwoChoices,
 }
 
-/// How the balancer learns that a server is away.
+/// The health-checking strategy of a balancer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Checks {
-    /// It asks each server.
+    /// Probes each server periodically.
     #[default]
     Active,
-    /// It watches which requests fail.
+    /// Ejects servers whose requests fail.
     Passive,
-    /// Both.
+    /// Combines active and passive checks.
     Both,
-    /// It reads the list of the registry.
+    /// Polls the service registry.
     Registry,
-    /// It does not.
+    /// Assumes that every server is healthy.
     None,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// How a server is picked.
+pub struct Params {
+    /// The server selection algorithm.
     pub algorithm: Algorithm,
-    /// How the balancer learns that a server is away.
+    /// The health-checking strategy.
     pub checks: Checks,
-    /// The rules that are left out.
-    pub without: Without,
-    /// How many balancers there are, before all else.
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The number of balancers. They have the lowest node ids.
     pub balancers: u16,
-    /// How many servers there are, behind the balancers and the registry.
+    /// The number of servers. Their ids follow those of the balancers and the registry.
     pub servers: u16,
-    /// How much heavier the first server is than each of the others.
+    /// The weight of the first server. All others have weight 1.
     pub first_weight: u32,
-    /// How long after a check the next one comes.
+    /// The interval between the end of a health check and the start of the next.
     pub check_us: u64,
-    /// How long its answer may take.
+    /// The timeout of a health check.
     pub check_timeout_us: u64,
-    /// Whether a check asks for a connection alone, which a server's host gives also while the server hangs.
-    pub checks_connect: bool,
-    /// After how many failed checks in a row it is marked down.
+    /// Whether a health check only opens a connection, which the host accepts even while the server hangs.
+    #[serde(rename = "checks_connect")]
+    pub connect_only_checks: bool,
+    /// The number of consecutive failed checks that marks a server down.
     pub fall: u32,
-    /// After how many good ones it is marked up.
+    /// The number of consecutive successful checks that marks a server up.
     pub rise: u32,
-    /// After how many failed requests in a row it is taken out.
+    /// The number of consecutive failed requests that ejects a server.
     pub max_fails: u32,
-    /// For how long.
+    /// The duration of an ejection.
     pub eject_us: u64,
-    /// Whether an answer that is an error counts as a failed request.
+    /// Whether error responses count towards ejection.
     pub ejects_for_errors: bool,
-    /// For how long a server that is back gets less than its share.
+    /// The time over which a recovered server ramps up to its full weight.
     pub slow_start_us: u64,
-    /// How long the balancer waits for a server.
+    /// The balancer's timeout for a server's response.
     pub server_timeout_us: u64,
-    /// How long it waits for a server to take a request; 0 where that is part of the time above.
+    /// The timeout for a server to accept a request. If 0, only `server_timeout_us` applies.
     pub connect_us: u64,
-    /// On how many more servers it tries a request.
+    /// The maximum number of retries per request.
     pub retries: u32,
-    /// Whether it tries also those again that a server had taken, and not only those that could not be connected.
-    pub retries_taken: bool,
-    /// How long a client waits for the balancer.
+    /// Whether requests that a server accepted are retried, in addition to connection failures.
+    #[serde(rename = "retries_taken")]
+    pub retries_accepted: bool,
+    /// The client's timeout for the balancer's response.
     pub client_timeout_us: u64,
-    /// How many requests a server works on at once.
+    /// The number of requests that a server processes concurrently.
     pub workers: u32,
-    /// How many more may wait there.
+    /// The capacity of a server's request queue.
     pub queue: u32,
-    /// How long a request takes.
+    /// The service time of a normal request.
     pub service_us: u64,
-    /// How long a slow one takes.
+    /// The service time of a slow request.
     pub slow_us: u64,
-    /// Whether requests take, and come, by chance: an exponential time with the mean that is set.
+    /// Whether service and inter-arrival times are exponentially distributed around the configured means.
     pub is_exponential: bool,
-    /// How often the active balancer tells that it has the address.
+    /// The interval between advertisements of the active balancer.
     pub advertise_us: u64,
-    /// How long a server stays in the registry without a word.
+    /// The duration of a server's lease in the registry.
     pub lease_us: u64,
-    /// How often the balancer reads the registry.
+    /// The interval at which a balancer polls the registry.
     pub fetch_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
             algorithm: Algorithm::RoundRobin,
             checks: Checks::Active,
-            without: Without(0),
+            without: DisabledRules(0),
             balancers: 1,
             servers: 3,
             first_weight: 1,
             check_us: 150_000,
             check_timeout_us: 20_000,
-            checks_connect: false,
+            connect_only_checks: false,
             fall: 3,
             rise: 2,
             max_fails: 3,
@@ -182,7 +182,7 @@ impl Default for Setup {
             server_timeout_us: 200_000,
             connect_us: 0,
             retries: 1,
-            retries_taken: true,
+            retries_accepted: true,
             client_timeout_us: 1_000_000,
             workers: 4,
             queue: 20,
@@ -196,61 +196,62 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// Whether a server says that it took a request.
-    const fn tells_taken(&self) -> bool {
-        !self.retries_taken || self.connect_us > 0
+    /// Returns whether servers acknowledge requests on accepting them.
+    const fn sends_accepted(&self) -> bool {
+        !self.retries_accepted || self.connect_us > 0
     }
 
-    /// The service registry, where there is one: behind the balancers.
+    /// Returns the id of the service registry, if there is one. It follows the balancers.
     pub fn registry(&self) -> Option<NodeId> {
         (self.checks == Checks::Registry).then(|| NodeId::server(self.balancers + 1))
     }
 
-    /// The servers, in order.
+    /// Returns the ids of the servers in ascending order.
     pub fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
         let first = self.balancers + 1 + u16::from(self.registry().is_some());
         (first..first + self.servers).map(NodeId::server)
     }
 }
 
-/// All that survives a crash: how often a node has booted. No number of an earlier life is used again.
+/// Durable state: a boot counter that keeps request numbers unique across restarts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// Its lives so far.
-    pub lives: u32,
+    /// The number of times the node has booted.
+    #[serde(rename = "lives")]
+    pub boot_count: u32,
 }
 
-/// So many numbers a life has for its requests.
-const NUMBERS: u64 = 1_000_000;
+/// The size of the range of request numbers reserved for each incarnation.
+const REQUEST_NUMBERS_PER_BOOT: u64 = 1_000_000;
 
-/// Begins a life, and gives back the number before its first. Nothing waits for the disk: a number that is used twice does
-/// no more harm than a late answer.
-fn begin(stable: Stable, fx: &mut Fx<'_>) -> u64 {
-    fx.persist_lazily(Stable { lives: stable.lives.saturating_add(1) });
-    u64::from(stable.lives) * NUMBERS
+/// Increments the boot counter and returns the base of this incarnation's request numbers.
+///
+/// The write is lazy because reusing a number does no more harm than a late response.
+fn start_incarnation(stable: Stable, fx: &mut Fx<'_>) -> u64 {
+    fx.persist_lazily(Stable { boot_count: stable.boot_count.saturating_add(1) });
+    u64::from(stable.boot_count) * REQUEST_NUMBERS_PER_BOOT
 }
 
-/// One node of the world.
+/// The state machine of a node, by role.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Balance {
-    /// Passes requests on.
+    /// Forwards requests to servers.
     Balancer(Balancer),
-    /// Works on them.
+    /// Processes requests.
     Server(Server),
-    /// Knows which servers there are.
+    /// Tracks live servers through leases.
     Registry(Registry),
-    /// Asks.
+    /// Issues requests.
     Client(Client),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Balance>;
 
 impl Protocol for Balance {
@@ -259,11 +260,11 @@ impl Protocol for Balance {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        match fx.seat().role {
+        match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::boot(stable, fx)),
             BALANCER => Self::Balancer(Balancer::boot(stable, fx)),
             REGISTRY => Self::Registry(Registry::boot(fx)),
@@ -281,10 +282,12 @@ impl Protocol for Balance {
     }
 }
 
-/// A time with this mean: always the same, or exponential. Von Neumann's way (1951) needs comparisons alone: draws that
-/// fall are counted, and an odd count accepts the first of them.
-fn duration_us(label: &'static str, mean_us: u64, fx: &mut Fx<'_>) -> u64 {
-    if !fx.setup().is_exponential || mean_us == 0 {
+/// Samples a duration with mean `mean_us`: constant, or exponential if so configured.
+///
+/// Uses von Neumann's method (1951), which needs only comparisons: the first sample of a descending sequence
+/// is accepted if the sequence has odd length.
+fn sample_duration_us(label: &'static str, mean_us: u64, fx: &mut Fx<'_>) -> u64 {
+    if !fx.params().is_exponential || mean_us == 0 {
         return mean_us;
     }
     let mut whole_us: u64 = 0;

@@ -1,46 +1,46 @@
-//! What the nodes remark, and the rules that they name.
+//! Trace notes of the load balancing protocol and the rules that they cite.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::Algorithm;
 use super::message::Status;
-use crate::NodeId;
 
-/// What a node remarks. Requests have the numbers of their clients, but where a server has them.
+/// An event reported by a node. `number` is the client's request number, except in `TimedOut`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "the lab says each in a sentence")]
+#[expect(missing_docs, reason = "the lab's strings describe each field")]
 pub enum Note {
-    /// A balancer gives a request to a server.
+    /// A balancer forwarded a request to a server.
     Picked { client: NodeId, number: u64, server: NodeId, algorithm: Algorithm },
-    /// It gives it to another one.
+    /// A balancer retried a request.
     Retried { client: NodeId, number: u64, server: NodeId },
-    /// It does not, for too much is tried again already.
+    /// A request was not retried because the retry budget is exhausted.
     OverBudget { client: NodeId, number: u64 },
-    /// No server is left for a request.
+    /// A request was rejected because no server is available.
     TurnedAway { client: NodeId, number: u64 },
-    /// A server has not answered the request of this number at the balancer.
+    /// A forwarded request timed out. `number` is the balancer's request number.
     TimedOut { number: u64, server: NodeId },
-    /// A server has answered its first check.
+    /// A server passed its first health check.
     Met { server: NodeId },
-    /// A server failed so many checks, or is not in the list.
+    /// A server failed too many checks or is missing from the registry.
     MarkedDown { server: NodeId },
-    /// It is back.
+    /// A server is considered healthy again.
     MarkedUp { server: NodeId },
-    /// A server failed so many requests, and is taken out for a while.
+    /// A server was ejected temporarily after consecutive failed requests.
     Ejected { server: NodeId },
-    /// It would be, but another one is out already.
+    /// An ejection was skipped because another server is already ejected.
     Spared { server: NodeId },
-    /// A balancer has the address now.
+    /// The standby took over the virtual address.
     TookOver,
-    /// A server has not renewed its lease.
+    /// A server's lease expired.
     LeaseOver { server: NodeId },
-    /// A client's request has ended.
+    /// A client's request completed.
     Ended { number: u64, status: Status },
-    /// A balancer does not try a request elsewhere: the server had taken it.
+    /// A request was not retried because the server had accepted it.
     Taken { client: NodeId, number: u64, server: NodeId },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Picked { .. } => "picked",

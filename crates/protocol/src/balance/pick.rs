@@ -1,53 +1,54 @@
-//! How one of several servers is picked: a function of what the balancer knows of them, and of chance.
+//! Server selection algorithms, as functions of the backend table and a source of randomness.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::Algorithm;
-use crate::NodeId;
 
-/// The warmth of a server that gets its full share.
-pub const WARM: u32 = 10;
+/// The `warmth` of a server that has completed slow start.
+pub const FULL_WARMTH: u32 = 10;
 
-/// What a balancer knows of a server.
+/// A balancer's view of one server.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Backend {
-    /// The server.
+    /// The server's node id.
     pub id: NodeId,
-    /// Whether the checks, or the registry, say that it is there.
+    /// Whether active checks or the registry report the server as healthy.
     pub is_up: bool,
-    /// Whether it is taken out because requests failed.
+    /// Whether passive checks have ejected the server.
     pub is_ejected: bool,
-    /// How many requests it has, as the balancer counts.
+    /// The number of outstanding requests, as counted by the balancer.
     pub open: u32,
-    /// How many it was ever given.
-    pub given: u64,
-    /// Its weight.
+    /// The total number of requests forwarded to the server.
+    #[serde(rename = "given")]
+    pub total_requests: u64,
+    /// The configured weight.
     pub weight: u32,
-    /// How much of its share it gets, in tenths: less during slow start.
+    /// The fraction of the weight in effect, in tenths. Reduced during slow start.
     pub warmth: u32,
-    /// What smooth round robin owes it.
+    /// The accumulated credit in smooth weighted round robin.
     pub credit: i64,
-    /// The number of the check that it has not answered.
+    /// The number of the outstanding health check, if any.
     pub check: Option<u64>,
-    /// Whether it has ever answered one.
+    /// Whether the server has ever passed a health check.
     pub was_seen: bool,
-    /// Checks in a row that ended like this: good, or failed, while it is marked otherwise.
+    /// The number of consecutive check results that contradict `is_up`.
     pub streak: u32,
-    /// Requests in a row that failed.
+    /// The number of consecutive failed requests.
     pub errors: u32,
 }
 
 impl Backend {
-    /// A server that is taken for healthy until it is checked.
+    /// Creates a backend that is assumed healthy until checked.
     pub const fn new(id: NodeId, weight: u32) -> Self {
         Self {
             id,
             is_up: true,
             is_ejected: false,
             open: 0,
-            given: 0,
+            total_requests: 0,
             weight,
-            warmth: WARM,
+            warmth: FULL_WARMTH,
             credit: 0,
             check: None,
             was_seen: false,
@@ -56,84 +57,93 @@ impl Backend {
         }
     }
 
-    /// Whether it is marked down by nobody.
+    /// Returns whether the server is neither marked down nor ejected.
     pub const fn is_available(&self) -> bool {
         self.is_up && !self.is_ejected
     }
 
-    const fn share(&self) -> u32 {
+    const fn effective_weight(&self) -> u32 {
         self.weight * self.warmth
     }
 
-    /// Whether one more request weighs less here than there. Who is idle is as free as can be, whatever its weight.
-    fn is_freer_than(&self, other: &Self) -> bool {
+    /// Compares the weighted loads after one more request. An idle server has load zero regardless of its
+    /// weight.
+    fn is_less_loaded_than(&self, other: &Self) -> bool {
         let load = |backend: &Self| if backend.open == 0 { 0 } else { backend.open as u64 + 1 };
-        load(self) * (other.share() as u64) < load(other) * (self.share() as u64)
+        load(self) * (other.effective_weight() as u64) < load(other) * (self.effective_weight() as u64)
     }
 }
 
-/// Picks one of those that fit, and says how many counts of open requests were read for it. `turn` is where the last pick
-/// stood; `choose` draws one of so many.
+/// Selects a backend that satisfies `is_eligible`, returning its index and the number of load counters read.
+///
+/// `last_picked` is the index of the previous pick, and `choose(n)` returns a random number below `n`.
+/// Returns `None` if no backend is eligible.
 pub fn pick(
     algorithm: Algorithm,
     backends: &mut [Backend],
-    turn: usize,
-    fits: impl Fn(&Backend) -> bool,
+    last_picked: usize,
+    is_eligible: impl Fn(&Backend) -> bool,
     mut choose: impl FnMut(u32) -> u32,
 ) -> Option<(usize, u32)> {
-    let mut places: Vec<usize> = (0..backends.len()).filter(|&place| fits(&backends[place])).collect();
-    let count = places.len() as u32;
+    let mut candidates: Vec<usize> =
+        (0..backends.len()).filter(|&index| is_eligible(&backends[index])).collect();
+    let count = candidates.len() as u32;
     if count < 2 {
-        return places.first().map(|&place| (place, 0));
+        return candidates.first().map(|&index| (index, 0));
     }
     match algorithm {
-        Algorithm::Random => Some((random(backends, &places, choose), 0)),
-        Algorithm::RoundRobin => Some((smooth(backends, &places), 0)),
+        Algorithm::Random => Some((weighted_random(backends, &candidates, choose), 0)),
+        Algorithm::RoundRobin => Some((smooth_round_robin(backends, &candidates), 0)),
         Algorithm::LeastConnections => {
-            // Among equals, the one whose turn it is.
-            let next = places.partition_point(|&place| place <= turn);
-            places.rotate_left(next);
-            let freest = places.into_iter().reduce(|best, place| freer(backends, best, place));
-            freest.map(|place| (place, count))
+            // Break ties in round-robin order.
+            let next = candidates.partition_point(|&index| index <= last_picked);
+            candidates.rotate_left(next);
+            let least_loaded =
+                candidates.into_iter().reduce(|best, index| less_loaded(backends, best, index));
+            least_loaded.map(|index| (index, count))
         }
         Algorithm::TwoChoices => {
             let first = choose(count);
             let second = (first + 1 + choose(count - 1)) % count;
-            Some((freer(backends, places[first as usize], places[second as usize]), 2))
+            Some((less_loaded(backends, candidates[first as usize], candidates[second as usize]), 2))
         }
     }
 }
 
-/// The freer one of two; the first among equals.
-fn freer(backends: &[Backend], first: usize, second: usize) -> usize {
-    if backends[second].is_freer_than(&backends[first]) { second } else { first }
+/// Returns the less loaded of two backends, or `first` on a tie.
+fn less_loaded(backends: &[Backend], first: usize, second: usize) -> usize {
+    if backends[second].is_less_loaded_than(&backends[first]) { second } else { first }
 }
 
-fn random(backends: &[Backend], places: &[usize], mut choose: impl FnMut(u32) -> u32) -> usize {
-    let is_even = places.iter().all(|&place| backends[place].share() == backends[places[0]].share());
-    if is_even {
-        return places[choose(places.len() as u32) as usize];
+fn weighted_random(backends: &[Backend], candidates: &[usize], mut choose: impl FnMut(u32) -> u32) -> usize {
+    let has_equal_weights = candidates
+        .iter()
+        .all(|&index| backends[index].effective_weight() == backends[candidates[0]].effective_weight());
+    if has_equal_weights {
+        return candidates[choose(candidates.len() as u32) as usize];
     }
-    let mut drawn = choose(places.iter().map(|&place| backends[place].share()).sum());
-    let drawn = places.iter().copied().find(|&place| {
-        let share = backends[place].share();
-        let is_it = drawn < share;
-        drawn = drawn.wrapping_sub(share);
-        is_it
+    let mut sample = choose(candidates.iter().map(|&index| backends[index].effective_weight()).sum());
+    let sample = candidates.iter().copied().find(|&index| {
+        let weight = backends[index].effective_weight();
+        let is_selected = sample < weight;
+        sample = sample.wrapping_sub(weight);
+        is_selected
     });
-    drawn.unwrap_or(places[0])
+    sample.unwrap_or(candidates[0])
 }
 
-/// Smooth weighted round robin, as nginx does it: everybody is owed its share, the most owed one is picked and pays for
-/// all. With equal shares it is plain round robin.
-fn smooth(backends: &mut [Backend], places: &[usize]) -> usize {
-    let (mut best, mut total) = (places[0], 0);
-    for &place in places {
-        let share = i64::from(backends[place].share());
-        backends[place].credit += share;
-        total += share;
-        if backends[place].credit > backends[best].credit {
-            best = place;
+/// Implements nginx's smooth weighted round robin.
+///
+/// Every candidate gains its weight as credit; the one with the most credit is picked and loses the total
+/// weight. With equal weights this is plain round robin.
+fn smooth_round_robin(backends: &mut [Backend], candidates: &[usize]) -> usize {
+    let (mut best, mut total) = (candidates[0], 0);
+    for &index in candidates {
+        let weight = i64::from(backends[index].effective_weight());
+        backends[index].credit += weight;
+        total += weight;
+        if backends[index].credit > backends[best].credit {
+            best = index;
         }
     }
     backends[best].credit -= total;

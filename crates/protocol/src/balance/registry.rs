@@ -1,40 +1,40 @@
-//! The service registry: servers that keep their lease are in its list.
+//! The service registry, which lists the servers that hold a lease.
 
+use faultscope_core::collections::VecSet;
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
 use super::{Balance, Fx, Rule};
-use crate::ordered::Set;
-use crate::{Input, NodeId};
 
-/// The registry's state. It keeps nothing on disk: the servers tell it again.
+/// The registry's state. It is volatile and is rebuilt from lease renewals after a restart.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Registry {
-    /// The servers whose lease runs.
-    pub servers: Set<NodeId>,
-    /// Whether it has been up for a whole lease, so that every server has had the time to tell of itself.
+    /// The servers with an unexpired lease.
+    pub servers: VecSet<NodeId>,
+    /// Whether the registry has been up for a full lease period, giving every server time to register.
     pub is_complete: bool,
 }
 
 impl Registry {
     pub(super) fn boot(fx: &mut Fx<'_>) -> Self {
-        fx.set_timer(Timer::Complete, fx.setup().lease_us);
-        Self { servers: Set::new(), is_complete: !fx.setup().keeps(Rule::SelfPreservation) }
+        fx.set_timer(Timer::Complete, fx.params().lease_us);
+        Self { servers: VecSet::new(), is_complete: !fx.params().is_enabled(Rule::SelfPreservation) }
     }
 
     pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { from, body: Message::Renew } => {
                 self.servers.insert(from);
-                fx.set_timer(Timer::Lease(from), fx.setup().lease_us);
+                fx.set_timer(Timer::Lease(from), fx.params().lease_us);
             }
-            // Who has nothing to say yet is silent, and balancers go on with the list that they have.
+            // Fetches are ignored until the list is complete, so balancers keep their cached list.
             Input::Message { from, body: Message::Fetch { number } } if self.is_complete => {
-                // It may have slept, and the end of a lease may still wait to be handled.
-                let is_late = |server: &&NodeId| fx.is_overdue(&Timer::Lease(**server));
-                let late: Vec<NodeId> = self.servers.iter().filter(is_late).copied().collect();
-                for server in late {
+                // After a pause, expired lease timers may not have been handled yet.
+                let is_expired = |server: &&NodeId| fx.is_overdue(&Timer::Lease(**server));
+                let expired: Vec<NodeId> = self.servers.iter().filter(is_expired).copied().collect();
+                for server in expired {
                     fx.cancel_timer(Timer::Lease(server));
                     self.expire(server, fx);
                 }

@@ -1,60 +1,60 @@
-//! A server: it works on some requests at once, lets others wait, and refuses the rest.
+//! A server with a fixed worker pool and a bounded queue. It rejects requests when both are full.
 
 use std::collections::VecDeque;
 
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Status, Timer};
-use super::{Balance, Fx, Setup, duration_us};
-use crate::{Input, NodeId};
+use super::{Balance, Fx, Params, sample_duration_us};
 
-/// How long it takes to fail, in microseconds.
-const FAILURE_US: u64 = 1_000;
+/// The service time of an error response.
+const ERROR_SERVICE_US: u64 = 1_000;
 
-/// A request at a server.
+/// A request that is queued or in progress at a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Job {
-    /// The balancer that sent it.
+    /// The balancer that sent the request.
     pub from: NodeId,
-    /// Its number there.
+    /// The balancer's request number.
     pub number: u64,
-    /// Whether it is one of those that take long.
+    /// Whether the request has the slow service time.
     pub is_slow: bool,
 }
 
-/// A server's state. Nobody tells it that a request is no longer waited for.
+/// A server's state. Requests are never cancelled, even after the balancer has timed out.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Server {
-    /// What it works on.
+    /// The requests in progress.
     pub working: Vec<Job>,
-    /// What waits, oldest first.
+    /// The waiting requests, oldest first.
     pub queue: VecDeque<Job>,
-    /// Whether it answers every request with an error.
+    /// Whether the server responds to every request with an error.
     pub fails: bool,
-    /// Whether it does nothing. Its host still takes connections for it, until the queue is full.
+    /// Whether the process hangs. Its host still accepts connections until the queue is full.
     pub hangs: bool,
 }
 
 impl Server {
     pub(super) fn boot(fx: &mut Fx<'_>) -> Self {
-        renew(fx);
+        renew_lease(fx);
         Self::default()
     }
 
     pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { from, body: Message::Request { number, is_slow } } => {
-                self.take(Job { from, number, is_slow }, fx);
+                self.on_request(Job { from, number, is_slow }, fx);
             }
-            // Somebody else answers checks than works on requests, so a full queue is no reason to be silent.
-            Input::Message { from, body: Message::Check { number } } if self.answers_checks(fx.setup()) => {
+            // Health checks bypass the worker pool, so they succeed even when the queue is full.
+            Input::Message { from, body: Message::Check { number } } if self.answers_checks(fx.params()) => {
                 fx.send(from, Message::Healthy { number });
             }
-            Input::Timer(Timer::Work(from, number)) => self.finish(from, number, fx),
-            Input::Timer(Timer::Renew) => renew(fx),
+            Input::Timer(Timer::Work(from, number)) => self.finish_job(from, number, fx),
+            Input::Timer(Timer::Renew) => renew_lease(fx),
             Input::Command { op, body: Command::Answer { errors } } => {
                 self.fails = errors;
-                self.wake(fx);
+                self.resume(fx);
                 fx.reply(op, Reply::Set);
             }
             Input::Command { op, body: Command::Hang } => {
@@ -67,74 +67,75 @@ impl Server {
         }
     }
 
-    /// Who asks for a connection alone is answered by the host, as long as it can take one more.
-    fn answers_checks(&self, setup: &Setup) -> bool {
-        !self.hangs || (setup.checks_connect && self.has_room(setup))
+    /// Returns whether a health check succeeds. The host answers connect-only checks until its backlog is
+    /// full.
+    fn answers_checks(&self, params: &Params) -> bool {
+        !self.hangs || (params.connect_only_checks && self.has_queue_capacity(params))
     }
 
-    fn has_room(&self, setup: &Setup) -> bool {
-        self.queue.len() < setup.queue as usize
+    fn has_queue_capacity(&self, params: &Params) -> bool {
+        self.queue.len() < params.queue as usize
     }
 
-    /// A server that hung begins anew what it had begun, and goes on with what came meanwhile.
-    fn wake(&mut self, fx: &mut Fx<'_>) {
+    /// Ends a hang by restarting the interrupted requests and filling idle workers from the queue.
+    fn resume(&mut self, fx: &mut Fx<'_>) {
         if !std::mem::take(&mut self.hangs) {
             return;
         }
-        let begun = std::mem::take(&mut self.working);
-        begun.into_iter().for_each(|job| self.work(job, fx));
-        while self.working.len() < fx.setup().workers as usize
+        let interrupted = std::mem::take(&mut self.working);
+        interrupted.into_iter().for_each(|job| self.start_job(job, fx));
+        while self.working.len() < fx.params().workers as usize
             && let Some(job) = self.queue.pop_front()
         {
-            self.work(job, fx);
+            self.start_job(job, fx);
         }
     }
 
-    fn take(&mut self, job: Job, fx: &mut Fx<'_>) {
+    fn on_request(&mut self, job: Job, fx: &mut Fx<'_>) {
         if self.working.contains(&job) || self.queue.contains(&job) {
             return;
         }
-        let has_room = self.has_room(fx.setup());
-        let is_idle = !self.hangs && (self.fails || self.working.len() < fx.setup().workers as usize);
-        if fx.setup().tells_taken() && (is_idle || has_room) {
+        let can_queue = self.has_queue_capacity(fx.params());
+        let can_start = !self.hangs && (self.fails || self.working.len() < fx.params().workers as usize);
+        if fx.params().sends_accepted() && (can_start || can_queue) {
             fx.send(job.from, Message::Accepted { number: job.number });
         }
-        if is_idle {
-            self.work(job, fx);
-        } else if has_room {
+        if can_start {
+            self.start_job(job, fx);
+        } else if can_queue {
             self.queue.push_back(job);
         } else if !self.hangs {
-            // The host of one that hangs says nothing: it drops what it cannot take.
+            // The host of a hung server drops excess connections silently.
             fx.send(job.from, Message::Response { number: job.number, status: Status::Unavailable });
         }
     }
 
-    fn work(&mut self, job: Job, fx: &mut Fx<'_>) {
+    fn start_job(&mut self, job: Job, fx: &mut Fx<'_>) {
         let after_us = match () {
-            () if self.fails => FAILURE_US,
-            () if job.is_slow => fx.setup().slow_us,
-            () => duration_us("service", fx.setup().service_us, fx),
+            () if self.fails => ERROR_SERVICE_US,
+            () if job.is_slow => fx.params().slow_us,
+            () => sample_duration_us("service", fx.params().service_us, fx),
         };
         self.working.push(job);
         fx.set_timer(Timer::Work(job.from, job.number), after_us);
     }
 
-    fn finish(&mut self, from: NodeId, number: u64, fx: &mut Fx<'_>) {
+    fn finish_job(&mut self, from: NodeId, number: u64, fx: &mut Fx<'_>) {
         self.working.retain(|job| (job.from, job.number) != (from, number));
         let status = if self.fails { Status::Error } else { Status::Ok };
         fx.send(from, Message::Response { number, status });
-        if self.working.len() < fx.setup().workers as usize
+        if self.working.len() < fx.params().workers as usize
             && let Some(job) = self.queue.pop_front()
         {
-            self.work(job, fx);
+            self.start_job(job, fx);
         }
     }
 }
 
-/// Three times in each lease, so that one lost word does no harm.
-fn renew(fx: &mut Fx<'_>) {
-    if let Some(registry) = fx.setup().registry() {
+/// Renews the lease three times per period, so that it survives one lost message.
+fn renew_lease(fx: &mut Fx<'_>) {
+    if let Some(registry) = fx.params().registry() {
         fx.send(registry, Message::Renew);
-        fx.set_timer(Timer::Renew, fx.setup().lease_us / 3);
+        fx.set_timer(Timer::Renew, fx.params().lease_us / 3);
     }
 }

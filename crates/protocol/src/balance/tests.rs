@@ -1,32 +1,33 @@
-//! Balancers, servers and clients on a table: what is picked, who is left out, and that each request ends once.
+//! Unit tests of server selection, health checking, retries and request completion.
 
 use std::collections::BTreeSet;
 
-use super::*;
-use crate::Note as _;
-use crate::table::{Chance, Deed, Network, Table, Witness, c, n};
+use faultscope_core::Note as _;
 
-fn world(setup: Setup, clients: u16) -> Table<Balance, Ends> {
-    let registries = u16::from(setup.registry().is_some());
-    let roles = [(setup.balancers, BALANCER), (registries, REGISTRY), (setup.servers, SERVER)];
-    Table::new(setup, &roles, clients)
+use super::*;
+use crate::test_cluster::{ChaosStep, Network, TestCluster, TestOracle, TestRng, c, n};
+
+fn new_cluster(params: Params, clients: u16) -> TestCluster<Balance, CompletedRequests> {
+    let registries = u16::from(params.registry().is_some());
+    let roles = [(params.balancers, BALANCER), (registries, REGISTRY), (params.servers, SERVER)];
+    TestCluster::new(params, &roles, clients)
 }
 
-/// Requests that have ended, by client and number.
+/// An oracle that records completed requests by client and number, and rejects duplicates.
 #[derive(Default)]
-struct Ends(BTreeSet<(NodeId, u64)>);
+struct CompletedRequests(BTreeSet<(NodeId, u64)>);
 
-impl Witness<Balance> for Ends {
-    fn noted(&mut self, node: NodeId, note: &Note) {
+impl TestOracle<Balance> for CompletedRequests {
+    fn on_note(&mut self, node: NodeId, note: &Note) {
         if let Note::Ended { number, .. } = *note {
-            assert!(self.0.insert((node, number)), "{node} ends {number} twice");
+            assert!(self.0.insert((node, number)), "{node} completed request {number} twice");
         }
     }
 }
 
-impl Table<Balance, Ends> {
+impl TestCluster<Balance, CompletedRequests> {
     fn balancer(&self, number: u16) -> &Balancer {
-        let Balance::Balancer(balancer) = self.node(n(number)) else { panic!("n{number} is no balancer") };
+        let Balance::Balancer(balancer) = self.node(n(number)) else { panic!("n{number} is not a balancer") };
         balancer
     }
 
@@ -34,20 +35,21 @@ impl Table<Balance, Ends> {
         self.command(c(1), Command::Get { is_slow })
     }
 
-    fn count(&self, name: &str) -> usize {
+    fn count_notes(&self, name: &str) -> usize {
         self.notes.iter().filter(|(_, note)| note.name() == name).count()
     }
 }
 
-/// Picks so many times, with nothing that ends; the places that were picked.
-fn picks(algorithm: Algorithm, backends: &mut [Backend], count: usize, chance: u64) -> Vec<usize> {
-    let (mut chance, mut turn) = (Chance(chance), usize::MAX);
+/// Returns the indices of `count` successive picks during which no request completes.
+fn pick_sequence(algorithm: Algorithm, backends: &mut [Backend], count: usize, rng: u64) -> Vec<usize> {
+    let (mut rng, mut last_picked) = (TestRng(rng), usize::MAX);
     let pick = |_| {
-        let choose = |count| chance.below(u64::from(count)) as u32;
-        let (place, _) = pick(algorithm, backends, turn, Backend::is_available, choose).expect("a server");
-        backends[place].open += 1;
-        turn = place;
-        place
+        let choose = |count| rng.below(u64::from(count)) as u32;
+        let (index, _) = pick(algorithm, backends, last_picked, Backend::is_available, choose)
+            .expect("a server should be available");
+        backends[index].open += 1;
+        last_picked = index;
+        index
     };
     (0..count).map(pick).collect()
 }
@@ -56,222 +58,247 @@ fn backends(weights: &[u32]) -> Vec<Backend> {
     (1..).zip(weights).map(|(number, &weight)| Backend::new(n(number), weight)).collect()
 }
 
-/// The order that nginx gives weights 5, 1 and 1, and plain turns.
+/// Weights 5, 1 and 1 give the same order as nginx; equal weights give plain round robin.
 #[test]
 fn round_robin_is_smooth() {
-    let weighted = picks(Algorithm::RoundRobin, &mut backends(&[5, 1, 1]), 14, 1);
+    let weighted = pick_sequence(Algorithm::RoundRobin, &mut backends(&[5, 1, 1]), 14, 1);
     assert_eq!(weighted, [0, 0, 1, 0, 2, 0, 0].repeat(2));
-    assert_eq!(picks(Algorithm::RoundRobin, &mut backends(&[1, 1, 1]), 6, 1), [0, 1, 2, 0, 1, 2]);
+    assert_eq!(pick_sequence(Algorithm::RoundRobin, &mut backends(&[1, 1, 1]), 6, 1), [0, 1, 2, 0, 1, 2]);
 }
 
 #[test]
-fn the_freest_is_picked_and_a_cold_one_seldom() {
+fn least_connections_respects_load_and_slow_start() {
     let mut servers = backends(&[1, 1, 1]);
-    assert_eq!(picks(Algorithm::LeastConnections, &mut servers, 6, 1), [0, 1, 2, 0, 1, 2]);
+    assert_eq!(pick_sequence(Algorithm::LeastConnections, &mut servers, 6, 1), [0, 1, 2, 0, 1, 2]);
     servers[1].open = 0;
     servers[2].is_ejected = true;
-    assert_eq!(picks(Algorithm::LeastConnections, &mut servers, 3, 1), [1, 1, 0]);
+    assert_eq!(pick_sequence(Algorithm::LeastConnections, &mut servers, 3, 1), [1, 1, 0]);
     let mut servers = backends(&[3, 1]);
     servers[0].open = 1;
-    assert_eq!(picks(Algorithm::LeastConnections, &mut servers, 2, 1), [1, 0], "an idle one, however light");
+    assert_eq!(
+        pick_sequence(Algorithm::LeastConnections, &mut servers, 2, 1),
+        [1, 0],
+        "an idle server wins regardless of its weight"
+    );
     let mut servers = backends(&[1, 1]);
     (servers[0].open, servers[1].warmth) = (29, 1);
-    let cold = picks(Algorithm::LeastConnections, &mut servers, 10, 1);
-    assert_eq!(cold.iter().filter(|&&place| place == 1).count(), 3, "{cold:?}");
+    let cold = pick_sequence(Algorithm::LeastConnections, &mut servers, 10, 1);
+    assert_eq!(cold.iter().filter(|&&index| index == 1).count(), 3, "{cold:?}");
 }
 
 #[test]
-fn shares_by_chance_are_those_of_the_weights() {
-    let drawn = picks(Algorithm::Random, &mut backends(&[5, 1, 1]), 7_000, 3);
-    let heavy = drawn.iter().filter(|&&place| place == 0).count();
-    assert!((4_800..5_200).contains(&heavy), "{heavy} of 5,000");
+fn random_picks_follow_weights() {
+    let picked = pick_sequence(Algorithm::Random, &mut backends(&[5, 1, 1]), 7_000, 3);
+    let heavy = picked.iter().filter(|&&index| index == 0).count();
+    assert!((4_800..5_200).contains(&heavy), "got {heavy}, expected about 5,000");
     let mut servers = backends(&[1; 50]);
-    picks(Algorithm::TwoChoices, &mut servers, 5_000, 3);
-    assert!(servers.iter().all(|server| (96..=104).contains(&server.open)), "two choices are even");
+    pick_sequence(Algorithm::TwoChoices, &mut servers, 5_000, 3);
+    assert!(
+        servers.iter().all(|server| (96..=104).contains(&server.open)),
+        "two choices should spread the load evenly"
+    );
 }
 
 #[test]
 fn checks_mark_a_server_down_and_up() {
-    let mut table = world(Setup::default(), 1);
-    table.pass(500_000);
-    table.crash(n(3));
-    table.pass(450_000);
-    assert!(!table.has_noted(n(1), Note::MarkedDown { server: n(3) }), "two failed checks are too few");
-    table.pass(250_000);
-    assert!(table.has_noted(n(1), Note::MarkedDown { server: n(3) }));
+    let mut cluster = new_cluster(Params::default(), 1);
+    cluster.advance_by(500_000);
+    cluster.crash(n(3));
+    cluster.advance_by(450_000);
+    assert!(!cluster.has_note(n(1), Note::MarkedDown { server: n(3) }), "two failed checks are too few");
+    cluster.advance_by(250_000);
+    assert!(cluster.has_note(n(1), Note::MarkedDown { server: n(3) }));
     for _ in 0..9 {
-        table.get(false);
-        table.pass(50_000);
+        cluster.get(false);
+        cluster.advance_by(50_000);
     }
-    assert_eq!((table.seen.0.len(), table.count("retried")), (9, 0), "nobody goes there");
-    table.restart(n(3));
-    table.pass(450_000);
-    assert!(table.has_noted(n(1), Note::MarkedUp { server: n(3) }));
+    assert_eq!(
+        (cluster.oracle.0.len(), cluster.count_notes("retried")),
+        (9, 0),
+        "no request should go to the dead server"
+    );
+    cluster.restart(n(3));
+    cluster.advance_by(450_000);
+    assert!(cluster.has_note(n(1), Note::MarkedUp { server: n(3) }));
 }
 
 #[test]
-fn a_silent_server_costs_time_and_no_answer() {
-    let mut table = world(Setup { checks: Checks::None, ..Setup::default() }, 1);
-    table.crash(n(2));
-    let op = table.get(false);
-    table.pass(300_000);
-    assert_eq!(table.replies.get(&op), Some(&Reply::Ended(Status::Ok)));
-    assert_eq!(table.count("retried"), 1);
-    let without = Without(1 << Rule::Redispatch as u64);
-    let mut table = world(Setup { checks: Checks::None, without, ..Setup::default() }, 1);
-    table.crash(n(2));
-    let op = table.get(false);
-    table.pass(500_000);
-    assert_eq!(table.replies.get(&op), Some(&Reply::Ended(Status::Timeout)), "the same server again");
+fn timed_out_request_is_retried_on_another_server() {
+    let mut cluster = new_cluster(Params { checks: Checks::None, ..Params::default() }, 1);
+    cluster.crash(n(2));
+    let op = cluster.get(false);
+    cluster.advance_by(300_000);
+    assert_eq!(cluster.replies.get(&op), Some(&Reply::Ended(Status::Ok)));
+    assert_eq!(cluster.count_notes("retried"), 1);
+    let without = DisabledRules(1 << Rule::Redispatch as u64);
+    let mut cluster = new_cluster(Params { checks: Checks::None, without, ..Params::default() }, 1);
+    cluster.crash(n(2));
+    let op = cluster.get(false);
+    cluster.advance_by(500_000);
+    assert_eq!(
+        cluster.replies.get(&op),
+        Some(&Reply::Ended(Status::Timeout)),
+        "the retry should go to the same server"
+    );
 }
 
 #[test]
-fn a_slow_request_takes_out_all_or_one() {
+fn ejection_limit_keeps_servers_available() {
     let slow = |without| {
-        let setup = Setup { checks: Checks::Passive, max_fails: 1, retries: 2, without, ..Setup::default() };
-        let mut table = world(setup, 1);
-        table.get(true);
-        table.pass(700_000);
-        let op = table.get(false);
-        table.pass(100_000);
-        (table.count("ejected"), table.replies.get(&op).copied())
+        let params =
+            Params { checks: Checks::Passive, max_fails: 1, retries: 2, without, ..Params::default() };
+        let mut cluster = new_cluster(params, 1);
+        cluster.get(true);
+        cluster.advance_by(700_000);
+        let op = cluster.get(false);
+        cluster.advance_by(100_000);
+        (cluster.count_notes("ejected"), cluster.replies.get(&op).copied())
     };
     let refused = Some(Reply::Ended(Status::Unavailable));
-    assert_eq!(slow(Without(1 << Rule::EjectionLimit as u64)), (3, refused));
-    assert_eq!(slow(Without(0)), (1, Some(Reply::Ended(Status::Ok))));
+    assert_eq!(slow(DisabledRules(1 << Rule::EjectionLimit as u64)), (3, refused));
+    assert_eq!(slow(DisabledRules(0)), (1, Some(Reply::Ended(Status::Ok))));
 }
 
 #[test]
-fn few_requests_are_tried_again_at_once() {
-    let setup = Setup { checks: Checks::None, ..Setup::default() };
-    let mut table = world(setup, 1);
-    (2..=4).for_each(|number| table.crash(n(number)));
+fn retry_budget_limits_concurrent_retries() {
+    let params = Params { checks: Checks::None, ..Params::default() };
+    let mut cluster = new_cluster(params, 1);
+    (2..=4).for_each(|number| cluster.crash(n(number)));
     for _ in 0..20 {
-        table.get(false);
+        cluster.get(false);
     }
-    table.pass(250_000);
-    // The first three may always be, and one in five of the others.
-    assert_eq!((table.count("retried"), table.count("over budget")), (3, 17));
+    cluster.advance_by(250_000);
+    // The budget is the larger of three retries and a fifth of the outstanding requests.
+    assert_eq!((cluster.count_notes("retried"), cluster.count_notes("over budget")), (3, 17));
 }
 
 #[test]
-fn a_full_server_refuses() {
-    let mut table = world(Setup { servers: 1, workers: 1, queue: 2, retries: 0, ..Setup::default() }, 1);
-    let ops: Vec<u64> = (0..5).map(|_| table.get(false)).collect();
-    table.pass(100_000);
-    let statuses: Vec<Reply> = ops.iter().map(|op| table.replies[op]).collect();
+fn full_server_rejects_requests() {
+    let mut cluster =
+        new_cluster(Params { servers: 1, workers: 1, queue: 2, retries: 0, ..Params::default() }, 1);
+    let ops: Vec<u64> = (0..5).map(|_| cluster.get(false)).collect();
+    cluster.advance_by(100_000);
+    let statuses: Vec<Reply> = ops.iter().map(|op| cluster.replies[op]).collect();
     let (ok, refused) = (Reply::Ended(Status::Ok), Reply::Ended(Status::Unavailable));
     assert_eq!(statuses, [ok, ok, ok, refused, refused]);
 }
 
-/// The host of a server that hangs takes connections for it, as many as fit.
+/// The host of a hung server accepts connections until its backlog is full.
 #[test]
-fn a_hang_is_found_by_who_asks_for_an_answer() {
-    let hung = |checks_connect, requests| {
-        let mut table = world(Setup { checks_connect, queue: 3, retries: 0, ..Setup::default() }, 1);
-        table.pass(400_000);
-        table.command(n(3), Command::Hang);
+fn connect_only_check_misses_hang_until_backlog_fills() {
+    let hung = |connect_only_checks, requests| {
+        let mut cluster =
+            new_cluster(Params { connect_only_checks, queue: 3, retries: 0, ..Params::default() }, 1);
+        cluster.advance_by(400_000);
+        cluster.command(n(3), Command::Hang);
         for _ in 0..requests {
-            table.get(false);
+            cluster.get(false);
         }
-        table.pass(1_000_000);
-        table
+        cluster.advance_by(1_000_000);
+        cluster
     };
-    let is_found = |table: &Table<Balance, Ends>| table.has_noted(n(1), Note::MarkedDown { server: n(3) });
-    assert!(is_found(&hung(false, 0)));
-    assert!(!is_found(&hung(true, 6)));
-    let mut table = hung(true, 12);
-    assert!(is_found(&table));
-    // Whoever wakes goes on with what waits.
-    table.command(n(3), Command::Answer { errors: false });
-    table.pass(400_000);
-    let Balance::Server(server) = table.node(n(3)) else { panic!("a server") };
+    let is_marked_down = |cluster: &TestCluster<Balance, CompletedRequests>| {
+        cluster.has_note(n(1), Note::MarkedDown { server: n(3) })
+    };
+    assert!(is_marked_down(&hung(false, 0)));
+    assert!(!is_marked_down(&hung(true, 6)));
+    let mut cluster = hung(true, 12);
+    assert!(is_marked_down(&cluster));
+    // A resumed server drains its queue.
+    cluster.command(n(3), Command::Answer { errors: false });
+    cluster.advance_by(400_000);
+    let Balance::Server(server) = cluster.node(n(3)) else { panic!("n3 is not a server") };
     assert!(server.working.is_empty() && server.queue.is_empty(), "{server:?}");
-    assert!(table.has_noted(n(1), Note::MarkedUp { server: n(3) }));
+    assert!(cluster.has_note(n(1), Note::MarkedUp { server: n(3) }));
 }
 
-/// A server that is not there costs the time of a connection; one that is there may take longer.
+/// A dead server costs only the connect timeout, while a live one may take longer to respond.
 #[test]
-fn a_connection_is_waited_for_less_than_an_answer() {
-    let setup = Setup { checks: Checks::None, connect_us: 10_000, service_us: 50_000, ..Setup::default() };
-    let mut table = world(setup, 1);
-    table.crash(n(2));
-    let ops: Vec<u64> = (0..3).map(|_| table.get(false)).collect();
-    table.pass(100_000);
-    assert!(ops.iter().all(|op| table.replies.get(op) == Some(&Reply::Ended(Status::Ok))));
-    assert_eq!(table.count("retried"), 1);
-}
-
-#[test]
-fn a_lease_that_ends_takes_a_server_off_the_list() {
-    let mut table = world(Setup { checks: Checks::Registry, ..Setup::default() }, 1);
-    table.pass(1_000_000);
-    table.crash(n(4));
-    table.pass(1_000_000);
-    assert!(table.has_noted(n(1), Note::MarkedDown { server: n(4) }));
-    // A registry that forgot everybody says nothing until it knows them again.
-    table.restart(n(2));
-    table.pass(2_000_000);
-    assert_eq!(table.count("marked down"), 1);
+fn connect_timeout_applies_only_until_accepted() {
+    let params = Params { checks: Checks::None, connect_us: 10_000, service_us: 50_000, ..Params::default() };
+    let mut cluster = new_cluster(params, 1);
+    cluster.crash(n(2));
+    let ops: Vec<u64> = (0..3).map(|_| cluster.get(false)).collect();
+    cluster.advance_by(100_000);
+    assert!(ops.iter().all(|op| cluster.replies.get(op) == Some(&Reply::Ended(Status::Ok))));
+    assert_eq!(cluster.count_notes("retried"), 1);
 }
 
 #[test]
-fn the_standby_takes_the_address_over() {
-    let mut table = world(Setup { balancers: 2, ..Setup::default() }, 1);
-    table.pass(500_000);
-    assert!(table.balancer(1).is_active && !table.balancer(2).is_active);
-    table.crash(n(1));
-    table.pass(400_000);
-    let op = table.get(false);
-    table.pass(100_000);
-    assert_eq!(table.replies.get(&op), Some(&Reply::Ended(Status::Ok)));
-    table.restart(n(1));
-    table.pass(500_000);
-    assert!(!table.balancer(1).is_active && table.balancer(2).is_active, "it is not taken back");
+fn expired_lease_marks_server_down() {
+    let mut cluster = new_cluster(Params { checks: Checks::Registry, ..Params::default() }, 1);
+    cluster.advance_by(1_000_000);
+    cluster.crash(n(4));
+    cluster.advance_by(1_000_000);
+    assert!(cluster.has_note(n(1), Note::MarkedDown { server: n(4) }));
+    // A restarted registry does not respond until its list is complete.
+    cluster.restart(n(2));
+    cluster.advance_by(2_000_000);
+    assert_eq!(cluster.count_notes("marked down"), 1);
 }
 
-/// In a storm requests fail, but each ends once, and when it is over the balancers count right.
 #[test]
-fn whatever_happens_a_request_ends_once() {
-    let weather = [
-        (60, Deed::Next),
-        (4, Deed::Fire),
-        (1, Deed::Crash),
-        (2, Deed::Restart),
-        (1, Deed::Cut),
-        (1, Deed::Pause),
-        (6, Deed::Ask),
+fn standby_takes_over_address() {
+    let mut cluster = new_cluster(Params { balancers: 2, ..Params::default() }, 1);
+    cluster.advance_by(500_000);
+    assert!(cluster.balancer(1).is_active && !cluster.balancer(2).is_active);
+    cluster.crash(n(1));
+    cluster.advance_by(400_000);
+    let op = cluster.get(false);
+    cluster.advance_by(100_000);
+    assert_eq!(cluster.replies.get(&op), Some(&Reply::Ended(Status::Ok)));
+    cluster.restart(n(1));
+    cluster.advance_by(500_000);
+    assert!(
+        !cluster.balancer(1).is_active && cluster.balancer(2).is_active,
+        "the restarted balancer should not preempt"
+    );
+}
+
+/// Requests may fail under random faults, but each completes once and the load counters return to zero.
+#[test]
+fn requests_complete_once_under_random_faults() {
+    let step_weights = [
+        (60, ChaosStep::NextEvent),
+        (4, ChaosStep::FireTimer),
+        (1, ChaosStep::Crash),
+        (2, ChaosStep::Restart),
+        (1, ChaosStep::Partition),
+        (1, ChaosStep::Pause),
+        (6, ChaosStep::SubmitCommand),
     ];
     let checks = [Checks::Active, Checks::Passive, Checks::Both, Checks::Registry];
     for (seed, checks) in (0..60).zip(checks.into_iter().cycle()) {
-        let mut table = world(Setup { checks, balancers: 2, ..Setup::default() }, 2);
-        table.chance = Chance(seed);
-        table.network = Network { latency_us: 5_000, late_us: 400_000, lost_percent: 5, doubled_percent: 5 };
+        let mut cluster = new_cluster(Params { checks, balancers: 2, ..Params::default() }, 2);
+        cluster.rng = TestRng(seed);
+        cluster.network =
+            Network { latency_us: 5_000, tail_latency_us: 400_000, loss_percent: 5, duplicate_percent: 5 };
         for _ in 0..3_000 {
-            if table.storm(&weather) && table.is_up(c(1)) {
-                let is_slow = table.chance.one_in(10);
-                table.get(is_slow);
+            if cluster.chaos_step(&step_weights) && cluster.is_up(c(1)) {
+                let is_slow = cluster.rng.one_in(10);
+                cluster.get(is_slow);
             }
         }
-        table.calm();
-        table.pass(5_000_000);
-        assert!(table.seen.0.len() > 50, "{seed}: {}", table.seen.0.len());
-        let op = table.get(false);
-        table.pass(1_000_000);
-        assert_eq!(table.replies.get(&op), Some(&Reply::Ended(Status::Ok)), "{seed}");
-        let open: u32 = (1..=2).flat_map(|it| &table.balancer(it).backends).map(|it| it.open).sum();
-        assert_eq!(open, 0, "{seed}: a balancer counts what is not there");
+        cluster.clear_faults();
+        cluster.advance_by(5_000_000);
+        assert!(cluster.oracle.0.len() > 50, "{seed}: {}", cluster.oracle.0.len());
+        let op = cluster.get(false);
+        cluster.advance_by(1_000_000);
+        assert_eq!(cluster.replies.get(&op), Some(&Reply::Ended(Status::Ok)), "{seed}");
+        let open: u32 = (1..=2).flat_map(|it| &cluster.balancer(it).backends).map(|it| it.open).sum();
+        assert_eq!(open, 0, "{seed}: a load counter leaked");
     }
 }
 
 #[test]
-fn exponential_times_have_their_mean_and_their_tail() {
-    let mut table = world(Setup { is_exponential: true, ..Setup::default() }, 1);
-    let times = table
-        .act(c(1), |_, fx, _| (0..20_000).map(|_| duration_us("test", 10_000, fx)).collect::<Vec<u64>>());
-    let times = times.expect("a client");
+fn exponential_samples_have_expected_mean_and_tail() {
+    let mut cluster = new_cluster(Params { is_exponential: true, ..Params::default() }, 1);
+    let times = cluster.with_machine(c(1), |_, fx, _| {
+        (0..20_000).map(|_| sample_duration_us("test", 10_000, fx)).collect::<Vec<u64>>()
+    });
+    let times = times.expect("the client should be up");
     let mean_us = times.iter().sum::<u64>() / 20_000;
     assert!((9_700..10_300).contains(&mean_us), "{mean_us}");
-    let late = times.iter().filter(|&&time_us| time_us > 20_000).count();
-    assert!((2_500..2_900).contains(&late), "{late} of 2,707");
+    let tail_count = times.iter().filter(|&&time_us| time_us > 20_000).count();
+    assert!((2_500..2_900).contains(&tail_count), "got {tail_count}, expected about 2,707");
 }

@@ -1,27 +1,27 @@
-//! A client: names its transactions, asks the coordinator to run them, and asks again until it knows the
-//! outcome.
+//! The client, which assigns transaction IDs and retries BEGIN until it learns the outcome or runs out of
+//! attempts.
 
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::disk::{ClientDisk, Stable};
-use super::message::{BadTransfer, Command, Decision, Message, Part, Reply, Timer, TransactionId};
+use super::message::{BadTransfer, Command, Decision, Message, Reply, Timer, TransactionId, TransferPart};
 use super::note::Note;
-use super::{BeginsAt, Fx, coordinator_of, participants_of};
-use crate::ordered::{Map, Set};
-use crate::{Input, NodeId};
+use super::{BeginsAt, Fx, coordinator_id, participant_ids};
 
-/// How many serials a client reserves on its disk at a time: so many a crash may leave out at most.
+/// Serial numbers reserved per disk write. A crash skips at most this many.
 const SERIALS_PER_WRITE: u32 = 100;
 
 /// The state of a client.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
-    /// What it has on disk, or is writing.
+    /// Persistent state, including writes that are not yet durable.
     pub disk: ClientDisk,
-    /// The serial of its next transaction.
+    /// Serial number of the next transaction.
     pub next_serial: u32,
-    /// The transfers that it waits for, by serial.
-    pub open: Map<u32, OpenTransfer>,
+    /// Outstanding transfers, by serial number.
+    pub open: VecMap<u32, OpenTransfer>,
 }
 
 /// A transfer whose outcome the client does not know yet.
@@ -29,13 +29,13 @@ pub struct Client {
 pub struct OpenTransfer {
     /// The command to reply to.
     pub op: u64,
-    /// The name of the transfer.
+    /// The ID assigned to the transfer.
     pub transaction: TransactionId,
-    /// The incarnation of the coordinator that may begin it, and no other: fixed when BEGIN is first sent.
+    /// The only coordinator incarnation allowed to begin the transfer, fixed when BEGIN is first sent.
     pub incarnation: u32,
-    /// What it changes.
-    pub parts: Vec<Part>,
-    /// How often BEGIN has been sent.
+    /// The debits and credits to apply.
+    pub parts: Vec<TransferPart>,
+    /// Number of BEGINs sent so far.
     pub attempts: u32,
 }
 
@@ -43,7 +43,7 @@ impl Client {
     pub(super) fn boot(mut disk: ClientDisk, fx: &mut Fx<'_>) -> Self {
         let next_serial = disk.serials_reserved.saturating_add(1);
         disk.coordinator_incarnation = disk.coordinator_incarnation.max(1);
-        let mut client = Self { disk, next_serial, open: Map::new() };
+        let mut client = Self { disk, next_serial, open: VecMap::new() };
         client.reserve_serials(fx);
         client
     }
@@ -54,18 +54,18 @@ impl Client {
                 self.on_outcome(transaction, decision, incarnation, fx);
             }
             Input::Message { .. } => {}
-            Input::Timer(Timer::Begin(transaction)) => self.on_silence(transaction, fx),
+            Input::Timer(Timer::Begin(transaction)) => self.on_begin_timeout(transaction, fx),
             Input::Timer(_) => {}
             Input::Command { op, body: Command::Transfer { parts } } => self.on_transfer(op, parts, fx),
             Input::Command { op, body: Command::RefuseNext } => fx.reply(op, Reply::WrongRole),
         }
     }
 
-    fn on_transfer(&mut self, op: u64, parts: Vec<Part>, fx: &mut Fx<'_>) {
-        if let Err(bad) = check_parts(&parts, participants_of(fx.seat())) {
-            return fx.reply(op, Reply::Malformed(bad));
+    fn on_transfer(&mut self, op: u64, parts: Vec<TransferPart>, fx: &mut Fx<'_>) {
+        if let Err(error) = validate_parts(&parts, participant_ids(fx.node_config())) {
+            return fx.reply(op, Reply::Malformed(error));
         }
-        let Some(transaction) = self.take_name(fx) else {
+        let Some(transaction) = self.allocate_id(fx) else {
             return fx.reply(op, Reply::Malformed(BadTransfer::NoSerialLeft));
         };
         let incarnation = self.disk.coordinator_incarnation;
@@ -92,9 +92,9 @@ impl Client {
         self.close(transaction, reply, fx);
     }
 
-    fn on_silence(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_begin_timeout(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
         let attempts = self.open.get(&transaction.serial).map_or(0, |open| open.attempts);
-        if attempts < fx.setup().begin_attempts {
+        if attempts < fx.params().begin_attempts {
             self.send_begin(transaction, fx);
         } else {
             fx.note(Note::GaveUp { transaction });
@@ -107,16 +107,16 @@ impl Client {
         let Some(open) = self.open.get_mut(&transaction.serial) else { return };
         open.attempts = open.attempts.saturating_add(1);
         let (incarnation, parts) = (open.incarnation, open.parts.clone());
-        let whom = match fx.setup().begins_at {
-            BeginsAt::Coordinator => coordinator_of(fx.seat()),
+        let target = match fx.params().begins_at {
+            BeginsAt::Coordinator => coordinator_id(fx.node_config()),
             BeginsAt::Participant => parts.first().map(|part| part.participant),
         };
-        let Some(whom) = whom else { return };
-        fx.send(whom, Message::Begin { transaction, incarnation, open_from, parts });
-        fx.set_timer(Timer::Begin(transaction), fx.setup().begin_retry_us);
+        let Some(target) = target else { return };
+        fx.send(target, Message::Begin { transaction, incarnation, open_from, parts });
+        fx.set_timer(Timer::Begin(transaction), fx.params().begin_retry_us);
     }
 
-    /// Replies once; what comes later about this transaction is old.
+    /// Replies to the transfer's command. Later calls for the same transaction do nothing.
     fn close(&mut self, transaction: TransactionId, reply: Reply, fx: &mut Fx<'_>) {
         if transaction.client != fx.id() {
             return;
@@ -127,7 +127,7 @@ impl Client {
         }
     }
 
-    fn take_name(&mut self, fx: &mut Fx<'_>) -> Option<TransactionId> {
+    fn allocate_id(&mut self, fx: &mut Fx<'_>) -> Option<TransactionId> {
         let serial = self.next_serial;
         self.next_serial = serial.checked_add(1)?;
         if serial > self.disk.serials_reserved {
@@ -136,21 +136,21 @@ impl Client {
         Some(TransactionId { client: fx.id(), serial })
     }
 
-    /// Forced: a serial that a crash could hand out twice would name two transactions.
+    /// Reserves a batch of serial numbers. The write is forced so that none is reused after a crash.
     fn reserve_serials(&mut self, fx: &mut Fx<'_>) {
         self.disk.serials_reserved = self.disk.serials_reserved.saturating_add(SERIALS_PER_WRITE);
         fx.persist_forced(Stable::Client(self.disk.clone()));
     }
 }
 
-fn check_parts(parts: &[Part], participants: &[NodeId]) -> Result<(), BadTransfer> {
+fn validate_parts(parts: &[TransferPart], participants: &[NodeId]) -> Result<(), BadTransfer> {
     if parts.is_empty() {
         return Err(BadTransfer::Empty);
     }
     if !parts.iter().all(|part| participants.contains(&part.participant)) {
         return Err(BadTransfer::UnknownParticipant);
     }
-    let mut accounts = Set::new();
+    let mut accounts = VecSet::new();
     if !parts.iter().all(|part| accounts.insert((part.participant, part.account))) {
         return Err(BadTransfer::AccountTwice);
     }

@@ -1,93 +1,96 @@
-//! The coordinator: collects votes, decides, and tells, until all have acknowledged a COMMIT.
+//! The coordinator, which collects votes, decides, and resends COMMIT until every participant acknowledges
+//! it.
 
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::disk::{CoordinatorDisk, CoordinatorRecord, Record, Stable};
-use super::leader::{Election, Slot};
-use super::message::{Change, Decision, Message, Part, Reply, Timer, TransactionId, Vote};
+use super::message::{Change, Decision, Message, Reply, Timer, TransactionId, TransferPart, Vote};
 use super::note::{Cause, Note};
-use super::participant::{State, knows_the_others};
+use super::participant::{State, shares_participant_list};
+use super::paxos::{AcceptorSlot, ProposerState};
 use super::termination::{Report, commit_message};
-use super::{BeginsAt, COORDINATOR, Fx, Rule, Variant, count_of, participants_of};
-use crate::ordered::{Map, Set};
-use crate::{Input, NodeId};
+use super::{BeginsAt, COORDINATOR, Fx, Rule, Variant, count_u32, participant_ids};
 
-/// The state of the coordinator; in Paxos Commit, of an acceptor that can lead, which the coordinator is too.
+/// The state of the coordinator, or of any acceptor in Paxos Commit.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Coordinator {
-    /// What it has on disk, or is writing.
+    /// Persistent state, including writes that are not yet durable.
     pub disk: CoordinatorDisk,
-    /// The transactions that it remembers, of this life or with a record in its log.
-    pub transactions: Map<TransactionId, Coordinated>,
-    /// The lowest serial that is still open at each client, as far as this life has heard.
-    pub open_from: Map<NodeId, u32>,
-    /// Paxos Commit: what it has promised and accepted.
-    pub slots: Map<TransactionId, Slot>,
+    /// Transactions seen by this incarnation or recovered from the log.
+    pub transactions: VecMap<TransactionId, CoordinatorTransaction>,
+    /// Each client's lowest open serial number, as known to this incarnation.
+    pub open_from: VecMap<NodeId, u32>,
+    /// Paxos Commit: acceptor state per transaction.
+    pub slots: VecMap<TransactionId, AcceptorSlot>,
 }
 
-/// Where the coordinator stands with one transaction.
+/// The phase of a transaction at the coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
-    /// It waits for votes: nothing is decided.
+    /// Undecided and waiting for votes.
     Collecting,
-    /// Three-phase commit: all voted YES, and it waits until all are ready to commit.
+    /// 3PC: all voted YES; waiting for PreCommit acknowledgements.
     PreCommitting,
-    /// Three-phase commit: it is back after a crash, does not know what became of it, and asks.
+    /// 3PC: restarted without a decision; querying the participants.
     Recovering,
-    /// It decided COMMIT, and waits for acknowledgements.
+    /// Decided COMMIT; waiting for acknowledgements.
     Committing,
-    /// It decided COMMIT, and all have acknowledged it.
+    /// Decided COMMIT, and all participants have acknowledged.
     Ended,
-    /// Paxos Commit: ABORT is chosen, and it waits until all have that on disk.
+    /// Paxos Commit: ABORT is chosen; waiting for all participants to persist it.
     Aborting,
-    /// It decided ABORT. In 2PC nothing of this is on its disk.
+    /// Decided ABORT, which 2PC does not log.
     Aborted,
 }
 
-/// One transaction, as the coordinator sees it.
+/// The coordinator's state for one transaction.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Coordinated {
-    /// Where it stands.
+pub struct CoordinatorTransaction {
+    /// The current phase.
     pub phase: Phase,
-    /// Its participants, each with the vote that has arrived, if it has.
-    pub votes: Map<NodeId, Option<Vote>>,
-    /// The participants that have acknowledged COMMIT; in Paxos Commit either outcome, in three-phase commit first that
-    /// they are ready.
-    pub acks: Set<NodeId>,
-    /// Three-phase commit: what a coordinator that is back has heard from those that have not decided.
-    pub reports: Map<NodeId, Report>,
-    /// Paxos Commit: the coordinator, where another leads; it must hear of the outcome too.
-    pub absent: Option<NodeId>,
-    /// Paxos Commit: its ballot, and what it has heard from acceptors.
-    pub election: Election,
+    /// Each participant's vote, or `None` until it arrives.
+    pub votes: VecMap<NodeId, Option<Vote>>,
+    /// Nodes that have acknowledged the current phase: COMMIT, PreCommit in 3PC, or ABORT in Paxos Commit.
+    pub acks: VecSet<NodeId>,
+    /// 3PC: reports that a recovering coordinator has received from undecided participants.
+    pub reports: VecMap<NodeId, Report>,
+    /// Paxos Commit: the original coordinator, if this node took over from it. It must also learn the
+    /// outcome.
+    #[serde(rename = "absent")]
+    pub original_coordinator: Option<NodeId>,
+    /// Paxos Commit: the current ballot and the acceptors' responses.
+    #[serde(rename = "election")]
+    pub proposer: ProposerState,
 }
 
-impl Coordinated {
+impl CoordinatorTransaction {
     fn collecting(participants: impl Iterator<Item = NodeId>) -> Self {
         let votes = participants.map(|participant| (participant, None)).collect();
         Self {
             phase: Phase::Collecting,
             votes,
-            acks: Set::new(),
-            reports: Map::new(),
-            absent: None,
-            election: Election::default(),
+            acks: VecSet::new(),
+            reports: VecMap::new(),
+            original_coordinator: None,
+            proposer: ProposerState::default(),
         }
     }
 
-    /// As a commit record tells it: all voted YES, or the record would not be there.
-    fn committing(participants: &Set<NodeId>) -> Self {
+    /// Rebuilds the state from a commit record, which implies that all participants voted YES.
+    fn committing(participants: &VecSet<NodeId>) -> Self {
         let votes = participants.iter().map(|&participant| (participant, Some(Vote::Yes))).collect();
         Self { phase: Phase::Committing, votes, ..Self::collecting(std::iter::empty()) }
     }
 
-    /// As far as a record tells that is no commit record.
-    pub(super) fn in_phase(phase: Phase, participants: &Set<NodeId>) -> Self {
+    /// Creates a transaction in `phase` with no known votes.
+    pub(super) fn in_phase(phase: Phase, participants: &VecSet<NodeId>) -> Self {
         Self { phase, ..Self::collecting(participants.iter().copied()) }
     }
 
-    /// The same in the words that all roles share.
+    /// Maps the phase to the role-independent [`State`].
     pub fn state(&self) -> State {
         match self.phase {
             Phase::Collecting | Phase::Recovering => State::Working,
@@ -97,14 +100,18 @@ impl Coordinated {
         }
     }
 
-    /// Whether the coordinator has nothing more to do for it.
+    /// Returns whether the coordinator has finished with this transaction.
     pub fn has_ended(&self) -> bool {
         matches!(self.phase, Phase::Ended | Phase::Aborted)
     }
 
-    /// Those that have not acknowledged the outcome.
+    /// Returns the nodes that have yet to acknowledge.
     pub fn missing_acks(&self) -> impl Iterator<Item = NodeId> {
-        self.votes.keys().copied().chain(self.absent).filter(|participant| !self.acks.contains(participant))
+        self.votes
+            .keys()
+            .copied()
+            .chain(self.original_coordinator)
+            .filter(|participant| !self.acks.contains(participant))
     }
 
     pub(super) fn all_voted_yes(&self) -> bool {
@@ -124,16 +131,16 @@ impl Coordinator {
     pub(super) fn boot(mut disk: CoordinatorDisk, fx: &mut Fx<'_>) -> Self {
         disk.incarnation = disk.incarnation.saturating_add(1);
         let mut coordinator = Self {
-            transactions: transactions_of(&disk),
-            slots: super::leader::slots_of(&disk),
-            open_from: Map::new(),
+            transactions: replay_log(&disk),
+            slots: super::paxos::recover_slots(&disk),
+            open_from: VecMap::new(),
             disk,
         };
-        if !fx.setup().keeps(Rule::RecoverUndecided) {
-            coordinator.transactions.retain(|_, known| known.phase != Phase::Recovering);
+        if !fx.params().is_enabled(Rule::RecoverUndecided) {
+            coordinator.transactions.retain(|_, txn| txn.phase != Phase::Recovering);
         }
         coordinator.persist_forced(fx);
-        if coordinator.disk.incarnation > 1 && fx.setup().keeps(Rule::RecoverCoordinator) {
+        if coordinator.disk.incarnation > 1 && fx.params().is_enabled(Rule::RecoverCoordinator) {
             coordinator.recover(fx);
         }
         coordinator
@@ -144,7 +151,7 @@ impl Coordinator {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Votes(transaction)) => self.on_vote_timeout(transaction, fx),
             Input::Timer(Timer::Resend(transaction)) => self.resend_commit(transaction, fx),
-            Input::Timer(Timer::Inquire(transaction)) => self.ask_all(transaction, fx),
+            Input::Timer(Timer::Inquire(transaction)) => self.query_participants(transaction, fx),
             Input::Timer(Timer::Work(_) | Timer::Collect(_) | Timer::Begin(_)) => {}
             Input::Command { op, .. } => fx.reply(op, Reply::WrongRole),
         }
@@ -153,30 +160,30 @@ impl Coordinator {
     fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
             Message::Begin { transaction, incarnation, open_from, parts } => {
-                let is_part = parts.iter().any(|part| part.participant == from);
-                if transaction.client == from || is_part {
+                let is_participant = parts.iter().any(|part| part.participant == from);
+                if transaction.client == from || is_participant {
                     self.on_begin(from, transaction, incarnation, open_from, &parts, fx);
                 }
             }
             Message::Yes { transaction } => self.on_yes(from, transaction, fx),
             Message::No { transaction, .. } => self.on_no(from, transaction, fx),
-            Message::Ack { transaction } if fx.setup().variant == Variant::ThreePhase => {
-                self.on_ready(from, transaction, fx);
+            Message::Ack { transaction } if fx.params().variant == Variant::ThreePhase => {
+                self.on_pre_commit_ack(from, transaction, fx);
             }
             Message::Ack { transaction }
             | Message::HaveCommitted { transaction }
             | Message::Aborted { transaction } => self.on_ack(from, transaction, fx),
-            Message::Inquiry { transaction, participants } => match fx.setup().variant {
+            Message::Inquiry { transaction, participants } => match fx.params().variant {
                 Variant::PaxosCommit => self.lead_or_answer(from, transaction, participants, fx),
-                _ => self.answer(from, transaction, fx),
+                _ => self.answer_inquiry(from, transaction, fx),
             },
             Message::StateReport { transaction, state, recovered } => {
                 self.on_report(from, transaction, Report { state, recovered }, fx);
             }
             Message::DoCommit { transaction } | Message::Commit { transaction } => {
-                self.adopt(from, transaction, Decision::Commit, fx);
+                self.adopt_decision(from, transaction, Decision::Commit, fx);
             }
-            Message::Abort { transaction } => self.adopt(from, transaction, Decision::Abort, fx),
+            Message::Abort { transaction } => self.adopt_decision(from, transaction, Decision::Abort, fx),
             other => self.on_paxos_message(from, other, fx),
         }
     }
@@ -187,27 +194,27 @@ impl Coordinator {
         transaction: TransactionId,
         incarnation: u32,
         open_from: u32,
-        parts: &[Part],
+        parts: &[TransferPart],
         fx: &mut Fx<'_>,
     ) {
-        self.close_below(transaction.client, open_from);
+        self.advance_low_water_mark(transaction.client, open_from);
         if transaction.serial < self.open_from(transaction.client) {
-            return; // An old BEGIN: the client no longer waits for it.
+            return; // Stale: the client is no longer waiting.
         }
-        if let Some(known) = self.transactions.get(&transaction) {
-            if let Some(decision) = known.decision() {
+        if let Some(txn) = self.transactions.get(&transaction) {
+            if let Some(decision) = txn.decision() {
                 self.send_outcome(transaction, decision, fx);
             }
-        } else if self.disk.over.contains(transaction) {
-            // All participants have the outcome, and no acceptor would help to find it again.
-        } else if incarnation == self.disk.incarnation || !fx.setup().keeps(Rule::BeginOnce) {
+        } else if self.disk.forgotten.contains(transaction) {
+            // All participants have the outcome and the acceptors have discarded it.
+        } else if incarnation == self.disk.incarnation || !fx.params().is_enabled(Rule::BeginOnce) {
             self.begin(from, transaction, parts, fx);
-        } else if fx.setup().variant == Variant::PaxosCommit {
-            // An earlier life may have begun it, and only the acceptors know.
+        } else if fx.params().variant == Variant::PaxosCommit {
+            // An earlier incarnation may have begun it; only the acceptors can tell.
             fx.note(Note::StaleBegin { transaction });
             self.take_over(transaction, changes_by_participant(parts).into_keys().collect(), fx);
         } else {
-            // First sent to an earlier life, which left no commit record: it is presumed aborted, for good.
+            // Addressed to an earlier incarnation that left no commit record, so presumed aborted.
             fx.note(Note::StaleBegin { transaction });
             self.send_outcome(transaction, Decision::Abort, fx);
             if from != transaction.client {
@@ -216,26 +223,26 @@ impl Coordinator {
         }
     }
 
-    /// Asks for votes. A BEGIN that a participant passes on is its vote, and it is not asked.
-    fn begin(&mut self, from: NodeId, transaction: TransactionId, parts: &[Part], fx: &mut Fx<'_>) {
-        if !fx.setup().keeps(Rule::Begin) {
+    /// Requests votes. A participant that forwarded BEGIN has already voted and is skipped.
+    fn begin(&mut self, from: NodeId, transaction: TransactionId, parts: &[TransferPart], fx: &mut Fx<'_>) {
+        if !fx.params().is_enabled(Rule::Begin) {
             return;
         }
         let changes = changes_by_participant(parts);
-        let known = participants_of(fx.seat());
+        let known = participant_ids(fx.node_config());
         if changes.is_empty() || !changes.keys().all(|participant| known.contains(participant)) {
-            return; // No client of ours asks for that.
+            return; // Unreachable from a valid client.
         }
-        self.transactions.insert(transaction, Coordinated::collecting(changes.keys().copied()));
-        // What this node does not know the end of must not be forgotten by those that it asks.
+        self.transactions.insert(transaction, CoordinatorTransaction::collecting(changes.keys().copied()));
+        // Hold back the low-water mark so that participants keep outcomes this node still has to recover.
         let undecided = self
             .transactions
             .iter()
-            .find(|(name, known)| name.client == transaction.client && known.phase == Phase::Recovering);
-        let undecided = undecided.map_or(u32::MAX, |(name, _)| name.serial);
+            .find(|(id, known)| id.client == transaction.client && known.phase == Phase::Recovering);
+        let undecided = undecided.map_or(u32::MAX, |(id, _)| id.serial);
         let open_from = self.open_from(transaction.client).min(undecided);
-        let participants: Set<NodeId> = changes.keys().copied().collect();
-        if fx.setup().variant == Variant::ThreePhase {
+        let participants: VecSet<NodeId> = changes.keys().copied().collect();
+        if fx.params().variant == Variant::ThreePhase {
             self.disk
                 .log
                 .append(CoordinatorRecord::Start { transaction, participants: participants.clone() });
@@ -245,10 +252,10 @@ impl Coordinator {
         for (participant, changes) in changes.into_iter().filter(|(participant, _)| *participant != from) {
             fx.send(participant, vote_request(transaction, open_from, changes, &participants, fx));
         }
-        fx.set_timer(Timer::Votes(transaction), fx.setup().vote_timeout_us);
+        fx.set_timer(Timer::Votes(transaction), fx.params().vote_timeout_us);
         if from != transaction.client {
-            match fx.setup().variant {
-                Variant::PaxosCommit => self.hear_vote_in_begin(from, transaction, participants, fx),
+            match fx.params().variant {
+                Variant::PaxosCommit => self.on_forwarded_begin(from, transaction, participants, fx),
                 _ => self.on_yes(from, transaction, fx),
             }
         }
@@ -256,92 +263,95 @@ impl Coordinator {
 
     fn on_yes(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
         match self.transactions.get_mut(&transaction) {
-            Some(known) if known.phase == Phase::Collecting => {
-                if let Some(vote) = known.votes.get_mut(&from) {
+            Some(txn) if txn.phase == Phase::Collecting => {
+                if let Some(vote) = txn.votes.get_mut(&from) {
                     *vote = Some(Vote::Yes);
                 }
-                if known.all_voted_yes() {
-                    match fx.setup().variant {
-                        Variant::ThreePhase if fx.setup().keeps(Rule::PreCommit) => {
+                if txn.all_voted_yes() {
+                    match fx.params().variant {
+                        Variant::ThreePhase if fx.params().is_enabled(Rule::PreCommit) => {
                             self.pre_commit(transaction, fx);
                         }
                         _ => self.commit(transaction, Cause::AllYes, fx),
                     }
                 }
             }
-            _ => self.answer(from, transaction, fx),
+            _ => self.answer_inquiry(from, transaction, fx),
         }
     }
 
     fn on_no(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        if known.phase != Phase::Collecting {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        if txn.phase != Phase::Collecting {
             return;
         }
-        if let Some(vote) = known.votes.get_mut(&from) {
+        if let Some(vote) = txn.votes.get_mut(&from) {
             *vote = Some(Vote::No);
-            if fx.setup().keeps(Rule::AbortOnNo) {
+            if fx.params().is_enabled(Rule::AbortOnNo) {
                 self.abort(transaction, Cause::VotedNo(from), fx);
             }
         }
     }
 
     fn on_vote_timeout(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let phase = self.transactions.get(&transaction).map(|known| known.phase);
+        let phase = self.transactions.get(&transaction).map(|txn| txn.phase);
         if phase == Some(Phase::PreCommitting) {
-            // Whoever is not ready by now is down, and will ask.
+            // Participants that have not acknowledged are assumed down and will inquire on restart.
             return self.commit(transaction, Cause::AllReady, fx);
         }
         if phase != Some(Phase::Collecting) {
             return;
         }
-        match fx.setup().variant {
+        match fx.params().variant {
             Variant::PaxosCommit => self.begin_ballot(transaction, fx),
-            _ if !fx.setup().keeps(Rule::CommitOnAllYes) => self.commit(transaction, Cause::Silence, fx),
-            _ if fx.setup().keeps(Rule::VoteTimeout) => self.abort(transaction, Cause::VoteTimeout, fx),
+            _ if !fx.params().is_enabled(Rule::CommitOnAllYes) => {
+                self.commit(transaction, Cause::Silence, fx)
+            }
+            _ if fx.params().is_enabled(Rule::VoteTimeout) => self.abort(transaction, Cause::VoteTimeout, fx),
             _ => {}
         }
     }
 
     fn on_ack(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        let is_telling = matches!(known.phase, Phase::Committing | Phase::Aborting);
-        if !is_telling || !known.votes.contains_key(&from) && known.absent != Some(from) {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        let awaits_acks = matches!(txn.phase, Phase::Committing | Phase::Aborting);
+        if !awaits_acks || !txn.votes.contains_key(&from) && txn.original_coordinator != Some(from) {
             return;
         }
-        known.acks.insert(from);
-        if known.missing_acks().next().is_none() {
+        txn.acks.insert(from);
+        if txn.missing_acks().next().is_none() {
             self.end(transaction, fx);
         }
     }
 
-    /// Forces the commit record, and tells everyone behind it.
+    /// Forces the commit record, then notifies the participants and the client.
     fn commit(&mut self, transaction: TransactionId, cause: Cause, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        known.phase = Phase::Committing;
-        known.acks.clear();
-        let participants: Set<NodeId> = known.votes.keys().copied().collect();
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        txn.phase = Phase::Committing;
+        txn.acks.clear();
+        let participants: VecSet<NodeId> = txn.votes.keys().copied().collect();
         fx.cancel_timer(Timer::Votes(transaction));
         self.disk.log.append(CoordinatorRecord::Commit { transaction, participants });
-        fx.persist(Stable::Coordinator(self.disk.clone()), fx.setup().keeps(Rule::ForceCommit));
+        fx.persist(Stable::Coordinator(self.disk.clone()), fx.params().is_enabled(Rule::ForceCommit));
         fx.note(Note::Decided { transaction, decision: Decision::Commit, cause });
-        self.tell_commit(transaction, fx);
+        self.send_commit(transaction, fx);
         self.send_outcome(transaction, Decision::Commit, fx);
     }
 
-    /// Writes nothing: no record means ABORT; but for three-phase commit, where others may decide without this node.
-    /// Those that voted NO know already.
+    /// Decides ABORT and notifies the client and all participants that did not vote NO.
+    ///
+    /// Only 3PC logs the abort, because there participants may decide without the coordinator.
     fn abort(&mut self, transaction: TransactionId, cause: Cause, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        known.phase = Phase::Aborted;
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        txn.phase = Phase::Aborted;
         fx.cancel_timer(Timer::Votes(transaction));
-        if fx.setup().variant == Variant::ThreePhase {
+        if fx.params().variant == Variant::ThreePhase {
             self.disk.log.append(CoordinatorRecord::Abort { transaction });
             self.persist_forced(fx);
         }
         fx.note(Note::Decided { transaction, decision: Decision::Abort, cause });
-        let Some(known) = self.transactions.get(&transaction) else { return };
-        for (&participant, vote) in &known.votes {
+        let Some(txn) = self.transactions.get(&transaction) else { return };
+        for (&participant, vote) in &txn.votes {
             if *vote != Some(Vote::No) {
                 fx.send(participant, Message::Abort { transaction });
             }
@@ -349,15 +359,15 @@ impl Coordinator {
         self.send_outcome(transaction, Decision::Abort, fx);
     }
 
-    /// Writes the end record, lazily: if a crash loses it, COMMIT is sent once more.
+    /// Writes the end record unforced: losing it in a crash only causes COMMIT to be resent.
     fn end(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        let was_committed = known.phase == Phase::Committing;
-        known.phase = if was_committed { Phase::Ended } else { Phase::Aborted };
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        let was_committed = txn.phase == Phase::Committing;
+        txn.phase = if was_committed { Phase::Ended } else { Phase::Aborted };
         fx.cancel_timer(Timer::Resend(transaction));
         self.disk.log.append(CoordinatorRecord::End { transaction });
-        if fx.setup().variant == Variant::PaxosCommit {
-            self.let_forget(transaction, fx);
+        if fx.params().variant == Variant::PaxosCommit {
+            self.broadcast_forget(transaction, fx);
         }
         self.forget_closed(transaction.client);
         fx.persist_lazily(Stable::Coordinator(self.disk.clone()));
@@ -365,30 +375,30 @@ impl Coordinator {
     }
 
     fn resend_commit(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get(&transaction) else { return };
-        match known.phase {
-            Phase::Committing if fx.setup().keeps(Rule::ResendCommit) => {
-                fx.note(Note::ResentCommit { transaction, missing: count_of(known.missing_acks()) });
-                self.tell_commit(transaction, fx);
+        let Some(txn) = self.transactions.get(&transaction) else { return };
+        match txn.phase {
+            Phase::Committing if fx.params().is_enabled(Rule::ResendCommit) => {
+                fx.note(Note::ResentCommit { transaction, missing: count_u32(txn.missing_acks()) });
+                self.send_commit(transaction, fx);
             }
-            Phase::Aborting => self.tell_abort(transaction, fx),
+            Phase::Aborting => self.send_abort(transaction, fx),
             _ => {}
         }
     }
 
-    /// Tells the outcome to a participant that asks, or that votes YES after the decision.
-    pub(super) fn answer(&mut self, to: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
-        match self.transactions.get(&transaction).map(Coordinated::decision) {
-            Some(None) => self.report(to, transaction, fx), // Not decided: it will hear of it.
+    /// Sends the decision to a participant that inquired or voted YES late.
+    pub(super) fn answer_inquiry(&mut self, to: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+        match self.transactions.get(&transaction).map(CoordinatorTransaction::decision) {
+            Some(None) => self.send_state_report(to, transaction, fx), // The decision will follow.
             Some(Some(Decision::Commit)) => fx.send(to, commit_message(transaction, fx)),
             Some(Some(Decision::Abort)) => fx.send(to, Message::Abort { transaction }),
-            None if !fx.setup().keeps(Rule::PresumedAbort) => {}
+            None if !fx.params().is_enabled(Rule::PresumedAbort) => {}
             None => {
                 fx.note(Note::PresumedAbort { transaction, asker: to });
                 fx.send(to, Message::Abort { transaction });
-                if fx.setup().begins_at == BeginsAt::Participant {
-                    // Its BEGIN may still be on the way, and must not begin it now.
-                    let aborted = Coordinated::in_phase(Phase::Aborted, &Set::new());
+                if fx.params().begins_at == BeginsAt::Participant {
+                    // Prevent a BEGIN that is still in flight from starting the transaction.
+                    let aborted = CoordinatorTransaction::in_phase(Phase::Aborted, &VecSet::new());
                     self.transactions.insert(transaction, aborted);
                 }
             }
@@ -396,45 +406,45 @@ impl Coordinator {
     }
 
     pub(super) fn send_outcome(&self, transaction: TransactionId, decision: Decision, fx: &mut Fx<'_>) {
-        // The client goes by the lives of the coordinator; another leader's are nothing to it.
-        let incarnation = if fx.seat().role == COORDINATOR { self.disk.incarnation } else { 0 };
+        // Clients track only the original coordinator's incarnation.
+        let incarnation = if fx.node_config().role == COORDINATOR { self.disk.incarnation } else { 0 };
         fx.send(transaction.client, Message::Outcome { transaction, decision, incarnation });
     }
 
-    /// After a crash: what has a commit record and no end record must be told to all, again. What was begun in
-    /// three-phase or Paxos Commit, and not decided here, must be asked for.
+    /// Resumes after a crash: resends decisions that have no end record and, in 3PC and Paxos Commit,
+    /// resolves undecided transactions.
     fn recover(&mut self, fx: &mut Fx<'_>) {
-        let of_phase = |phase: Phase| -> Vec<TransactionId> {
-            let all = self.transactions.iter().filter(|(_, known)| known.phase == phase);
-            all.map(|(&transaction, _)| transaction).collect()
+        let ids_in_phase = |phase: Phase| -> Vec<TransactionId> {
+            let matching = self.transactions.iter().filter(|(_, txn)| txn.phase == phase);
+            matching.map(|(&transaction, _)| transaction).collect()
         };
-        let (unfinished, aborting) = (of_phase(Phase::Committing), of_phase(Phase::Aborting));
-        let undecided = of_phase(Phase::Recovering);
-        let committing = count_of(unfinished.iter());
+        let (unfinished, aborting) = (ids_in_phase(Phase::Committing), ids_in_phase(Phase::Aborting));
+        let undecided = ids_in_phase(Phase::Recovering);
+        let committing = count_u32(unfinished.iter());
         fx.note(Note::CoordinatorRecovered { incarnation: self.disk.incarnation, committing });
         for transaction in unfinished {
-            self.tell_commit(transaction, fx);
+            self.send_commit(transaction, fx);
         }
         for transaction in aborting {
-            self.tell_abort(transaction, fx);
+            self.send_abort(transaction, fx);
         }
         for transaction in undecided {
             fx.note(Note::Undecided { transaction });
-            self.ask_all(transaction, fx);
+            self.query_participants(transaction, fx);
         }
-        if fx.seat().role == COORDINATOR {
+        if fx.node_config().role == COORDINATOR {
             self.take_over_unfinished(fx);
         }
     }
 
-    /// Sends COMMIT to all that have not acknowledged it, and sets the timer to do so again.
-    pub(super) fn tell_commit(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get(&transaction) else { return };
-        for participant in known.missing_acks() {
+    /// Sends COMMIT to every node that has not acknowledged it and schedules a resend.
+    pub(super) fn send_commit(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+        let Some(txn) = self.transactions.get(&transaction) else { return };
+        for participant in txn.missing_acks() {
             fx.send(participant, commit_message(transaction, fx));
         }
-        if fx.setup().keeps(Rule::EndAfterAcks) {
-            fx.set_timer(Timer::Resend(transaction), fx.setup().retry_us);
+        if fx.params().is_enabled(Rule::EndAfterAcks) {
+            fx.set_timer(Timer::Resend(transaction), fx.params().retry_us);
         } else {
             self.end(transaction, fx);
         }
@@ -443,83 +453,89 @@ impl Coordinator {
     // -----------------------------------------------------------------------------------------------------------
     // Three-phase commit
 
-    /// All voted YES: now all shall know that, before anybody commits.
+    /// Informs every participant that all voted YES, before any of them commits.
     fn pre_commit(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        known.phase = Phase::PreCommitting;
-        known.acks.clear();
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        txn.phase = Phase::PreCommitting;
+        txn.acks.clear();
         fx.note(Note::PreCommitted { transaction });
-        for &participant in known.votes.keys() {
+        for &participant in txn.votes.keys() {
             fx.send(participant, Message::PreCommit { transaction });
         }
-        if !fx.setup().keeps(Rule::CommitOnAcks) {
+        if !fx.params().is_enabled(Rule::CommitOnAcks) {
             return self.commit(transaction, Cause::AllReady, fx);
         }
-        fx.set_timer(Timer::Votes(transaction), fx.setup().vote_timeout_us);
+        fx.set_timer(Timer::Votes(transaction), fx.params().vote_timeout_us);
     }
 
-    fn on_ready(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        if known.phase != Phase::PreCommitting || !known.votes.contains_key(&from) {
+    fn on_pre_commit_ack(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        if txn.phase != Phase::PreCommitting || !txn.votes.contains_key(&from) {
             return;
         }
-        known.acks.insert(from);
-        if known.missing_acks().next().is_none() {
+        txn.acks.insert(from);
+        if txn.missing_acks().next().is_none() {
             self.commit(transaction, Cause::AllReady, fx);
         }
     }
 
-    /// The answer to one that asks before this node has decided.
-    fn report(&self, to: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
-        if fx.setup().variant != Variant::ThreePhase {
+    /// Answers a 3PC inquiry about an undecided transaction with this node's state.
+    fn send_state_report(&self, to: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+        if fx.params().variant != Variant::ThreePhase {
             return;
         }
-        let Some(known) = self.transactions.get(&transaction) else { return };
-        let recovered = known.phase == Phase::Recovering;
-        fx.send(to, Message::StateReport { transaction, state: known.state(), recovered });
+        let Some(txn) = self.transactions.get(&transaction) else { return };
+        let recovered = txn.phase == Phase::Recovering;
+        fx.send(to, Message::StateReport { transaction, state: txn.state(), recovered });
     }
 
-    /// It is back and does not know: it asks all, again and again.
-    fn ask_all(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        if known.phase != Phase::Recovering {
+    /// Queries all participants about a transaction under recovery and schedules a retry.
+    fn query_participants(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        if txn.phase != Phase::Recovering {
             return;
         }
-        known.reports.clear();
-        let participants: Set<NodeId> = known.votes.keys().copied().collect();
+        txn.reports.clear();
+        let participants: VecSet<NodeId> = txn.votes.keys().copied().collect();
         for &participant in &participants {
             fx.send(participant, Message::Inquiry { transaction, participants: participants.clone() });
         }
-        fx.set_timer(Timer::Inquire(transaction), fx.setup().inquiry_us);
+        fx.set_timer(Timer::Inquire(transaction), fx.params().inquiry_us);
     }
 
-    /// Where every participant was down meanwhile, none may be the backup. When all have told this node where they
-    /// stand, nobody has decided, and it may.
+    /// Handles total failure. If every participant has crashed, none can be the backup, so the coordinator
+    /// decides once all have reported that they are undecided.
     fn on_report(&mut self, from: NodeId, transaction: TransactionId, report: Report, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        if known.phase != Phase::Recovering || !known.votes.contains_key(&from) {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        if txn.phase != Phase::Recovering || !txn.votes.contains_key(&from) {
             return;
         }
-        known.reports.insert(from, report);
-        let all_were_down = known.reports.values().all(|report| report.recovered);
-        if !all_were_down || known.reports.len() < known.votes.len() {
+        txn.reports.insert(from, report);
+        let all_were_down = txn.reports.values().all(|report| report.recovered);
+        if !all_were_down || txn.reports.len() < txn.votes.len() {
             return;
         }
         fx.cancel_timer(Timer::Inquire(transaction));
-        if known.reports.values().any(|report| report.state == State::PreCommitted) {
+        if txn.reports.values().any(|report| report.state == State::PreCommitted) {
             self.pre_commit(transaction, fx);
         } else {
             self.abort(transaction, Cause::Backup, fx);
         }
     }
 
-    /// Others have decided without this node.
-    fn adopt(&mut self, from: NodeId, transaction: TransactionId, decision: Decision, fx: &mut Fx<'_>) {
-        if fx.setup().variant == Variant::PaxosCommit {
-            return self.hear_outcome(from, transaction, decision, fx);
+    /// Adopts a decision reached without this node.
+    fn adopt_decision(
+        &mut self,
+        from: NodeId,
+        transaction: TransactionId,
+        decision: Decision,
+        fx: &mut Fx<'_>,
+    ) {
+        if fx.params().variant == Variant::PaxosCommit {
+            return self.on_leader_outcome(from, transaction, decision, fx);
         }
-        let is_open = self.transactions.get(&transaction).is_some_and(|known| known.decision().is_none());
-        if fx.setup().variant != Variant::ThreePhase || !is_open {
+        let is_undecided = self.transactions.get(&transaction).is_some_and(|txn| txn.decision().is_none());
+        if fx.params().variant != Variant::ThreePhase || !is_undecided {
             return;
         }
         fx.cancel_timer(Timer::Inquire(transaction));
@@ -529,14 +545,13 @@ impl Coordinator {
         }
     }
 
-    // -----------------------------------------------------------------------------------------------------------
-    // What is closed
+    // Garbage collection
 
-    /// The client waits for nothing below `open_from`; what has ended of that can be forgotten.
-    pub(super) fn close_below(&mut self, client: NodeId, open_from: u32) {
-        let known = self.open_from.entry(client).or_default();
-        if open_from > *known {
-            *known = open_from;
+    /// Raises the client's low-water mark to `open_from` and discards finished transactions below it.
+    pub(super) fn advance_low_water_mark(&mut self, client: NodeId, open_from: u32) {
+        let low_water_mark = self.open_from.entry(client).or_default();
+        if open_from > *low_water_mark {
+            *low_water_mark = open_from;
             self.forget_closed(client);
         }
     }
@@ -547,10 +562,10 @@ impl Coordinator {
 
     pub(super) fn forget_closed(&mut self, client: NodeId) {
         let open_from = self.open_from(client);
-        let closed: Set<TransactionId> = self
+        let closed: VecSet<TransactionId> = self
             .transactions
             .range(TransactionId { client, serial: 0 }..TransactionId { client, serial: open_from })
-            .filter(|(_, known)| known.has_ended())
+            .filter(|(_, txn)| txn.has_ended())
             .map(|(&transaction, _)| transaction)
             .collect();
         if closed.is_empty() {
@@ -565,35 +580,36 @@ impl Coordinator {
     }
 }
 
-/// What the log tells of the transactions of earlier lives.
-fn transactions_of(disk: &CoordinatorDisk) -> Map<TransactionId, Coordinated> {
-    let mut transactions = Map::new();
+/// Rebuilds the transaction table from the log.
+fn replay_log(disk: &CoordinatorDisk) -> VecMap<TransactionId, CoordinatorTransaction> {
+    let mut transactions = VecMap::new();
     for (_, record) in disk.log.iter() {
         match record {
             CoordinatorRecord::Commit { transaction, participants } => {
-                transactions.insert(*transaction, Coordinated::committing(participants));
+                transactions.insert(*transaction, CoordinatorTransaction::committing(participants));
             }
             CoordinatorRecord::End { .. } => {
-                if let Some(known) = transactions.get_mut(&record.transaction()) {
-                    let is_committed = known.decision() == Some(Decision::Commit);
-                    known.phase = if is_committed { Phase::Ended } else { Phase::Aborted };
-                    known.acks = known.votes.keys().copied().collect();
+                if let Some(txn) = transactions.get_mut(&record.transaction()) {
+                    let is_committed = txn.decision() == Some(Decision::Commit);
+                    txn.phase = if is_committed { Phase::Ended } else { Phase::Aborted };
+                    txn.acks = txn.votes.keys().copied().collect();
                 }
             }
             CoordinatorRecord::Start { transaction, participants } => {
-                transactions.insert(*transaction, Coordinated::in_phase(Phase::Recovering, participants));
+                transactions
+                    .insert(*transaction, CoordinatorTransaction::in_phase(Phase::Recovering, participants));
             }
             CoordinatorRecord::Abort { transaction } => {
-                if let Some(known) = transactions.get_mut(transaction) {
-                    known.phase = Phase::Aborted;
+                if let Some(txn) = transactions.get_mut(transaction) {
+                    txn.phase = Phase::Aborted;
                 }
             }
             CoordinatorRecord::Learned { transaction, participants, decision } => {
-                let known = match decision {
-                    Decision::Commit => Coordinated::committing(participants),
-                    Decision::Abort => Coordinated::in_phase(Phase::Aborting, participants),
+                let txn = match decision {
+                    Decision::Commit => CoordinatorTransaction::committing(participants),
+                    Decision::Abort => CoordinatorTransaction::in_phase(Phase::Aborting, participants),
                 };
-                transactions.insert(*transaction, known);
+                transactions.insert(*transaction, txn);
             }
             CoordinatorRecord::Promised { .. } | CoordinatorRecord::Accepted { .. } => {}
         }
@@ -601,24 +617,24 @@ fn transactions_of(disk: &CoordinatorDisk) -> Map<TransactionId, Coordinated> {
     transactions
 }
 
-fn changes_by_participant(parts: &[Part]) -> Map<NodeId, Vec<Change>> {
-    let mut changes: Map<NodeId, Vec<Change>> = Map::new();
-    for &Part { participant, account, amount } in parts {
+fn changes_by_participant(parts: &[TransferPart]) -> VecMap<NodeId, Vec<Change>> {
+    let mut changes: VecMap<NodeId, Vec<Change>> = VecMap::new();
+    for &TransferPart { participant, account, amount } in parts {
         changes.entry(participant).or_default().push(Change { account, amount });
     }
     changes
 }
 
-/// PREPARE, as the variant calls it. In plain 2PC participants know nothing of each other.
+/// Builds the variant's vote request. Plain 2PC omits the participant list.
 fn vote_request(
     transaction: TransactionId,
     open_from: u32,
     changes: Vec<Change>,
-    participants: &Set<NodeId>,
+    participants: &VecSet<NodeId>,
     fx: &Fx<'_>,
 ) -> Message {
-    let variant = fx.setup().variant;
-    let participants = if knows_the_others(variant) { participants.clone() } else { Set::new() };
+    let variant = fx.params().variant;
+    let participants = if shares_participant_list(variant) { participants.clone() } else { VecSet::new() };
     match variant {
         Variant::ThreePhase => Message::CanCommit { transaction, open_from, changes, participants },
         _ => Message::Prepare { transaction, open_from, changes, participants },

@@ -1,30 +1,29 @@
-//! What each role keeps on its disk: a log of records, and the little that goes with it.
+//! Persistent state for each role: the write-ahead log and its metadata.
 
-use crate::ordered::SharedMap;
-use crate::ordered::{Map, Set};
+use faultscope_core::NodeId;
+use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
 use serde::{Serialize, Serializer};
 
-use super::count_of;
+use super::count_u32;
 use super::message::{Accepted, Ballot, Change, Decision, TransactionId};
-use crate::NodeId;
 
-/// All that survives a crash of a node, by role.
+/// The state that survives a crash, by role.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Stable {
-    /// A disk that was never written, or that was lost.
+    /// A new or wiped disk.
     #[default]
     Blank,
-    /// The coordinator's.
+    /// A coordinator's or acceptor's disk.
     Coordinator(CoordinatorDisk),
-    /// A participant's.
+    /// A participant's disk.
     Participant(ParticipantDisk),
-    /// A client's.
+    /// A client's disk.
     Client(ClientDisk),
 }
 
 impl Stable {
-    /// How many forced writes `transaction` has cost at this node, by the records that are still in the log.
+    /// Counts the forced records of `transaction` that remain in the log.
     pub fn forced_writes(&self, transaction: TransactionId) -> u32 {
         match self {
             Self::Coordinator(disk) => disk.log.forced_writes(transaction),
@@ -33,7 +32,7 @@ impl Stable {
         }
     }
 
-    /// How the log says that `transaction` ended, if it says so.
+    /// Returns the logged decision for `transaction`, if any.
     pub fn decision(&self, transaction: TransactionId) -> Option<Decision> {
         match self {
             Self::Coordinator(disk) => disk.log.decision(transaction),
@@ -42,17 +41,16 @@ impl Stable {
         }
     }
 
-    /// All decisions that are in the log. A record can be durable although a crash swallowed the note behind
-    /// it.
-    pub fn decisions(&self) -> Map<TransactionId, Decision> {
+    /// Returns all logged decisions, including any whose note was lost in a crash.
+    pub fn decisions(&self) -> VecMap<TransactionId, Decision> {
         match self {
             Self::Coordinator(disk) => disk.log.decisions(),
             Self::Participant(disk) => disk.log.decisions(),
-            Self::Blank | Self::Client(_) => Map::new(),
+            Self::Blank | Self::Client(_) => VecMap::new(),
         }
     }
 
-    // A disk of another role cannot be: a node keeps its seat. Were it so, a blank disk is the safe reading.
+    // Nodes never change role. Should a disk belong to another role anyway, treat it as blank.
 
     pub(super) fn into_coordinator(self) -> CoordinatorDisk {
         if let Self::Coordinator(disk) = self { disk } else { CoordinatorDisk::default() }
@@ -67,129 +65,130 @@ impl Stable {
     }
 }
 
-/// What the coordinator keeps.
+/// The coordinator's persistent state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct CoordinatorDisk {
-    /// How often it has booted; forced before it says anything.
+    /// Boot count, forced before any message is sent.
     pub incarnation: u32,
-    /// Its log. In 2PC an abort leaves no record.
+    /// The write-ahead log. 2PC does not log aborts.
     pub log: Log<CoordinatorRecord>,
-    /// Paxos Commit: transactions that all participants have ended, and that the acceptors have forgotten.
-    pub over: Serials,
+    /// Paxos Commit: transactions that all participants have finished and the acceptors have discarded.
+    #[serde(rename = "over")]
+    pub forgotten: TransactionSet,
 }
 
-/// A set of transactions, kept as stretches of serials, for each client: from the first to the last of the stretch.
+/// A set of transaction IDs, stored per client as inclusive ranges of serial numbers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Serials(Map<NodeId, Map<u32, u32>>);
+pub struct TransactionSet(VecMap<NodeId, VecMap<u32, u32>>);
 
-impl Serials {
-    /// Whether the transaction is in the set.
+impl TransactionSet {
+    /// Returns whether the set contains `transaction`.
     pub fn contains(&self, transaction: TransactionId) -> bool {
-        let stretches = self.0.get(&transaction.client);
-        let stretch = stretches.and_then(|all| all.range(..=transaction.serial).next_back());
-        stretch.is_some_and(|(_, &last)| last >= transaction.serial)
+        let ranges = self.0.get(&transaction.client);
+        let range = ranges.and_then(|ranges| ranges.range(..=transaction.serial).next_back());
+        range.is_some_and(|(_, &last)| last >= transaction.serial)
     }
 
-    /// Puts the transaction into the set, and joins the stretches beside it.
+    /// Inserts `transaction`, merging adjacent ranges.
     pub(super) fn insert(&mut self, transaction: TransactionId) {
         if self.contains(transaction) {
             return;
         }
         let serial = transaction.serial;
-        let stretches = self.0.entry(transaction.client).or_default();
-        let before = stretches.range(..serial).next_back().map(|(&first, &last)| (first, last));
-        let first = before.filter(|&(_, last)| last + 1 == serial).map_or(serial, |(first, _)| first);
-        let last = serial.checked_add(1).and_then(|next| stretches.remove(&next)).unwrap_or(serial);
-        stretches.insert(first, last);
+        let ranges = self.0.entry(transaction.client).or_default();
+        let previous = ranges.range(..serial).next_back().map(|(&first, &last)| (first, last));
+        let first = previous.filter(|&(_, last)| last + 1 == serial).map_or(serial, |(first, _)| first);
+        let last = serial.checked_add(1).and_then(|next| ranges.remove(&next)).unwrap_or(serial);
+        ranges.insert(first, last);
     }
 }
 
-/// What a participant keeps: its database, and the log of what happens to it.
+/// A participant's persistent state: its database and log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct ParticipantDisk {
-    /// The accounts whose balance has ever changed; the others hold the initial balance of the setup.
-    pub balances: SharedMap<u32, i64>,
-    /// Its log.
+    /// Balances of the accounts that have been written. All others hold the initial balance.
+    pub balances: PersistentMap<u32, i64>,
+    /// The write-ahead log.
     pub log: Log<ParticipantRecord>,
-    /// The lowest serial that is still open at each client: a PREPARE from below is ignored.
-    pub open_from: Map<NodeId, u32>,
+    /// Each client's lowest open serial number. A PREPARE below it is ignored.
+    pub open_from: VecMap<NodeId, u32>,
 }
 
-/// What a client keeps.
+/// A client's persistent state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct ClientDisk {
-    /// The greatest serial that it may have used.
+    /// The highest serial number that may have been used.
     pub serials_reserved: u32,
-    /// The greatest incarnation of the coordinator that it has heard of.
+    /// The highest coordinator incarnation seen.
     pub coordinator_incarnation: u32,
 }
 
-/// A record in a log.
+/// A write-ahead log record.
 pub trait Record: Clone {
-    /// The transaction that it is about.
+    /// Returns the transaction the record belongs to.
     fn transaction(&self) -> TransactionId;
-    /// Whether the protocol forces it.
+    /// Returns whether the protocol requires a forced write for this record.
     fn is_forced(&self) -> bool;
-    /// The decision that it records, if any.
+    /// Returns the recorded decision, if any.
     fn decision(&self) -> Option<Decision>;
 }
 
-/// A record of the coordinator.
+/// A record in a coordinator's or acceptor's log.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum CoordinatorRecord {
     /// The decision is COMMIT; forced before the first COMMIT is sent.
     Commit {
-        /// The transaction.
+        /// The committed transaction.
         transaction: TransactionId,
-        /// Who must hear of it.
-        participants: Set<NodeId>,
+        /// The participants to notify.
+        participants: VecSet<NodeId>,
     },
-    /// All have acknowledged COMMIT; not forced.
+    /// All participants have acknowledged the decision; not forced.
     End {
-        /// The transaction.
+        /// The finished transaction.
         transaction: TransactionId,
     },
-    /// Three-phase commit: votes will be asked for; forced before CanCommit.
+    /// 3PC: voting is about to start; forced before CanCommit is sent.
     Start {
-        /// The transaction.
+        /// The transaction being started.
         transaction: TransactionId,
-        /// Whom to ask how it ended.
-        participants: Set<NodeId>,
+        /// The participants to query during recovery.
+        participants: VecSet<NodeId>,
     },
     /// Three-phase commit: the decision is ABORT; forced before ABORT is sent.
     Abort {
-        /// The transaction.
+        /// The aborted transaction.
         transaction: TransactionId,
     },
-    /// Paxos Commit, acceptor: it accepts nothing below this ballot; forced before Phase1b.
+    /// Paxos Commit: an acceptor's promise to reject lower ballots; forced before Phase1b is sent.
     Promised {
-        /// The transaction.
+        /// The transaction being decided.
         transaction: TransactionId,
-        /// Its participants.
-        participants: Set<NodeId>,
-        /// The ballot.
+        /// The participants, one per Paxos instance.
+        participants: VecSet<NodeId>,
+        /// The promised ballot.
         ballot: Ballot,
-        /// What it has accepted by now.
+        /// The votes accepted so far.
         accepted: Accepted,
     },
-    /// Paxos Commit, acceptor: what it has accepted; forced before Phase2b.
+    /// Paxos Commit: an acceptor accepted votes; forced before Phase2b is sent.
     Accepted {
-        /// The transaction.
+        /// The transaction being decided.
         transaction: TransactionId,
-        /// Its participants.
-        participants: Set<NodeId>,
-        /// The ballot.
+        /// The participants, one per Paxos instance.
+        participants: VecSet<NodeId>,
+        /// The ballot of the accepted proposal.
         ballot: Ballot,
-        /// What it has accepted by now.
+        /// The votes accepted so far.
         accepted: Accepted,
     },
-    /// Paxos Commit, leader: what the acceptors have chosen; not forced, for they know it.
+    /// Paxos Commit: a leader learned the outcome; not forced, as the acceptors have persisted it.
     Learned {
-        /// The transaction.
+        /// The decided transaction.
         transaction: TransactionId,
-        /// Who must hear of it.
-        participants: Set<NodeId>,
-        /// How it ended.
+        /// The participants to notify.
+        participants: VecSet<NodeId>,
+        /// The chosen outcome.
         decision: Decision,
     },
 }
@@ -221,38 +220,38 @@ impl Record for CoordinatorRecord {
     }
 }
 
-/// A record of a participant.
+/// A record in a participant's log.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum ParticipantRecord {
-    /// It can commit whatever happens; forced before YES.
+    /// The participant can commit even after a crash; forced before YES is sent.
     Prepared {
-        /// The transaction.
+        /// The prepared transaction.
         transaction: TransactionId,
-        /// Whom to ask for the outcome.
+        /// The node to query for the outcome.
         coordinator: NodeId,
-        /// All that take part, where the variant lets them know of each other.
-        participants: Set<NodeId>,
-        /// What to change on COMMIT. The accounts stay locked until the decision.
+        /// All participants; empty in plain 2PC.
+        participants: VecSet<NodeId>,
+        /// The changes to apply on COMMIT. Their accounts stay locked until the decision.
         changes: Vec<Change>,
     },
-    /// Three-phase commit: all have voted YES; forced before Ack.
+    /// 3PC: all participants voted YES; forced before ACK is sent.
     PreCommitted {
-        /// The transaction.
+        /// The pre-committed transaction.
         transaction: TransactionId,
     },
-    /// The changes are made; forced before ACK.
+    /// The changes were applied; forced before ACK is sent.
     Committed {
-        /// The transaction.
+        /// The committed transaction.
         transaction: TransactionId,
     },
-    /// The changes are dropped.
+    /// The changes were discarded.
     Aborted {
-        /// The transaction.
+        /// The aborted transaction.
         transaction: TransactionId,
-        /// Forced if the node decided by itself: before NO, or heuristically. Told by the coordinator, it is
-        /// not.
+        /// True if this node made the decision itself, such as a NO vote or heuristic abort, rather than
+        /// receiving it.
         forced: bool,
-        /// Whether it decided alone after YES, which only the impatient variant does.
+        /// True for a unilateral abort after voting YES, which only the flawed impatient variant performs.
         heuristic: bool,
     },
 }
@@ -280,77 +279,77 @@ impl Record for ParticipantRecord {
     }
 }
 
-/// A log: records in the order in which they were written, each with its log sequence number, from 1.
+/// A write-ahead log with log sequence numbers (LSNs) starting at 1.
 ///
-/// A clone shares all records. Records of ended transactions are cut out, so the numbers may have gaps.
+/// Clones share their records. Finished transactions are removed, so LSNs may have gaps.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Log<R> {
-    written: u64,
-    records: SharedMap<u64, R>,
+    last_lsn: u64,
+    records: PersistentMap<u64, R>,
 }
 
 impl<R> Default for Log<R> {
     fn default() -> Self {
-        Self { written: 0, records: SharedMap::default() }
+        Self { last_lsn: 0, records: PersistentMap::default() }
     }
 }
 
 impl<R: Record> Log<R> {
-    /// The records that are kept, oldest first, with their log sequence numbers.
+    /// Iterates over the retained records and their LSNs, oldest first.
     ///
-    /// A record in the log in memory whose number is not in the log on the disk is not durable yet.
+    /// A record whose LSN is in the in-memory log but not in the on-disk log is not yet durable.
     pub fn iter(&self) -> impl Iterator<Item = (u64, &R)> {
-        self.records.iter().map(|(&number, record)| (number, record))
+        self.records.iter().map(|(&lsn, record)| (lsn, record))
     }
 
-    /// The record with this log sequence number, if it is kept.
-    pub fn get(&self, number: u64) -> Option<&R> {
-        self.records.get(&number)
+    /// Returns the record with the given LSN, if retained.
+    pub fn get(&self, lsn: u64) -> Option<&R> {
+        self.records.get(&lsn)
     }
 
-    /// Whether no record is kept.
+    /// Returns whether the log holds no records.
     pub fn is_empty(&self) -> bool {
         self.records.is_empty()
     }
 
-    fn of(&self, transaction: TransactionId) -> impl Iterator<Item = &R> {
+    fn records_for(&self, transaction: TransactionId) -> impl Iterator<Item = &R> {
         self.records.values().filter(move |record| record.transaction() == transaction)
     }
 
     fn forced_writes(&self, transaction: TransactionId) -> u32 {
-        count_of(self.of(transaction).filter(|record| record.is_forced()))
+        count_u32(self.records_for(transaction).filter(|record| record.is_forced()))
     }
 
     fn decision(&self, transaction: TransactionId) -> Option<Decision> {
-        self.of(transaction).find_map(Record::decision)
+        self.records_for(transaction).find_map(Record::decision)
     }
 
-    fn decisions(&self) -> Map<TransactionId, Decision> {
+    fn decisions(&self) -> VecMap<TransactionId, Decision> {
         let records = self.records.values();
         records.filter_map(|record| Some((record.transaction(), record.decision()?))).collect()
     }
 
     pub(super) fn append(&mut self, record: R) {
-        self.written += 1;
-        self.records.insert(self.written, record);
+        self.last_lsn += 1;
+        self.records.insert(self.last_lsn, record);
     }
 
-    /// Cuts out the records of `transactions`.
-    pub(super) fn forget(&mut self, transactions: &Set<TransactionId>) {
-        let numbers: Vec<u64> = self
+    /// Removes all records of `transactions`.
+    pub(super) fn forget(&mut self, transactions: &VecSet<TransactionId>) {
+        let lsns: Vec<u64> = self
             .iter()
             .filter(|(_, record)| transactions.contains(&record.transaction()))
-            .map(|(number, _)| number)
+            .map(|(lsn, _)| lsn)
             .collect();
-        for number in numbers {
-            self.records.remove(&number);
+        for lsn in lsns {
+            self.records.remove(&lsn);
         }
     }
 }
 
 impl<R: Record + Serialize> Serialize for Log<R> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        // With the numbers: they decide which records are new.
-        (self.written, &self.records).serialize(serializer)
+        // Include the LSNs, which determine whether a record is new.
+        (self.last_lsn, &self.records).serialize(serializer)
     }
 }

@@ -1,19 +1,19 @@
-//! What the nodes of an atomic commit say to each other, wait for, and are asked.
+//! Messages, timers, commands and replies for atomic commit.
 
 use std::fmt;
 
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{NodeId, Outcome};
 use serde::{Serialize, Serializer};
 
 use super::participant::State;
-use crate::ordered::{Map, Set};
-use crate::{NodeId, Outcome};
 
-/// The name of a transaction, used once: `c1.17` is the 17th of client `c1`.
+/// A unique transaction ID. `c1.17` is serial number 17 of client `c1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TransactionId {
-    /// The client that asked for it.
+    /// The requesting client.
     pub client: NodeId,
-    /// Its number among the client's transactions, from 1; never used again, but some may be left out.
+    /// Per-client serial number, starting at 1. Numbers may be skipped but are never reused.
     pub serial: u32,
 }
 
@@ -29,36 +29,39 @@ impl Serialize for TransactionId {
     }
 }
 
-/// How a transaction ends.
+/// The outcome of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Decision {
-    /// All its changes are made.
+    /// All changes take effect.
     Commit,
-    /// None of its changes is made.
+    /// No change takes effect.
     Abort,
 }
 
-/// What a participant says to PREPARE.
+/// A participant's response to PREPARE.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Vote {
-    /// It is prepared: it can commit or abort, and leaves the choice to the coordinator.
+    /// The participant is prepared to commit or abort, as the coordinator decides.
     Yes,
-    /// It has aborted.
+    /// The participant has aborted.
     No,
 }
 
-/// The number of a ballot of Paxos Commit. In ballot 0 each participant proposes its own vote; the others belong to
-/// one life of one leader, so that no ballot is ever used for two values.
+/// A Paxos Commit ballot number.
+///
+/// In ballot 0 each participant proposes its own vote. Every other ballot belongs to one incarnation of one
+/// leader, so no ballot is used for two values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Ballot {
     /// The round; 0 in the participants' own ballot.
     pub round: u32,
-    /// Whose it is; none in ballot 0.
+    /// The ballot's owner; `None` in ballot 0.
     pub leader: Option<NodeId>,
     /// The leader's incarnation.
-    pub life: u32,
+    #[serde(rename = "life")]
+    pub incarnation: u32,
 }
 
 impl fmt::Display for Ballot {
@@ -70,24 +73,24 @@ impl fmt::Display for Ballot {
     }
 }
 
-/// What an acceptor has accepted: for each participant's instance, the highest ballot and its vote.
-pub type Accepted = Map<NodeId, (Ballot, Vote)>;
+/// An acceptor's highest accepted ballot and vote for each participant's instance.
+pub type Accepted = VecMap<NodeId, (Ballot, Vote)>;
 
-/// Why a participant votes NO.
+/// The reason for a NO vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Refusal {
-    /// Another transaction holds the lock of an account.
+    /// An account is locked by another transaction.
     LockConflict,
-    /// The account does not hold that much.
+    /// The balance does not cover the debit.
     InsufficientFunds,
-    /// It has no such account.
+    /// The account does not exist.
     UnknownAccount,
-    /// A person told it to refuse.
+    /// The user requested it with [`Command::RefuseNext`].
     Asked,
-    /// It aborted this transaction before.
+    /// The participant has already aborted the transaction.
     AlreadyAborted,
-    /// It had not voted yet when another participant asked for the outcome.
+    /// A peer inquired about the outcome before this participant voted.
     AskedByPeer,
 }
 
@@ -96,47 +99,47 @@ pub enum Refusal {
 pub struct Change {
     /// The account's number at its participant, from 1.
     pub account: u32,
-    /// What is added to its balance; negative for a debit.
+    /// The amount added to the balance; negative for a debit.
     pub amount: i64,
 }
 
-/// A change, and the participant at which it is to be made.
+/// One leg of a transfer: a debit or credit at a given participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Part {
+pub struct TransferPart {
     /// The participant that holds the account.
     pub participant: NodeId,
-    /// The account's number there, from 1.
+    /// The account's number at that participant, from 1.
     pub account: u32,
-    /// What is added to its balance; negative for a debit.
+    /// The amount added to the balance; negative for a debit.
     pub amount: i64,
 }
 
-/// What one node sends to another.
+/// A message between nodes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Message {
     /// Client to coordinator: run this transaction.
     Begin {
-        /// Its name.
+        /// The client-assigned ID.
         transaction: TransactionId,
-        /// The coordinator's incarnation that the client knew when it sent this BEGIN first.
+        /// The coordinator incarnation known to the client when it first sent this BEGIN.
         incarnation: u32,
-        /// All the client's transactions with a smaller serial are closed: it waits for none of them.
+        /// The client's lowest open serial number. It no longer waits for earlier transactions.
         open_from: u32,
-        /// The changes; their sum is 0.
-        parts: Vec<Part>,
+        /// The debits and credits, which sum to 0.
+        parts: Vec<TransferPart>,
     },
     /// Coordinator to participant: prepare, and vote (VOTE-REQ).
     Prepare {
         /// The transaction to vote on.
         transaction: TransactionId,
-        /// The client waits for none of its transactions with a smaller serial: a PREPARE of one is old.
+        /// The client's lowest open serial number. A PREPARE below it is stale.
         open_from: u32,
-        /// What the transaction changes at the receiver.
+        /// The changes to apply at the receiver.
         changes: Vec<Change>,
-        /// All that take part, where the variant lets them know of each other; empty in plain 2PC.
-        participants: Set<NodeId>,
+        /// All participants; empty in plain 2PC.
+        participants: VecSet<NodeId>,
     },
-    /// Participant to coordinator: prepared. From here on the sender must not decide alone.
+    /// Participant to coordinator: prepared. The sender may no longer decide unilaterally.
     Yes {
         /// The transaction voted on.
         transaction: TransactionId,
@@ -145,7 +148,7 @@ pub enum Message {
     No {
         /// The transaction voted on.
         transaction: TransactionId,
-        /// Why.
+        /// The reason for the vote.
         refusal: Refusal,
     },
     /// Coordinator to participant: the decision is COMMIT.
@@ -158,43 +161,42 @@ pub enum Message {
         /// The transaction decided.
         transaction: TransactionId,
     },
-    /// Participant to coordinator: COMMIT is on its disk. Nobody acknowledges ABORT. In three-phase commit: it is
-    /// ready to commit.
+    /// Participant to coordinator: COMMIT (in 3PC, PreCommit) is durable. Never sent for ABORT.
     Ack {
-        /// The transaction that it committed.
+        /// The acknowledged transaction.
         transaction: TransactionId,
     },
-    /// A prepared participant asks for the outcome: the coordinator, and in some variants the others. In three-phase
-    /// commit a coordinator that is back asks too.
+    /// A request for the outcome, from an uncertain participant to the coordinator or, in some variants, to
+    /// other nodes. A recovering 3PC coordinator also sends it.
     Inquiry {
-        /// The transaction that it is uncertain of.
+        /// The in-doubt transaction.
         transaction: TransactionId,
-        /// All that take part, where the variant lets them know of each other.
-        participants: Set<NodeId>,
+        /// All participants; empty in plain 2PC.
+        participants: VecSet<NodeId>,
     },
-    /// The answer of one that has not decided either.
+    /// An undecided node's response to an inquiry.
     StateReport {
-        /// The transaction.
+        /// The in-doubt transaction.
         transaction: TransactionId,
-        /// Where it stands.
+        /// The transaction's state at the sender.
         state: State,
-        /// Whether it crashed meanwhile.
+        /// Whether the sender has restarted during the transaction.
         recovered: bool,
     },
-    /// Three-phase commit, coordinator to participant: can you commit?
+    /// Three-phase commit, coordinator to participant: the vote request.
     CanCommit {
         /// The transaction to vote on.
         transaction: TransactionId,
-        /// The client waits for none of its transactions with a smaller serial.
+        /// The client's lowest open serial number.
         open_from: u32,
-        /// What the transaction changes at the receiver.
+        /// The changes to apply at the receiver.
         changes: Vec<Change>,
-        /// All that take part.
-        participants: Set<NodeId>,
+        /// All participants.
+        participants: VecSet<NodeId>,
     },
-    /// Three-phase commit: all have voted YES; get ready to commit. Answered by [`Message::Ack`].
+    /// Three-phase commit: all participants voted YES. Acknowledged with [`Message::Ack`].
     PreCommit {
-        /// The transaction.
+        /// The transaction to pre-commit.
         transaction: TransactionId,
     },
     /// Three-phase commit: the decision is COMMIT.
@@ -202,81 +204,82 @@ pub enum Message {
         /// The transaction decided.
         transaction: TransactionId,
     },
-    /// Three-phase commit, participant to coordinator: COMMIT is on its disk.
+    /// Three-phase commit, participant to coordinator: COMMIT is durable.
     HaveCommitted {
-        /// The transaction that it committed.
+        /// The committed transaction.
         transaction: TransactionId,
     },
-    /// Paxos Commit, leader to acceptor: promise this ballot, in the instances of all participants.
+    /// Paxos Commit, leader to acceptor: requests a promise for all instances.
     Phase1a {
-        /// The transaction.
+        /// The transaction being decided.
         transaction: TransactionId,
-        /// The ballot that begins.
+        /// The new ballot.
         ballot: Ballot,
-        /// Its participants: one instance each.
-        participants: Set<NodeId>,
+        /// The participants, one per Paxos instance.
+        participants: VecSet<NodeId>,
     },
-    /// Paxos Commit, acceptor to leader: promised; and what it has accepted so far.
+    /// Paxos Commit, acceptor to leader: a promise.
     Phase1b {
-        /// The transaction.
+        /// The transaction being decided.
         transaction: TransactionId,
-        /// The ballot of the request.
+        /// The promised ballot.
         ballot: Ballot,
-        /// What it has accepted.
+        /// The votes the sender has accepted so far.
         accepted: Accepted,
     },
-    /// Paxos Commit: accept these votes. In ballot 0 it comes from a participant and has its own vote alone.
+    /// Paxos Commit: proposes votes to an acceptor. In ballot 0 each participant proposes only its own.
     Phase2a {
-        /// The transaction.
+        /// The transaction being decided.
         transaction: TransactionId,
-        /// The ballot.
+        /// The ballot of the proposal.
         ballot: Ballot,
-        /// The vote for each instance that it is about.
-        values: Map<NodeId, Vote>,
-        /// All that take part.
-        participants: Set<NodeId>,
-        /// The client waits for none of its transactions with a smaller serial.
+        /// The proposed votes, by participant.
+        values: VecMap<NodeId, Vote>,
+        /// All participants.
+        participants: VecSet<NodeId>,
+        /// The client's lowest open serial number.
         open_from: u32,
     },
-    /// Paxos Commit, acceptor to leader: accepted, for all instances in one message.
+    /// Paxos Commit, acceptor to leader: the accepted votes of all instances.
     Phase2b {
-        /// The transaction.
+        /// The transaction being decided.
         transaction: TransactionId,
-        /// The ballot.
+        /// The ballot in which the votes were accepted.
         ballot: Ballot,
         /// The vote accepted for each instance.
-        values: Map<NodeId, Vote>,
+        values: VecMap<NodeId, Vote>,
     },
-    /// Paxos Commit, acceptor to leader: a higher ballot is promised.
+    /// Paxos Commit, acceptor to leader: rejected because of a higher promise.
     Nack {
-        /// The transaction.
+        /// The transaction being decided.
         transaction: TransactionId,
-        /// What is promised.
+        /// The ballot the sender has promised.
         promised: Ballot,
     },
-    /// Paxos Commit, participant to leader: ABORT is on its disk.
+    /// Paxos Commit, participant to leader: ABORT is durable.
     Aborted {
-        /// The transaction.
+        /// The aborted transaction.
         transaction: TransactionId,
     },
-    /// Paxos Commit, leader to acceptor: all participants have the outcome on disk, nobody will ask again.
+    /// Paxos Commit, leader to acceptor: all participants have persisted the outcome, so no more inquiries
+    /// will come.
     Forget {
-        /// The transaction.
+        /// The transaction to discard.
         transaction: TransactionId,
     },
-    /// Coordinator to client: how its transaction ended.
+    /// Coordinator to client: the response to BEGIN.
     Outcome {
         /// The client's transaction.
         transaction: TransactionId,
-        /// How it ended.
+        /// The transaction's outcome.
         decision: Decision,
-        /// The incarnation of the coordinator that answers.
+        /// The coordinator's incarnation, or 0 if another node responds.
         incarnation: u32,
     },
 }
 
 impl Message {
-    /// The transaction that the message is about.
+    /// Returns the transaction the message belongs to.
     pub fn transaction(&self) -> TransactionId {
         match *self {
             Self::Begin { transaction, .. }
@@ -304,7 +307,7 @@ impl Message {
     }
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Begin { .. } => "Begin",
@@ -348,21 +351,21 @@ impl crate::Message for Message {
     }
 }
 
-/// What one transaction costs. The client's BEGIN and its outcome are outside of this account.
+/// The cost of one transaction, excluding the client's BEGIN and the response to it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Cost {
-    /// Messages between coordinator and participants, without acknowledgements; repeats and inquiries count.
+    /// Messages between servers, including retries and inquiries but not acknowledgements.
     pub messages: u32,
-    /// Acknowledgements, which some accounts leave out.
+    /// Acknowledgements, which some cost models exclude.
     pub acks: u32,
-    /// Forced writes of coordinator and participants.
+    /// Forced writes by the coordinator and the participants.
     pub forced_writes: u32,
 }
 
 impl Cost {
-    /// The cost of a transaction that commits without a failure, with `participants` participants and the
-    /// coordinator outside of them: 3N messages, N acknowledgements, 2N + 1 forced writes.
-    pub const fn of_commit(participants: u32) -> Self {
+    /// Returns the cost of a failure-free commit with N participants and a separate coordinator: 3N messages,
+    /// N acknowledgements and 2N + 1 forced writes.
+    pub const fn for_commit(participants: u32) -> Self {
         Self {
             messages: participants.saturating_mul(3),
             acks: participants,
@@ -382,26 +385,25 @@ impl Cost {
     }
 }
 
-/// The names of the timers.
+/// A per-transaction timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// Coordinator: votes are missing for too long; then it decides ABORT.
+    /// Coordinator: the deadline for votes, after which 2PC aborts.
     Votes(TransactionId),
-    /// Coordinator: repeat COMMIT to those that have not acknowledged it.
+    /// Coordinator: resend an unacknowledged decision.
     Resend(TransactionId),
-    /// Participant: the work before the vote is done.
+    /// Participant: the simulated work before voting is complete.
     Work(TransactionId),
-    /// Participant: uncertain for long; ask for the outcome. In three-phase commit also the coordinator's, when it is
-    /// back and undecided.
+    /// Uncertain participant or recovering 3PC coordinator: inquire about the outcome.
     Inquire(TransactionId),
-    /// Three-phase commit, participant: who has not answered by now is down.
+    /// 3PC participant: the deadline for responses, after which a peer is assumed down.
     Collect(TransactionId),
-    /// Client: no outcome yet; send BEGIN again.
+    /// Client: resend BEGIN.
     Begin(TransactionId),
 }
 
 impl Timer {
-    /// The transaction that the timer belongs to.
+    /// Returns the transaction the timer belongs to.
     pub fn transaction(&self) -> TransactionId {
         match *self {
             Self::Votes(transaction)
@@ -414,7 +416,7 @@ impl Timer {
     }
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Votes(_) => "vote timeout",
@@ -427,19 +429,19 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What a client's program, or a person, asks of a node.
+/// A command from the workload or the user.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Command {
-    /// To a client: make all these changes, or none. Their sum must be 0, and no account may come twice.
+    /// To a client: apply these changes atomically. They must sum to 0 and name each account at most once.
     Transfer {
         /// The changes, each with its participant.
-        parts: Vec<Part>,
+        parts: Vec<TransferPart>,
     },
     /// To a participant: vote NO at the next vote.
     RefuseNext,
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Transfer { .. } => "transfer",
@@ -448,49 +450,49 @@ impl crate::Command for Command {
     }
 }
 
-/// Why a client does not even begin a transfer.
+/// The reason a client rejects a transfer without starting it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum BadTransfer {
-    /// It changes nothing.
+    /// The transfer has no changes.
     Empty,
-    /// It names a node that is no participant.
+    /// A change names a node that is not a participant.
     UnknownParticipant,
-    /// It names the same account twice.
+    /// Two changes name the same account.
     AccountTwice,
-    /// Its changes do not add up to 0.
+    /// The changes do not sum to 0.
     NotBalanced,
-    /// The client has used up its serials.
+    /// The client has exhausted its serial numbers.
     NoSerialLeft,
 }
 
-/// The answer to a command.
+/// The result of a [`Command`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Reply {
-    /// All the changes are made, or will be wherever a participant has not heard of it yet.
+    /// The transfer committed, though some participants may not have applied it yet.
     Committed {
-        /// The name that the transfer had.
+        /// The ID assigned to the transfer.
         transaction: TransactionId,
     },
-    /// None of the changes is made, nor ever will be.
+    /// The transfer aborted and will never take effect.
     Aborted {
-        /// The name that the transfer had.
+        /// The ID assigned to the transfer.
         transaction: TransactionId,
     },
-    /// The client has given up asking: it may have been committed, or may be yet.
+    /// The client ran out of attempts. The transfer may have committed or may still commit.
     Unknown {
-        /// The name that the transfer had.
+        /// The ID assigned to the transfer.
         transaction: TransactionId,
     },
-    /// The transfer makes no sense, and was not begun.
+    /// The transfer was invalid and was not started.
     Malformed(BadTransfer),
-    /// The participant will refuse at its next vote.
+    /// The participant's next vote will be NO.
     WillRefuse,
-    /// The command is not for a node of this role.
+    /// The node's role does not support the command.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Committed { .. } | Self::WillRefuse => Outcome::Ok,

@@ -1,93 +1,98 @@
-//! Atomic commit: several nodes make one change together, all of them or none.
+//! Atomic commit: a transaction takes effect on all of its participants or on none.
 //!
-//! Two-phase commit with *presumed abort*, after Mohan, Lindsay and Obermarck, "Transaction Management in
-//! the R* Distributed Database Management System" (TODS 1986), and Bernstein, Hadzilacos and Goodman,
-//! "Concurrency Control and Recovery in Database Systems" (1987), chapter 7. Node `n1` coordinates, `n2` and
-//! up take part, clients ask for transfers of money between accounts that lie at different participants.
+//! Implements two-phase commit (2PC) with *presumed abort*, following Mohan, Lindsay and Obermarck,
+//! "Transaction Management in the R* Distributed Database Management System" (TODS 1986), and Bernstein,
+//! Hadzilacos and Goodman, "Concurrency Control and Recovery in Database Systems" (1987), chapter 7. Node
+//! `n1` is the coordinator, `n2` and up are participants, and clients transfer money between accounts on
+//! different participants.
 //!
-//! What the protocol promises (Bernstein et al., 7.3):
-//! * **AC1** all processes that decide decide alike;
-//! * **AC2** no process reverses its decision;
-//! * **AC3** COMMIT is decided only if all voted YES;
-//! * **AC4** with no failure and all votes YES, the decision is COMMIT;
-//! * **AC5** once failures are repaired and stay away for long enough, every process decides.
+//! 2PC blocks participants that voted YES while the coordinator is down. Three variants address this:
+//! cooperative termination ([`Variant::Cooperative`]), three-phase commit or 3PC ([`Variant::ThreePhase`])
+//! and Paxos Commit ([`Variant::PaxosCommit`]). Their additions are in the termination and paxos modules.
 //!
-//! What lies on the disk, and when (presumed abort):
-//! * a participant forces `prepared` before YES, and `committed` before ACK;
-//! * the coordinator forces `commit` before COMMIT, and writes `end`, unforced, when all have acknowledged;
-//! * what is on no disk was aborted: the coordinator keeps no record of an abort, nobody acknowledges one,
-//!   and a participant writes the abort that it was told without forcing it.
+//! # Guarantees
 //!
-//! Beside it stand three answers to its weakness, that a dead coordinator blocks those that voted YES: *cooperative
-//! termination* ([`Variant::Cooperative`]), *three-phase commit* ([`Variant::ThreePhase`]) and *Paxos Commit*
-//! ([`Variant::PaxosCommit`]). Where they differ they have modules of their own, `termination` and `leader`.
+//! From Bernstein et al., 7.3:
+//! * **AC1** All processes that decide reach the same decision.
+//! * **AC2** No process reverses its decision.
+//! * **AC3** COMMIT is decided only if all participants voted YES.
+//! * **AC4** If there are no failures and all vote YES, the decision is COMMIT.
+//! * **AC5** If all failures are repaired and none occur for long enough, every process decides.
 //!
-//! Where the network may lose, repeat and reorder, and any node may crash, that alone is not enough. R* sends
-//! over sessions that break with a crash; these machines must bring their own guard against old messages:
-//! * **A transaction's name is used once.** It is the client's name and a serial that the client reserves on
-//!   its disk, so it never comes again.
-//! * **A transaction is begun in one life of the coordinator only.** Each life has a number, its
-//!   *incarnation*, forced before anything else. BEGIN carries the incarnation that the client knew when it
-//!   first sent it. A later life answers such a BEGIN from its log, COMMIT or else ABORT, and never starts
-//!   it: so what was presumed aborted can never be committed.
-//! * **A participant that voted NO does not vote again.** It forces `aborted` before NO. Otherwise a crash
-//!   could forget the vote, and a repeated PREPARE would collect a YES (AC2).
-//! * **Memory is dropped only where nothing can bring a transaction back.** Each BEGIN tells the lowest
-//!   serial that is still open to the client (`open_from`), and PREPARE passes it on. A BEGIN or PREPARE
-//!   from below is ignored, and what is decided below is forgotten, so logs stay short in long runs. A
-//!   commit record also stays until all have acknowledged. A participant that is told COMMIT of something it
-//!   has forgotten did it long ago.
+//! # Logging
 //!
-//! **Accounting of costs.** The coordinator and the client stand outside the `N` participants. A committed
-//! transaction without failures costs 3N messages (PREPARE, YES, COMMIT) and N ACKs, and 2N + 1 forced
-//! writes: see [`Cost::of_commit`]. The client's BEGIN and its outcome are not counted, nor what a node
-//! forces once per boot, which belongs to no transaction.
+//! * A participant forces `prepared` before sending YES, and `committed` before sending ACK.
+//! * The coordinator forces `commit` before sending COMMIT, and writes `end` unforced once all have
+//! acknowledged.
+//! * A transaction with no record is presumed aborted. The coordinator does not log aborts, and participants
+//! neither force nor acknowledge an ABORT they receive.
 //!
-//! Its note [`Note::Decided`] is the decision that counts: notes wait behind forced writes, so it is heard
-//! only when the decision is durable, while the state in memory changes with the input.
+//! In-memory state changes as soon as an input is handled, but notes are deferred until earlier forced writes
+//! complete. [`Note::Decided`] therefore marks the point at which a decision is durable.
+//!
+//! # Stale messages
+//!
+//! R* communicates over sessions that a crash closes. Here messages may be lost, duplicated and reordered and
+//! any node may crash, so further safeguards are needed:
+//! * **Transaction IDs are never reused.** An ID consists of the client's ID and a serial number that the
+//! client has reserved on disk.
+//! * **Only one coordinator incarnation can begin a transaction.** The coordinator forces a new incarnation
+//! number at boot, and BEGIN carries the incarnation the client knew when it first sent it. A later
+//! incarnation never starts that transaction: it answers COMMIT if its log says so and ABORT otherwise. A
+//! transaction presumed aborted can thus never commit.
+//! * **A NO vote is final.** A participant forces `aborted` before sending NO. Otherwise a crash could lose
+//! the vote and a duplicate PREPARE could obtain a YES (AC2).
+//! * **State is discarded only when no message can revive the transaction.** BEGIN and PREPARE carry the
+//! client's lowest open serial number (`open_from`). Requests below this low-water mark are ignored and
+//! decided transactions below it are discarded, which keeps logs short. A commit record is also kept until
+//! all have acknowledged it. A participant that receives COMMIT for a discarded transaction has already
+//! committed it.
+//!
+//! # Cost
+//!
+//! With `N` participants, not counting the coordinator or the client, a failure-free commit costs 3N messages
+//! (PREPARE, YES, COMMIT), N ACKs and 2N + 1 forced writes; see [`Cost::for_commit`]. This excludes the
+//! client's BEGIN, the response to it, and writes forced at boot.
 
 mod client;
 mod coordinator;
 mod disk;
-mod leader;
 mod message;
 mod note;
 mod participant;
+mod paxos;
 mod termination;
 #[cfg(test)]
 mod tests;
 
-use serde::Serialize;
-
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Seat, Without};
-
 pub use client::{Client, OpenTransfer};
-pub use coordinator::{Coordinated, Coordinator, Phase};
+pub use coordinator::{Coordinator, CoordinatorTransaction, Phase};
 pub use disk::{
-    ClientDisk, CoordinatorDisk, CoordinatorRecord, Log, ParticipantDisk, ParticipantRecord, Record, Serials,
-    Stable,
+    ClientDisk, CoordinatorDisk, CoordinatorRecord, Log, ParticipantDisk, ParticipantRecord, Record, Stable,
+    TransactionSet,
 };
-pub use leader::{Election, Slot};
+use faultscope_core::{DisabledRules, Effects, Input, NodeConfig, NodeId, Protocol, rules};
 pub use message::{
-    Accepted, BadTransfer, Ballot, Change, Command, Cost, Decision, Message, Part, Refusal, Reply, Timer,
-    TransactionId, Vote,
+    Accepted, BadTransfer, Ballot, Change, Command, Cost, Decision, Message, Refusal, Reply, Timer,
+    TransactionId, TransferPart, Vote,
 };
 pub use note::{Cause, Note};
-pub use participant::{Participant, Participating, State};
+pub use participant::{Participant, ParticipantTransaction, State};
+pub use paxos::{AcceptorSlot, ProposerState};
+use serde::Serialize;
 pub use termination::{Report, Termination};
 
-/// The role of the coordinator in [`Seat::role`]. There is one, the first server.
+/// The [`NodeConfig::role`] of the coordinator, which is always the first server.
 pub const COORDINATOR: u8 = 1;
-/// The role of a participant in [`Seat::role`].
+/// The [`NodeConfig::role`] of a participant.
 pub const PARTICIPANT: u8 = 2;
-/// The role in [`Seat::role`] of an acceptor of Paxos Commit that stands beside the coordinator, which is one too. It
-/// can lead.
+/// The [`NodeConfig::role`] of a Paxos Commit acceptor other than the coordinator. Any acceptor can become
+/// leader.
 pub const ACCEPTOR: u8 = 3;
 
 rules! {
-    /// The rules of atomic commit, in the order of a transaction's life.
-    demand {
+    /// The rules of atomic commit, in the order they apply to a transaction.
+    switchable {
         Begin = "begin",
         BeginOnce = "begin-once",
         VoteYes = "vote-yes",
@@ -119,75 +124,77 @@ rules! {
         Chosen = "chosen",
         TakeOver = "take-over",
     }
-    name {
+    descriptive {
         HeuristicAbort = "heuristic-abort",
         SilenceIsConsent = "silence-is-consent",
     }
 }
 
-/// Which protocol the nodes play.
+/// An atomic commit protocol.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Variant {
     /// Two-phase commit with presumed abort, as published.
     #[default]
     TwoPhase,
-    /// The same with cooperative termination: a participant that is uncertain asks the others too. One that has
-    /// decided, or has not voted, resolves it.
+    /// Two-phase commit with cooperative termination: an uncertain participant also queries its peers. Any
+    /// peer that has decided, or has not yet voted, can resolve the transaction.
     Cooperative,
-    /// Three-phase commit (Skeen 1981): before COMMIT all learn that all voted YES. An elected backup ends what a dead
-    /// coordinator began. Right only where a timeout tells a dead node from a slow one.
+    /// Three-phase commit (Skeen 1981): participants learn that all voted YES before any commits, and an
+    /// elected backup takes over from a failed coordinator. Correct only if timeouts distinguish crashed
+    /// nodes from slow ones.
     ThreePhase,
     /// Paxos Commit (Gray and Lamport 2006): each vote is an instance of Paxos over 2F + 1 acceptors.
     PaxosCommit,
 }
 
-/// Where a transaction begins: whom its client asks.
+/// The node to which a client sends BEGIN.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum BeginsAt {
-    /// The coordinator, as textbooks have it.
+    /// The coordinator, as in textbooks.
     #[default]
     Coordinator,
-    /// The first participant, as Gray and Lamport count: it prepares, and the BEGIN that it passes on is its vote.
+    /// The first participant, as in Gray and Lamport's cost analysis. It prepares and forwards BEGIN as its
+    /// vote.
     Participant,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// Which protocol the nodes play.
+pub struct Params {
+    /// The protocol to run.
     pub variant: Variant,
-    /// The rules that are left out.
-    pub without: Without,
-    /// How long the coordinator waits for votes before it decides ABORT.
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// Time the coordinator waits for votes before deciding ABORT.
     pub vote_timeout_us: u64,
-    /// How often the coordinator repeats COMMIT to those that have not acknowledged it.
+    /// Interval at which the coordinator resends an unacknowledged COMMIT.
     pub retry_us: u64,
-    /// How long a participant that voted YES waits before it asks for the outcome, and again after each
-    /// question.
+    /// Delay between a participant's YES vote and its first inquiry, and between inquiries.
     pub inquiry_us: u64,
-    /// How long a participant works, with its locks held, before it votes; 0 to vote at once.
+    /// Time a participant works, holding its locks, before voting; 0 to vote immediately.
     pub prepare_work_us: u64,
-    /// Accounts at each participant, numbered from 1.
+    /// Number of accounts per participant. Accounts are numbered from 1.
     pub accounts: u32,
-    /// The balance of every account when the run begins, not below 0.
+    /// Starting balance of every account; must not be negative.
     pub initial_balance: i64,
-    /// How long a client waits for an outcome before it repeats BEGIN.
+    /// Time a client waits for the outcome before resending BEGIN.
     pub begin_retry_us: u64,
-    /// How often a client sends BEGIN in all before it reports the outcome as unknown; at least 1.
+    /// Total number of BEGINs a client sends before reporting an unknown outcome; at least 1.
     pub begin_attempts: u32,
-    /// Paxos Commit: how many acceptors may be down, F; there are 2F + 1. 0 in every other variant.
+    /// Number of acceptor failures F that Paxos Commit tolerates, using 2F + 1 acceptors; 0 in other
+    /// variants.
     pub faults: u16,
-    /// Where a transaction begins.
+    /// The node to which clients send BEGIN.
     pub begins_at: BeginsAt,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
             variant: Variant::TwoPhase,
-            without: Without(0),
+            without: DisabledRules(0),
             vote_timeout_us: 200_000,
             retry_us: 200_000,
             inquiry_us: 200_000,
@@ -202,26 +209,25 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 }
 
-/// One node of a world that commits atomically.
+/// The state machine of one node, by role.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Commit {
     /// Collects the votes and decides.
     Coordinator(Coordinator),
-    /// Holds accounts, votes, and obeys the decision.
+    /// Holds accounts, votes and applies the decision.
     Participant(Participant),
-    /// Asks for transfers.
+    /// Requests transfers.
     Client(Client),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Commit>;
 
 impl Protocol for Commit {
@@ -230,14 +236,14 @@ impl Protocol for Commit {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
         if fx.id().is_client() {
             return Self::Client(Client::boot(stable.into_client(), fx));
         }
-        match fx.seat().role {
+        match fx.node_config().role {
             COORDINATOR | ACCEPTOR => Self::Coordinator(Coordinator::boot(stable.into_coordinator(), fx)),
             _ => Self::Participant(Participant::boot(stable.into_participant(), fx)),
         }
@@ -253,35 +259,35 @@ impl Protocol for Commit {
 }
 
 impl Commit {
-    /// The coordinator's state, if this node is one.
+    /// Returns the coordinator state, or `None` for other roles.
     pub fn as_coordinator(&self) -> Option<&Coordinator> {
         if let Self::Coordinator(coordinator) = self { Some(coordinator) } else { None }
     }
 
-    /// The participant's state, if this node is one.
+    /// Returns the participant state, or `None` for other roles.
     pub fn as_participant(&self) -> Option<&Participant> {
         if let Self::Participant(participant) = self { Some(participant) } else { None }
     }
 
-    /// The client's state, if this node is one.
+    /// Returns the client state, or `None` for other roles.
     pub fn as_client(&self) -> Option<&Client> {
         if let Self::Client(client) = self { Some(client) } else { None }
     }
 
-    /// Where `transaction` stands at this node, in memory; nothing if the node does not know it (any more).
+    /// Returns the in-memory state of `transaction`, or `None` if it is unknown or has been discarded.
     ///
-    /// The coordinator is never [`State::Prepared`]: it works until it decides.
+    /// A coordinator never reports [`State::Prepared`].
     pub fn state(&self, transaction: TransactionId) -> Option<State> {
         match self {
             Self::Coordinator(coordinator) => {
-                coordinator.transactions.get(&transaction).map(Coordinated::state)
+                coordinator.transactions.get(&transaction).map(CoordinatorTransaction::state)
             }
-            Self::Participant(participant) => participant.transactions.get(&transaction).map(|it| it.state),
+            Self::Participant(participant) => participant.transactions.get(&transaction).map(|txn| txn.state),
             Self::Client(_) => None,
         }
     }
 
-    /// The transactions that this node knows, in order.
+    /// Returns the IDs of the transactions this node tracks, in ascending order.
     pub fn transactions(&self) -> Vec<TransactionId> {
         match self {
             Self::Coordinator(coordinator) => coordinator.transactions.keys().copied().collect(),
@@ -290,40 +296,42 @@ impl Commit {
         }
     }
 
-    /// Whether nothing is left to decide or to be told at this node. A participant that is blocked is not
+    /// Returns whether this node has no decision left to make or deliver. A blocked participant is not
     /// settled.
     pub fn is_settled(&self) -> bool {
         match self {
-            Self::Coordinator(coordinator) => coordinator.transactions.values().all(Coordinated::has_ended),
+            Self::Coordinator(coordinator) => {
+                coordinator.transactions.values().all(CoordinatorTransaction::has_ended)
+            }
             Self::Participant(participant) => {
-                participant.transactions.values().all(|it| it.state.is_decided())
+                participant.transactions.values().all(|txn| txn.state.is_decided())
             }
             Self::Client(client) => client.open.is_empty(),
         }
     }
 }
 
-/// The node that coordinates: the first server.
-pub fn coordinator_of(seat: &Seat<Setup>) -> Option<NodeId> {
-    seat.servers.first().copied()
+/// Returns the coordinator, which is the first server.
+pub fn coordinator_id(node_config: &NodeConfig<Params>) -> Option<NodeId> {
+    node_config.servers.first().copied()
 }
 
-/// The nodes that may take part in a transaction: all servers between the coordinator and the other acceptors.
-pub fn participants_of(seat: &Seat<Setup>) -> &[NodeId] {
-    seat.servers.get(1..acceptors_from(seat)).unwrap_or_default()
+/// Returns the participants: the servers after the coordinator and before the other acceptors.
+pub fn participant_ids(node_config: &NodeConfig<Params>) -> &[NodeId] {
+    node_config.servers.get(1..extra_acceptors_start(node_config)).unwrap_or_default()
 }
 
-/// The acceptors of Paxos Commit: the coordinator, and 2F servers behind the participants.
-pub fn acceptors_of(seat: &Seat<Setup>) -> impl Iterator<Item = NodeId> + Clone {
-    let others = seat.servers.get(acceptors_from(seat)..).unwrap_or_default();
-    seat.servers.first().copied().into_iter().chain(others.iter().copied())
+/// Returns the Paxos Commit acceptors: the coordinator and the last 2F servers.
+pub fn acceptor_ids(node_config: &NodeConfig<Params>) -> impl Iterator<Item = NodeId> + Clone {
+    let others = node_config.servers.get(extra_acceptors_start(node_config)..).unwrap_or_default();
+    node_config.servers.first().copied().into_iter().chain(others.iter().copied())
 }
 
-fn acceptors_from(seat: &Seat<Setup>) -> usize {
-    seat.servers.len().saturating_sub(2 * usize::from(seat.setup.faults))
+fn extra_acceptors_start(node_config: &NodeConfig<Params>) -> usize {
+    node_config.servers.len().saturating_sub(2 * usize::from(node_config.params.faults))
 }
 
-/// How many there are, in a width that is the same on every platform.
-fn count_of<T>(items: impl Iterator<Item = T>) -> u32 {
+/// Counts `items` as a platform-independent integer, saturating on overflow.
+fn count_u32<T>(items: impl Iterator<Item = T>) -> u32 {
     u32::try_from(items.count()).unwrap_or(u32::MAX)
 }

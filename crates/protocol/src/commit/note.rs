@@ -1,11 +1,11 @@
-//! What the nodes of an atomic commit remark, and the rules that they name.
+//! Notes emitted during atomic commit, and the rules each one cites.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::{Ballot, Decision, Refusal, TransactionId};
-use crate::NodeId;
 
-/// Why a node decided.
+/// The reason for a decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Cause {
@@ -13,172 +13,171 @@ pub enum Cause {
     AllYes,
     /// Coordinator: this participant voted NO.
     VotedNo(NodeId),
-    /// Coordinator: votes were missing when the timer ran out.
+    /// Coordinator: the vote timeout expired.
     VoteTimeout,
-    /// Coordinator: votes were missing when the timer ran out, and it took that for a YES. Wrong.
+    /// Coordinator: the vote timeout expired and missing votes were counted as YES. This is unsafe.
     Silence,
     /// Participant: its own vote was NO.
     OwnNo,
-    /// Participant: the coordinator said so.
+    /// Participant: received the decision from the coordinator.
     Told,
-    /// This peer said so.
+    /// Received the decision from this peer.
     Peer(NodeId),
-    /// Three-phase commit, coordinator: all are ready to commit, or down.
+    /// 3PC coordinator: every participant has pre-committed or is assumed down.
     AllReady,
-    /// Three-phase commit: an elected backup, by the states of those that answered; or the coordinator that is back,
-    /// by the states of all.
+    /// 3PC termination: decided by an elected backup from the responders' states, or by a recovered
+    /// coordinator from all states.
     Backup,
     /// Paxos Commit, leader: the acceptors have chosen Prepared for all participants, or Aborted for one.
     Chosen,
-    /// Participant: nobody said anything, and it would not wait. Wrong after a YES.
+    /// Participant: timed out and aborted unilaterally. This is unsafe after voting YES.
     Heuristic,
 }
 
-/// What a node remarks. Notes wait behind forced writes: one that follows a forced write tells that it is
-/// durable.
+/// An observable protocol event. Notes are deferred until earlier forced writes are durable.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Note {
-    /// The coordinator asks for votes.
+    /// The coordinator requested votes.
     Began {
-        /// The transaction.
+        /// The new transaction.
         transaction: TransactionId,
     },
-    /// The coordinator will not start a BEGIN that was first sent to one of its earlier lives.
+    /// The coordinator declined a BEGIN addressed to an earlier incarnation.
     StaleBegin {
-        /// The transaction.
+        /// The transaction that was not started.
         transaction: TransactionId,
     },
-    /// A participant is prepared, durably, and votes YES: from now on it is uncertain. Said with every YES,
-    /// so also when PREPARE is repeated.
+    /// A participant durably prepared and voted YES, becoming uncertain. Emitted again for each duplicate
+    /// PREPARE.
     VotedYes {
-        /// The transaction.
+        /// The transaction voted on.
         transaction: TransactionId,
     },
-    /// A participant votes NO.
+    /// A participant voted NO.
     VotedNo {
-        /// The transaction.
+        /// The transaction voted on.
         transaction: TransactionId,
-        /// Why.
+        /// The reason for the vote.
         refusal: Refusal,
     },
-    /// A participant ignores a PREPARE of a transaction that its client no longer waits for.
+    /// A participant ignored a PREPARE below the client's low-water mark.
     StalePrepare {
-        /// The transaction.
+        /// The closed transaction.
         transaction: TransactionId,
     },
-    /// A node decided, durably where the protocol asks for it. This is what AC1 to AC3 are judged by.
+    /// A node decided, durably if the protocol requires it. AC1 to AC3 are checked against these notes.
     Decided {
-        /// The transaction.
+        /// The decided transaction.
         transaction: TransactionId,
-        /// What it decided.
+        /// The outcome at this node.
         decision: Decision,
-        /// Why.
+        /// The reason for the decision.
         cause: Cause,
     },
-    /// A participant freed the accounts of a transaction.
+    /// A participant released a transaction's locks.
     ReleasedLocks {
-        /// The transaction.
+        /// The former lock holder.
         transaction: TransactionId,
-        /// The accounts that are free again.
+        /// The unlocked accounts.
         accounts: Vec<u32>,
     },
-    /// A participant is blocked: it voted YES, its timer ran out, and it must not decide alone. So it asks.
+    /// A participant timed out after voting YES. It cannot decide unilaterally, so it keeps inquiring.
     Blocked {
-        /// The transaction.
+        /// The in-doubt transaction.
         transaction: TransactionId,
-        /// How often it has asked by now.
+        /// Number of inquiries so far.
         asked: u32,
     },
-    /// The coordinator is asked about a transaction of which it has no record, and answers ABORT.
+    /// The coordinator answered ABORT for a transaction it has no record of.
     PresumedAbort {
-        /// The transaction.
+        /// The unknown transaction.
         transaction: TransactionId,
-        /// Who asked, or voted late.
+        /// The participant that inquired or voted late.
         asker: NodeId,
     },
-    /// The coordinator repeats COMMIT.
+    /// The coordinator resent COMMIT.
     ResentCommit {
-        /// The transaction.
+        /// The committed transaction.
         transaction: TransactionId,
-        /// How many participants have not acknowledged it.
+        /// Number of outstanding acknowledgements.
         missing: u32,
     },
-    /// All have acknowledged COMMIT: the coordinator has nothing more to do for the transaction.
+    /// The coordinator received all acknowledgements.
     Ended {
-        /// The transaction.
+        /// The finished transaction.
         transaction: TransactionId,
     },
-    /// The coordinator is back after a crash.
+    /// The coordinator restarted.
     CoordinatorRecovered {
-        /// The number of its new life.
+        /// The new incarnation number.
         incarnation: u32,
-        /// Transactions with a commit record and no end record: it sends COMMIT again.
+        /// Number of transactions with a commit record but no end record, for which COMMIT is resent.
         committing: u32,
     },
-    /// A participant is back after a crash, with transactions that are prepared and undecided.
+    /// A participant restarted with prepared but undecided transactions.
     ParticipantRecovered {
-        /// Those transactions. Their locks are held again.
+        /// The in-doubt transactions, whose locks have been reacquired.
         uncertain: Vec<TransactionId>,
     },
-    /// A participant is uncertain for long and asks the others.
+    /// An uncertain participant timed out and queried its peers.
     AskedPeers {
-        /// The transaction.
+        /// The in-doubt transaction.
         transaction: TransactionId,
     },
-    /// Three-phase commit: all have voted YES. Of the coordinator, when it says so; of a participant, when it knows.
+    /// 3PC: the coordinator announced, or a participant learned, that all voted YES.
     PreCommitted {
-        /// The transaction.
+        /// The pre-committed transaction.
         transaction: TransactionId,
     },
-    /// Three-phase commit: a participant is the first of those that answer, and ends what the coordinator began.
+    /// 3PC: a participant with the lowest ID among the responders became the backup coordinator.
     BecameBackup {
-        /// The transaction.
+        /// The transaction to terminate.
         transaction: TransactionId,
-        /// How many others answered.
+        /// Number of other nodes that responded.
         answers: u32,
     },
-    /// Three-phase commit: a coordinator is back, and does not know how the transaction ended. It asks.
+    /// 3PC: the coordinator restarted without a decision and is querying the participants.
     Undecided {
-        /// The transaction.
+        /// The transaction under recovery.
         transaction: TransactionId,
     },
-    /// Paxos Commit: a node begins a ballot above 0, to end what another began.
+    /// Paxos Commit: a node started a ballot above 0 to finish a transaction.
     TookOver {
-        /// The transaction.
+        /// The transaction being decided.
         transaction: TransactionId,
-        /// The ballot.
+        /// The new ballot.
         ballot: Ballot,
     },
     /// Paxos Commit: an acceptor promised.
     Promised {
-        /// The transaction.
+        /// The transaction being decided.
         transaction: TransactionId,
-        /// The ballot.
+        /// The promised ballot.
         ballot: Ballot,
     },
     /// Paxos Commit: an acceptor accepted votes.
     Accepted {
-        /// The transaction.
+        /// The transaction being decided.
         transaction: TransactionId,
-        /// The ballot.
+        /// The ballot in which the votes were accepted.
         ballot: Ballot,
-        /// For how many instances it holds a vote now.
+        /// Number of instances with an accepted vote.
         votes: u32,
     },
-    /// A participant that aborted alone is told COMMIT: the damage is done.
+    /// A participant received COMMIT after aborting unilaterally, so atomicity is violated.
     HeuristicDamage {
-        /// The transaction.
+        /// The partially committed transaction.
         transaction: TransactionId,
     },
-    /// A client stops asking for the outcome.
+    /// A client ran out of attempts.
     GaveUp {
-        /// The transaction.
+        /// The transaction whose outcome is unknown.
         transaction: TransactionId,
     },
 }
 
 impl Note {
-    /// The decision that it reports, if it reports one.
+    /// Returns the decision this note reports, if any.
     pub fn decision(&self) -> Option<(TransactionId, Decision)> {
         if let Self::Decided { transaction, decision, .. } = *self {
             Some((transaction, decision))
@@ -188,7 +187,7 @@ impl Note {
     }
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Began { .. } => "began",

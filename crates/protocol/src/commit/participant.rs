@@ -1,5 +1,7 @@
-//! A participant: holds accounts, locks them for a transaction, votes, and obeys the decision.
+//! The participant, which holds and locks accounts, votes, and applies the decision.
 
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::disk::{ParticipantDisk, ParticipantRecord, Stable};
@@ -8,33 +10,31 @@ use super::message::{
 };
 use super::note::{Cause, Note};
 use super::termination::Termination;
-use super::{Fx, Rule, Setup, Variant, acceptors_of, coordinator_of};
-use crate::ordered::{Map, Set};
-use crate::{Input, NodeId};
+use super::{Fx, Params, Rule, Variant, acceptor_ids, coordinator_id};
 
-/// Where a transaction stands at a node.
+/// The state of a transaction at one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum State {
-    /// Nothing is promised: the node may still abort.
+    /// Not yet voted; the node may still abort unilaterally.
     Working,
-    /// It voted YES, and is uncertain until it hears the decision.
+    /// Voted YES; uncertain until the decision arrives.
     Prepared,
-    /// Three-phase commit: it knows that all voted YES.
+    /// 3PC: all participants are known to have voted YES.
     PreCommitted,
-    /// Decided: the changes are made.
+    /// Decided COMMIT and applied the changes.
     Committed,
-    /// Decided: the changes are dropped.
+    /// Decided ABORT and discarded the changes.
     Aborted,
 }
 
 impl State {
-    /// Whether the node has decided.
+    /// Returns whether the node has committed or aborted.
     pub fn is_decided(self) -> bool {
         matches!(self, Self::Committed | Self::Aborted)
     }
 
-    /// Whether it voted YES and has not decided.
+    /// Returns whether the node has voted YES but not decided.
     pub fn is_uncertain(self) -> bool {
         matches!(self, Self::Prepared | Self::PreCommitted)
     }
@@ -43,69 +43,74 @@ impl State {
 /// The state of a participant.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Participant {
-    /// What it has on disk, or is writing.
+    /// Persistent state, including writes that are not yet durable.
     pub disk: ParticipantDisk,
-    /// The transactions that it remembers.
-    pub transactions: Map<TransactionId, Participating>,
-    /// The accounts that are locked, and by which transaction.
-    pub locks: Map<u32, TransactionId>,
-    /// A person wants it to vote NO at the next vote.
+    /// Transactions that have not been garbage collected.
+    pub transactions: VecMap<TransactionId, ParticipantTransaction>,
+    /// The lock holder of each locked account.
+    pub locks: VecMap<u32, TransactionId>,
+    /// Whether the user has forced the next vote to be NO.
     pub refuse_next: bool,
 }
 
-/// One transaction, as a participant sees it.
+/// A participant's state for one transaction.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Participating {
-    /// Where it stands.
+pub struct ParticipantTransaction {
+    /// The in-memory state, which may be ahead of the disk.
     pub state: State,
-    /// Whom to answer and to ask.
+    /// The recipient of votes and inquiries.
     pub coordinator: NodeId,
-    /// All that take part, where the variant lets them know of each other.
-    pub participants: Set<NodeId>,
-    /// What to change on COMMIT; empty once decided.
+    /// All participants; empty in plain 2PC.
+    pub participants: VecSet<NodeId>,
+    /// The changes to apply on COMMIT; empty once decided.
     pub changes: Vec<Change>,
-    /// How often it has asked for the outcome in this life because its timer ran out. Except in three-phase
-    /// commit, times [`Setup::inquiry_us`] this is, to the last question, how long it has been waiting.
-    pub asked: u32,
-    /// Whether it must wait with its locks held: whoever it may ask does not know, or does not answer.
+    /// Number of timeout-driven inquiries in this incarnation. Except in 3PC, multiplying it by
+    /// [`Params::inquiry_us`] gives the time spent waiting up to the last inquiry.
+    #[serde(rename = "asked")]
+    pub inquiries: u32,
+    /// Whether every node that can be queried is uncertain or unresponsive, so the locks must stay held.
     pub blocked: bool,
-    /// What it has heard from others that have not decided either.
+    /// Progress of the termination protocol.
     pub termination: Termination,
-    /// Whether it decided ABORT alone after YES.
+    /// Whether the participant aborted unilaterally after voting YES.
     pub heuristic: bool,
-    /// Where a transaction begins at a participant: the client's BEGIN, which it passes on as its vote.
+    /// The client's BEGIN, if the transaction started here. It is forwarded as this participant's vote.
     pub begin: Option<Message>,
 }
 
-impl Participating {
-    /// Whether it voted YES, has waited in vain, and must go on waiting with its locks held.
+impl ParticipantTransaction {
+    /// Returns whether the participant is uncertain and its attempts to learn the outcome have failed.
     pub fn is_blocked(&self) -> bool {
         self.state.is_uncertain() && self.blocked
     }
 }
 
 impl Participant {
-    /// The balance of an account, by what is committed (in memory); nothing if there is no such account.
-    pub fn balance(&self, account: u32, setup: &Setup) -> Option<i64> {
-        let exists = (1..=setup.accounts).contains(&account);
-        exists.then(|| self.disk.balances.get(&account).copied().unwrap_or(setup.initial_balance))
+    /// Returns the committed in-memory balance, or `None` if the account does not exist.
+    pub fn balance(&self, account: u32, params: &Params) -> Option<i64> {
+        let exists = (1..=params.accounts).contains(&account);
+        exists.then(|| self.disk.balances.get(&account).copied().unwrap_or(params.initial_balance))
     }
 
-    /// The sum of all its balances.
-    pub fn total(&self, setup: &Setup) -> i128 {
-        let changed: i128 =
-            self.disk.balances.values().map(|&it| i128::from(it) - i128::from(setup.initial_balance)).sum();
-        i128::from(setup.accounts) * i128::from(setup.initial_balance) + changed
+    /// Returns the sum of all balances at this participant.
+    pub fn total_balance(&self, params: &Params) -> i128 {
+        let changed: i128 = self
+            .disk
+            .balances
+            .values()
+            .map(|&balance| i128::from(balance) - i128::from(params.initial_balance))
+            .sum();
+        i128::from(params.accounts) * i128::from(params.initial_balance) + changed
     }
 
-    /// The accounts that `transaction` holds locked here.
+    /// Returns the accounts locked by `transaction`.
     pub fn locked_by(&self, transaction: TransactionId) -> Vec<u32> {
         self.locks.iter().filter(|(_, holder)| **holder == transaction).map(|(&account, _)| account).collect()
     }
 
     pub(super) fn boot(disk: ParticipantDisk, fx: &mut Fx<'_>) -> Self {
-        let transactions = transactions_of(&disk);
-        let mut participant = Self { disk, transactions, locks: Map::new(), refuse_next: false };
+        let transactions = replay_log(&disk);
+        let mut participant = Self { disk, transactions, locks: VecMap::new(), refuse_next: false };
         participant.recover(fx);
         participant
     }
@@ -114,8 +119,8 @@ impl Participant {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Work(transaction)) => self.on_work_done(transaction, fx),
-            Input::Timer(Timer::Inquire(transaction)) => self.on_silence(transaction, fx),
-            Input::Timer(Timer::Collect(transaction)) => self.on_collected(transaction, fx),
+            Input::Timer(Timer::Inquire(transaction)) => self.on_inquiry_timeout(transaction, fx),
+            Input::Timer(Timer::Collect(transaction)) => self.on_collect_timeout(transaction, fx),
             Input::Timer(Timer::Votes(_) | Timer::Resend(_) | Timer::Begin(_)) => {}
             Input::Command { op, body: Command::RefuseNext } => {
                 self.refuse_next = true;
@@ -130,8 +135,8 @@ impl Participant {
             Message::Prepare { transaction, open_from, changes, participants }
             | Message::CanCommit { transaction, open_from, changes, participants } => {
                 self.forget_closed(transaction.client, open_from);
-                let known = Participating::working(from, participants, changes);
-                self.on_prepare(from, transaction, known, fx);
+                let txn = ParticipantTransaction::working(from, participants, changes);
+                self.on_prepare(from, transaction, txn, fx);
             }
             Message::Commit { transaction } | Message::DoCommit { transaction } => {
                 self.on_commit(from, transaction, fx);
@@ -153,73 +158,75 @@ impl Participant {
         &mut self,
         coordinator: NodeId,
         transaction: TransactionId,
-        asked: Participating,
+        new_txn: ParticipantTransaction,
         fx: &mut Fx<'_>,
     ) {
-        match self.transactions.get(&transaction).map(|known| known.state) {
+        match self.transactions.get(&transaction).map(|txn| txn.state) {
             Some(State::Working | State::PreCommitted | State::Committed) => {}
-            Some(State::Prepared) => self.say_yes(transaction, fx),
-            // To say NO now could put a second vote into ballot 0: it may have said YES before it was told ABORT.
-            Some(State::Aborted) if fx.setup().variant == Variant::PaxosCommit => {}
+            Some(State::Prepared) => self.send_yes(transaction, fx),
+            // This node may have voted YES before receiving ABORT, so NO could be a second value in ballot 0.
+            Some(State::Aborted) if fx.params().variant == Variant::PaxosCommit => {}
             Some(State::Aborted) => {
                 fx.send(coordinator, Message::No { transaction, refusal: Refusal::AlreadyAborted });
             }
-            None if self.is_closed(transaction) && fx.setup().keeps(Rule::StalePrepare) => {
+            None if self.is_closed(transaction) && fx.params().is_enabled(Rule::StalePrepare) => {
                 fx.note(Note::StalePrepare { transaction });
             }
-            None => self.work(transaction, asked, fx),
+            None => self.start_work(transaction, new_txn, fx),
         }
     }
 
-    /// A client begins here. What is decided it is told; what is open is passed on once more.
+    /// Handles a BEGIN sent directly by the client. A retry is answered if the transaction is decided, and
+    /// forwarded again if it is prepared.
     fn on_begin(&mut self, begin: Message, fx: &mut Fx<'_>) {
         let Message::Begin { transaction, open_from, ref parts, .. } = begin else { return };
-        let Some(coordinator) = coordinator_of(fx.seat()) else { return };
+        let Some(coordinator) = coordinator_id(fx.node_config()) else { return };
         self.forget_closed(transaction.client, open_from);
-        let tell = |decision| Message::Outcome { transaction, decision, incarnation: 0 };
-        match self.transactions.get(&transaction).map(|known| known.state) {
-            Some(State::Committed) => fx.send(transaction.client, tell(Decision::Commit)),
-            Some(State::Aborted) => fx.send(transaction.client, tell(Decision::Abort)),
+        let outcome = |decision| Message::Outcome { transaction, decision, incarnation: 0 };
+        match self.transactions.get(&transaction).map(|txn| txn.state) {
+            Some(State::Committed) => fx.send(transaction.client, outcome(Decision::Commit)),
+            Some(State::Aborted) => fx.send(transaction.client, outcome(Decision::Abort)),
             Some(state) => {
-                if let Some(known) = self.transactions.get_mut(&transaction) {
-                    known.begin = Some(begin);
+                if let Some(txn) = self.transactions.get_mut(&transaction) {
+                    txn.begin = Some(begin);
                 }
                 if state == State::Prepared {
-                    self.say_yes(transaction, fx);
+                    self.send_yes(transaction, fx);
                 }
             }
-            None if self.is_closed(transaction) && fx.setup().keeps(Rule::StalePrepare) => {
+            None if self.is_closed(transaction) && fx.params().is_enabled(Rule::StalePrepare) => {
                 fx.note(Note::StalePrepare { transaction });
             }
             None => {
-                let own = parts.iter().filter(|part| part.participant == fx.id());
-                let changes = own.map(|part| Change { account: part.account, amount: part.amount }).collect();
-                let all = parts.iter().map(|part| part.participant);
+                let local_parts = parts.iter().filter(|part| part.participant == fx.id());
+                let changes =
+                    local_parts.map(|part| Change { account: part.account, amount: part.amount }).collect();
+                let ids = parts.iter().map(|part| part.participant);
                 let participants =
-                    if knows_the_others(fx.setup().variant) { all.collect() } else { Set::new() };
-                let mut known = Participating::working(coordinator, participants, changes);
-                known.begin = Some(begin);
-                self.work(transaction, known, fx);
+                    if shares_participant_list(fx.params().variant) { ids.collect() } else { VecSet::new() };
+                let mut txn = ParticipantTransaction::working(coordinator, participants, changes);
+                txn.begin = Some(begin);
+                self.start_work(transaction, txn, fx);
             }
         }
     }
 
-    /// Locks the accounts and works on the transaction; or refuses at once, if it cannot.
-    fn work(&mut self, transaction: TransactionId, asked: Participating, fx: &mut Fx<'_>) {
-        let refusal = self.obstacle(&asked.changes, fx.setup());
+    /// Locks the accounts and starts work, or votes NO immediately if the changes cannot be applied.
+    fn start_work(&mut self, transaction: TransactionId, new_txn: ParticipantTransaction, fx: &mut Fx<'_>) {
+        let refusal = self.refusal_reason(&new_txn.changes, fx.params());
         if refusal.is_none() {
-            self.lock(transaction, &asked.changes, fx);
+            self.lock(transaction, &new_txn.changes, fx);
         }
-        self.transactions.insert(transaction, asked);
+        self.transactions.insert(transaction, new_txn);
         match refusal {
             Some(refusal) => self.vote_no(transaction, refusal, fx),
-            None if fx.setup().prepare_work_us == 0 => self.vote(transaction, fx),
-            None => fx.set_timer(Timer::Work(transaction), fx.setup().prepare_work_us),
+            None if fx.params().prepare_work_us == 0 => self.vote(transaction, fx),
+            None => fx.set_timer(Timer::Work(transaction), fx.params().prepare_work_us),
         }
     }
 
     fn on_work_done(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        if self.transactions.get(&transaction).is_some_and(|known| known.state == State::Working) {
+        if self.transactions.get(&transaction).is_some_and(|txn| txn.state == State::Working) {
             self.vote(transaction, fx);
         }
     }
@@ -232,37 +239,43 @@ impl Participant {
         }
     }
 
-    /// Forces the prepared record, and votes behind it.
+    /// Forces the prepared record, then votes YES.
     fn vote_yes(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        known.state = State::Prepared;
-        let (coordinator, changes) = (known.coordinator, known.changes.clone());
-        let participants = known.participants.clone();
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        txn.state = State::Prepared;
+        let (coordinator, changes) = (txn.coordinator, txn.changes.clone());
+        let participants = txn.participants.clone();
         self.disk.log.append(ParticipantRecord::Prepared { transaction, coordinator, participants, changes });
-        fx.persist(Stable::Participant(self.disk.clone()), fx.setup().keeps(Rule::VoteYes));
-        self.say_yes(transaction, fx);
-        fx.set_timer(Timer::Inquire(transaction), patience_us(fx.setup()));
+        fx.persist(Stable::Participant(self.disk.clone()), fx.params().is_enabled(Rule::VoteYes));
+        self.send_yes(transaction, fx);
+        fx.set_timer(Timer::Inquire(transaction), decision_timeout_us(fx.params()));
     }
 
-    fn say_yes(&self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get(&transaction) else { return };
+    fn send_yes(&self, transaction: TransactionId, fx: &mut Fx<'_>) {
+        let Some(txn) = self.transactions.get(&transaction) else { return };
         fx.note(Note::VotedYes { transaction });
-        match (fx.setup().variant, &known.begin) {
-            (Variant::PaxosCommit, _) => self.propose_vote(transaction, known, Vote::Yes, fx),
-            (_, Some(begin)) => fx.send(known.coordinator, begin.clone()),
-            (_, None) => fx.send(known.coordinator, Message::Yes { transaction }),
+        match (fx.params().variant, &txn.begin) {
+            (Variant::PaxosCommit, _) => self.propose_vote(transaction, txn, Vote::Yes, fx),
+            (_, Some(begin)) => fx.send(txn.coordinator, begin.clone()),
+            (_, None) => fx.send(txn.coordinator, Message::Yes { transaction }),
         }
     }
 
-    /// Paxos Commit: the vote is the proposal of ballot 0, and goes to F + 1 acceptors; the others are needed only where
-    /// one of these fails.
-    fn propose_vote(&self, transaction: TransactionId, known: &Participating, vote: Vote, fx: &mut Fx<'_>) {
+    /// Proposes `vote` in ballot 0 of Paxos Commit to F + 1 acceptors. The rest are needed only if one of
+    /// these fails.
+    fn propose_vote(
+        &self,
+        transaction: TransactionId,
+        txn: &ParticipantTransaction,
+        vote: Vote,
+        fx: &mut Fx<'_>,
+    ) {
         let open_from = self.disk.open_from.get(&transaction.client).copied().unwrap_or(0);
-        for acceptor in acceptors_of(fx.seat()).take(usize::from(fx.setup().faults) + 1) {
-            let values = Map::from([(fx.id(), vote)]);
-            let participants = known.participants.clone();
+        for acceptor in acceptor_ids(fx.node_config()).take(usize::from(fx.params().faults) + 1) {
+            let values = VecMap::from([(fx.id(), vote)]);
+            let participants = txn.participants.clone();
             let ballot = Ballot::default();
-            if let (Some(begin), true) = (&known.begin, coordinator_of(fx.seat()) == Some(acceptor)) {
+            if let (Some(begin), true) = (&txn.begin, coordinator_id(fx.node_config()) == Some(acceptor)) {
                 fx.send(acceptor, begin.clone());
                 continue;
             }
@@ -270,69 +283,69 @@ impl Participant {
         }
     }
 
-    /// Votes NO, which is to decide ABORT. Forced, so that a crash and a repeated PREPARE cannot make it a
+    /// Votes NO and aborts. The record is forced so that a duplicate PREPARE after a crash cannot obtain a
     /// YES.
     pub(super) fn vote_no(&mut self, transaction: TransactionId, refusal: Refusal, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get(&transaction).cloned() else { return };
-        let freed = self.drop_changes(transaction, Cause::OwnNo);
-        fx.persist(Stable::Participant(self.disk.clone()), fx.setup().keeps(Rule::VoteNo));
+        let Some(txn) = self.transactions.get(&transaction).cloned() else { return };
+        let released = self.discard_changes(transaction, Cause::OwnNo);
+        fx.persist(Stable::Participant(self.disk.clone()), fx.params().is_enabled(Rule::VoteNo));
         fx.note(Note::VotedNo { transaction, refusal });
-        note_decision(transaction, Decision::Abort, Cause::OwnNo, freed, fx);
+        note_decision(transaction, Decision::Abort, Cause::OwnNo, released, fx);
         fx.cancel_timer(Timer::Work(transaction));
-        match fx.setup().variant {
-            // Nobody else has heard of it.
-            _ if known.begin.is_some() => {
+        match fx.params().variant {
+            // No other server knows of the transaction.
+            _ if txn.begin.is_some() => {
                 let (decision, incarnation) = (Decision::Abort, 0);
                 fx.send(transaction.client, Message::Outcome { transaction, decision, incarnation });
             }
-            Variant::PaxosCommit => self.propose_vote(transaction, &known, Vote::No, fx),
-            _ => fx.send(known.coordinator, Message::No { transaction, refusal }),
+            Variant::PaxosCommit => self.propose_vote(transaction, &txn, Vote::No, fx),
+            _ => fx.send(txn.coordinator, Message::No { transaction, refusal }),
         }
     }
 
-    /// Forces the outcome and the changed balances, and acknowledges behind it.
+    /// Forces the commit record and the new balances, then acknowledges.
     fn on_commit(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
-        if !fx.setup().keeps(Rule::ObeyCommit) {
+        if !fx.params().is_enabled(Rule::ObeyCommit) {
             return;
         }
         match self.transactions.get(&transaction) {
-            Some(known) if known.state.is_uncertain() => {
-                self.commit(transaction, cause_of(from, fx), fx);
+            Some(txn) if txn.state.is_uncertain() => {
+                self.commit(transaction, decision_cause(from, fx), fx);
             }
-            Some(known) if known.heuristic => fx.note(Note::HeuristicDamage { transaction }),
-            // Committed, or so long ended that it is forgotten: the coordinator missed the acknowledgement.
+            Some(txn) if txn.heuristic => fx.note(Note::HeuristicDamage { transaction }),
+            // Already committed, and possibly discarded: the earlier acknowledgement was lost.
             _ => {}
         }
         acknowledge(from, transaction, fx);
     }
 
     pub(super) fn commit(&mut self, transaction: TransactionId, cause: Cause, fx: &mut Fx<'_>) {
-        let freed = self.make_changes(transaction, fx.setup());
+        let released = self.apply_changes(transaction, fx.params());
         fx.cancel_timer(Timer::Inquire(transaction));
         fx.cancel_timer(Timer::Collect(transaction));
         self.persist_forced(fx);
-        note_decision(transaction, Decision::Commit, cause, freed, fx);
+        note_decision(transaction, Decision::Commit, cause, released, fx);
     }
 
-    /// Drops the changes. Unforced: if a crash loses the record, it is uncertain once more, and asks. Only in Paxos
-    /// Commit is it forced and acknowledged, so that acceptors may forget.
+    /// Discards the changes. The record is unforced, since losing it in a crash only causes another inquiry.
+    /// Paxos Commit forces and acknowledges it so that acceptors can discard their state.
     fn on_abort(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
-        if !fx.setup().keeps(Rule::ObeyAbort) {
+        if !fx.params().is_enabled(Rule::ObeyAbort) {
             return;
         }
-        let is_acknowledged = fx.setup().variant == Variant::PaxosCommit;
-        match self.transactions.get(&transaction).map(|known| known.state) {
+        let is_acknowledged = fx.params().variant == Variant::PaxosCommit;
+        match self.transactions.get(&transaction).map(|txn| txn.state) {
             Some(State::Committed) => return,
             Some(State::Working | State::Prepared | State::PreCommitted) => {
-                self.abort_as_told(from, transaction, is_acknowledged, fx);
+                self.apply_received_abort(from, transaction, is_acknowledged, fx);
             }
             Some(State::Aborted) => {}
             None if self.is_closed(transaction) => {}
-            // ABORT has overtaken PREPARE: remember it, and the late PREPARE locks nothing.
+            // ABORT overtook PREPARE. Record it so that the late PREPARE takes no locks.
             None => {
-                let known = Participating::working(from, Set::new(), Vec::new());
-                self.transactions.insert(transaction, known);
-                self.abort_as_told(from, transaction, is_acknowledged, fx);
+                let txn = ParticipantTransaction::working(from, VecSet::new(), Vec::new());
+                self.transactions.insert(transaction, txn);
+                self.apply_received_abort(from, transaction, is_acknowledged, fx);
             }
         }
         if is_acknowledged {
@@ -340,90 +353,95 @@ impl Participant {
         }
     }
 
-    fn abort_as_told(&mut self, from: NodeId, transaction: TransactionId, is_forced: bool, fx: &mut Fx<'_>) {
-        let cause = cause_of(from, fx);
-        let freed = self.drop_changes(transaction, cause);
+    fn apply_received_abort(
+        &mut self,
+        from: NodeId,
+        transaction: TransactionId,
+        is_forced: bool,
+        fx: &mut Fx<'_>,
+    ) {
+        let cause = decision_cause(from, fx);
+        let released = self.discard_changes(transaction, cause);
         for timer in [Timer::Inquire(transaction), Timer::Work(transaction), Timer::Collect(transaction)] {
             fx.cancel_timer(timer);
         }
         fx.persist(Stable::Participant(self.disk.clone()), is_forced);
-        note_decision(transaction, Decision::Abort, cause, freed, fx);
+        note_decision(transaction, Decision::Abort, cause, released, fx);
     }
 
-    /// Prepared, and nobody said anything for long.
-    fn on_silence(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        if self.transactions.get(&transaction).is_none_or(|known| !known.state.is_uncertain()) {
+    fn on_inquiry_timeout(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+        if self.transactions.get(&transaction).is_none_or(|txn| !txn.state.is_uncertain()) {
             return;
         }
-        match fx.setup().variant {
-            _ if !fx.setup().keeps(Rule::UncertainAsks) => self.abort_alone(transaction, fx),
-            Variant::Cooperative => self.ask_peers(transaction, fx),
+        match fx.params().variant {
+            _ if !fx.params().is_enabled(Rule::UncertainAsks) => self.abort_unilaterally(transaction, fx),
+            Variant::Cooperative => self.query_peers(transaction, fx),
             Variant::ThreePhase => self.collect_states(transaction, fx),
-            Variant::PaxosCommit => self.ask_a_leader(transaction, fx),
+            Variant::PaxosCommit => self.query_next_acceptor(transaction, fx),
             _ => self.stay_blocked(transaction, fx),
         }
     }
 
     fn stay_blocked(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        known.asked = known.asked.saturating_add(1);
-        known.blocked = true;
-        fx.note(Note::Blocked { transaction, asked: known.asked });
-        inquire(transaction, known.coordinator, known, fx);
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        txn.inquiries = txn.inquiries.saturating_add(1);
+        txn.blocked = true;
+        fx.note(Note::Blocked { transaction, asked: txn.inquiries });
+        inquire(transaction, txn.coordinator, txn, fx);
     }
 
-    /// Paxos Commit: the coordinator first, then the other acceptors, for any of them can lead. Blocked is one that has
-    /// asked them all in vain.
-    fn ask_a_leader(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        let leaders = 2 * u32::from(fx.setup().faults) + 1;
-        let place = known.asked % leaders;
-        known.asked = known.asked.saturating_add(1);
-        if known.asked > leaders {
-            known.blocked = true;
-            fx.note(Note::Blocked { transaction, asked: known.asked });
+    /// Queries the Paxos Commit acceptors round-robin, coordinator first, since any can lead. The participant
+    /// counts as blocked after one full round.
+    fn query_next_acceptor(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        let leaders = 2 * u32::from(fx.params().faults) + 1;
+        let index = txn.inquiries % leaders;
+        txn.inquiries = txn.inquiries.saturating_add(1);
+        if txn.inquiries > leaders {
+            txn.blocked = true;
+            fx.note(Note::Blocked { transaction, asked: txn.inquiries });
         }
-        let leader = acceptors_of(fx.seat()).nth(place as usize).unwrap_or(known.coordinator);
-        inquire(transaction, leader, known, fx);
+        let leader = acceptor_ids(fx.node_config()).nth(index as usize).unwrap_or(txn.coordinator);
+        inquire(transaction, leader, txn, fx);
     }
 
-    /// What a participant must never do after YES: the coordinator may have decided COMMIT.
-    fn abort_alone(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let freed = self.drop_changes(transaction, Cause::Heuristic);
+    /// Aborts after voting YES. This is unsafe: the coordinator may have decided COMMIT.
+    fn abort_unilaterally(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+        let released = self.discard_changes(transaction, Cause::Heuristic);
         self.persist_forced(fx);
-        note_decision(transaction, Decision::Abort, Cause::Heuristic, freed, fx);
+        note_decision(transaction, Decision::Abort, Cause::Heuristic, released, fx);
     }
 
-    /// Takes the locks of all prepared transactions again, and asks how they ended.
+    /// Reacquires the locks of in-doubt transactions and inquires about their outcome.
     fn recover(&mut self, fx: &mut Fx<'_>) {
-        let uncertain: Vec<(TransactionId, Participating)> = self
+        let uncertain: Vec<(TransactionId, ParticipantTransaction)> = self
             .transactions
             .iter()
-            .filter(|(_, known)| known.state.is_uncertain())
-            .map(|(&transaction, known)| (transaction, known.clone()))
+            .filter(|(_, txn)| txn.state.is_uncertain())
+            .map(|(&transaction, txn)| (transaction, txn.clone()))
             .collect();
-        if uncertain.is_empty() || !fx.setup().keeps(Rule::RecoverParticipant) {
+        if uncertain.is_empty() || !fx.params().is_enabled(Rule::RecoverParticipant) {
             return;
         }
-        let names = uncertain.iter().map(|(transaction, _)| *transaction).collect();
-        fx.note(Note::ParticipantRecovered { uncertain: names });
-        for (transaction, known) in uncertain {
-            self.lock(transaction, &known.changes, fx);
-            match fx.setup().variant {
+        let ids = uncertain.iter().map(|(transaction, _)| *transaction).collect();
+        fx.note(Note::ParticipantRecovered { uncertain: ids });
+        for (transaction, txn) in uncertain {
+            self.lock(transaction, &txn.changes, fx);
+            match fx.params().variant {
                 Variant::ThreePhase => self.collect_states(transaction, fx),
-                _ => inquire(transaction, known.coordinator, &known, fx),
+                _ => inquire(transaction, txn.coordinator, &txn, fx),
             }
         }
     }
 
-    /// What stands against the changes: a lock, a missing account, too little money.
-    fn obstacle(&self, changes: &[Change], setup: &Setup) -> Option<Refusal> {
-        let mut balances: Map<u32, i64> = Map::new();
+    /// Returns the reason `changes` cannot be applied, if any.
+    fn refusal_reason(&self, changes: &[Change], params: &Params) -> Option<Refusal> {
+        let mut balances: VecMap<u32, i64> = VecMap::new();
         for change in changes {
             if self.locks.contains_key(&change.account) {
                 return Some(Refusal::LockConflict);
             }
-            let Some(stored) = self.balance(change.account, setup) else {
+            let Some(stored) = self.balance(change.account, params) else {
                 return Some(Refusal::UnknownAccount);
             };
             let balance = balances.entry(change.account).or_insert(stored);
@@ -436,7 +454,7 @@ impl Participant {
     }
 
     fn lock(&mut self, transaction: TransactionId, changes: &[Change], fx: &Fx<'_>) {
-        if fx.setup().keeps(Rule::KeepLocks) {
+        if fx.params().is_enabled(Rule::KeepLocks) {
             self.locks.extend(changes.iter().map(|change| (change.account, transaction)));
         }
     }
@@ -449,13 +467,13 @@ impl Participant {
         accounts
     }
 
-    /// Commits in memory and in the image of the disk; gives the accounts that are free again.
-    fn make_changes(&mut self, transaction: TransactionId, setup: &Setup) -> Vec<u32> {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return Vec::new() };
-        known.state = State::Committed;
-        for change in std::mem::take(&mut known.changes) {
-            // The vote looked for account and money, and the locks kept both as they were.
-            if let Some(balance) = self.balance(change.account, setup) {
+    /// Commits in memory, without persisting, and returns the unlocked accounts.
+    fn apply_changes(&mut self, transaction: TransactionId, params: &Params) -> Vec<u32> {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return Vec::new() };
+        txn.state = State::Committed;
+        for change in std::mem::take(&mut txn.changes) {
+            // Validated before voting, and protected by the lock since.
+            if let Some(balance) = self.balance(change.account, params) {
                 self.disk.balances.insert(change.account, balance.saturating_add(change.amount));
             }
         }
@@ -463,34 +481,33 @@ impl Participant {
         self.unlock(transaction)
     }
 
-    /// Aborts in memory and in the image of the disk; gives the accounts that are free again.
-    pub(super) fn drop_changes(&mut self, transaction: TransactionId, cause: Cause) -> Vec<u32> {
+    /// Aborts in memory, without persisting, and returns the unlocked accounts.
+    pub(super) fn discard_changes(&mut self, transaction: TransactionId, cause: Cause) -> Vec<u32> {
         let heuristic = cause == Cause::Heuristic;
-        if let Some(known) = self.transactions.get_mut(&transaction) {
-            known.state = State::Aborted;
-            known.heuristic = heuristic;
-            known.changes.clear();
+        if let Some(txn) = self.transactions.get_mut(&transaction) {
+            txn.state = State::Aborted;
+            txn.heuristic = heuristic;
+            txn.changes.clear();
         }
         let forced = !matches!(cause, Cause::Told | Cause::Peer(_));
         self.disk.log.append(ParticipantRecord::Aborted { transaction, forced, heuristic });
         self.unlock(transaction)
     }
 
-    /// Whether the client no longer waits for it: no vote on it is wanted any more.
+    /// Returns whether `transaction` is below its client's low-water mark and so needs no vote.
     pub(super) fn is_closed(&self, transaction: TransactionId) -> bool {
         transaction.serial < self.disk.open_from.get(&transaction.client).copied().unwrap_or(0)
     }
 
-    /// Forgets the decided transactions of `client` below `serial`. It reaches the disk with the next write,
-    /// together with the mark that keeps them from coming back. What is undecided stays until the
-    /// coordinator has told.
+    /// Discards the decided transactions of `client` below `serial`, keeping undecided ones. The next write
+    /// persists this together with the low-water mark that prevents their revival.
     fn forget_closed(&mut self, client: NodeId, serial: u32) {
-        let mark = self.disk.open_from.entry(client).or_default();
-        *mark = serial.max(*mark);
-        let closed: Set<TransactionId> = self
+        let low_water_mark = self.disk.open_from.entry(client).or_default();
+        *low_water_mark = serial.max(*low_water_mark);
+        let closed: VecSet<TransactionId> = self
             .transactions
-            .range(TransactionId { client, serial: 0 }..TransactionId { client, serial: *mark })
-            .filter(|(_, known)| known.state.is_decided())
+            .range(TransactionId { client, serial: 0 }..TransactionId { client, serial: *low_water_mark })
+            .filter(|(_, txn)| txn.state.is_decided())
             .map(|(&transaction, _)| transaction)
             .collect();
         if closed.is_empty() {
@@ -505,14 +522,14 @@ impl Participant {
     }
 }
 
-impl Participating {
-    pub(super) fn working(coordinator: NodeId, participants: Set<NodeId>, changes: Vec<Change>) -> Self {
+impl ParticipantTransaction {
+    pub(super) fn working(coordinator: NodeId, participants: VecSet<NodeId>, changes: Vec<Change>) -> Self {
         Self {
             state: State::Working,
             coordinator,
             participants,
             changes,
-            asked: 0,
+            inquiries: 0,
             blocked: false,
             termination: Termination::default(),
             heuristic: false,
@@ -521,92 +538,96 @@ impl Participating {
     }
 }
 
-/// Whether PREPARE tells who else takes part.
-pub(super) const fn knows_the_others(variant: Variant) -> bool {
+/// Returns whether the vote request includes the participant list.
+pub(super) const fn shares_participant_list(variant: Variant) -> bool {
     matches!(variant, Variant::Cooperative | Variant::ThreePhase | Variant::PaxosCommit)
 }
 
-/// How long a participant waits after its YES before it does something about it. In three-phase commit the coordinator
-/// may rightly take its whole vote timeout before it goes on.
-pub(super) fn patience_us(setup: &Setup) -> u64 {
-    match setup.variant {
-        Variant::ThreePhase => setup.vote_timeout_us.saturating_add(setup.inquiry_us),
-        _ => setup.inquiry_us,
+/// Returns the delay between voting YES and the first inquiry. In 3PC it includes the vote timeout, which a
+/// live coordinator may use in full.
+pub(super) fn decision_timeout_us(params: &Params) -> u64 {
+    match params.variant {
+        Variant::ThreePhase => params.vote_timeout_us.saturating_add(params.inquiry_us),
+        _ => params.inquiry_us,
     }
 }
 
-/// Whether the coordinator said it, or another participant. In Paxos Commit whoever leads is the coordinator.
-fn cause_of(from: NodeId, fx: &Fx<'_>) -> Cause {
-    let is_peer = fx.setup().variant != Variant::PaxosCommit && coordinator_of(fx.seat()) != Some(from);
+/// Classifies the sender of a decision as coordinator or peer. Any Paxos Commit leader counts as the
+/// coordinator.
+fn decision_cause(from: NodeId, fx: &Fx<'_>) -> Cause {
+    let is_peer =
+        fx.params().variant != Variant::PaxosCommit && coordinator_id(fx.node_config()) != Some(from);
     if is_peer { Cause::Peer(from) } else { Cause::Told }
 }
 
-/// Tells that COMMIT is on the disk: whoever leads in Paxos Commit, else the coordinator, whoever brought the news.
+/// Acknowledges a durable COMMIT to the sending leader in Paxos Commit, and otherwise to the coordinator,
+/// even if a peer relayed it.
 pub(super) fn acknowledge(from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
-    let coordinator = coordinator_of(fx.seat()).unwrap_or(from);
-    match fx.setup().variant {
+    let coordinator = coordinator_id(fx.node_config()).unwrap_or(from);
+    match fx.params().variant {
         Variant::PaxosCommit => fx.send(from, Message::Ack { transaction }),
         Variant::ThreePhase => fx.send(coordinator, Message::HaveCommitted { transaction }),
         _ => fx.send(coordinator, Message::Ack { transaction }),
     }
 }
 
-fn inquire(transaction: TransactionId, whom: NodeId, known: &Participating, fx: &mut Fx<'_>) {
-    fx.send(whom, Message::Inquiry { transaction, participants: known.participants.clone() });
-    fx.set_timer(Timer::Inquire(transaction), fx.setup().inquiry_us);
+fn inquire(transaction: TransactionId, target: NodeId, txn: &ParticipantTransaction, fx: &mut Fx<'_>) {
+    fx.send(target, Message::Inquiry { transaction, participants: txn.participants.clone() });
+    fx.set_timer(Timer::Inquire(transaction), fx.params().inquiry_us);
 }
 
 pub(super) fn note_decision(
     transaction: TransactionId,
     decision: Decision,
     cause: Cause,
-    freed: Vec<u32>,
+    released: Vec<u32>,
     fx: &mut Fx<'_>,
 ) {
     fx.note(Note::Decided { transaction, decision, cause });
-    if !freed.is_empty() {
-        fx.note(Note::ReleasedLocks { transaction, accounts: freed });
+    if !released.is_empty() {
+        fx.note(Note::ReleasedLocks { transaction, accounts: released });
     }
 }
 
-/// What the log tells of the transactions of earlier lives.
-fn transactions_of(disk: &ParticipantDisk) -> Map<TransactionId, Participating> {
-    let mut transactions: Map<TransactionId, Participating> = Map::new();
+/// Rebuilds the transaction table from the log.
+fn replay_log(disk: &ParticipantDisk) -> VecMap<TransactionId, ParticipantTransaction> {
+    let mut transactions: VecMap<TransactionId, ParticipantTransaction> = VecMap::new();
     for (_, record) in disk.log.iter() {
         match record {
             ParticipantRecord::Prepared { transaction, coordinator, participants, changes } => {
-                let working = Participating::working(*coordinator, participants.clone(), changes.clone());
+                let working =
+                    ParticipantTransaction::working(*coordinator, participants.clone(), changes.clone());
                 let termination = Termination { recovered: true, ..Termination::default() };
-                let prepared = Participating { state: State::Prepared, termination, ..working };
+                let prepared = ParticipantTransaction { state: State::Prepared, termination, ..working };
                 transactions.insert(*transaction, prepared);
             }
             ParticipantRecord::PreCommitted { transaction } => {
-                if let Some(known) = transactions.get_mut(transaction) {
-                    known.state = State::PreCommitted;
+                if let Some(txn) = transactions.get_mut(transaction) {
+                    txn.state = State::PreCommitted;
                 }
             }
             ParticipantRecord::Committed { transaction } => {
-                settle(&mut transactions, *transaction, State::Committed, false);
+                replay_decision(&mut transactions, *transaction, State::Committed, false);
             }
             ParticipantRecord::Aborted { transaction, heuristic, .. } => {
-                settle(&mut transactions, *transaction, State::Aborted, *heuristic);
+                replay_decision(&mut transactions, *transaction, State::Aborted, *heuristic);
             }
         }
     }
     transactions
 }
 
-fn settle(
-    transactions: &mut Map<TransactionId, Participating>,
+fn replay_decision(
+    transactions: &mut VecMap<TransactionId, ParticipantTransaction>,
     transaction: TransactionId,
     state: State,
     heuristic: bool,
 ) {
-    // A NO has no prepared record before it, and nobody left to ask: any coordinator will do.
-    let known = transactions
+    // A NO vote has no prepared record. It never leads to an inquiry, so the coordinator ID is a placeholder.
+    let txn = transactions
         .entry(transaction)
-        .or_insert_with(|| Participating::working(transaction.client, Set::new(), Vec::new()));
-    known.state = state;
-    known.heuristic = heuristic;
-    known.changes.clear();
+        .or_insert_with(|| ParticipantTransaction::working(transaction.client, VecSet::new(), Vec::new()));
+    txn.state = state;
+    txn.heuristic = heuristic;
+    txn.changes.clear();
 }

@@ -1,105 +1,114 @@
-//! What uncertain participants do among themselves when the coordinator is silent.
+//! Termination protocols, run by uncertain participants when the coordinator does not respond.
 //!
-//! *Cooperative termination* (Bernstein, Hadzilacos and Goodman 1987, 7.4): they ask each other. Whoever has decided
-//! tells; whoever has not voted aborts, and tells that; if all that answer are uncertain, they are blocked.
+//! In *cooperative termination* (Bernstein, Hadzilacos and Goodman 1987, 7.4) participants query each other.
+//! A peer that has decided shares its decision, and one that has not voted aborts. If all responders are
+//! uncertain, they block.
 //!
-//! *The termination protocol of three-phase commit* (Skeen 1981; Bernstein et al., 7.5): the first of those that are up
-//! is the backup, and decides by the states of all that answer. Any committed: COMMIT. Any aborted, or not voted: ABORT.
-//! Any pre-committed: it moves all there, then COMMIT. All prepared: ABORT. Who does not answer in time counts as down:
-//! where that can be false, as under a partition, two backups decide differently.
+//! In *3PC termination* (Skeen 1981; Bernstein et al., 7.5) the live participant with the lowest ID becomes
+//! the backup coordinator and decides from the responders' states:
+//! * Any committed: COMMIT.
+//! * Any aborted or yet to vote: ABORT.
+//! * Any pre-committed: pre-commit the rest, then COMMIT.
+//! * All prepared: ABORT.
 //!
-//! A participant that was down meanwhile does not know what the others have done, so it is never the backup: it asks.
-//! Where all were down only the coordinator may end it, when it has heard from all.
+//! A node that does not respond in time is assumed down. If that is false, as in a network partition, two
+//! backups can reach different decisions.
+//!
+//! A restarted participant may have missed a decision, so it inquires but never becomes the backup. If all
+//! have restarted, only the coordinator may decide, after hearing from all of them.
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, VecSet};
 use serde::Serialize;
 
 use super::disk::ParticipantRecord;
 use super::message::{Decision, Message, Refusal, Timer, TransactionId};
 use super::note::{Cause, Note};
-use super::participant::{Participant, Participating, State, acknowledge, note_decision, patience_us};
-use super::{Fx, Rule, Variant, coordinator_of, count_of};
-use crate::NodeId;
-use crate::ordered::{Map, Set};
+use super::participant::{
+    Participant, ParticipantTransaction, State, acknowledge, decision_timeout_us, note_decision,
+};
+use super::{Fx, Rule, Variant, coordinator_id, count_u32};
 
-/// What a node that has not decided says of itself.
+/// An undecided node's response to an inquiry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Report {
-    /// Where it stands.
+    /// The transaction's state at that node.
     pub state: State,
-    /// Whether it crashed meanwhile.
+    /// Whether that node has restarted during the transaction.
     pub recovered: bool,
 }
 
-/// How far an uncertain participant is with asking the others.
+/// An uncertain participant's progress through the termination protocol.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Termination {
-    /// Who has answered the last question without knowing the outcome.
-    pub reports: Map<NodeId, Report>,
-    /// Whether this node was down since its vote.
+    /// Responses to the latest inquiry from undecided nodes.
+    pub reports: VecMap<NodeId, Report>,
+    /// Whether this node has restarted since voting.
     pub recovered: bool,
-    /// Whether it is the backup and moves all to pre-committed.
-    pub is_moving: bool,
+    /// Whether this node is the backup and is pre-committing the others.
+    #[serde(rename = "is_moving")]
+    pub is_pre_committing: bool,
 }
 
 impl Participant {
-    /// Cooperative termination. A second question means that the first found nobody who knows.
-    pub(super) fn ask_peers(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        known.asked = known.asked.saturating_add(1);
-        known.termination.reports.clear();
-        if known.asked > 1 {
-            known.block(transaction, fx);
+    /// Starts a round of cooperative termination. Needing a second round means the participant is blocked.
+    pub(super) fn query_peers(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        txn.inquiries = txn.inquiries.saturating_add(1);
+        txn.termination.reports.clear();
+        if txn.inquiries > 1 {
+            txn.block(transaction, fx);
         } else {
             fx.note(Note::AskedPeers { transaction });
         }
-        known.ask_everybody(transaction, fx);
-        fx.set_timer(Timer::Inquire(transaction), fx.setup().inquiry_us);
+        txn.send_inquiries(transaction, fx);
+        fx.set_timer(Timer::Inquire(transaction), fx.params().inquiry_us);
     }
 
-    /// Three-phase commit: asks all, and waits for as long as a node that is up may take to answer.
+    /// Starts a round of 3PC termination, waiting as long as a live node may take to respond.
     pub(super) fn collect_states(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        known.asked = known.asked.saturating_add(1);
-        known.termination.reports.clear();
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        txn.inquiries = txn.inquiries.saturating_add(1);
+        txn.termination.reports.clear();
         fx.note(Note::AskedPeers { transaction });
-        known.ask_everybody(transaction, fx);
-        fx.set_timer(Timer::Collect(transaction), fx.setup().inquiry_us);
+        txn.send_inquiries(transaction, fx);
+        fx.set_timer(Timer::Collect(transaction), fx.params().inquiry_us);
     }
 
-    /// Another participant is uncertain, or a coordinator that is back.
+    /// Answers an uncertain peer or a recovering coordinator.
     pub(super) fn on_inquiry(
         &mut self,
         from: NodeId,
         transaction: TransactionId,
-        participants: Set<NodeId>,
+        participants: VecSet<NodeId>,
         fx: &mut Fx<'_>,
     ) {
         match self.transactions.get(&transaction) {
-            Some(known) if known.state.is_decided() && !fx.setup().keeps(Rule::PeerDecides) => {}
-            Some(known) if known.state == State::Committed => {
+            Some(txn) if txn.state.is_decided() && !fx.params().is_enabled(Rule::PeerDecides) => {}
+            Some(txn) if txn.state == State::Committed => {
                 fx.send(from, commit_message(transaction, fx));
             }
-            Some(known) if known.state.is_uncertain() => {
-                let (state, recovered) = (known.state, known.termination.recovered);
+            Some(txn) if txn.state.is_uncertain() => {
+                let (state, recovered) = (txn.state, txn.termination.recovered);
                 fx.send(from, Message::StateReport { transaction, state, recovered });
             }
-            Some(known) if known.state == State::Aborted => fx.send(from, Message::Abort { transaction }),
-            None if self.is_closed(transaction) => {} // Decided long ago, and forgotten how.
-            _ if !fx.setup().keeps(Rule::AbortBeforeVote) => {}
+            Some(txn) if txn.state == State::Aborted => fx.send(from, Message::Abort { transaction }),
+            None if self.is_closed(transaction) => {} // The decision has been discarded.
+            _ if !fx.params().is_enabled(Rule::AbortBeforeVote) => {}
             Some(_) => self.abort_before_vote(from, transaction, fx),
             None => {
-                let coordinator = coordinator_of(fx.seat()).unwrap_or(from);
-                let known = Participating::working(coordinator, participants, Vec::new());
-                self.transactions.insert(transaction, known);
+                let coordinator = coordinator_id(fx.node_config()).unwrap_or(from);
+                let txn = ParticipantTransaction::working(coordinator, participants, Vec::new());
+                self.transactions.insert(transaction, txn);
                 self.abort_before_vote(from, transaction, fx);
             }
         }
     }
 
-    /// It may still decide alone, and so ends the uncertainty of the others.
-    fn abort_before_vote(&mut self, asker: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+    /// Aborts unilaterally, which is safe before voting and unblocks the requester.
+    fn abort_before_vote(&mut self, requester: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
         self.vote_no(transaction, Refusal::AskedByPeer, fx);
-        fx.send(asker, Message::Abort { transaction });
+        fx.send(requester, Message::Abort { transaction });
     }
 
     pub(super) fn on_report(
@@ -110,76 +119,77 @@ impl Participant {
         recovered: bool,
         fx: &mut Fx<'_>,
     ) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        if !known.state.is_uncertain() {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        if !txn.state.is_uncertain() {
             return;
         }
-        known.termination.reports.insert(from, Report { state, recovered });
-        let peers = known.participants.iter().filter(|&&peer| peer != fx.id());
-        let all_answered = peers.into_iter().all(|peer| known.termination.reports.contains_key(peer));
-        if fx.setup().variant == Variant::Cooperative && all_answered && !known.blocked {
-            known.block(transaction, fx);
+        txn.termination.reports.insert(from, Report { state, recovered });
+        let peers = txn.participants.iter().filter(|&&peer| peer != fx.id());
+        let all_answered = peers.into_iter().all(|peer| txn.termination.reports.contains_key(peer));
+        if fx.params().variant == Variant::Cooperative && all_answered && !txn.blocked {
+            txn.block(transaction, fx);
         }
     }
 
-    /// Who has not answered by now is down.
-    pub(super) fn on_collected(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        if !known.state.is_uncertain() {
+    /// Ends a round of 3PC termination, treating nodes that have not responded as down.
+    pub(super) fn on_collect_timeout(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        if !txn.state.is_uncertain() {
             return;
         }
-        if known.termination.is_moving {
+        if txn.termination.is_pre_committing {
             return self.decide_as_backup(transaction, Decision::Commit, fx);
         }
-        if known.termination.recovered {
-            known.block(transaction, fx);
-            return fx.set_timer(Timer::Inquire(transaction), fx.setup().inquiry_us);
+        if txn.termination.recovered {
+            txn.block(transaction, fx);
+            return fx.set_timer(Timer::Inquire(transaction), fx.params().inquiry_us);
         }
-        let running = known.termination.reports.iter().filter(|(_, report)| !report.recovered);
-        let first = running.map(|(&node, _)| node).min().filter(|_| fx.setup().keeps(Rule::ElectBackup));
-        if first.is_some_and(|first| first < fx.id()) {
-            // Another is the backup; if it dies the next round finds out.
-            return fx.set_timer(Timer::Inquire(transaction), patience_us(fx.setup()));
+        let running = txn.termination.reports.iter().filter(|(_, report)| !report.recovered);
+        let lowest_id =
+            running.map(|(&node, _)| node).min().filter(|_| fx.params().is_enabled(Rule::ElectBackup));
+        if lowest_id.is_some_and(|lowest_id| lowest_id < fx.id()) {
+            // Another node is the backup. If it crashes, the next round detects that.
+            return fx.set_timer(Timer::Inquire(transaction), decision_timeout_us(fx.params()));
         }
         self.act_as_backup(transaction, fx);
     }
 
     fn act_as_backup(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        let reports = known.termination.reports.clone();
-        fx.note(Note::BecameBackup { transaction, answers: count_of(reports.iter()) });
-        let own = known.state;
-        let states = reports.values().map(|report| report.state).chain([own]);
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        let reports = txn.termination.reports.clone();
+        fx.note(Note::BecameBackup { transaction, answers: count_u32(reports.iter()) });
+        let own_state = txn.state;
+        let states = reports.values().map(|report| report.state).chain([own_state]);
         let may_commit = states.into_iter().any(|state| state == State::PreCommitted);
-        if !may_commit || !fx.setup().keeps(Rule::BackupDecides) {
+        if !may_commit || !fx.params().is_enabled(Rule::BackupDecides) {
             return self.decide_as_backup(transaction, Decision::Abort, fx);
         }
-        known.termination.is_moving = true;
-        if own == State::Prepared {
+        txn.termination.is_pre_committing = true;
+        if own_state == State::Prepared {
             self.pre_commit(transaction, fx);
         }
         for (&node, _) in reports.iter().filter(|(_, report)| report.state == State::Prepared) {
             fx.send(node, Message::PreCommit { transaction });
         }
-        fx.set_timer(Timer::Collect(transaction), fx.setup().inquiry_us);
+        fx.set_timer(Timer::Collect(transaction), fx.params().inquiry_us);
     }
 
     fn decide_as_backup(&mut self, transaction: TransactionId, decision: Decision, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get(&transaction) else { return };
-        let everybody = known.everybody(fx);
+        let Some(txn) = self.transactions.get(&transaction) else { return };
+        let recipients = txn.other_nodes(fx);
         match decision {
             Decision::Commit => {
                 self.commit(transaction, Cause::Backup, fx);
-                let coordinator = coordinator_of(fx.seat()).unwrap_or(transaction.client);
+                let coordinator = coordinator_id(fx.node_config()).unwrap_or(transaction.client);
                 acknowledge(coordinator, transaction, fx);
             }
             Decision::Abort => {
-                let freed = self.drop_changes(transaction, Cause::Backup);
+                let released = self.discard_changes(transaction, Cause::Backup);
                 self.persist_forced(fx);
-                note_decision(transaction, decision, Cause::Backup, freed, fx);
+                note_decision(transaction, decision, Cause::Backup, released, fx);
             }
         }
-        for node in everybody {
+        for node in recipients {
             let message = match decision {
                 Decision::Commit => commit_message(transaction, fx),
                 Decision::Abort => Message::Abort { transaction },
@@ -188,12 +198,12 @@ impl Participant {
         }
     }
 
-    /// All have voted YES: ready to commit, on disk before it says so.
+    /// Forces the pre-commit record, then acknowledges.
     pub(super) fn on_pre_commit(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
-        match self.transactions.get(&transaction).map(|known| known.state) {
+        match self.transactions.get(&transaction).map(|txn| txn.state) {
             Some(State::Prepared) => {
                 self.pre_commit(transaction, fx);
-                fx.set_timer(Timer::Inquire(transaction), patience_us(fx.setup()));
+                fx.set_timer(Timer::Inquire(transaction), decision_timeout_us(fx.params()));
                 fx.cancel_timer(Timer::Collect(transaction));
                 fx.send(from, Message::Ack { transaction });
             }
@@ -203,37 +213,41 @@ impl Participant {
     }
 
     fn pre_commit(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let Some(known) = self.transactions.get_mut(&transaction) else { return };
-        known.state = State::PreCommitted;
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        txn.state = State::PreCommitted;
         self.disk.log.append(ParticipantRecord::PreCommitted { transaction });
         self.persist_forced(fx);
         fx.note(Note::PreCommitted { transaction });
     }
 }
 
-impl Participating {
-    /// The coordinator and the other participants.
-    fn everybody(&self, fx: &Fx<'_>) -> Vec<NodeId> {
-        let all = coordinator_of(fx.seat()).into_iter().chain(self.participants.iter().copied());
-        all.filter(|&node| node != fx.id()).collect()
+impl ParticipantTransaction {
+    /// Returns the coordinator and the other participants.
+    fn other_nodes(&self, fx: &Fx<'_>) -> Vec<NodeId> {
+        let nodes = coordinator_id(fx.node_config()).into_iter().chain(self.participants.iter().copied());
+        nodes.filter(|&node| node != fx.id()).collect()
     }
 
-    fn ask_everybody(&self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let all = if fx.setup().keeps(Rule::AskPeers) { self.everybody(fx) } else { vec![self.coordinator] };
-        for node in all {
+    fn send_inquiries(&self, transaction: TransactionId, fx: &mut Fx<'_>) {
+        let nodes = if fx.params().is_enabled(Rule::AskPeers) {
+            self.other_nodes(fx)
+        } else {
+            vec![self.coordinator]
+        };
+        for node in nodes {
             fx.send(node, Message::Inquiry { transaction, participants: self.participants.clone() });
         }
     }
 
     fn block(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
         self.blocked = true;
-        fx.note(Note::Blocked { transaction, asked: self.asked });
+        fx.note(Note::Blocked { transaction, asked: self.inquiries });
     }
 }
 
-/// COMMIT, as the variant calls it.
+/// Builds the variant's COMMIT message.
 pub(super) fn commit_message(transaction: TransactionId, fx: &Fx<'_>) -> Message {
-    match fx.setup().variant {
+    match fx.params().variant {
         Variant::ThreePhase => Message::DoCommit { transaction },
         _ => Message::Commit { transaction },
     }

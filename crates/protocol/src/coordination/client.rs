@@ -1,266 +1,281 @@
-//! The client's library: one session, one request at a time, watches, and the way to a new leader.
+//! The client library, which maintains a session and its watches, sends one request at a time, and follows
+//! leader changes.
 //!
-//! An outer machine embeds it: it calls [`Client::submit`] to ask, gives it the messages and timers that are its own,
-//! and gets [`Event`]s back, in their order.
+//! The host protocol calls [`Client::submit`], forwards the client's messages and timers to it, and receives
+//! [`Event`]s in order.
 
 use std::collections::VecDeque;
 
+use faultscope_core::collections::VecMap;
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::tree::{Answer, Change, Fired, Op, SessionId, Watch, Zxid};
+use super::tree::{Change, FiredWatch, Op, OpResult, SessionId, Watch, Zxid};
 use super::{Coordination, Fx, Rule, Stable};
-use crate::ordered::Map;
-use crate::{Input, NodeId};
 
-/// How a client stands with the service.
+/// The client's view of its session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Link {
-    /// It is opening a session.
+pub enum SessionState {
+    /// A session has been requested.
     Opening {
-        /// Tells its openings apart.
+        /// Identifies this session request across retries.
         nonce: u64,
-        /// How often it has asked.
-        knocks: u32,
+        /// Number of times the request has been sent.
+        #[serde(rename = "knocks")]
+        attempts: u32,
     },
-    /// It has a session, as far as it knows.
+    /// A session is open, as far as the client knows.
     Open {
-        /// The session.
+        /// The ID assigned by the leader.
         session: SessionId,
-        /// Whether so much time has passed since a leader heard it that the session may have ended.
+        /// Whether the session may have expired since a leader last confirmed it.
         in_doubt: bool,
     },
 }
 
-/// A request that waits for its answer, or for its turn.
+/// A queued or in-flight request.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Pending {
-    /// Its number.
+pub struct PendingRequest {
+    /// The request's serial number.
     pub serial: u64,
-    /// What it asks for.
+    /// The requested operation.
     pub op: Op,
 }
 
-/// What a client tells the machine that embeds it.
+/// A notification from the client library to its host.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Event {
-    /// It has a new session.
+    /// A new session was opened.
     Opened(SessionId),
-    /// The answer to a request.
+    /// A request completed.
     Answered {
         /// The number that [`Client::submit`] returned.
         serial: u64,
-        /// The answer.
-        answer: Answer,
-        /// The state of which it tells.
+        /// The operation's result.
+        answer: OpResult,
+        /// The version of the state that the result reflects.
         zxid: Zxid,
     },
-    /// A watch fired. It is gone now.
+    /// A watch fired and was removed.
     Fired {
-        /// The number of the request that left it.
+        /// Serial number of the request that set the watch.
         watch: u64,
-        /// The path.
+        /// The watched path.
         path: String,
-        /// What happened.
+        /// The triggering change.
         change: Change,
-        /// The state in which it happened, or a later one.
+        /// A version of the state at or after the change.
         zxid: Zxid,
     },
-    /// No leader has answered for so long that the session may have ended: who holds something should hold its hand.
+    /// The session may have expired. The host should stop acting on anything that depends on it.
     InDoubt,
-    /// The session stands after all.
-    Sure,
-    /// The session has ended: its requests, watches and ephemeral znodes are gone. A new one is being opened.
+    /// A session that was in doubt has been confirmed alive.
+    Confirmed,
+    /// The session expired, along with its requests, watches and ephemeral znodes. A new one is being opened.
     Expired,
 }
 
 /// A client's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
-    /// How often it has started.
+    /// The boot count.
     pub incarnation: u32,
-    /// How many sessions it has asked for since it started.
-    pub openings: u32,
-    /// The place of the server that it talks to, counted round and round.
-    pub place: u32,
-    /// Whether it may still follow a hint before a timer runs out: with more than one, repeated messages breed.
-    pub may_turn: bool,
-    /// How it stands with the service.
-    pub link: Link,
-    /// The newest state that it knows of.
+    /// Number of sessions requested in this incarnation.
+    #[serde(rename = "openings")]
+    pub sessions_requested: u32,
+    /// Index of the current server, modulo the ensemble size.
+    #[serde(rename = "place")]
+    pub server_index: u32,
+    /// Whether a leader hint may be followed. Only one is followed per timer expiry, or duplicate messages
+    /// would multiply.
+    #[serde(rename = "may_turn")]
+    pub may_redirect: bool,
+    /// The status of the session.
+    #[serde(rename = "link")]
+    pub session_state: SessionState,
+    /// The highest zxid observed.
     pub seen: Zxid,
-    /// The number of its last request.
+    /// Serial number of the latest request.
     pub serial: u64,
-    /// Its requests, the oldest first; that one has been sent.
-    pub queue: VecDeque<Pending>,
-    /// Its watches that have not fired, by the number of the request that left them.
-    pub watches: Map<u64, Watch>,
-    /// The number of its last ping.
+    /// Pending requests, oldest first. Only the first is in flight.
+    pub queue: VecDeque<PendingRequest>,
+    /// Active watches, by the serial number of the request that set them.
+    pub watches: VecMap<u64, Watch>,
+    /// Sequence number of the latest ping.
     pub pings: u64,
-    /// The last ping that was answered.
-    pub ponged: u64,
+    /// Sequence number of the latest acknowledged ping.
+    #[serde(rename = "ponged")]
+    pub last_acked_ping: u64,
 }
 
 impl Client {
-    /// Starts a client: it opens a session.
+    /// Starts the client and requests a session.
     pub fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
         let incarnation = stable.incarnation.saturating_add(1);
         fx.persist_forced(Stable { incarnation, ..Stable::default() });
         let mut client = Self {
             incarnation,
-            openings: 0,
-            place: u32::from(fx.id().number()),
-            may_turn: true,
-            link: Link::Opening { nonce: 0, knocks: 0 },
+            sessions_requested: 0,
+            server_index: u32::from(fx.id().number()),
+            may_redirect: true,
+            session_state: SessionState::Opening { nonce: 0, attempts: 0 },
             seen: Zxid::default(),
             serial: 0,
             queue: VecDeque::new(),
-            watches: Map::new(),
+            watches: VecMap::new(),
             pings: 0,
-            ponged: 0,
+            last_acked_ping: 0,
         };
-        client.open(fx);
+        client.open_session(fx);
         client
     }
 
-    /// Asks for something. Returns the number under which the answer will come.
+    /// Queues `op` and returns the serial number that will identify its result.
     pub fn submit(&mut self, op: Op, fx: &mut Fx<'_>) -> u64 {
         self.serial += 1;
-        self.queue.push_back(Pending { serial: self.serial, op });
+        self.queue.push_back(PendingRequest { serial: self.serial, op });
         if self.queue.len() == 1 {
             self.send_request(fx);
         }
         self.serial
     }
 
-    /// Forgets a watch: it will not fire.
-    pub fn forget_watch(&mut self, watch: u64) {
+    /// Cancels a watch locally so that it produces no event.
+    pub fn cancel_watch(&mut self, watch: u64) {
         self.watches.remove(&watch);
     }
 
-    /// Its session, if it has one, as far as it knows.
+    /// Returns the current session, which may already have expired at the servers.
     pub const fn session(&self) -> Option<SessionId> {
-        match self.link {
-            Link::Opening { .. } => None,
-            Link::Open { session, .. } => Some(session),
+        match self.session_state {
+            SessionState::Opening { .. } => None,
+            SessionState::Open { session, .. } => Some(session),
         }
     }
 
-    /// Whether it has a session that surely stands, if its clock runs about right and it was not paused.
-    pub const fn is_sure(&self) -> bool {
-        matches!(self.link, Link::Open { in_doubt: false, .. })
+    /// Returns whether the session is known to be alive, assuming a roughly accurate clock and no process
+    /// pause.
+    pub const fn is_session_confirmed(&self) -> bool {
+        matches!(self.session_state, SessionState::Open { in_doubt: false, .. })
     }
 
-    /// Handles one input. Returns what the embedding machine should hear, in order.
+    /// Handles one input and returns the resulting events in order.
     pub fn handle(&mut self, input: Input<Coordination>, fx: &mut Fx<'_>) -> Vec<Event> {
-        let mut events = self.look_at_clock(fx);
-        events.extend(self.take(input, fx));
+        let mut events = self.detect_pause(fx);
+        events.extend(self.dispatch(input, fx));
         events
     }
 
-    /// Whoever woke late knows it before it hears anything. Its pings count the time, and it has missed some: for how
-    /// long it slept it cannot tell, and so no answer to an earlier ping proves that the session stands.
-    fn look_at_clock(&mut self, fx: &mut Fx<'_>) -> Vec<Event> {
-        let is_over = fx.is_overdue(&Timer::Lease);
-        if is_over || fx.is_overdue(&Timer::Ping) {
-            self.ponged = self.pings;
+    /// Detects a process pause before handling input. Elapsed time is measured in pings, so after a pause of
+    /// unknown length, responses to earlier pings no longer prove that the session is alive.
+    fn detect_pause(&mut self, fx: &mut Fx<'_>) -> Vec<Event> {
+        let lease_expired = fx.is_overdue(&Timer::Lease);
+        if lease_expired || fx.is_overdue(&Timer::Ping) {
+            self.last_acked_ping = self.pings;
         }
-        if !is_over {
+        if !lease_expired {
             return Vec::new();
         }
         fx.cancel_timer(Timer::Lease);
-        self.doubt(fx)
+        self.mark_in_doubt(fx)
     }
 
-    fn take(&mut self, input: Input<Coordination>, fx: &mut Fx<'_>) -> Vec<Event> {
+    fn dispatch(&mut self, input: Input<Coordination>, fx: &mut Fx<'_>) -> Vec<Event> {
         match input {
-            Input::Message { from, body } => self.hear(from, body, fx),
+            Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Retry) => {
-                self.may_turn = true;
+                self.may_redirect = true;
                 self.try_next_server(fx);
                 Vec::new()
             }
             Input::Timer(Timer::Ping) => {
-                self.may_turn = true;
-                self.give_up_silent_server();
-                self.ping(fx);
+                self.may_redirect = true;
+                self.skip_unresponsive_server();
+                self.send_ping(fx);
                 Vec::new()
             }
-            Input::Timer(Timer::Lease) => self.doubt(fx),
+            Input::Timer(Timer::Lease) => self.mark_in_doubt(fx),
             Input::Timer(Timer::Election | Timer::Heartbeat | Timer::Session(_)) => Vec::new(),
             Input::Command { body, .. } => match body {},
         }
     }
 
-    fn hear(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) -> Vec<Event> {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) -> Vec<Event> {
         match body {
-            Message::SessionOpened { nonce, session } => match self.link {
-                Link::Opening { nonce: asked, knocks } if asked == nonce => self.opened(session, knocks, fx),
+            Message::SessionOpened { nonce, session } => match self.session_state {
+                SessionState::Opening { nonce: expected, attempts } if expected == nonce => {
+                    self.on_session_opened(session, attempts, fx)
+                }
                 _ => Vec::new(),
             },
-            Message::Response { session, serial, answer, watch, zxid, fired } if self.is_mine(session) => {
-                let mut events = self.take_fired(zxid, fired);
-                events.extend(self.take_answer(serial, answer, watch, zxid, fx));
+            Message::Response { session, serial, answer, watch, zxid, fired }
+                if self.is_current_session(session) =>
+            {
+                let mut events = self.on_watches_fired(zxid, fired);
+                events.extend(self.on_response(serial, answer, watch, zxid, fx));
                 events
             }
-            Message::WatchEvent { session, zxid, fired } if self.is_mine(session) => {
-                self.take_fired(zxid, vec![fired])
+            Message::WatchEvent { session, zxid, fired } if self.is_current_session(session) => {
+                self.on_watches_fired(zxid, vec![fired])
             }
-            Message::Pong { session, number, zxid, fired } if self.is_mine(session) => {
-                let mut events = self.take_pong(number, fx);
-                events.extend(self.take_fired(zxid, fired));
+            Message::Pong { session, number, zxid, fired } if self.is_current_session(session) => {
+                let mut events = self.on_pong(number, fx);
+                events.extend(self.on_watches_fired(zxid, fired));
                 events
             }
-            Message::SessionExpired { session } if self.is_mine(session) => self.expire(fx),
+            Message::SessionExpired { session } if self.is_current_session(session) => {
+                self.on_session_expired(fx)
+            }
             Message::NotLeader { leader } => {
-                self.turn_to(from, leader, fx);
+                self.on_not_leader(from, leader, fx);
                 Vec::new()
             }
             _ => Vec::new(),
         }
     }
 
-    fn is_mine(&self, session: SessionId) -> bool {
+    fn is_current_session(&self, session: SessionId) -> bool {
         self.session() == Some(session)
     }
 
     fn send(&self, body: Message, fx: &mut Fx<'_>) {
-        if let Some(server) = fx.setup().server(self.place) {
+        if let Some(server) = fx.params().server_at(self.server_index) {
             fx.send(server, body);
         }
     }
 
-    fn open(&mut self, fx: &mut Fx<'_>) {
-        self.openings = self.openings.saturating_add(1);
-        let nonce = u64::from(self.incarnation) << 32 | u64::from(self.openings);
-        self.link = Link::Opening { nonce, knocks: 0 };
-        self.knock(fx);
+    fn open_session(&mut self, fx: &mut Fx<'_>) {
+        self.sessions_requested = self.sessions_requested.saturating_add(1);
+        let nonce = u64::from(self.incarnation) << 32 | u64::from(self.sessions_requested);
+        self.session_state = SessionState::Opening { nonce, attempts: 0 };
+        self.send_open_session(fx);
     }
 
-    fn knock(&mut self, fx: &mut Fx<'_>) {
-        if let Link::Opening { nonce, knocks } = &mut self.link {
-            *knocks = knocks.saturating_add(1);
+    fn send_open_session(&mut self, fx: &mut Fx<'_>) {
+        if let SessionState::Opening { nonce, attempts } = &mut self.session_state {
+            *attempts = attempts.saturating_add(1);
             let nonce = *nonce;
             self.send(Message::OpenSession { nonce }, fx);
-            fx.set_timer(Timer::Retry, fx.setup().retry_us);
+            fx.set_timer(Timer::Retry, fx.params().retry_us);
         }
     }
 
-    /// The leader began to count when it opened the session, at the earliest when this client asked first. That is too
-    /// long ago to tell where a retry is overdue.
-    fn opened(&mut self, session: SessionId, knocks: u32, fx: &mut Fx<'_>) -> Vec<Event> {
-        let knocked_us = fx.setup().retry_us.saturating_mul(u64::from(knocks));
-        let spent_us = if fx.is_overdue(&Timer::Retry) { u64::MAX } else { knocked_us };
-        let left_us = fx.setup().session_us().saturating_sub(spent_us);
-        self.link = Link::Open { session, in_doubt: left_us == 0 };
+    /// Starts the session lease, counted conservatively from the first open request. If the retry timer is
+    /// overdue, the elapsed time is unknown and the session starts in doubt.
+    fn on_session_opened(&mut self, session: SessionId, attempts: u32, fx: &mut Fx<'_>) -> Vec<Event> {
+        let retrying_us = fx.params().retry_us.saturating_mul(u64::from(attempts));
+        let elapsed_us = if fx.is_overdue(&Timer::Retry) { u64::MAX } else { retrying_us };
+        let remaining_us = fx.params().effective_session_timeout_us().saturating_sub(elapsed_us);
+        self.session_state = SessionState::Open { session, in_doubt: remaining_us == 0 };
         self.seen = self.seen.max(session);
-        (self.pings, self.ponged) = (0, 0);
+        (self.pings, self.last_acked_ping) = (0, 0);
         fx.cancel_timer(Timer::Retry);
-        fx.set_timer(Timer::Ping, fx.setup().ping_us);
-        if left_us > 0 {
-            fx.set_timer(Timer::Lease, left_us);
+        fx.set_timer(Timer::Ping, fx.params().ping_us);
+        if remaining_us > 0 {
+            fx.set_timer(Timer::Lease, remaining_us);
         }
         self.send_request(fx);
         vec![Event::Opened(session)]
@@ -268,58 +283,65 @@ impl Client {
 
     /// Sends the oldest request.
     fn send_request(&self, fx: &mut Fx<'_>) {
-        let (Some(session), Some(Pending { serial, op })) = (self.session(), self.queue.front().cloned())
+        let (Some(session), Some(PendingRequest { serial, op })) =
+            (self.session(), self.queue.front().cloned())
         else {
             return;
         };
-        let body = Message::Request { session, serial, op, seen: self.seen, watches: self.armed() };
+        let body = Message::Request { session, serial, op, seen: self.seen, watches: self.active_watches() };
         self.send(body, fx);
-        fx.set_timer(Timer::Retry, fx.setup().retry_us);
+        fx.set_timer(Timer::Retry, fx.params().retry_us);
     }
 
-    fn armed(&self) -> Vec<(u64, Watch)> {
+    fn active_watches(&self) -> Vec<(u64, Watch)> {
         self.watches.iter().map(|(id, watch)| (*id, watch.clone())).collect()
     }
 
-    /// Two pings without an answer: this server is down, or far. A ping that follows a hint goes where that points.
-    fn give_up_silent_server(&mut self) {
-        if self.session().is_some() && self.pings.saturating_sub(self.ponged) >= 2 && self.queue.is_empty() {
-            self.place = self.place.wrapping_add(1);
+    /// Moves an idle client to the next server after two unanswered pings. Pings that follow a leader hint
+    /// bypass this.
+    fn skip_unresponsive_server(&mut self) {
+        if self.session().is_some()
+            && self.pings.saturating_sub(self.last_acked_ping) >= 2
+            && self.queue.is_empty()
+        {
+            self.server_index = self.server_index.wrapping_add(1);
         }
     }
 
-    fn ping(&mut self, fx: &mut Fx<'_>) {
+    fn send_ping(&mut self, fx: &mut Fx<'_>) {
         let Some(session) = self.session() else { return };
         self.pings += 1;
         let (number, seen) = (self.pings, self.seen);
-        self.send(Message::Ping { session, number, seen, watches: self.armed() }, fx);
-        fx.set_timer(Timer::Ping, fx.setup().ping_us);
+        self.send(Message::Ping { session, number, seen, watches: self.active_watches() }, fx);
+        fx.set_timer(Timer::Ping, fx.params().ping_us);
     }
 
-    /// The leader has heard a ping, so the session stands for its timeout from when that one was sent, at the least.
-    fn take_pong(&mut self, number: u64, fx: &mut Fx<'_>) -> Vec<Event> {
-        if number <= self.ponged || number > self.pings {
+    /// Renews the lease: the session lasts at least one timeout from when the acknowledged ping was sent.
+    fn on_pong(&mut self, number: u64, fx: &mut Fx<'_>) -> Vec<Event> {
+        if number <= self.last_acked_ping || number > self.pings {
             return Vec::new();
         }
-        self.ponged = number;
-        let spent_us = fx.setup().ping_us.saturating_mul(self.pings - number + 1);
-        let left_us = fx.setup().session_us().saturating_sub(spent_us);
-        if left_us == 0 {
+        self.last_acked_ping = number;
+        let elapsed_us = fx.params().ping_us.saturating_mul(self.pings - number + 1);
+        let remaining_us = fx.params().effective_session_timeout_us().saturating_sub(elapsed_us);
+        if remaining_us == 0 {
             return Vec::new();
         }
-        fx.set_timer(Timer::Lease, left_us);
-        match &mut self.link {
-            Link::Open { in_doubt, .. } if *in_doubt => {
+        fx.set_timer(Timer::Lease, remaining_us);
+        match &mut self.session_state {
+            SessionState::Open { in_doubt, .. } if *in_doubt => {
                 *in_doubt = false;
-                vec![Event::Sure]
+                vec![Event::Confirmed]
             }
             _ => Vec::new(),
         }
     }
 
-    fn doubt(&mut self, fx: &mut Fx<'_>) -> Vec<Event> {
-        match &mut self.link {
-            Link::Open { session, in_doubt } if !*in_doubt && fx.setup().keeps(Rule::SessionDoubt) => {
+    fn mark_in_doubt(&mut self, fx: &mut Fx<'_>) -> Vec<Event> {
+        match &mut self.session_state {
+            SessionState::Open { session, in_doubt }
+                if !*in_doubt && fx.params().is_enabled(Rule::SessionDoubt) =>
+            {
                 *in_doubt = true;
                 fx.note(Note::InDoubt { session: *session });
                 vec![Event::InDoubt]
@@ -328,18 +350,22 @@ impl Client {
         }
     }
 
-    fn take_fired(&mut self, zxid: Zxid, fired: Vec<Fired>) -> Vec<Event> {
+    fn on_watches_fired(&mut self, zxid: Zxid, fired: Vec<FiredWatch>) -> Vec<Event> {
         self.seen = self.seen.max(zxid);
-        let known = fired.into_iter().filter(|fired| self.watches.remove(&fired.watch).is_some());
-        let event =
-            |fired: Fired| Event::Fired { watch: fired.watch, path: fired.path, change: fired.change, zxid };
-        known.map(event).collect()
+        let active = fired.into_iter().filter(|fired| self.watches.remove(&fired.watch).is_some());
+        let event = |fired: FiredWatch| Event::Fired {
+            watch: fired.watch,
+            path: fired.path,
+            change: fired.change,
+            zxid,
+        };
+        active.map(event).collect()
     }
 
-    fn take_answer(
+    fn on_response(
         &mut self,
         serial: u64,
-        answer: Answer,
+        answer: OpResult,
         watch: Option<Watch>,
         zxid: Zxid,
         fx: &mut Fx<'_>,
@@ -354,54 +380,53 @@ impl Client {
         Some(Event::Answered { serial, answer, zxid })
     }
 
-    fn expire(&mut self, fx: &mut Fx<'_>) -> Vec<Event> {
+    fn on_session_expired(&mut self, fx: &mut Fx<'_>) -> Vec<Event> {
         self.queue.clear();
         self.watches.clear();
         for timer in [Timer::Ping, Timer::Lease, Timer::Retry] {
             fx.cancel_timer(timer);
         }
-        self.open(fx);
+        self.open_session(fx);
         vec![Event::Expired]
     }
 
-    /// Nobody has answered in time.
     fn try_next_server(&mut self, fx: &mut Fx<'_>) {
-        if !fx.setup().keeps(Rule::RequestRetry) {
+        if !fx.params().is_enabled(Rule::RequestRetry) {
             return;
         }
-        self.place = self.place.wrapping_add(1);
-        if let Some(server) = fx.setup().server(self.place) {
+        self.server_index = self.server_index.wrapping_add(1);
+        if let Some(server) = fx.params().server_at(self.server_index) {
             fx.note(Note::Retried { server });
         }
-        self.ask_again(fx);
+        self.resend(fx);
     }
 
-    /// The server that was asked names another one.
-    fn turn_to(&mut self, from: NodeId, leader: Option<NodeId>, fx: &mut Fx<'_>) {
-        if fx.setup().server(self.place) != Some(from) || !self.may_turn {
+    /// Follows the current server's leader hint.
+    fn on_not_leader(&mut self, from: NodeId, leader: Option<NodeId>, fx: &mut Fx<'_>) {
+        if fx.params().server_at(self.server_index) != Some(from) || !self.may_redirect {
             return;
         }
-        self.may_turn = false;
-        let place = leader.and_then(|leader| fx.setup().ensemble().position(|server| server == leader));
-        match place.and_then(|place| u32::try_from(place).ok()) {
-            Some(place) => {
-                self.place = place;
-                self.ask_again(fx);
+        self.may_redirect = false;
+        let index = leader.and_then(|leader| fx.params().ensemble().position(|server| server == leader));
+        match index.and_then(|index| u32::try_from(index).ok()) {
+            Some(index) => {
+                self.server_index = index;
+                self.resend(fx);
             }
-            // It knows nobody: after a while another one may.
+            // No hint: let the next ping try another server.
             None if self.queue.is_empty() && self.session().is_some() => {
-                self.place = self.place.wrapping_add(1);
+                self.server_index = self.server_index.wrapping_add(1);
             }
             None => {}
         }
     }
 
-    fn ask_again(&mut self, fx: &mut Fx<'_>) {
-        match self.link {
-            Link::Opening { .. } => self.knock(fx),
-            Link::Open { .. } if !self.queue.is_empty() => self.send_request(fx),
-            // A ping was refused: this one goes to the leader, and counts as one more.
-            Link::Open { .. } => self.ping(fx),
+    fn resend(&mut self, fx: &mut Fx<'_>) {
+        match self.session_state {
+            SessionState::Opening { .. } => self.send_open_session(fx),
+            SessionState::Open { .. } if !self.queue.is_empty() => self.send_request(fx),
+            // The rejected message was a ping, so send the leader a new one.
+            SessionState::Open { .. } => self.send_ping(fx),
         }
     }
 }

@@ -1,148 +1,148 @@
-//! What servers and clients of the coordination service say to each other, and their timers.
+//! Messages and timers of the coordination service.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
-use super::tree::{Answer, Entry, Fired, Op, SessionId, State, Watch, Zxid};
-use crate::{NodeId, Outcome};
+use super::tree::{Entry, FiredWatch, Op, OpResult, SessionId, State, Watch, Zxid};
 
-/// A message.
+/// A message between servers, or between a client and a server.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Message {
-    /// A server stands for leader of an epoch.
+    /// A candidate requests votes.
     Elect {
-        /// The epoch.
+        /// The epoch the candidate wants to lead.
         epoch: u32,
-        /// The last entry of its state.
+        /// The candidate's last accepted zxid.
         last: Zxid,
     },
     /// The sender votes for the receiver.
     Vote {
-        /// The epoch.
+        /// The epoch of the election.
         epoch: u32,
     },
     /// The sender has promised a higher epoch, or has a newer state.
     Refuse {
-        /// What it has promised.
+        /// The sender's highest promised epoch.
         epoch: u32,
     },
-    /// The leader sends its whole state: when its epoch begins, and to whoever lacks something.
+    /// The leader's snapshot, sent at the start of its epoch and to lagging followers.
     NewLeader {
-        /// The epoch.
+        /// The leader's epoch.
         epoch: u32,
         /// The state, up to the last entry that was proposed.
         state: State,
     },
     /// The leader proposes an entry.
     Proposal {
-        /// Its number.
+        /// The entry's position in the log.
         zxid: Zxid,
-        /// The entry.
+        /// The entry to apply.
         entry: Entry,
-        /// Up to where everything is committed.
+        /// The leader's highest committed zxid.
         committed: Zxid,
     },
-    /// The leader lives.
+    /// The leader's periodic keep-alive.
     Heartbeat {
-        /// The epoch.
+        /// The leader's epoch.
         epoch: u32,
-        /// The last entry that it has proposed.
+        /// The leader's last proposed zxid.
         last: Zxid,
-        /// Up to where everything is committed.
+        /// The leader's highest committed zxid.
         committed: Zxid,
     },
-    /// A follower has written down everything up to here.
+    /// A follower's cumulative acknowledgement of persisted entries.
     Ack {
         /// The leader's epoch.
         epoch: u32,
-        /// The last entry of its state.
+        /// The follower's last accepted zxid.
         zxid: Zxid,
-        /// Whether it lacks something that the message told of.
+        /// Whether the follower is missing entries and needs a snapshot.
         is_behind: bool,
     },
     /// A client opens a session.
     OpenSession {
-        /// Tells its openings apart.
+        /// Identifies this session request across retries.
         nonce: u64,
     },
     /// The session is open.
     SessionOpened {
         /// The nonce of the request.
         nonce: u64,
-        /// The session.
+        /// The new session's ID.
         session: SessionId,
     },
-    /// A client asks for something.
+    /// A client requests an operation.
     Request {
-        /// Its session.
+        /// The client's session.
         session: SessionId,
-        /// The number of the request; they rise.
+        /// The request's serial number, which increases with each new request.
         serial: u64,
-        /// What it asks for.
+        /// The requested operation.
         op: Op,
-        /// The newest state that it knows of.
+        /// The highest zxid the client has observed.
         seen: Zxid,
-        /// Its watches, by the serial number of the request that left them.
+        /// The client's active watches, by the serial number of the request that set them.
         watches: Vec<(u64, Watch)>,
     },
-    /// The leader answers.
+    /// The leader's response to a request.
     Response {
-        /// The session.
+        /// The requesting session.
         session: SessionId,
-        /// The number of the request.
+        /// The request's serial number.
         serial: u64,
-        /// The answer.
-        answer: Answer,
-        /// The watch that the request has left.
+        /// The operation's result.
+        answer: OpResult,
+        /// The watch set by the request, if any.
         watch: Option<Watch>,
-        /// The state of which the answer tells.
+        /// The version of the state that the result reflects.
         zxid: Zxid,
-        /// Watches that have fired by then: to be told before the answer.
-        fired: Vec<Fired>,
+        /// Fired watches, which must be delivered before the result.
+        fired: Vec<FiredWatch>,
     },
     /// A client keeps its session alive.
     Ping {
-        /// The session.
+        /// The session to renew.
         session: SessionId,
-        /// Counts its pings.
+        /// The ping's sequence number.
         number: u64,
-        /// The newest state that it knows of.
+        /// The highest zxid the client has observed.
         seen: Zxid,
-        /// Its watches, by the serial number of the request that left them.
+        /// The client's active watches, by the serial number of the request that set them.
         watches: Vec<(u64, Watch)>,
     },
-    /// The leader has heard a ping.
+    /// The leader acknowledges a ping.
     Pong {
-        /// The session.
+        /// The renewed session.
         session: SessionId,
-        /// The ping.
+        /// The ping's sequence number.
         number: u64,
-        /// The leader's committed state.
+        /// The leader's highest committed zxid.
         zxid: Zxid,
-        /// Watches that have fired.
-        fired: Vec<Fired>,
+        /// Fired watches that the client may have missed.
+        fired: Vec<FiredWatch>,
     },
     /// A watch has fired.
     WatchEvent {
-        /// The session.
+        /// The session that set the watch.
         session: SessionId,
-        /// The state in which it fired.
+        /// The zxid at which the watch fired.
         zxid: Zxid,
-        /// The watch, and what happened.
-        fired: Fired,
+        /// The watch and its triggering change.
+        fired: FiredWatch,
     },
-    /// The session has ended.
+    /// The client's session no longer exists.
     SessionExpired {
-        /// Which.
+        /// The expired session.
         session: SessionId,
     },
-    /// The sender does not lead, or is older than what the client has seen.
+    /// The sender is not an established leader, or its state is older than the client has seen.
     NotLeader {
-        /// Whom it takes for the leader.
+        /// A hint at the current leader, if the sender has one.
         leader: Option<NodeId>,
     },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Elect { .. } => "Elect",
@@ -179,24 +179,24 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A server or client timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A server has heard no leader for too long.
+    /// Server: no leader has been heard from, so start an election.
     Election,
-    /// A leader speaks to its followers.
+    /// Leader: send heartbeats.
     Heartbeat,
-    /// A leader has not heard from a session for too long.
+    /// Leader: expire this idle session.
     Session(SessionId),
-    /// A client speaks to the leader.
+    /// Client: send a keep-alive ping.
     Ping,
-    /// A client has no answer and tries the next server.
+    /// Client: retry an unanswered request at the next server.
     Retry,
-    /// A client's session may have ended, for all it knows.
+    /// Client: the session may have expired.
     Lease,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Election => "ensemble election timeout",
@@ -209,21 +209,21 @@ impl crate::Timer for Timer {
     }
 }
 
-/// Nobody commands these machines: an outer machine asks through [`super::Client::submit`].
+/// Uninhabited: the host protocol issues requests through [`super::Client::submit`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Command {}
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match *self {}
     }
 }
 
-/// And so they answer no command.
+/// Uninhabited, since there are no commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Reply {}
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match *self {}
     }

@@ -1,33 +1,39 @@
-//! A coordination service: a small tree of znodes that a majority of servers keeps, with sessions and watches.
+//! A ZooKeeper-style coordination service: a replicated tree of znodes with sessions and watches.
 //!
-//! After Hunt et al., "ZooKeeper: Wait-free coordination for Internet-scale systems", 2010, for what clients see:
-//! plain, ephemeral and sequential znodes, sessions that end when they are silent for too long, watches that fire
-//! once. The servers agree in the manner of Zab (Junqueira et al. 2011), simplified for a small tree: instead of
-//! pieces of its history a new leader sends its whole state.
+//! The client API follows Hunt et al., "ZooKeeper: Wait-free coordination for Internet-scale systems" (2010):
+//! persistent, ephemeral and sequential znodes, expiring sessions and one-shot watches. Replication follows
+//! Zab (Junqueira et al. 2011), except that the tree is small, so a leader sends a full snapshot instead of
+//! log segments.
 //!
-//! How the servers agree:
+//! # Replication
 //!
-//! 1. A server that hears no leader stands for a new *epoch*. A server votes once an epoch, after writing that down,
-//!    and only for a state that is not older than its own. States are compared by [`Zxid`]: epoch, then counter.
-//! 2. The winner puts an empty entry `(epoch, 0)` on its state and sends it whole. Once a majority has written it down
-//!    the leader is *established*: all that its state holds is committed. Only then it serves clients.
-//! 3. The leader gives each entry the next counter; followers apply entries without a gap, write, and acknowledge. An
-//!    entry is *committed* once a majority has acknowledged it. Whoever lacks something gets the whole state again.
-//! 4. Nobody accepts anything of an epoch below the one that it voted in.
+//! 1. A server that hears from no leader starts an election for a new *epoch*. Each server persists and casts
+//!    at most one vote per epoch, and only for a candidate whose [`Zxid`] is at least its own.
+//! 2. The winner appends the empty entry `(epoch, 0)` and broadcasts a snapshot. Once a majority has
+//!    persisted it, the leader is *established*: its whole state is committed and it starts serving clients.
+//! 3. The leader numbers entries consecutively. Followers apply them in order, persist them and acknowledge.
+//!    An entry is *committed* once a majority has acknowledged it. A follower with a gap receives a new
+//!    snapshot.
+//! 4. A server rejects messages from epochs below the highest it has voted in.
 //!
-//! Why a committed entry is never lost: a majority wrote it down; every later leader has the votes of a majority; the
-//! two share a server, which voted for no state older than its own. Within an epoch there is one leader, and states
-//! are prefixes of what it proposed; a later epoch begins with a state that holds the entry, by the same argument for
-//! each epoch between. It is Raft's argument, without Raft's entries of old terms: the empty entry commits them.
+//! A committed entry is never lost. The majority that persisted it intersects every later leader's voters,
+//! and the shared server votes for no state older than its own. Each epoch has one leader, and its states are
+//! prefixes of that leader's proposals, so by induction every later epoch starts with the entry. This is
+//! Raft's argument, with the empty entry committing those of earlier epochs.
 //!
-//! What clients may rely on: writes are linearizable, each takes effect once, those of a session in their order. Reads
-//! are answered by the leader from its committed state, without asking the others: a leader that was deposed and has
-//! not noticed may answer with old state, never with older than the session has seen. A watch is told before any
-//! answer that shows the change. What nobody can rely on: that a session that has ended at the servers knows it.
-//! A [`Zxid`] or the number of a sequential znode is what a resource can check: a fencing token.
+//! # Guarantees
 //!
-//! A lab embeds the pieces: [`Server`] for the seats of the ensemble, [`Client`] in its own nodes, with [`seat`] and
-//! [`lift`] in [`Effects::embed`].
+//! * Writes are linearizable and take effect once, in session order.
+//! * The leader serves reads from its committed state without contacting a quorum. A deposed leader may
+//! return stale data, but nothing older than the session has already seen.
+//! * A watch notification is delivered before any response that reflects the change.
+//! * A client may be unaware that its session has expired. To guard against this, a resource can check a
+//! [`Zxid`] or a znode's sequence number as a fencing token.
+//!
+//! # Embedding
+//!
+//! Another protocol runs [`Server`] on the ensemble's nodes and [`Client`] inside its own, using
+//! [`node_config`] and [`lift`] with [`Effects::embed`].
 
 mod client;
 mod message;
@@ -39,23 +45,20 @@ mod tree;
 
 use std::sync::Arc;
 
-use serde::Serialize;
-
-use crate::rules::rules;
-use crate::{Effect, Effects, Input, NodeId, Protocol, Seat, Without};
-
-pub use client::{Client, Event, Link, Pending};
+pub use client::{Client, Event, PendingRequest, SessionState};
+use faultscope_core::{DisabledRules, Effect, Effects, Input, NodeConfig, NodeId, Protocol, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
-pub use server::{Flight, Leader, Role, Server};
+use serde::Serialize;
+pub use server::{Leader, PendingEntry, Role, Server};
 pub use tree::{
-    Answer, Change, Entry, Fired, Guard, Kind, Op, Refusal, Session, SessionId, Stat, State, Watch, Znode,
-    Zxid,
+    Change, Entry, FiredWatch, Guard, Op, OpError, OpResult, Session, SessionId, Stat, State, Watch,
+    WatchKind, Znode, Zxid,
 };
 
 rules! {
     /// The rules of the service.
-    demand {
+    switchable {
         Stand = "ensemble-stand",
         Vote = "ensemble-vote",
         Won = "ensemble-won",
@@ -67,49 +70,51 @@ rules! {
         WatchFired = "watch-fired",
         RequestRetry = "request-retry",
     }
-    name {
+    descriptive {
         SessionOpened = "session-opened",
     }
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// The number of the ensemble's first server.
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// Node number of the ensemble's first server.
     pub first: u16,
-    /// How many servers the ensemble has.
+    /// Number of servers in the ensemble.
     pub count: u16,
-    /// Plain znodes that are there from the beginning, parents first.
+    /// Paths of the persistent znodes that exist initially, parents first.
     pub roots: &'static [&'static str],
-    /// The range (half open) from which each server's patience with a silent leader is drawn.
+    /// Half-open range from which election timeouts are drawn.
     pub election_timeout_us: (u64, u64),
-    /// How often a leader speaks to each follower.
+    /// Interval between the leader's heartbeats.
     pub heartbeat_us: u64,
-    /// After how much silence the leader ends a session.
+    /// Requested idle time after which the leader expires a session.
     pub session_timeout_us: u64,
-    /// The shortest time-out that a session gets, whatever it asks for.
-    pub session_least_us: u64,
-    /// Sessions end at whole multiples of this on the leader's clock alone; 0 for at any time.
+    /// Lower bound on the session timeout, overriding shorter requests.
+    #[serde(rename = "session_least_us")]
+    pub min_session_timeout_us: u64,
+    /// Expiry granularity: sessions expire only at multiples of this on the leader's clock. 0 disables
+    /// rounding.
     pub session_tick_us: u64,
-    /// How often a client speaks to the leader.
+    /// Interval between a client's keep-alive pings.
     pub ping_us: u64,
-    /// How long a client waits for an answer before it tries the next server.
+    /// Time a client waits for a response before trying the next server.
     pub retry_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
+            without: DisabledRules(0),
             first: 1,
             count: 3,
             roots: &[],
             election_timeout_us: (150_000, 300_000),
             heartbeat_us: 50_000,
             session_timeout_us: 600_000,
-            session_least_us: 0,
+            min_session_timeout_us: 0,
             session_tick_us: 0,
             ping_us: 150_000,
             retry_us: 100_000,
@@ -117,57 +122,57 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// The servers of the ensemble, in order.
+    /// Returns the ensemble's servers in ascending order.
     pub fn ensemble(&self) -> impl Iterator<Item = NodeId> + use<> {
         let numbers = self.first..self.first.saturating_add(self.count);
         numbers.filter_map(NodeId::from_code).filter(|id| !id.is_client())
     }
 
-    /// Whether so many servers are a majority.
+    /// Returns whether `count` servers form a majority of the ensemble.
     pub fn is_majority(&self, count: usize) -> bool {
         count * 2 > usize::from(self.count)
     }
 
-    /// The time-out that a session gets.
-    pub fn session_us(&self) -> u64 {
-        self.session_timeout_us.max(self.session_least_us)
+    /// Returns the session timeout after applying the lower bound.
+    pub fn effective_session_timeout_us(&self) -> u64 {
+        self.session_timeout_us.max(self.min_session_timeout_us)
     }
 
-    /// The server at a place, counted round and round.
-    fn server(&self, place: u32) -> Option<NodeId> {
-        let place = place.checked_rem(u32::from(self.count))?;
-        self.ensemble().nth(usize::try_from(place).ok()?)
+    /// Returns the server at the given index, modulo the ensemble size.
+    fn server_at(&self, index: u32) -> Option<NodeId> {
+        let index = index.checked_rem(u32::from(self.count))?;
+        self.ensemble().nth(usize::try_from(index).ok()?)
     }
 }
 
-/// All that survives a crash; servers and clients use their own part.
+/// The state that survives a crash. Servers and clients use different fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// A server's: the highest epoch that it has voted in or accepted anything of.
+    /// Server: the highest epoch voted in or accepted.
     pub promised: u32,
-    /// A server's: its state, up to the last entry that it has accepted.
+    /// Server: the state as of the last accepted entry.
     pub state: State,
-    /// A client's: how often it has started.
+    /// Client: the boot count.
     pub incarnation: u32,
 }
 
-/// One node of a coordination service. A client of it alone does nothing but hold a session.
+/// The state machine of one node. A client that is not embedded only keeps a session alive.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Coordination {
     /// A server of the ensemble.
     Server(Server),
-    /// Anybody else.
+    /// Any node outside the ensemble.
     Client(Client),
 }
 
-/// The effects of these machines.
+/// The [`Effects`] of a coordination node.
 pub type Fx<'a> = Effects<'a, Coordination>;
 
 impl Protocol for Coordination {
@@ -176,12 +181,12 @@ impl Protocol for Coordination {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
         let id = fx.id();
-        if fx.setup().ensemble().any(|server| server == id) {
+        if fx.params().ensemble().any(|server| server == id) {
             Self::Server(Server::boot(stable, fx))
         } else {
             Self::Client(Client::boot(&stable, fx))
@@ -196,20 +201,24 @@ impl Protocol for Coordination {
     }
 }
 
-/// The seat of the inner machine: the outer one's, with the service's knobs.
-pub fn seat<S>(outer: &Seat<S>, setup: &Arc<Setup>) -> Seat<Setup> {
-    Seat {
+/// Derives the embedded node's config from its host's, substituting the service's parameters.
+pub fn node_config<S>(outer: &NodeConfig<S>, params: &Arc<Params>) -> NodeConfig<Params> {
+    NodeConfig {
         id: outer.id,
         role: outer.role,
         servers: outer.servers.clone(),
         clients: outer.clients.clone(),
         zone: outer.zone,
-        setup: setup.clone(),
+        params: params.clone(),
     }
 }
 
-/// An effect of the inner machine as one of an outer machine; `keep` puts the inner stable state into the outer one.
-pub fn lift<P: Protocol>(effect: Effect<Coordination>, keep: impl FnOnce(Stable) -> P::Stable) -> Effect<P>
+/// Converts an effect of the embedded node into one of the host protocol. `wrap_stable` wraps the embedded
+/// persistent state in the host's.
+pub fn lift<P: Protocol>(
+    effect: Effect<Coordination>,
+    wrap_stable: impl FnOnce(Stable) -> P::Stable,
+) -> Effect<P>
 where
     P::Message: From<Message>,
     P::Timer: From<Timer>,
@@ -219,7 +228,7 @@ where
         Effect::Send { to, body } => Effect::Send { to, body: body.into() },
         Effect::SetTimer { timer, after_us } => Effect::SetTimer { timer: timer.into(), after_us },
         Effect::CancelTimer(timer) => Effect::CancelTimer(timer.into()),
-        Effect::Persist { stable, force } => Effect::Persist { stable: keep(stable), force },
+        Effect::Persist { stable, force } => Effect::Persist { stable: wrap_stable(stable), force },
         Effect::Reply { body, .. } => match body {},
         Effect::Note(note) => Effect::Note(note.into()),
     }

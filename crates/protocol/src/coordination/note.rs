@@ -1,83 +1,83 @@
-//! What servers and clients of the coordination service remark, and the rules that they name.
+//! Notes emitted by the coordination service, and the rules each one cites.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::tree::{Change, SessionId, Zxid};
-use crate::NodeId;
 
-/// What a node remarks.
+/// An observable protocol event.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Note {
-    /// A server stands for a new epoch.
+    /// A server became a candidate.
     Stood {
-        /// The epoch.
+        /// The epoch of the election.
         epoch: u32,
     },
     /// A server voted.
     Voted {
-        /// The epoch.
+        /// The epoch of the election.
         epoch: u32,
-        /// For whom.
+        /// The recipient of the vote.
         candidate: NodeId,
     },
-    /// A server has the votes of a majority.
+    /// A candidate received a majority of votes.
     Won {
-        /// The epoch.
+        /// The new leader's epoch.
         epoch: u32,
     },
-    /// A majority holds the leader's state: it serves.
+    /// A majority persisted the leader's snapshot, and the leader began serving clients.
     Established {
-        /// The epoch.
+        /// The leader's epoch.
         epoch: u32,
     },
-    /// A leader hears of a higher epoch, or no majority any more.
+    /// A leader saw a higher epoch or lost contact with a majority.
     SteppedDown {
-        /// Its epoch.
+        /// The epoch it had led.
         epoch: u32,
     },
-    /// A follower took over the leader's whole state.
+    /// A follower installed the leader's snapshot.
     Synchronized {
-        /// The last entry in it.
+        /// The snapshot's last zxid.
         zxid: Zxid,
     },
     /// A session was opened.
     SessionOpened {
-        /// The session.
+        /// The new session's ID.
         session: SessionId,
-        /// Whose it is.
+        /// The session's owner.
         client: NodeId,
     },
-    /// A session ended: the leader had not heard from it for too long.
+    /// The leader timed out an idle session.
     SessionExpired {
-        /// The session.
+        /// The expired session.
         session: SessionId,
-        /// Whose it was.
+        /// The session's owner.
         client: NodeId,
     },
-    /// A client cannot be sure any more that its session stands.
+    /// A client's session lease ran out.
     InDoubt {
-        /// The session.
+        /// The session that may have expired.
         session: SessionId,
     },
     /// A watch fired.
     WatchFired {
-        /// Whose it was.
+        /// The client that set the watch.
         client: NodeId,
-        /// The path.
+        /// The watched path.
         path: String,
-        /// What happened.
+        /// The triggering change.
         change: Change,
-        /// The state in which it fired.
+        /// The zxid at which the watch fired.
         zxid: Zxid,
     },
-    /// A client had no answer and tries another server.
+    /// A client timed out and retried at another server.
     Retried {
-        /// Whom it asks now.
+        /// The server it tried next.
         server: NodeId,
     },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Stood { .. } => "stood",

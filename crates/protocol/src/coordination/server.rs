@@ -1,72 +1,75 @@
-//! A server of the ensemble: it follows, stands, or leads; the leader alone talks to clients.
+//! An ensemble server, acting as follower, candidate or leader. Only the leader serves clients.
 
 use std::collections::VecDeque;
 
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::tree::{Answer, Entry, Fired, Op, Session, SessionId, State, Watch, Zxid};
+use super::tree::{Entry, FiredWatch, Op, OpResult, Session, SessionId, State, Watch, Zxid};
 use super::{Coordination, Fx, Rule, Stable};
-use crate::ordered::{Map, Set};
-use crate::{Input, NodeId};
 
-/// What a server does.
+/// A server's role in the current epoch.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
-    /// It takes what a leader sends.
+    /// Replicates the leader's entries.
     Follower,
-    /// It stands for leader, and has these votes.
-    Candidate(Set<NodeId>),
-    /// It leads.
+    /// Runs for leader, with the votes received so far.
+    Candidate(VecSet<NodeId>),
+    /// Orders writes and serves clients.
     Leader(Leader),
 }
 
-/// What a leader keeps in memory.
+/// A leader's volatile state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Leader {
-    /// Whether a majority holds what it began its epoch with: only then it serves clients.
+    /// Whether a majority has persisted the epoch's initial snapshot. Clients are served only after that.
     pub is_established: bool,
-    /// The committed state: what clients are told.
+    /// The committed state, from which clients are served.
     pub committed: State,
     /// Entries that are not committed yet, oldest first.
-    pub flights: VecDeque<Flight>,
-    /// Up to where each follower has acknowledged.
-    pub acknowledged: Map<NodeId, Zxid>,
-    /// The followers that it has heard since the last check.
-    pub heard: Set<NodeId>,
-    /// For how many checks it has heard no majority.
-    pub silent_checks: u32,
-    /// The watches, by session and the serial number of the request that left them.
-    pub watches: Map<(SessionId, u64), Watch>,
-    /// The watches that have fired, until their clients show that they know.
-    pub fired: Map<(SessionId, u64), Fired>,
+    #[serde(rename = "flights")]
+    pub uncommitted: VecDeque<PendingEntry>,
+    /// The highest zxid acknowledged by each follower.
+    pub acknowledged: VecMap<NodeId, Zxid>,
+    /// Followers that have responded since the last heartbeat.
+    #[serde(rename = "heard")]
+    pub responders: VecSet<NodeId>,
+    /// Consecutive heartbeat intervals without responses from a majority.
+    #[serde(rename = "silent_checks")]
+    pub missed_quorum_checks: u32,
+    /// Active watches, by session and the serial number of the request that set them.
+    pub watches: VecMap<(SessionId, u64), Watch>,
+    /// Fired watches, retained until their clients stop listing them as active.
+    pub fired: VecMap<(SessionId, u64), FiredWatch>,
 }
 
-/// An entry on its way.
+/// A proposed entry that is not yet committed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Flight {
-    /// The entry.
+pub struct PendingEntry {
+    /// The proposed entry.
     pub entry: Entry,
-    /// The state with it.
+    /// The state after applying the entry.
     pub state: State,
-    /// The answer to a write.
-    pub answer: Option<Answer>,
+    /// The result, if the entry is a client write.
+    pub answer: Option<OpResult>,
 }
 
 /// A server's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Server {
-    /// The highest epoch that it has voted in or accepted anything of.
+    /// The highest epoch voted in or accepted.
     pub promised: u32,
-    /// Everything that it has accepted; what stands behind `committed` may be taken back.
+    /// The accepted state. Entries after `committed` may still be rolled back.
     pub state: State,
-    /// Up to where it knows everything to be committed.
+    /// The highest zxid known to be committed.
     pub committed: Zxid,
-    /// Whom it takes for the leader.
+    /// The presumed leader, if any.
     pub leader: Option<NodeId>,
-    /// What it does.
+    /// The current role and its state.
     pub role: Role,
 }
 
@@ -74,20 +77,20 @@ impl Server {
     /// Starts a server, for the first time or after a crash.
     pub fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
         let is_new = stable.promised == 0 && stable.state.zxid == Zxid::default();
-        let state = if is_new { State::with_roots(fx.setup().roots) } else { stable.state };
+        let state = if is_new { State::with_roots(fx.params().roots) } else { stable.state };
         let (committed, role) = (Zxid::default(), Role::Follower);
         let server = Self { promised: stable.promised, state, committed, leader: None, role };
-        server.wait_for_leader(fx);
+        server.reset_election_timer(fx);
         server
     }
 
     /// Handles one input.
     pub fn handle(&mut self, input: Input<Coordination>, fx: &mut Fx<'_>) {
         match input {
-            Input::Message { from, body } => self.hear(from, body, fx),
-            Input::Timer(Timer::Election) => self.stand(fx),
-            Input::Timer(Timer::Heartbeat) => self.beat(fx),
-            Input::Timer(Timer::Session(session)) if fx.setup().keeps(Rule::SessionExpired) => {
+            Input::Message { from, body } => self.on_message(from, body, fx),
+            Input::Timer(Timer::Election) => self.start_election(fx),
+            Input::Timer(Timer::Heartbeat) => self.on_heartbeat_timer(fx),
+            Input::Timer(Timer::Session(session)) if fx.params().is_enabled(Rule::SessionExpired) => {
                 self.propose(Entry::Expire { session }, fx);
             }
             Input::Timer(Timer::Session(_) | Timer::Ping | Timer::Retry | Timer::Lease) => {}
@@ -95,51 +98,53 @@ impl Server {
         }
     }
 
-    /// The committed state, where it leads and serves.
-    pub fn served(&self) -> Option<&State> {
-        self.leading().filter(|leader| leader.is_established).map(|leader| &leader.committed)
+    /// Returns the committed state if this server is an established leader.
+    pub fn serving_state(&self) -> Option<&State> {
+        self.as_leader().filter(|leader| leader.is_established).map(|leader| &leader.committed)
     }
 
-    /// What it keeps as a leader.
-    pub const fn leading(&self) -> Option<&Leader> {
+    /// Returns the leader state, or `None` in other roles.
+    pub const fn as_leader(&self) -> Option<&Leader> {
         match &self.role {
             Role::Leader(leader) => Some(leader),
             Role::Follower | Role::Candidate(_) => None,
         }
     }
 
-    fn leading_mut(&mut self) -> Option<&mut Leader> {
+    fn as_leader_mut(&mut self) -> Option<&mut Leader> {
         match &mut self.role {
             Role::Leader(leader) => Some(leader),
             Role::Follower | Role::Candidate(_) => None,
         }
     }
 
-    fn hear(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
-            Message::Elect { epoch, last } => self.consider(from, epoch, last, fx),
-            Message::Vote { epoch } => self.count_vote(from, epoch, fx),
-            Message::Refuse { epoch } => self.defer(epoch, fx),
-            Message::NewLeader { epoch, state } => self.synchronize(from, epoch, state, fx),
-            Message::Proposal { zxid, entry, committed } => self.accept(from, zxid, &entry, committed, fx),
+            Message::Elect { epoch, last } => self.on_vote_request(from, epoch, last, fx),
+            Message::Vote { epoch } => self.on_vote(from, epoch, fx),
+            Message::Refuse { epoch } => self.on_refuse(epoch, fx),
+            Message::NewLeader { epoch, state } => self.on_snapshot(from, epoch, state, fx),
+            Message::Proposal { zxid, entry, committed } => {
+                self.on_proposal(from, zxid, &entry, committed, fx)
+            }
             Message::Heartbeat { epoch, last, committed } => {
-                if self.follow(from, epoch, fx) {
+                if self.accept_leader(from, epoch, fx) {
                     self.learn_committed(committed);
                     let (zxid, is_behind) = (self.state.zxid, self.state.zxid < last);
                     fx.send(from, Message::Ack { epoch, zxid, is_behind });
                 }
             }
-            Message::Ack { epoch, zxid, is_behind } => self.count_ack(from, epoch, zxid, is_behind, fx),
+            Message::Ack { epoch, zxid, is_behind } => self.on_ack(from, epoch, zxid, is_behind, fx),
             Message::OpenSession { nonce } => self.open_session(from, nonce, fx),
             Message::Request { session, serial, op, seen, watches } => {
-                self.serve(Asked { client: from, session, serial, op, seen }, watches, fx);
+                self.on_request(ClientRequest { client: from, session, serial, op, seen }, watches, fx);
             }
             Message::Ping { session, number, seen, watches } => {
-                if self.greet(from, session, seen, fx)
-                    && let Some(leader) = self.leading_mut()
+                if self.renew_session(from, session, seen, fx)
+                    && let Some(leader) = self.as_leader_mut()
                 {
-                    leader.watch_again(from, session, watches, fx);
-                    let (zxid, fired) = (leader.committed.zxid, leader.fired_of(session));
+                    leader.reconcile_watches(from, session, watches, fx);
+                    let (zxid, fired) = (leader.committed.zxid, leader.fired_watches(session));
                     fx.send(from, Message::Pong { session, number, zxid, fired });
                 }
             }
@@ -158,37 +163,37 @@ impl Server {
 
     fn broadcast(body: &Message, fx: &mut Fx<'_>) {
         let id = fx.id();
-        for peer in fx.setup().ensemble().filter(|peer| *peer != id) {
+        for peer in fx.params().ensemble().filter(|peer| *peer != id) {
             fx.send(peer, body.clone());
         }
     }
 
-    fn wait_for_leader(&self, fx: &mut Fx<'_>) {
-        let (low_us, high_us) = fx.setup().election_timeout_us;
-        let after_us = fx.delay_us("ensemble election timeout", low_us..high_us);
+    fn reset_election_timer(&self, fx: &mut Fx<'_>) {
+        let (min_us, max_us) = fx.params().election_timeout_us;
+        let after_us = fx.delay_us("ensemble election timeout", min_us..max_us);
         fx.set_timer(Timer::Election, after_us);
     }
 
     // Elections.
 
-    fn stand(&mut self, fx: &mut Fx<'_>) {
-        if self.leading().is_some() {
+    fn start_election(&mut self, fx: &mut Fx<'_>) {
+        if self.as_leader().is_some() {
             return;
         }
         self.promised = self.promised.saturating_add(1);
         let epoch = self.promised;
         self.leader = None;
         self.role = Role::Candidate([fx.id()].into());
-        if fx.setup().keeps(Rule::Stand) {
+        if fx.params().is_enabled(Rule::Stand) {
             self.persist(fx);
         }
         fx.note(Note::Stood { epoch });
         Self::broadcast(&Message::Elect { epoch, last: self.state.zxid }, fx);
-        self.wait_for_leader(fx);
+        self.reset_election_timer(fx);
         self.win_if_elected(fx);
     }
 
-    fn consider(&mut self, candidate: NodeId, epoch: u32, last: Zxid, fx: &mut Fx<'_>) {
+    fn on_vote_request(&mut self, candidate: NodeId, epoch: u32, last: Zxid, fx: &mut Fx<'_>) {
         if epoch <= self.promised {
             return fx.send(candidate, Message::Refuse { epoch: self.promised });
         }
@@ -196,15 +201,15 @@ impl Server {
         self.promised = epoch;
         self.leader = None;
         self.persist(fx);
-        if last < self.state.zxid && fx.setup().keeps(Rule::Vote) {
+        if last < self.state.zxid && fx.params().is_enabled(Rule::Vote) {
             return fx.send(candidate, Message::Refuse { epoch });
         }
-        self.wait_for_leader(fx);
+        self.reset_election_timer(fx);
         fx.note(Note::Voted { epoch, candidate });
         fx.send(candidate, Message::Vote { epoch });
     }
 
-    fn count_vote(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+    fn on_vote(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
         if let Role::Candidate(votes) = &mut self.role
             && epoch == self.promised
         {
@@ -213,8 +218,8 @@ impl Server {
         }
     }
 
-    /// Somebody has promised more: whoever leads or stands below that is of no use any more.
-    fn defer(&mut self, epoch: u32, fx: &mut Fx<'_>) {
+    /// Steps down if a peer has promised a higher epoch.
+    fn on_refuse(&mut self, epoch: u32, fx: &mut Fx<'_>) {
         if epoch > self.promised {
             self.step_down(fx);
             self.promised = epoch;
@@ -230,14 +235,14 @@ impl Server {
             fx.cancel_timer(Timer::Heartbeat);
             fx.note(Note::SteppedDown { epoch: self.promised });
             self.leader = None;
-            self.wait_for_leader(fx);
+            self.reset_election_timer(fx);
         }
         self.role = Role::Follower;
     }
 
     fn win_if_elected(&mut self, fx: &mut Fx<'_>) {
         let Role::Candidate(votes) = &self.role else { return };
-        if !fx.setup().is_majority(votes.len()) {
+        if !fx.params().is_majority(votes.len()) {
             return;
         }
         let epoch = self.promised;
@@ -247,41 +252,42 @@ impl Server {
         self.role = Role::Leader(Leader {
             is_established: false,
             committed: self.state.clone(),
-            flights: VecDeque::new(),
-            acknowledged: Map::new(),
-            heard: Set::new(),
-            silent_checks: 0,
-            watches: Map::new(),
-            fired: Map::new(),
+            uncommitted: VecDeque::new(),
+            acknowledged: VecMap::new(),
+            responders: VecSet::new(),
+            missed_quorum_checks: 0,
+            watches: VecMap::new(),
+            fired: VecMap::new(),
         });
         self.persist(fx);
         fx.note(Note::Won { epoch });
-        if fx.setup().keeps(Rule::Won) {
+        if fx.params().is_enabled(Rule::Won) {
             Self::broadcast(&Message::NewLeader { epoch, state: self.state.clone() }, fx);
         }
-        fx.set_timer(Timer::Heartbeat, fx.setup().heartbeat_us);
-        self.commit(fx);
+        fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
+        self.advance_commit(fx);
     }
 
-    // A leader and its followers.
+    // Replication.
 
-    fn beat(&mut self, fx: &mut Fx<'_>) {
+    fn on_heartbeat_timer(&mut self, fx: &mut Fx<'_>) {
         let epoch = self.promised;
         let (last, committed) = (self.state.zxid, self.committed);
-        let Some(leader) = self.leading_mut() else { return };
-        let has_majority = fx.setup().is_majority(leader.heard.len() + 1);
-        leader.silent_checks = if has_majority { 0 } else { leader.silent_checks.saturating_add(1) };
-        leader.heard.clear();
-        let silence_us = u64::from(leader.silent_checks).saturating_mul(fx.setup().heartbeat_us);
-        if silence_us > fx.setup().election_timeout_us.0 && fx.setup().keeps(Rule::StepDown) {
+        let Some(leader) = self.as_leader_mut() else { return };
+        let has_majority = fx.params().is_majority(leader.responders.len() + 1);
+        leader.missed_quorum_checks =
+            if has_majority { 0 } else { leader.missed_quorum_checks.saturating_add(1) };
+        leader.responders.clear();
+        let silence_us = u64::from(leader.missed_quorum_checks).saturating_mul(fx.params().heartbeat_us);
+        if silence_us > fx.params().election_timeout_us.0 && fx.params().is_enabled(Rule::StepDown) {
             return self.step_down(fx);
         }
         Self::broadcast(&Message::Heartbeat { epoch, last, committed }, fx);
-        fx.set_timer(Timer::Heartbeat, fx.setup().heartbeat_us);
+        fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
     }
 
-    /// Takes the sender for the leader of the epoch, unless the epoch is over.
-    fn follow(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) -> bool {
+    /// Accepts `from` as leader unless `epoch` is stale, and returns whether it did.
+    fn accept_leader(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) -> bool {
         if epoch < self.promised {
             fx.send(from, Message::Refuse { epoch: self.promised });
             return false;
@@ -291,12 +297,12 @@ impl Server {
         }
         self.step_down(fx);
         self.leader = Some(from);
-        self.wait_for_leader(fx);
+        self.reset_election_timer(fx);
         true
     }
 
-    fn synchronize(&mut self, from: NodeId, epoch: u32, state: State, fx: &mut Fx<'_>) {
-        if !self.follow(from, epoch, fx) {
+    fn on_snapshot(&mut self, from: NodeId, epoch: u32, state: State, fx: &mut Fx<'_>) {
+        if !self.accept_leader(from, epoch, fx) {
             return;
         }
         if state.zxid > self.state.zxid {
@@ -309,12 +315,12 @@ impl Server {
         fx.send(from, Message::Ack { epoch, zxid: self.state.zxid, is_behind: false });
     }
 
-    fn accept(&mut self, from: NodeId, zxid: Zxid, entry: &Entry, committed: Zxid, fx: &mut Fx<'_>) {
+    fn on_proposal(&mut self, from: NodeId, zxid: Zxid, entry: &Entry, committed: Zxid, fx: &mut Fx<'_>) {
         let epoch = zxid.epoch;
-        if !self.follow(from, epoch, fx) {
+        if !self.accept_leader(from, epoch, fx) {
             return;
         }
-        // Without a gap: an epoch begins with the whole state, so this one's is here.
+        // Only the next entry applies. A match also implies that this epoch's snapshot is installed.
         if zxid == self.state.zxid.next() {
             self.promised = epoch;
             self.state.apply(zxid, entry);
@@ -330,206 +336,209 @@ impl Server {
         }
     }
 
-    fn count_ack(&mut self, from: NodeId, epoch: u32, zxid: Zxid, is_behind: bool, fx: &mut Fx<'_>) {
-        if epoch != self.promised || self.leading().is_none() {
+    fn on_ack(&mut self, from: NodeId, epoch: u32, zxid: Zxid, is_behind: bool, fx: &mut Fx<'_>) {
+        if epoch != self.promised || self.as_leader().is_none() {
             return;
         }
-        if is_behind && fx.setup().keeps(Rule::Synchronized) {
+        if is_behind && fx.params().is_enabled(Rule::Synchronized) {
             fx.send(from, Message::NewLeader { epoch, state: self.state.clone() });
         }
-        let Some(leader) = self.leading_mut() else { return };
-        leader.heard.insert(from);
+        let Some(leader) = self.as_leader_mut() else { return };
+        leader.responders.insert(from);
         if zxid.epoch == epoch {
-            let known = leader.acknowledged.entry(from).or_default();
-            *known = zxid.max(*known);
-            self.commit(fx);
+            let acked = leader.acknowledged.entry(from).or_default();
+            *acked = zxid.max(*acked);
+            self.advance_commit(fx);
         }
     }
 
-    /// Commits what a majority holds. The leader counts for one: what it sends waits until its own write is durable.
-    fn commit(&mut self, fx: &mut Fx<'_>) {
+    /// Commits the entries held by a majority. The leader counts itself, because its messages wait until its
+    /// own write is durable.
+    fn advance_commit(&mut self, fx: &mut Fx<'_>) {
         let epoch = self.promised;
-        let Some(leader) = self.leading_mut() else { return };
-        let holders = |zxid: Zxid| 1 + leader.acknowledged.values().filter(|acked| **acked >= zxid).count();
-        let opening = Zxid { epoch, counter: 0 };
-        let is_held = fx.setup().is_majority(holders(opening)) || !fx.setup().keeps(Rule::Established);
-        if !leader.is_established && is_held {
-            self.establish(opening, fx);
+        let Some(leader) = self.as_leader_mut() else { return };
+        let ack_count = |zxid: Zxid| 1 + leader.acknowledged.values().filter(|acked| **acked >= zxid).count();
+        let epoch_start = Zxid { epoch, counter: 0 };
+        let has_quorum =
+            fx.params().is_majority(ack_count(epoch_start)) || !fx.params().is_enabled(Rule::Established);
+        if !leader.is_established && has_quorum {
+            self.establish(epoch_start, fx);
         }
-        while let Some(flight) = self.next_committed(fx) {
-            self.committed = flight.state.zxid;
-            self.tell(flight, fx);
+        while let Some(pending) = self.pop_committed(fx) {
+            self.committed = pending.state.zxid;
+            self.notify_clients(pending, fx);
         }
     }
 
-    /// All sessions get their full time again: nobody knows how long they were silent.
-    fn establish(&mut self, opening: Zxid, fx: &mut Fx<'_>) {
-        self.committed = opening;
-        let Some(leader) = self.leading_mut() else { return };
+    /// Starts serving clients. Every session gets a full timeout, as a new leader cannot know how long it has
+    /// been idle.
+    fn establish(&mut self, epoch_start: Zxid, fx: &mut Fx<'_>) {
+        self.committed = epoch_start;
+        let Some(leader) = self.as_leader_mut() else { return };
         leader.is_established = true;
-        fx.note(Note::Established { epoch: opening.epoch });
+        fx.note(Note::Established { epoch: epoch_start.epoch });
         for session in leader.committed.sessions.keys() {
-            await_end(*session, fx);
+            reset_session_timer(*session, fx);
         }
     }
 
-    fn next_committed(&mut self, fx: &Fx<'_>) -> Option<Flight> {
-        let leader = self.leading_mut().filter(|leader| leader.is_established)?;
-        let zxid = leader.flights.front()?.state.zxid;
-        let holders = 1 + leader.acknowledged.values().filter(|acked| **acked >= zxid).count();
-        if !fx.setup().is_majority(holders) {
+    fn pop_committed(&mut self, fx: &Fx<'_>) -> Option<PendingEntry> {
+        let leader = self.as_leader_mut().filter(|leader| leader.is_established)?;
+        let zxid = leader.uncommitted.front()?.state.zxid;
+        let ack_count = 1 + leader.acknowledged.values().filter(|acked| **acked >= zxid).count();
+        if !fx.params().is_majority(ack_count) {
             return None;
         }
-        let flight = leader.flights.pop_front()?;
-        leader.committed = flight.state.clone();
-        Some(flight)
+        let pending = leader.uncommitted.pop_front()?;
+        leader.committed = pending.state.clone();
+        Some(pending)
     }
 
-    /// Tells clients of a committed entry: first the watches that it fires, then the answer.
-    fn tell(&mut self, flight: Flight, fx: &mut Fx<'_>) {
-        self.fire(fx);
-        let Some(leader) = self.leading() else { return };
+    /// Notifies clients of a committed entry: watches first, then the response.
+    fn notify_clients(&mut self, pending: PendingEntry, fx: &mut Fx<'_>) {
+        self.fire_watches(fx);
+        let Some(leader) = self.as_leader() else { return };
         let state = &leader.committed;
-        match flight.entry {
+        match pending.entry {
             Entry::Open { client, nonce } => {
-                if let Some(session) = state.session_of(client, nonce) {
+                if let Some(session) = state.find_session(client, nonce) {
                     if session == state.zxid {
                         fx.note(Note::SessionOpened { session, client });
                     }
-                    await_end(session, fx);
+                    reset_session_timer(session, fx);
                     fx.send(client, Message::SessionOpened { nonce, session });
                 }
             }
-            // Its client hears of it when it asks.
+            // The client finds out on its next request or ping.
             Entry::Expire { .. } => {}
             Entry::Write { session, serial, .. } => {
-                let client = state.sessions.get(&session).map(|known| known.client);
-                if let (Some(answer), Some(client)) = (flight.answer, client) {
+                let client = state.sessions.get(&session).map(|stored| stored.client);
+                if let (Some(answer), Some(client)) = (pending.answer, client) {
                     fx.send(client, leader.response(session, serial, answer, None));
                 }
             }
         }
     }
 
-    /// Fires the watches that the committed state has something to tell; each fires once.
-    fn fire(&mut self, fx: &mut Fx<'_>) {
-        let Some(Leader { committed, watches, fired, .. }) = self.leading_mut() else { return };
+    /// Fires and removes the watches triggered by the committed state.
+    fn fire_watches(&mut self, fx: &mut Fx<'_>) {
+        let Some(Leader { committed, watches, fired, .. }) = self.as_leader_mut() else { return };
         watches.retain(|(session, _), _| committed.sessions.contains_key(session));
         fired.retain(|(session, _), _| committed.sessions.contains_key(session));
-        if !fx.setup().keeps(Rule::WatchFired) {
+        if !fx.params().is_enabled(Rule::WatchFired) {
             return;
         }
         let change = |(key, watch): (&(SessionId, u64), &Watch)| Some((*key, committed.change_for(watch)?));
         let due: Vec<_> = watches.iter().filter_map(change).collect();
         for (key, change) in due {
             let watch = watches.remove(&key);
-            let known = committed.sessions.get(&key.0);
-            let (Some(Watch { path, .. }), Some(Session { client, .. })) = (watch, known) else { continue };
+            let stored = committed.sessions.get(&key.0);
+            let (Some(Watch { path, .. }), Some(Session { client, .. })) = (watch, stored) else { continue };
             let (session, client, zxid) = (key.0, *client, committed.zxid);
             fx.note(Note::WatchFired { client, path: path.clone(), change, zxid });
-            let it = Fired { watch: key.1, path, change };
-            fx.send(client, Message::WatchEvent { session, zxid, fired: it.clone() });
-            fired.insert(key, it);
+            let notification = FiredWatch { watch: key.1, path, change };
+            fx.send(client, Message::WatchEvent { session, zxid, fired: notification.clone() });
+            fired.insert(key, notification);
         }
     }
 
-    // Clients.
+    // Client requests.
 
-    /// Puts an entry into the log, if it leads and serves.
+    /// Appends and broadcasts `entry`. Does nothing unless this server is an established leader.
     fn propose(&mut self, entry: Entry, fx: &mut Fx<'_>) {
         let committed = self.committed;
         let mut state = self.state.clone();
-        let Some(leader) = self.leading_mut().filter(|leader| leader.is_established) else { return };
+        let Some(leader) = self.as_leader_mut().filter(|leader| leader.is_established) else { return };
         let zxid = state.zxid.next();
         if let Entry::Expire { session } = entry
-            && let Some(client) = state.sessions.get(&session).map(|known| known.client)
+            && let Some(client) = state.sessions.get(&session).map(|stored| stored.client)
         {
             fx.note(Note::SessionExpired { session, client });
         }
         let answer = state.apply(zxid, &entry);
-        leader.flights.push_back(Flight { entry: entry.clone(), state: state.clone(), answer });
+        leader.uncommitted.push_back(PendingEntry { entry: entry.clone(), state: state.clone(), answer });
         self.state = state;
         self.persist(fx);
         Self::broadcast(&Message::Proposal { zxid, entry, committed }, fx);
-        self.commit(fx);
+        self.advance_commit(fx);
     }
 
     fn open_session(&mut self, client: NodeId, nonce: u64, fx: &mut Fx<'_>) {
-        let Some(state) = self.served() else { return self.refuse(client, fx) };
-        if let Some(session) = state.session_of(client, nonce) {
-            await_end(session, fx);
+        let Some(state) = self.serving_state() else { return self.send_not_leader(client, fx) };
+        if let Some(session) = state.find_session(client, nonce) {
+            reset_session_timer(session, fx);
             return fx.send(client, Message::SessionOpened { nonce, session });
         }
-        if self.state.session_of(client, nonce).is_none() {
+        if self.state.find_session(client, nonce).is_none() {
             self.propose(Entry::Open { client, nonce }, fx);
         }
     }
 
-    fn refuse(&self, client: NodeId, fx: &mut Fx<'_>) {
+    fn send_not_leader(&self, client: NodeId, fx: &mut Fx<'_>) {
         let leader = self.leader.filter(|leader| *leader != fx.id());
         fx.send(client, Message::NotLeader { leader });
     }
 
-    /// Hears from a session. Returns whether it is open here, and this server is as new as what the client has seen.
-    fn greet(&self, client: NodeId, session: SessionId, seen: Zxid, fx: &mut Fx<'_>) -> bool {
-        let Some(state) = self.served().filter(|state| state.zxid >= seen) else {
-            self.refuse(client, fx);
+    /// Renews the session and returns true if it is open and this leader's state is at least as new as
+    /// `seen`. Otherwise rejects the client.
+    fn renew_session(&self, client: NodeId, session: SessionId, seen: Zxid, fx: &mut Fx<'_>) -> bool {
+        let Some(state) = self.serving_state().filter(|state| state.zxid >= seen) else {
+            self.send_not_leader(client, fx);
             return false;
         };
         if !state.sessions.contains_key(&session) {
             fx.send(client, Message::SessionExpired { session });
             return false;
         }
-        await_end(session, fx);
+        reset_session_timer(session, fx);
         true
     }
 
-    fn serve(&mut self, request: Asked, watches: Vec<(u64, Watch)>, fx: &mut Fx<'_>) {
-        if !self.greet(request.client, request.session, request.seen, fx) {
+    fn on_request(&mut self, request: ClientRequest, watches: Vec<(u64, Watch)>, fx: &mut Fx<'_>) {
+        if !self.renew_session(request.client, request.session, request.seen, fx) {
             return;
         }
-        let Some(leader) = self.leading_mut() else { return };
-        leader.watch_again(request.client, request.session, watches, fx);
+        let Some(leader) = self.as_leader_mut() else { return };
+        leader.reconcile_watches(request.client, request.session, watches, fx);
         if request.op.is_write() {
             return self.serve_write(request, fx);
         }
-        let Asked { client, session, serial, op, .. } = request;
-        let (answer, watch) = (leader.committed.read(&op), leader.committed.watch_of(&op));
+        let ClientRequest { client, session, serial, op, .. } = request;
+        let (answer, watch) = (leader.committed.read(&op), leader.committed.watch_for(&op));
         if let Some(watch) = &watch {
             leader.watches.insert((session, serial), watch.clone());
         }
         fx.send(client, leader.response(session, serial, answer, watch));
     }
 
-    /// A write takes effect once: one that was seen before gets its answer again, or waits for it.
-    fn serve_write(&mut self, request: Asked, fx: &mut Fx<'_>) {
-        let Asked { client, session, serial, op, .. } = request;
-        // A session whose end is on its way is answered when that is committed.
-        let Some(known) = self.state.sessions.get(&session).map(|known| known.serial) else { return };
-        if serial > known {
+    /// Proposes a write at most once. A duplicate receives the cached result if the original has committed.
+    fn serve_write(&mut self, request: ClientRequest, fx: &mut Fx<'_>) {
+        let ClientRequest { client, session, serial, op, .. } = request;
+        // The session's expiry is still uncommitted; the client is answered once it commits.
+        let Some(stored) = self.state.sessions.get(&session).map(|stored| stored.serial) else { return };
+        if serial > stored {
             return self.propose(Entry::Write { session, serial, op }, fx);
         }
-        let Some(leader) = self.leading() else { return };
-        let answered = leader.committed.sessions.get(&session).filter(|known| known.serial == serial);
-        if let Some(answer) = answered.and_then(|known| known.answer.clone()) {
+        let Some(leader) = self.as_leader() else { return };
+        let answered = leader.committed.sessions.get(&session).filter(|stored| stored.serial == serial);
+        if let Some(answer) = answered.and_then(|stored| stored.answer.clone()) {
             fx.send(client, leader.response(session, serial, answer, None));
         }
     }
 }
 
-/// A session is heard: its time-out begins anew. Who looks for silent sessions once a tick, as ZooKeeper does, finds this
-/// one at the end of the tick in which the time-out falls.
-fn await_end(session: SessionId, fx: &mut Fx<'_>) {
-    let after_us = fx.setup().session_us();
-    let left_us = match fx.setup().session_tick_us {
+/// Restarts a session's timeout, rounding the deadline up to the next tick as ZooKeeper does.
+fn reset_session_timer(session: SessionId, fx: &mut Fx<'_>) {
+    let after_us = fx.params().effective_session_timeout_us();
+    let until_tick_us = match fx.params().session_tick_us {
         0 => 0,
         tick_us => tick_us - fx.now_us().saturating_add(after_us) % tick_us,
     };
-    fx.set_timer(Timer::Session(session), after_us.saturating_add(left_us));
+    fx.set_timer(Timer::Session(session), after_us.saturating_add(until_tick_us));
 }
 
-/// A request, without its watches.
-struct Asked {
+/// A client request, excluding its watch list.
+struct ClientRequest {
     client: NodeId,
     session: SessionId,
     serial: u64,
@@ -538,32 +547,38 @@ struct Asked {
 }
 
 impl Leader {
-    /// A response, with all that has fired by then and that the client may not know.
-    fn response(&self, session: SessionId, serial: u64, answer: Answer, watch: Option<Watch>) -> Message {
-        let (zxid, fired) = (self.committed.zxid, self.fired_of(session));
+    /// Builds a response that includes any fired watches the client may have missed.
+    fn response(&self, session: SessionId, serial: u64, answer: OpResult, watch: Option<Watch>) -> Message {
+        let (zxid, fired) = (self.committed.zxid, self.fired_watches(session));
         Message::Response { session, serial, answer, watch, zxid, fired }
     }
 
-    fn fired_of(&self, session: SessionId) -> Vec<Fired> {
-        let from = (session, 0)..=(session, u64::MAX);
-        self.fired.range(from).map(|(_, fired)| fired.clone()).collect()
+    fn fired_watches(&self, session: SessionId) -> Vec<FiredWatch> {
+        let keys = (session, 0)..=(session, u64::MAX);
+        self.fired.range(keys).map(|(_, fired)| fired.clone()).collect()
     }
 
-    /// Takes the watches of a session as the client knows them: some were left with an earlier leader, some have
-    /// fired and the client does not know. What it no longer names, it knows.
-    fn watch_again(&mut self, client: NodeId, session: SessionId, named: Vec<(u64, Watch)>, fx: &mut Fx<'_>) {
-        let is_named = |id: u64| named.iter().any(|(known, _)| *known == id);
-        self.fired.retain(|(whose, id), _| *whose != session || is_named(*id));
-        for (id, watch) in named {
+    /// Reconciles the session's watches with the client's list, which may include watches set at an earlier
+    /// leader or whose notifications were lost. A fired watch missing from the list counts as delivered.
+    fn reconcile_watches(
+        &mut self,
+        client: NodeId,
+        session: SessionId,
+        listed: Vec<(u64, Watch)>,
+        fx: &mut Fx<'_>,
+    ) {
+        let is_listed = |id: u64| listed.iter().any(|(listed_id, _)| *listed_id == id);
+        self.fired.retain(|(owner, id), _| *owner != session || is_listed(*id));
+        for (id, watch) in listed {
             let key = (session, id);
-            match self.committed.change_for(&watch).filter(|_| fx.setup().keeps(Rule::WatchFired)) {
+            match self.committed.change_for(&watch).filter(|_| fx.params().is_enabled(Rule::WatchFired)) {
                 None => drop(self.watches.insert(key, watch)),
                 Some(_) if self.fired.contains_key(&key) => {}
                 Some(change) => {
                     self.watches.remove(&key);
                     let zxid = self.committed.zxid;
                     fx.note(Note::WatchFired { client, path: watch.path.clone(), change, zxid });
-                    self.fired.insert(key, Fired { watch: id, path: watch.path, change });
+                    self.fired.insert(key, FiredWatch { watch: id, path: watch.path, change });
                 }
             }
         }

@@ -1,28 +1,28 @@
-//! The replicated state: a tree of znodes, the sessions, and what one entry does to them. No clock, no network.
+//! The replicated state machine: znodes, sessions and the effect of each log entry. It uses no clock or
+//! network.
 
 use std::fmt;
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::PersistentMap;
 use serde::{Serialize, Serializer};
 
-use crate::NodeId;
-use crate::ordered::SharedMap;
-
-/// The number of an entry: the leader's epoch, then a counter. Later entries have greater numbers, in every epoch.
+/// A log position, ordered by epoch and then by counter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Zxid {
-    /// The epoch of the leader that proposed it.
+    /// The epoch of the proposing leader.
     pub epoch: u32,
-    /// Its place among the leader's entries; 0 is the empty one that opens the epoch.
+    /// The index within the epoch. 0 is the empty entry that starts it.
     pub counter: u32,
 }
 
 impl Zxid {
-    /// As one number, which rises from entry to entry: a fencing token.
+    /// Packs the zxid into an order-preserving integer, usable as a fencing token.
     pub const fn token(self) -> u64 {
         (self.epoch as u64) << 32 | self.counter as u64
     }
 
-    /// The next one in the same epoch.
+    /// Returns the next zxid in the same epoch.
     pub const fn next(self) -> Self {
         Self { epoch: self.epoch, counter: self.counter.saturating_add(1) }
     }
@@ -40,72 +40,73 @@ impl Serialize for Zxid {
     }
 }
 
-/// A session: the number of the entry that opened it.
+/// A session ID, which is the zxid of the entry that opened the session.
 pub type SessionId = Zxid;
 
-/// What a client asks for.
+/// A client operation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Op {
-    /// Make a znode.
+    /// Creates a znode.
     Create {
-        /// Its path, such as `/lock/n_`; the parent must be there.
+        /// The path, such as `/lock/n_`. Its parent must exist.
         path: String,
-        /// A word to keep in it.
+        /// The initial contents.
         data: String,
-        /// Whether it goes when the session ends.
+        /// Whether the znode is deleted when the session ends.
         ephemeral: bool,
-        /// Whether ten digits of the parent's rising counter are put behind the path.
+        /// Whether to append the parent's next ten-digit sequence number to the path.
         sequential: bool,
     },
-    /// Delete a znode without children.
+    /// Deletes a znode that has no children.
     Delete {
-        /// Its path.
+        /// The znode to delete.
         path: String,
-        /// On what condition.
+        /// The precondition for the deletion.
         guard: Guard,
     },
-    /// Put another word in.
+    /// Replaces a znode's contents.
     SetData {
-        /// The path.
+        /// The znode to update.
         path: String,
-        /// The word.
+        /// The new contents.
         data: String,
-        /// On what condition.
+        /// The precondition for the update.
         guard: Guard,
     },
-    /// Ask whether a znode is there; a watch is told when it comes, changes or goes.
+    /// Checks whether a znode exists. A watch fires when it is created, updated or deleted.
     Exists {
-        /// The path.
+        /// The znode to check.
         path: String,
-        /// Whether to leave a watch.
+        /// Whether to set a watch.
         watch: bool,
     },
-    /// Read the word; a watch is told when it changes or goes.
+    /// Reads a znode's contents. A watch fires when it is updated or deleted.
     GetData {
-        /// The path.
+        /// The znode to read.
         path: String,
-        /// Whether to leave a watch.
+        /// Whether to set a watch.
         watch: bool,
     },
-    /// List the names of the children; a watch is told when one comes or goes, or the znode itself goes.
+    /// Lists a znode's children. A watch fires when a child is created or deleted, or the znode itself is
+    /// deleted.
     GetChildren {
-        /// The path.
+        /// The parent znode.
         path: String,
-        /// Whether to leave a watch.
+        /// Whether to set a watch.
         watch: bool,
     },
-    /// End the session now.
+    /// Closes the session.
     Close,
 }
 
 impl Op {
-    /// Whether it changes something, and so goes through the log.
+    /// Returns whether the operation modifies state and must be replicated.
     pub const fn is_write(&self) -> bool {
         matches!(self, Self::Create { .. } | Self::Delete { .. } | Self::SetData { .. } | Self::Close)
     }
 
-    /// A short name.
+    /// Returns the operation's name in the ZooKeeper API.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Create { .. } => "create",
@@ -118,7 +119,7 @@ impl Op {
         }
     }
 
-    /// The path that it is about.
+    /// Returns the target path, which is empty for [`Op::Close`].
     pub fn path(&self) -> &str {
         match self {
             Self::Create { path, .. }
@@ -132,209 +133,209 @@ impl Op {
     }
 }
 
-/// The condition of a delete or a change.
+/// The precondition of a delete or update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Guard {
-    /// None: anybody may.
+    /// Always satisfied.
     Any,
-    /// The data have this version.
+    /// The znode must have this version.
     Version(u32),
-    /// The session that asks is the one that made the znode, which is ephemeral.
+    /// The znode must be ephemeral and owned by the requesting session.
     Owner,
 }
 
-/// Why a request was refused. Nothing was changed.
+/// The reason an operation failed. A failed operation changes no znode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Refusal {
-    /// There is no such znode.
+pub enum OpError {
+    /// The znode, or the parent of one being created, does not exist.
     NoNode,
-    /// There is one already.
+    /// The znode already exists.
     NodeExists,
-    /// It has children.
+    /// The znode has children.
     NotEmpty,
-    /// The data have another version.
+    /// The znode's version does not match.
     BadVersion,
-    /// Another session made it.
+    /// The requesting session does not own the znode.
     NotOwner,
-    /// An ephemeral znode has no children.
+    /// The parent is ephemeral and cannot have children.
     NoChildrenForEphemerals,
-    /// A path begins with `/`, has no empty part and does not end with `/`.
+    /// The path does not start with `/`, ends with `/`, or has an empty segment.
     BadPath,
 }
 
-/// What a client hears of a znode beside its data.
+/// The znode metadata returned to clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stat {
-    /// The entry that made it: a fencing token for whoever holds it.
+    /// The creation zxid, which the owner can use as a fencing token.
     pub created: Zxid,
-    /// How often its data were changed.
+    /// Number of updates to the contents.
     pub version: u32,
-    /// The session that it goes with, if it is ephemeral.
+    /// The owning session, if the znode is ephemeral.
     pub owner: Option<SessionId>,
 }
 
-/// The answer to a request.
+/// The result of an [`Op`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Answer {
-    /// The znode was made.
+pub enum OpResult {
+    /// The znode was created.
     Created {
-        /// Its full path, with the digits of a sequential one.
+        /// The full path, including any sequence number.
         path: String,
-        /// The entry that made it.
+        /// The creation zxid.
         zxid: Zxid,
     },
-    /// It was deleted, or the session was closed.
+    /// The znode was deleted or the session closed.
     Done,
-    /// The data were changed.
+    /// The contents were replaced.
     Set {
-        /// Their version now.
+        /// The new version.
         version: u32,
     },
-    /// Whether it is there.
+    /// The znode's metadata, or `None` if it does not exist.
     Exists(Option<Stat>),
-    /// The data.
+    /// The result of reading a znode.
     Data {
-        /// The word.
+        /// The znode's contents.
         data: String,
-        /// The rest.
+        /// The znode's metadata.
         stat: Stat,
     },
-    /// The names of the children, in order.
+    /// The children's names, sorted.
     Children(Vec<String>),
-    /// It was refused.
-    Refused(Refusal),
+    /// The operation failed.
+    Refused(OpError),
 }
 
-/// What a watch looks at.
+/// The aspect of a znode that a watch observes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Kind {
-    /// A znode and its data.
+pub enum WatchKind {
+    /// The znode's existence and contents.
     Node,
-    /// The list of its children.
+    /// The znode's list of children.
     Children,
 }
 
-/// A watch that a client has left and that has not fired.
+/// An active one-shot watch.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Watch {
-    /// The path.
+    /// The watched path.
     pub path: String,
-    /// What it looks at.
-    pub kind: Kind,
-    /// Whether the znode was there.
+    /// The observed aspect.
+    pub kind: WatchKind,
+    /// Whether the znode existed when the watch was set.
     pub existed: bool,
-    /// The state that the client knows: it wants to hear of what comes after.
+    /// The zxid at which the watch was set. Only later changes trigger it.
     pub since: Zxid,
 }
 
-/// What happened to what was watched.
+/// A change that triggers a watch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Change {
-    /// It was made.
+    /// The znode was created.
     Created,
-    /// It was deleted.
+    /// The znode was deleted.
     Deleted,
-    /// Its data were changed.
+    /// The znode's contents were updated.
     Data,
-    /// A child came or went.
+    /// A child was created or deleted.
     Children,
 }
 
-/// A watch that fired.
+/// The notification for a fired watch.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Fired {
-    /// The serial number of the request that left the watch.
+pub struct FiredWatch {
+    /// Serial number of the request that set the watch.
     pub watch: u64,
-    /// The path.
+    /// The watched path.
     pub path: String,
-    /// What happened.
+    /// The triggering change.
     pub change: Change,
 }
 
-/// One entry of the log.
+/// An entry in the replicated log.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Entry {
-    /// A client opens a session. Asking again with the same nonce opens no second one.
+    /// Opens a session, unless one with the same client and nonce is open.
     Open {
-        /// Who.
+        /// The requesting client.
         client: NodeId,
-        /// Tells its openings apart.
+        /// Identifies this session request across retries.
         nonce: u64,
     },
-    /// The leader has not heard from a session for too long.
+    /// Expires an idle session.
     Expire {
-        /// Which.
+        /// The session that timed out.
         session: SessionId,
     },
     /// A client's write.
     Write {
-        /// Its session.
+        /// The requesting session.
         session: SessionId,
-        /// The number of the request in the session.
+        /// The request's serial number, used for deduplication.
         serial: u64,
-        /// What it asks for.
+        /// The operation to apply.
         op: Op,
     },
 }
 
-/// A znode.
+/// A node in the replicated tree.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Znode {
-    /// The word in it.
+    /// The contents.
     pub data: String,
-    /// How often the data were changed.
+    /// Number of updates to the contents.
     pub version: u32,
-    /// The session that it goes with, if it is ephemeral.
+    /// The owning session, if the znode is ephemeral.
     pub owner: Option<SessionId>,
-    /// The entry that made it.
+    /// The creation zxid.
     pub created: Zxid,
-    /// The entry that changed its data last.
+    /// The zxid of the last update to the contents.
     pub modified: Zxid,
-    /// The entry that changed its list of children last.
+    /// The zxid at which a child was last created or deleted.
     pub children_changed: Zxid,
-    /// The number of the next sequential child.
+    /// Sequence number of the next sequential child.
     pub next_child: u32,
 }
 
-/// A session at the servers.
+/// The replicated state of a session.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Session {
-    /// Whose it is.
+    /// The session's owner.
     pub client: NodeId,
-    /// Tells the client's openings apart.
+    /// The nonce of the request that opened the session.
     pub nonce: u64,
-    /// The serial number of its last write.
+    /// Serial number of the last applied write.
     pub serial: u64,
-    /// The answer to it: a repeated request gets it again.
-    pub answer: Option<Answer>,
+    /// The result of the last write, cached for retries.
+    pub answer: Option<OpResult>,
 }
 
-/// The state that the servers share. Copies share all that they have in common.
+/// The replicated state. Clones share unchanged data.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct State {
-    /// The last entry in it.
+    /// The zxid of the last applied entry.
     pub zxid: Zxid,
     /// The znodes, by path.
-    pub znodes: SharedMap<String, Znode>,
+    pub znodes: PersistentMap<String, Znode>,
     /// The open sessions.
-    pub sessions: SharedMap<SessionId, Session>,
+    pub sessions: PersistentMap<SessionId, Session>,
 }
 
 impl Default for State {
     fn default() -> Self {
-        let znodes = SharedMap::from_iter([("/".to_owned(), Znode::default())]);
-        Self { zxid: Zxid::default(), znodes, sessions: SharedMap::new() }
+        let znodes = PersistentMap::from_iter([("/".to_owned(), Znode::default())]);
+        Self { zxid: Zxid::default(), znodes, sessions: PersistentMap::new() }
     }
 }
 
 impl State {
-    /// The state at the beginning, with these plain znodes.
+    /// Creates the initial state with the given persistent znodes.
     pub fn with_roots(roots: &[&str]) -> Self {
         let mut state = Self::default();
         for root in roots {
@@ -343,47 +344,47 @@ impl State {
         state
     }
 
-    /// Applies the entry `zxid`. Returns the answer to a write.
-    pub fn apply(&mut self, zxid: Zxid, entry: &Entry) -> Option<Answer> {
+    /// Applies `entry` at `zxid` and returns the result if it is a client write.
+    pub fn apply(&mut self, zxid: Zxid, entry: &Entry) -> Option<OpResult> {
         self.zxid = zxid;
         match entry {
             Entry::Open { client, nonce } => {
-                self.open(*client, *nonce);
+                self.open_session(*client, *nonce);
                 None
             }
             Entry::Expire { session } => {
-                self.end(*session);
+                self.close_session(*session);
                 None
             }
             Entry::Write { session, serial, op } => self.write(*session, *serial, op),
         }
     }
 
-    /// The open session of a client with this nonce.
-    pub fn session_of(&self, client: NodeId, nonce: u64) -> Option<SessionId> {
-        let is_it = |session: &Session| session.client == client && session.nonce == nonce;
-        self.sessions.iter().find(|(_, session)| is_it(session)).map(|(id, _)| *id)
+    /// Returns the open session with this client and nonce, if any.
+    pub fn find_session(&self, client: NodeId, nonce: u64) -> Option<SessionId> {
+        let is_match = |session: &Session| session.client == client && session.nonce == nonce;
+        self.sessions.iter().find(|(_, session)| is_match(session)).map(|(id, _)| *id)
     }
 
-    /// The answer to a read; a write is refused.
-    pub fn read(&self, op: &Op) -> Answer {
+    /// Evaluates a read. Write operations are rejected.
+    pub fn read(&self, op: &Op) -> OpResult {
         let found = self.znodes.get(op.path());
         match (op, found) {
-            (Op::Exists { .. }, found) => Answer::Exists(found.map(Znode::stat)),
+            (Op::Exists { .. }, found) => OpResult::Exists(found.map(Znode::stat)),
             (Op::GetData { .. }, Some(znode)) => {
-                Answer::Data { data: znode.data.clone(), stat: znode.stat() }
+                OpResult::Data { data: znode.data.clone(), stat: znode.stat() }
             }
-            (Op::GetChildren { path, .. }, Some(_)) => Answer::Children(self.children(path)),
-            (_, None) => Answer::Refused(Refusal::NoNode),
-            (_, Some(_)) => Answer::Refused(Refusal::BadPath),
+            (Op::GetChildren { path, .. }, Some(_)) => OpResult::Children(self.children(path)),
+            (_, None) => OpResult::Refused(OpError::NoNode),
+            (_, Some(_)) => OpResult::Refused(OpError::BadPath),
         }
     }
 
-    /// The watch that a read leaves, if it wants one. A read that finds nothing leaves one only if it asked `exists`.
-    pub fn watch_of(&self, op: &Op) -> Option<Watch> {
+    /// Returns the watch that `op` sets, if any. Only [`Op::Exists`] can watch a missing znode.
+    pub fn watch_for(&self, op: &Op) -> Option<Watch> {
         let (kind, path) = match op {
-            Op::Exists { path, watch: true } | Op::GetData { path, watch: true } => (Kind::Node, path),
-            Op::GetChildren { path, watch: true } => (Kind::Children, path),
+            Op::Exists { path, watch: true } | Op::GetData { path, watch: true } => (WatchKind::Node, path),
+            Op::GetChildren { path, watch: true } => (WatchKind::Children, path),
             _ => return None,
         };
         let existed = self.znodes.contains_key(path);
@@ -391,65 +392,65 @@ impl State {
         may_watch.then(|| Watch { path: path.clone(), kind, existed, since: self.zxid })
     }
 
-    /// What a watch has to tell in this state, if anything.
+    /// Returns the change that triggers `watch` in this state, if any.
     pub fn change_for(&self, watch: &Watch) -> Option<Change> {
         match (self.znodes.get(&watch.path), watch.kind) {
             (None, _) => watch.existed.then_some(Change::Deleted),
             (Some(_), _) if !watch.existed => Some(Change::Created),
             (Some(znode), _) if znode.created > watch.since => Some(Change::Deleted),
-            (Some(znode), Kind::Node) => (znode.modified > watch.since).then_some(Change::Data),
-            (Some(znode), Kind::Children) => {
+            (Some(znode), WatchKind::Node) => (znode.modified > watch.since).then_some(Change::Data),
+            (Some(znode), WatchKind::Children) => {
                 (znode.children_changed > watch.since).then_some(Change::Children)
             }
         }
     }
 
-    /// The names of the children of a path, in order.
+    /// Returns the sorted names of the children of `path`.
     pub fn children(&self, path: &str) -> Vec<String> {
         let prefix = if path == "/" { "/".to_owned() } else { format!("{path}/") };
-        let below = self.znodes.range(prefix.clone()..).map(|(path, _)| path);
-        let below = below.take_while(|path| path.starts_with(&prefix));
-        let names = below.map(|path| &path[prefix.len()..]);
+        let descendants = self.znodes.range(prefix.clone()..).map(|(path, _)| path);
+        let descendants = descendants.take_while(|path| path.starts_with(&prefix));
+        let names = descendants.map(|path| &path[prefix.len()..]);
         names.filter(|name| !name.is_empty() && !name.contains('/')).map(str::to_owned).collect()
     }
 
-    fn open(&mut self, client: NodeId, nonce: u64) {
-        if self.session_of(client, nonce).is_none() {
+    fn open_session(&mut self, client: NodeId, nonce: u64) {
+        if self.find_session(client, nonce).is_none() {
             self.sessions.insert(self.zxid, Session { client, nonce, serial: 0, answer: None });
         }
     }
 
-    /// Ends a session: its ephemeral znodes go with it.
-    fn end(&mut self, session: SessionId) {
+    /// Removes a session and its ephemeral znodes.
+    fn close_session(&mut self, session: SessionId) {
         if self.sessions.remove(&session).is_some() {
-            let is_its = |znode: &Znode| znode.owner == Some(session);
-            let paths = self.znodes.iter().filter(|(_, znode)| is_its(znode));
+            let is_owned = |znode: &Znode| znode.owner == Some(session);
+            let paths = self.znodes.iter().filter(|(_, znode)| is_owned(znode));
             let paths: Vec<String> = paths.map(|(path, _)| path.clone()).collect();
             paths.iter().for_each(|path| self.remove(path));
         }
     }
 
-    fn write(&mut self, session: SessionId, serial: u64, op: &Op) -> Option<Answer> {
-        let known = self.sessions.get(&session)?;
-        if serial <= known.serial {
-            return known.answer.clone().filter(|_| serial == known.serial);
+    fn write(&mut self, session: SessionId, serial: u64, op: &Op) -> Option<OpResult> {
+        let stored = self.sessions.get(&session)?;
+        if serial <= stored.serial {
+            return stored.answer.clone().filter(|_| serial == stored.serial);
         }
         let answer = match op {
             Op::Create { path, data, ephemeral, sequential } => {
                 self.create(path, data, ephemeral.then_some(session), *sequential)
             }
             Op::Delete { path, guard } => self.delete(path, *guard, session),
-            Op::SetData { path, data, guard } => self.set(path, data, *guard, session),
+            Op::SetData { path, data, guard } => self.set_data(path, data, *guard, session),
             Op::Close => {
-                self.end(session);
-                Ok(Answer::Done)
+                self.close_session(session);
+                Ok(OpResult::Done)
             }
             Op::Exists { .. } | Op::GetData { .. } | Op::GetChildren { .. } => Ok(self.read(op)),
         };
-        let answer = answer.unwrap_or_else(Answer::Refused);
-        if let Some(known) = self.sessions.get_mut(&session) {
-            known.serial = serial;
-            known.answer = Some(answer.clone());
+        let answer = answer.unwrap_or_else(OpResult::Refused);
+        if let Some(stored) = self.sessions.get_mut(&session) {
+            stored.serial = serial;
+            stored.answer = Some(answer.clone());
         }
         Some(answer)
     }
@@ -460,59 +461,65 @@ impl State {
         data: &str,
         owner: Option<SessionId>,
         is_sequential: bool,
-    ) -> Result<Answer, Refusal> {
+    ) -> Result<OpResult, OpError> {
         let zxid = self.zxid;
-        let parent = self.znodes.get(parent_of(path)?).ok_or(Refusal::NoNode)?;
+        let parent = self.znodes.get(parent_path(path)?).ok_or(OpError::NoNode)?;
         if parent.owner.is_some() {
-            return Err(Refusal::NoChildrenForEphemerals);
+            return Err(OpError::NoChildrenForEphemerals);
         }
         let path = if is_sequential { format!("{path}{:010}", parent.next_child) } else { path.to_owned() };
         if self.znodes.contains_key(&path) {
-            return Err(Refusal::NodeExists);
+            return Err(OpError::NodeExists);
         }
-        if let Some(parent) = self.znodes.get_mut(parent_of(&path)?) {
+        if let Some(parent) = self.znodes.get_mut(parent_path(&path)?) {
             parent.next_child += u32::from(is_sequential);
             parent.children_changed = zxid;
         }
         let fresh = Znode { data: data.to_owned(), owner, created: zxid, ..Znode::default() };
         let znode = Znode { modified: zxid, children_changed: zxid, ..fresh };
         self.znodes.insert(path.clone(), znode);
-        Ok(Answer::Created { path, zxid })
+        Ok(OpResult::Created { path, zxid })
     }
 
-    fn delete(&mut self, path: &str, guard: Guard, session: SessionId) -> Result<Answer, Refusal> {
-        self.check(path, guard, session)?;
+    fn delete(&mut self, path: &str, guard: Guard, session: SessionId) -> Result<OpResult, OpError> {
+        self.check_guard(path, guard, session)?;
         if !self.children(path).is_empty() {
-            return Err(Refusal::NotEmpty);
+            return Err(OpError::NotEmpty);
         }
-        parent_of(path)?;
+        parent_path(path)?;
         self.remove(path);
-        Ok(Answer::Done)
+        Ok(OpResult::Done)
     }
 
     fn remove(&mut self, path: &str) {
         self.znodes.remove(path);
         let zxid = self.zxid;
-        if let Some(parent) = parent_of(path).ok().and_then(|parent| self.znodes.get_mut(parent)) {
+        if let Some(parent) = parent_path(path).ok().and_then(|parent| self.znodes.get_mut(parent)) {
             parent.children_changed = zxid;
         }
     }
 
-    fn set(&mut self, path: &str, data: &str, guard: Guard, session: SessionId) -> Result<Answer, Refusal> {
-        self.check(path, guard, session)?;
+    fn set_data(
+        &mut self,
+        path: &str,
+        data: &str,
+        guard: Guard,
+        session: SessionId,
+    ) -> Result<OpResult, OpError> {
+        self.check_guard(path, guard, session)?;
         let zxid = self.zxid;
-        let znode = self.znodes.get_mut(path).ok_or(Refusal::NoNode)?;
+        let znode = self.znodes.get_mut(path).ok_or(OpError::NoNode)?;
         data.clone_into(&mut znode.data);
         znode.version = znode.version.saturating_add(1);
         znode.modified = zxid;
-        Ok(Answer::Set { version: znode.version })
+        Ok(OpResult::Set { version: znode.version })
     }
 
-    fn check(&self, path: &str, guard: Guard, session: SessionId) -> Result<(), Refusal> {
-        let znode = self.znodes.get(path).ok_or(Refusal::NoNode)?;
+    fn check_guard(&self, path: &str, guard: Guard, session: SessionId) -> Result<(), OpError> {
+        let znode = self.znodes.get(path).ok_or(OpError::NoNode)?;
         match guard {
-            Guard::Version(version) if version != znode.version => Err(Refusal::BadVersion),
-            Guard::Owner if znode.owner != Some(session) => Err(Refusal::NotOwner),
+            Guard::Version(version) if version != znode.version => Err(OpError::BadVersion),
+            Guard::Owner if znode.owner != Some(session) => Err(OpError::NotOwner),
             Guard::Any | Guard::Version(_) | Guard::Owner => Ok(()),
         }
     }
@@ -524,9 +531,9 @@ impl Znode {
     }
 }
 
-/// The path of the parent.
-fn parent_of(path: &str) -> Result<&str, Refusal> {
-    let is_good = path.starts_with('/') && path.len() > 1 && !path.ends_with('/') && !path.contains("//");
-    let cut = path.rfind('/').filter(|_| is_good).ok_or(Refusal::BadPath)?;
-    Ok(if cut == 0 { "/" } else { &path[..cut] })
+/// Validates `path` and returns its parent.
+fn parent_path(path: &str) -> Result<&str, OpError> {
+    let is_valid = path.starts_with('/') && path.len() > 1 && !path.ends_with('/') && !path.contains("//");
+    let last_slash = path.rfind('/').filter(|_| is_valid).ok_or(OpError::BadPath)?;
+    Ok(if last_slash == 0 { "/" } else { &path[..last_slash] })
 }

@@ -1,60 +1,64 @@
-//! What members say to each other, their timers, and what is done to them.
+//! Messages, timers, commands and replies of the failure detectors.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
-use crate::{NodeId, Outcome};
-
-/// What one member thinks of another.
+/// The status of a peer according to one member.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Standing {
-    /// It is there.
+pub enum PeerStatus {
+    /// Believed to be alive.
     #[default]
     Trusted,
-    /// It may be dead.
+    /// Suspected of having failed.
     Suspected,
-    /// SWIM: it was suspected for too long, and is no member any more.
+    /// SWIM: removed from the membership after the suspicion timed out.
     Faulty,
 }
 
-/// SWIM: news of a member, passed on with every message.
+/// A SWIM membership update, piggybacked on other messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Update {
-    /// Whom it is about.
+pub struct MembershipUpdate {
+    /// The member that the update describes.
     pub member: NodeId,
-    /// How it stands.
-    pub standing: Standing,
-    /// Its incarnation, which only the member itself raises.
+    /// The member's reported status.
+    #[serde(rename = "standing")]
+    pub status: PeerStatus,
+    /// The member's incarnation number, which only that member increments.
     pub incarnation: u32,
-    /// Its last known life.
-    pub life: u32,
-    /// Who says so.
+    /// The member's latest known generation (boot count).
+    #[serde(rename = "life")]
+    pub generation: u32,
+    /// The member that originated the update.
     pub by: NodeId,
 }
 
-/// A message.
+/// A message between members.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "`life` is the sender's, `number` pairs a question with its answer")]
+#[expect(
+    missing_docs,
+    reason = "`life` is the sender's generation, and `number` matches a response to its request"
+)]
 pub enum Message {
-    /// The sender is there.
+    /// A periodic signal that the sender is alive.
     Heartbeat { life: u32 },
-    /// Are you there?
-    Ping { number: u64, life: u32, updates: Vec<Update> },
-    /// The member `about` is there: the sender, or one that it was asked to try.
-    Ack { number: u64, about: NodeId, life: u32, updates: Vec<Update> },
-    /// Try this member for me.
-    PingReq { number: u64, target: NodeId, updates: Vec<Update> },
-    /// I am there, and had no answer of it.
+    /// A direct probe.
+    Ping { number: u64, life: u32, updates: Vec<MembershipUpdate> },
+    /// An acknowledgement from `about`: the sender, or the target of an indirect probe.
+    Ack { number: u64, about: NodeId, life: u32, updates: Vec<MembershipUpdate> },
+    /// A request to probe `target` on the sender's behalf.
+    PingReq { number: u64, target: NodeId, updates: Vec<MembershipUpdate> },
+    /// A report that an indirect probe timed out.
     Nack { number: u64 },
-    /// A connection is asked for.
+    /// A connection request.
     Syn { number: u64 },
-    /// The kernel accepts it.
+    /// The kernel's acceptance of a connection.
     SynAck { number: u64 },
-    /// SWIM: news that waits for no ping.
-    Gossip { updates: Vec<Update> },
+    /// SWIM: updates sent independently of probes.
+    Gossip { updates: Vec<MembershipUpdate> },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Heartbeat { .. } => "Heartbeat",
@@ -73,26 +77,26 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A timer of a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
     /// The next heartbeats or pings are due.
     Round,
-    /// A member has been silent for too long.
+    /// A peer's heartbeat timeout.
     Silence(NodeId),
-    /// Phi is computed again.
+    /// Phi is re-evaluated.
     Look,
-    /// Answers are late.
+    /// The acknowledgement timeout of the current round.
     Ack,
-    /// A member that was tried for another one does not answer.
+    /// The timeout of a probe made on another member's behalf.
     Relay(u64),
-    /// A suspicion is over, if so many others share it.
+    /// The suspicion timeout of a peer that applies with this many confirmations.
     Suspicion(NodeId, u8),
-    /// News is passed on beside the pings.
+    /// The next gossip round is due.
     Gossip,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Round => "next round",
@@ -106,21 +110,21 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be done to a machine.
+/// A command that injects or clears a host-level fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// The process stops in its tracks; the kernel goes on.
+    /// Hangs the process. The kernel keeps running.
     Hang,
-    /// It goes on.
+    /// Resumes a hung process.
     Wake,
-    /// The network cable is pulled.
+    /// Unplugs the network cable.
     Unplug,
-    /// It is put back.
+    /// Reconnects the network cable.
     Plug,
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Hang => "hang",
@@ -131,15 +135,15 @@ impl crate::Command for Command {
     }
 }
 
-/// The answer to that.
+/// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
-    /// It is done.
+    /// The command was applied.
     Done,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         Outcome::Ok
     }

@@ -1,17 +1,18 @@
-//! Failure detectors: every member judges every other one, by what it hears of it or does not hear.
+//! Failure detectors in which every member monitors every other member.
 //!
-//! Four methods: *heartbeat* and *phi* wait for messages that come unasked, *ping* and *SWIM* ask. All end in an opinion, and
-//! no opinion is knowledge: a member that is slow, or cut off, looks the same as a dead one.
+//! *Heartbeat* and *phi* wait for unsolicited messages, whereas *ping* and *SWIM* send probes. All four can
+//! only suspect: a slow or partitioned member is indistinguishable from a dead one.
 //!
-//! A node is a whole machine, with a process that can hang and a network cable that can be pulled. Its kernel lives on:
-//! it accepts connections for a process that hangs, keeps what the process has not read, and tells who sends without a
-//! cable that nothing can be sent.
+//! A node models a whole host, with a process that can hang and a network cable that can be unplugged. The
+//! kernel keeps running: it accepts connections for a hung process, buffers unread input, and fails sends
+//! while the cable is out.
 //!
-//! What is promised: a dead member is suspected by all (completeness), and once the network is as fast as the settings
-//! say, nobody else is (eventual accuracy). That no living member is ever suspected cannot be had.
+//! The detectors guarantee completeness (every member suspects a dead one) and eventual accuracy (no live
+//! member is suspected once the network is as fast as configured). Never suspecting a live member is
+//! impossible.
 //!
-//! Sources: Chandra and Toueg 1996; Hayashibara et al. 2004 (phi); Das, Gupta and Motivala 2002 (SWIM); Dadgar, Phillips
-//! and Currey 2018 (Lifeguard), as in memberlist.
+//! Sources: Chandra and Toueg 1996; Hayashibara et al. 2004 (phi); Das, Gupta and Motivala 2002 (SWIM);
+//! Dadgar, Phillips and Currey 2018 (Lifeguard), as in memberlist.
 
 mod direct;
 mod message;
@@ -22,20 +23,17 @@ mod swim;
 #[cfg(test)]
 mod tests;
 
-use serde::Serialize;
-
-use crate::ordered::Map;
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
-pub use message::{Command, Message, Reply, Standing, Timer, Update};
+use faultscope_core::collections::VecMap;
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+pub use message::{Command, MembershipUpdate, Message, PeerStatus, Reply, Timer};
 pub use note::Note;
-pub use phi::{Arrivals, margin_us, phi};
-pub use swim::{HEALTH_MAX, Probe, Swim};
+pub use phi::{ArrivalWindow, margin_us, phi};
+use serde::Serialize;
+pub use swim::{MAX_HEALTH_MULTIPLIER, Probe, Swim};
 
 rules! {
     /// The rules of failure detection.
-    demand {
+    switchable {
         ProcessAnswers = "process-answers",
         AwaitAck = "await-ack",
         CountAll = "count-all",
@@ -48,7 +46,7 @@ rules! {
         LocalHealth = "local-health",
         AskTheDead = "ask-the-dead",
     }
-    name {
+    descriptive {
         Met = "met",
         Silence = "silence",
         Misses = "misses",
@@ -60,147 +58,156 @@ rules! {
     }
 }
 
-/// How members are judged.
+/// The failure detection algorithm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Method {
-    /// By how long they were silent.
+pub enum DetectionMethod {
+    /// Suspects a member after a period without heartbeats.
     #[default]
     Heartbeat,
-    /// By answers that did not come.
+    /// Suspects a member after missed ping acknowledgements.
     Ping,
-    /// By how unlikely their silence is.
+    /// Suspects a member when its silence is statistically improbable.
     Phi,
-    /// By answers, with the help of others.
+    /// Suspects a member when both direct and indirect probes fail.
     Swim,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// How members are judged.
-    pub method: Method,
-    /// The rules that are left out.
-    pub without: Without,
-    /// How long after a round of heartbeats or pings the next one comes.
+pub struct Params {
+    /// The failure detection algorithm.
+    pub method: DetectionMethod,
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The interval between rounds of heartbeats or pings.
     pub interval_us: u64,
-    /// Heartbeat: how long a member may be silent.
+    /// Heartbeat: the period of silence after which a member is suspected.
     pub timeout_us: u64,
-    /// Ping and SWIM: how long an answer may take.
+    /// Ping and SWIM: the acknowledgement timeout.
     pub ack_us: u64,
-    /// Ping: so many missing answers in a row are too many.
+    /// Ping: the number of consecutive missed acknowledgements that causes suspicion.
     pub misses: u32,
-    /// Phi: the suspicion at which a member is given up, in tenths.
+    /// Phi: the suspicion threshold, in tenths.
     pub threshold: u32,
-    /// Phi: how often it is looked at. Silence is counted in looks, so nobody reads a clock.
-    pub look_us: u64,
-    /// Phi: by how much intervals are taken to vary at the least.
+    /// Phi: the evaluation interval. Silence is counted in these ticks, so no clock is read.
+    #[serde(rename = "look_us")]
+    pub tick_us: u64,
+    /// Phi: the minimum standard deviation of heartbeat intervals.
     pub deviation_us: u64,
-    /// Phi: a pause that is always forgiven.
+    /// Phi: the acceptable heartbeat pause.
     pub pause_us: u64,
-    /// SWIM: how many others are asked to try.
-    pub helpers: u32,
-    /// SWIM: how long a suspicion lasts that enough others confirm.
+    /// SWIM: the number of members asked to probe indirectly.
+    #[serde(rename = "helpers")]
+    pub indirect_probes: u32,
+    /// SWIM: the suspicion timeout once enough members have confirmed it.
     pub suspicion_us: u64,
-    /// SWIM: how long one lasts that nobody confirms.
-    pub alone_us: u64,
-    /// SWIM: how often news is passed on beside the pings; 0 for never.
+    /// SWIM: the suspicion timeout without confirmations.
+    #[serde(rename = "alone_us")]
+    pub max_suspicion_us: u64,
+    /// SWIM: the interval of gossip sent in addition to pings, or 0 to disable it.
     pub gossip_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            method: Method::Heartbeat,
-            without: Without(0),
+            method: DetectionMethod::Heartbeat,
+            without: DisabledRules(0),
             interval_us: 200_000,
             timeout_us: 600_000,
             ack_us: 80_000,
             misses: 3,
             threshold: 80,
-            look_us: 40_000,
+            tick_us: 40_000,
             deviation_us: 20_000,
             pause_us: 200_000,
-            helpers: 3,
+            indirect_probes: 3,
             suspicion_us: 800_000,
-            alone_us: 4_800_000,
+            max_suspicion_us: 4_800_000,
             gossip_us: 0,
         }
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 }
 
-/// All that survives a crash: how often the member has started.
+/// Durable state: a boot counter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// Its lives so far.
-    pub lives: u32,
+    /// The number of times the member has booted.
+    #[serde(rename = "lives")]
+    pub boot_count: u32,
 }
 
-/// What a member thinks of another.
+/// A member's view of one peer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Peer {
-    /// The opinion.
-    pub standing: Standing,
-    /// Its last known life; 0 before it was heard.
-    pub life: u32,
-    /// That life when it was suspected.
-    pub accused: u32,
-    /// How often it was suspected, and then heard again in the same life.
+    /// The peer's status according to this member.
+    #[serde(rename = "standing")]
+    pub status: PeerStatus,
+    /// The peer's latest known generation (boot count), or 0 before first contact.
+    #[serde(rename = "life")]
+    pub generation: u32,
+    /// The peer's generation when it was last suspected.
+    #[serde(rename = "accused")]
+    pub suspected_generation: u32,
+    /// The number of false suspicions, after which the peer was heard from in the same generation.
     pub mistakes: u32,
-    /// Ping: whether it owes an answer.
-    pub owes: bool,
-    /// Ping: its last ten answers, the newest in the lowest bit; 1 for one that did not come.
+    /// Ping: whether an acknowledgement is outstanding.
+    #[serde(rename = "owes")]
+    pub awaiting_ack: bool,
+    /// Ping: the last ten results, newest in the lowest bit. A set bit is a miss.
     pub checks: u16,
-    /// Phi: what came when.
-    pub arrivals: Arrivals,
-    /// SWIM: the newest incarnation that is known of it.
+    /// Phi: the heartbeat arrival history.
+    pub arrivals: ArrivalWindow,
+    /// SWIM: the peer's highest known incarnation number.
     pub incarnation: u32,
-    /// SWIM: who suspects it, of whom this member knows.
+    /// SWIM: the members known to suspect the peer.
     pub accusers: Vec<NodeId>,
-    /// SWIM: with so many accusers, its time is over.
-    pub enough: Option<u8>,
+    /// SWIM: the number of confirmations that suffices to declare the peer faulty, given the time elapsed.
+    #[serde(rename = "enough")]
+    pub confirmations_needed: Option<u8>,
 }
 
-/// What the kernel keeps for a process that does not read.
+/// An input that the kernel buffers for a hung process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Unread {
-    /// A message.
+pub enum BufferedInput {
+    /// A message and its sender.
     Message(NodeId, Message),
-    /// A timer that ran out.
+    /// An expired timer.
     Timer(Timer),
 }
 
-/// So many messages fit into the buffer of a socket.
-const BUFFER: usize = 32;
+/// The capacity of a socket's receive buffer, in messages.
+const SOCKET_BUFFER_LEN: usize = 32;
 
-/// A node: a member, and the machine that it runs on.
+/// A member process together with its host.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Member {
-    /// How often it has started.
-    pub life: u32,
-    /// Whether the process hangs. The kernel does not.
+    /// The number of times this member has booted.
+    #[serde(rename = "life")]
+    pub generation: u32,
+    /// Whether the process hangs. The kernel keeps running.
     pub hangs: bool,
-    /// Whether the network cable is out.
+    /// Whether the network cable is unplugged.
     pub is_unplugged: bool,
-    /// What the process has not read.
-    pub unread: Vec<Unread>,
-    /// What it thinks of the others.
-    pub peers: Map<NodeId, Peer>,
-    /// How many rounds of pings it has begun.
+    /// The inputs buffered while the process hangs.
+    pub unread: Vec<BufferedInput>,
+    /// This member's view of each peer.
+    pub peers: VecMap<NodeId, Peer>,
+    /// The number of ping rounds started.
     pub round: u64,
-    /// What SWIM needs beside.
+    /// Additional state used by SWIM.
     pub swim: Swim,
 }
 
-/// The effects of this machine.
 type Fx<'a> = Effects<'a, Member>;
 
 impl Protocol for Member {
@@ -209,47 +216,50 @@ impl Protocol for Member {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        let life = stable.lives.saturating_add(1);
-        // No life is told before it is written down: none has the number of an earlier one.
-        fx.persist_forced(Stable { lives: life });
-        let Setup { method, interval_us, look_us, .. } = *fx.setup();
-        let peer = || Peer { arrivals: Arrivals::expecting(interval_us, look_us), ..Peer::default() };
+        let generation = stable.boot_count.saturating_add(1);
+        // Persist the generation before announcing it, so that it is never reused.
+        fx.persist_forced(Stable { boot_count: generation });
+        let Params { method, interval_us, tick_us, .. } = *fx.params();
+        let peer = || Peer {
+            arrivals: ArrivalWindow::with_expected_interval(interval_us, tick_us),
+            ..Peer::default()
+        };
         let mut member = Self {
-            life,
+            generation,
             hangs: false,
             is_unplugged: false,
             unread: Vec::new(),
-            peers: fx.seat().peers().map(|id| (id, peer())).collect(),
+            peers: fx.node_config().peers().map(|id| (id, peer())).collect(),
             round: 0,
             swim: Swim::default(),
         };
         let after_us = fx.delay_us("first round", 0..interval_us);
         fx.set_timer(Timer::Round, after_us);
         match method {
-            Method::Heartbeat => member.listen(fx),
-            Method::Phi => fx.set_timer(Timer::Look, look_us),
-            Method::Swim if fx.setup().gossip_us > 0 => {
-                let after_us = fx.delay_us("first gossip", 0..fx.setup().gossip_us);
+            DetectionMethod::Heartbeat => member.start_silence_timers(fx),
+            DetectionMethod::Phi => fx.set_timer(Timer::Look, tick_us),
+            DetectionMethod::Swim if fx.params().gossip_us > 0 => {
+                let after_us = fx.delay_us("first gossip", 0..fx.params().gossip_us);
                 fx.set_timer(Timer::Gossip, after_us);
             }
-            Method::Ping | Method::Swim => {}
+            DetectionMethod::Ping | DetectionMethod::Swim => {}
         }
         member
     }
 
-    /// The kernel's part.
+    /// Models the kernel, which drops, answers or buffers input before the process sees it.
     fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
         match input {
             Input::Command { op, body } => {
-                self.obey(body, fx);
+                self.on_command(body, fx);
                 fx.reply(op, Reply::Done);
             }
             Input::Message { .. } if self.is_unplugged => {}
-            // A connection stands before the process has heard of it.
+            // The kernel completes the handshake without involving the process.
             Input::Message { from, body: Message::Syn { number } } => {
                 fx.send(from, Message::SynAck { number });
                 if self.hangs {
@@ -257,19 +267,19 @@ impl Protocol for Member {
                 }
             }
             Input::Message { from, body } if self.hangs => {
-                if self.unread.len() < BUFFER {
-                    self.unread.push(Unread::Message(from, body));
+                if self.unread.len() < SOCKET_BUFFER_LEN {
+                    self.unread.push(BufferedInput::Message(from, body));
                 }
             }
-            Input::Timer(timer) if self.hangs => self.unread.push(Unread::Timer(timer)),
-            Input::Message { from, body } => self.read(from, body, fx),
+            Input::Timer(timer) if self.hangs => self.unread.push(BufferedInput::Timer(timer)),
+            Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(timer) => self.on_timer(timer, fx),
         }
     }
 }
 
 impl Member {
-    fn obey(&mut self, command: Command, fx: &mut Fx<'_>) {
+    fn on_command(&mut self, command: Command, fx: &mut Fx<'_>) {
         match command {
             Command::Hang => self.hangs = true,
             Command::Unplug => self.is_unplugged = true,
@@ -278,27 +288,27 @@ impl Member {
                 self.hangs = false;
                 for unread in std::mem::take(&mut self.unread) {
                     match unread {
-                        Unread::Message(from, body) => self.read(from, body, fx),
-                        Unread::Timer(timer) => self.on_timer(timer, fx),
+                        BufferedInput::Message(from, body) => self.on_message(from, body, fx),
+                        BufferedInput::Timer(timer) => self.on_timer(timer, fx),
                     }
                 }
             }
         }
     }
 
-    fn read(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
-            Message::Heartbeat { life } => self.take_heartbeat(from, life, fx),
-            Message::SynAck { number } => self.take_answer(from, number, fx),
-            _ if fx.setup().method == Method::Swim => self.read_swim(from, body, fx),
+            Message::Heartbeat { life } => self.on_heartbeat(from, life, fx),
+            Message::SynAck { number } => self.on_ack(from, number, fx),
+            _ if fx.params().method == DetectionMethod::Swim => self.on_swim_message(from, body, fx),
             Message::Ping { number, life, .. } => {
-                self.hear(from, life, fx);
-                let answer = Message::Ack { number, about: fx.id(), life: self.life, updates: Vec::new() };
-                self.send(from, answer, fx);
+                self.record_generation(from, life, fx);
+                let ack = Message::Ack { number, about: fx.id(), life: self.generation, updates: Vec::new() };
+                self.send(from, ack, fx);
             }
             Message::Ack { number, life, .. } => {
-                self.hear(from, life, fx);
-                self.take_answer(from, number, fx);
+                self.record_generation(from, life, fx);
+                self.on_ack(from, number, fx);
             }
             Message::PingReq { .. } | Message::Nack { .. } | Message::Syn { .. } | Message::Gossip { .. } => {
             }
@@ -306,21 +316,22 @@ impl Member {
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_>) {
-        match (timer, fx.setup().method) {
-            (Timer::Round, Method::Heartbeat | Method::Phi) => self.beat(fx),
-            (Timer::Round, Method::Ping) => self.ask_all(fx),
-            (Timer::Round, Method::Swim) => self.begin_period(fx),
+        match (timer, fx.params().method) {
+            (Timer::Round, DetectionMethod::Heartbeat | DetectionMethod::Phi) => self.send_heartbeats(fx),
+            (Timer::Round, DetectionMethod::Ping) => self.ping_all(fx),
+            (Timer::Round, DetectionMethod::Swim) => self.begin_period(fx),
             (Timer::Silence(peer), _) => self.suspect(peer, fx),
-            (Timer::Look, _) => self.look(fx),
-            (Timer::Ack, Method::Swim) => self.ask_others(fx),
-            (Timer::Ack, _) => self.end_wait(fx),
-            (Timer::Relay(number), _) => self.give_up_relay(number, fx),
-            (Timer::Suspicion(peer, accusers), _) => self.end_suspicion(peer, accusers, fx),
+            (Timer::Look, _) => self.on_phi_tick(fx),
+            (Timer::Ack, DetectionMethod::Swim) => self.send_ping_reqs(fx),
+            (Timer::Ack, _) => self.on_ack_timeout(fx),
+            (Timer::Relay(number), _) => self.on_relay_timeout(number, fx),
+            (Timer::Suspicion(peer, accusers), _) => self.on_suspicion_timeout(peer, accusers, fx),
             (Timer::Gossip, _) => self.gossip(fx),
         }
     }
 
-    /// Whether the kernel took it. It knows of the cable, and of nothing behind it.
+    /// Sends a message and returns whether the kernel accepted it. Only an unplugged local cable makes a send
+    /// fail.
     fn send(&self, to: NodeId, body: Message, fx: &mut Fx<'_>) -> bool {
         if !self.is_unplugged {
             fx.send(to, body);
@@ -328,33 +339,33 @@ impl Member {
         !self.is_unplugged
     }
 
-    /// Something came from a member that is in this life.
-    fn hear(&mut self, from: NodeId, life: u32, fx: &mut Fx<'_>) {
+    /// Records the sender's generation, noting first contact and restarts.
+    fn record_generation(&mut self, from: NodeId, generation: u32, fx: &mut Fx<'_>) {
         let Some(peer) = self.peers.get_mut(&from) else { return };
-        if peer.life == 0 {
-            peer.life = life;
+        if peer.generation == 0 {
+            peer.generation = generation;
             fx.note(Note::Met { peer: from });
-        } else if life > peer.life && fx.setup().keeps(Rule::NewLife) {
-            peer.life = life;
+        } else if generation > peer.generation && fx.params().is_enabled(Rule::NewLife) {
+            peer.generation = generation;
             fx.note(Note::Restarted { peer: from });
         }
     }
 
     fn suspect(&mut self, id: NodeId, fx: &mut Fx<'_>) {
-        let Some(peer) = self.peers.get_mut(&id).filter(|it| it.standing == Standing::Trusted) else {
+        let Some(peer) = self.peers.get_mut(&id).filter(|peer| peer.status == PeerStatus::Trusted) else {
             return;
         };
-        peer.standing = Standing::Suspected;
-        peer.accused = peer.life;
-        fx.note(Note::Suspects { peer: id, method: fx.setup().method });
+        peer.status = PeerStatus::Suspected;
+        peer.suspected_generation = peer.generation;
+        fx.note(Note::Suspects { peer: id, method: fx.params().method });
     }
 
     fn trust(&mut self, id: NodeId, fx: &mut Fx<'_>) {
-        let Some(peer) = self.peers.get_mut(&id).filter(|it| it.standing != Standing::Trusted) else {
+        let Some(peer) = self.peers.get_mut(&id).filter(|peer| peer.status != PeerStatus::Trusted) else {
             return;
         };
-        peer.standing = Standing::Trusted;
-        let was_wrong = peer.life == peer.accused;
+        peer.status = PeerStatus::Trusted;
+        let was_wrong = peer.generation == peer.suspected_generation;
         peer.mistakes = peer.mistakes.saturating_add(u32::from(was_wrong));
         fx.note(Note::Trusts { peer: id, was_wrong });
     }

@@ -1,37 +1,37 @@
-//! What members remark, and the rules that they name.
+//! Trace notes of the failure detectors and the rules that they cite.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
-use super::Method;
-use crate::NodeId;
+use super::DetectionMethod;
 
-/// What a member remarks.
+/// An event reported by a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "the lab says each in a sentence")]
+#[expect(missing_docs, reason = "the lab's strings describe each field")]
 pub enum Note {
-    /// It hears of another one for the first time.
+    /// The member heard from a peer for the first time.
     Met { peer: NodeId },
-    /// It suspects one.
-    Suspects { peer: NodeId, method: Method },
-    /// It trusts one again; it `was_wrong` if that one had never been away.
+    /// The member started suspecting a peer.
+    Suspects { peer: NodeId, method: DetectionMethod },
+    /// The member trusts a peer again. `was_wrong` is set if the peer had not restarted.
     Trusts { peer: NodeId, was_wrong: bool },
-    /// One has started anew since it was heard last.
+    /// A peer has restarted since it was last heard from.
     Restarted { peer: NodeId },
-    /// It waits longer from now on.
+    /// The member increased a peer's timeout after a false suspicion.
     Learnt { peer: NodeId },
-    /// It asks others to try.
+    /// The member requested indirect probes.
     AskedOthers { peer: NodeId, helpers: u32 },
-    /// Another member shares the suspicion.
+    /// Another member confirmed a suspicion.
     Confirmed { peer: NodeId, by: NodeId },
-    /// One is no member any more.
+    /// A peer was declared faulty and removed from the membership.
     Buried { peer: NodeId },
-    /// It contradicts who suspects it.
+    /// The member refuted a suspicion of itself.
     Refuted { incarnation: u32 },
-    /// The kernel has answered for a process that hangs.
+    /// The kernel accepted a connection for a hung process.
     KernelAnswered { peer: NodeId },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Met { .. } => "met",
@@ -50,10 +50,10 @@ impl crate::Note for Note {
     fn rules(&self) -> &'static [&'static str] {
         match self {
             Self::Met { .. } => &["met"],
-            Self::Suspects { method: Method::Heartbeat, .. } => &["silence"],
-            Self::Suspects { method: Method::Ping, .. } => &["misses", "count-all", "await-ack"],
-            Self::Suspects { method: Method::Phi, .. } => &["phi"],
-            Self::Suspects { method: Method::Swim, .. } => &["suspect", "round-robin"],
+            Self::Suspects { method: DetectionMethod::Heartbeat, .. } => &["silence"],
+            Self::Suspects { method: DetectionMethod::Ping, .. } => &["misses", "count-all", "await-ack"],
+            Self::Suspects { method: DetectionMethod::Phi, .. } => &["phi"],
+            Self::Suspects { method: DetectionMethod::Swim, .. } => &["suspect", "round-robin"],
             Self::Trusts { .. } => &["heard-again", "ask-the-dead"],
             Self::Restarted { .. } => &["new-life"],
             Self::Learnt { .. } => &["learn-timeout"],

@@ -1,275 +1,289 @@
-//! SWIM: one member is asked each period, others try where it does not answer, and news travels with the messages.
+//! SWIM: one direct probe per period, indirect probes on timeout, and piggybacked membership updates.
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, sort_by_key};
 use serde::Serialize;
 
-use super::message::{Message, Standing, Timer, Update};
+use super::message::{MembershipUpdate, Message, PeerStatus, Timer};
 use super::note::Note;
 use super::{Fx, Member, Rule};
-use crate::NodeId;
-use crate::ordered::{Map, sort_by_key};
 
-/// So many others must share a suspicion before it is as short as it can be (memberlist: its multiplier less two).
-const CONFIRMATIONS: u8 = 2;
-/// How much of the longest suspicion none, one and two of them take off, in thousandths: log(1 + c) / log(1 + 2).
-const TAKEN_OFF: [u64; CONFIRMATIONS as usize + 1] = [0, 631, 1_000];
-/// A member that misses much doubts itself, and waits up to this times as long.
-pub const HEALTH_MAX: u32 = 8;
-/// So many members hear news at once that waits for no ping (memberlist: `GossipNodes`).
-const GOSSIP_TO: usize = 3;
-/// So much news fits into a message beside what concerns its receiver.
-const NEWS_MAX: usize = 6;
+/// The number of confirmations that minimises the suspicion timeout (memberlist: the suspicion multiplier
+/// minus two).
+const MAX_CONFIRMATIONS: u8 = 2;
+/// The timeout reduction for c = 0, 1 and 2 confirmations, in thousandths: log(1 + c) / log(1 + 2).
+const TIMEOUT_REDUCTION_PERMILLE: [u64; MAX_CONFIRMATIONS as usize + 1] = [0, 631, 1_000];
+/// The maximum factor by which poor local health stretches probe intervals and timeouts.
+pub const MAX_HEALTH_MULTIPLIER: u32 = 8;
+/// The number of members contacted per gossip round (memberlist: `GossipNodes`).
+const GOSSIP_FANOUT: usize = 3;
+/// The maximum number of updates per message, excluding the one about the receiver.
+const MAX_PIGGYBACKED_UPDATES: usize = 6;
 
-/// Whoever is asked in this period.
+/// The probe of the current protocol period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Probe {
-    /// Who.
+    /// The member being probed.
     pub target: NodeId,
-    /// The number of the question.
+    /// The probe's sequence number.
     pub number: u64,
-    /// How many helpers have said nothing; none before they were asked.
-    pub silent: Option<u32>,
+    /// The number of indirect probers that have not responded, or `None` if none was asked.
+    #[serde(rename = "silent")]
+    pub missing_nacks: Option<u32>,
 }
 
-/// The state of SWIM beside what is known of each member.
+/// SWIM state that is not specific to one peer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Swim {
-    /// The member's own incarnation.
+    /// The member's own incarnation number.
     pub incarnation: u32,
-    /// How badly it hears itself: 0 is well.
+    /// Lifeguard's local health score. 0 is healthy.
     pub health: u32,
-    /// Whom it still has to ask before it begins again.
+    /// The members left to probe in this round-robin pass.
     pub order: Vec<NodeId>,
-    /// Whom it asks now.
+    /// The outstanding probe, if any.
     pub probe: Option<Probe>,
-    /// Questions that it asks for others: who wants to know, and under which number.
-    pub relays: Map<u64, (NodeId, u64)>,
-    /// News, and how often to pass it on.
-    pub news: Vec<(Update, u32)>,
+    /// Probes made on behalf of others, mapped to the requester and its sequence number.
+    pub relays: VecMap<u64, (NodeId, u64)>,
+    /// The updates to disseminate, each with its remaining number of transmissions.
+    #[serde(rename = "news")]
+    pub pending_updates: Vec<(MembershipUpdate, u32)>,
 }
 
 impl Member {
-    /// A duration that grows with doubts about itself.
+    /// Scales a duration by the local health multiplier.
     fn scaled_us(&self, us: u64) -> u64 {
         us * u64::from(self.swim.health + 1)
     }
 
-    fn doubt(&mut self, more: u32, less: u32, fx: &Fx<'_>) {
-        if fx.setup().keeps(Rule::LocalHealth) {
-            self.swim.health = (self.swim.health + more).saturating_sub(less).min(HEALTH_MAX - 1);
+    fn adjust_local_health(&mut self, increase: u32, decrease: u32, fx: &Fx<'_>) {
+        if fx.params().is_enabled(Rule::LocalHealth) {
+            self.swim.health =
+                (self.swim.health + increase).saturating_sub(decrease).min(MAX_HEALTH_MULTIPLIER - 1);
         }
     }
 
     pub(super) fn begin_period(&mut self, fx: &mut Fx<'_>) {
-        if let Some(Probe { target, silent, .. }) = self.swim.probe.take() {
-            self.doubt(silent.unwrap_or(1), 0, fx);
-            if let Some(update) = self.opinion(target, Standing::Suspected, fx) {
-                self.learn(update, fx);
+        if let Some(Probe { target, missing_nacks, .. }) = self.swim.probe.take() {
+            self.adjust_local_health(missing_nacks.unwrap_or(1), 0, fx);
+            if let Some(update) = self.make_update(target, PeerStatus::Suspected, fx) {
+                self.apply_update(update, fx);
             }
         }
-        self.ask_a_dead_one(fx);
+        self.ping_faulty_member(fx);
         if let Some(target) = self.next_target(fx) {
             self.round += 1;
-            self.swim.probe = Some(Probe { target, number: self.round, silent: None });
+            self.swim.probe = Some(Probe { target, number: self.round, missing_nacks: None });
             self.ping(target, self.round, fx);
-            fx.set_timer(Timer::Ack, self.scaled_us(fx.setup().ack_us));
+            fx.set_timer(Timer::Ack, self.scaled_us(fx.params().ack_us));
         }
-        fx.set_timer(Timer::Round, self.scaled_us(fx.setup().interval_us));
+        fx.set_timer(Timer::Round, self.scaled_us(fx.params().interval_us));
     }
 
-    /// All members in a new order each time, so that nobody waits for long; or anybody, as in the paper's first version.
+    /// Picks the next member in shuffled round-robin order, which bounds detection time.
+    ///
+    /// Without that rule the choice is uniformly random, as in the paper's basic protocol.
     fn next_target(&mut self, fx: &mut Fx<'_>) -> Option<NodeId> {
         let peers = &self.peers;
-        let is_member = |id: &NodeId| peers[id].standing != Standing::Faulty;
+        let is_member = |id: &NodeId| peers[id].status != PeerStatus::Faulty;
         self.swim.order.retain(is_member);
-        if self.swim.order.is_empty() || !fx.setup().keeps(Rule::RoundRobin) {
-            self.swim.order = shuffled(self.those(|standing| standing != Standing::Faulty), fx);
+        if self.swim.order.is_empty() || !fx.params().is_enabled(Rule::RoundRobin) {
+            self.swim.order = shuffled(self.peers_matching(|status| status != PeerStatus::Faulty), fx);
         }
         self.swim.order.pop()
     }
 
-    fn those(&self, fits: impl Fn(Standing) -> bool) -> Vec<NodeId> {
-        self.peers.iter().filter(|(_, peer)| fits(peer.standing)).map(|(id, _)| *id).collect()
+    fn peers_matching(&self, predicate: impl Fn(PeerStatus) -> bool) -> Vec<NodeId> {
+        self.peers.iter().filter(|(_, peer)| predicate(peer.status)).map(|(id, _)| *id).collect()
     }
 
-    /// Beside all else, one of those that are no members any more hears that it is taken for dead: it may be back.
-    fn ask_a_dead_one(&mut self, fx: &mut Fx<'_>) {
-        let dead = self.those(|standing| standing == Standing::Faulty);
-        if !dead.is_empty() && fx.setup().keeps(Rule::AskTheDead) {
-            let place = fx.choose("dead member", dead.len() as u32) as usize;
+    /// Pings a random faulty member so that, if it has recovered, it can refute its removal.
+    fn ping_faulty_member(&mut self, fx: &mut Fx<'_>) {
+        let dead = self.peers_matching(|status| status == PeerStatus::Faulty);
+        if !dead.is_empty() && fx.params().is_enabled(Rule::AskTheDead) {
+            let index = fx.choose("dead member", dead.len() as u32) as usize;
             self.round += 1;
-            self.ping(dead[place], self.round, fx);
+            self.ping(dead[index], self.round, fx);
         }
     }
 
     fn ping(&mut self, to: NodeId, number: u64, fx: &mut Fx<'_>) {
-        let updates = self.news_for(to, fx);
-        self.send(to, Message::Ping { number, life: self.life, updates }, fx);
+        let updates = self.updates_for(to, fx);
+        self.send(to, Message::Ping { number, life: self.generation, updates }, fx);
     }
 
-    /// With pings alone news is as slow as they are, and a suspect may hear of its suspicion too late to object.
+    /// Sends pending updates to a few members. With piggybacking alone, a suspect may learn too late to
+    /// refute.
     pub(super) fn gossip(&mut self, fx: &mut Fx<'_>) {
-        fx.set_timer(Timer::Gossip, fx.setup().gossip_us);
-        if self.swim.news.is_empty() {
+        fx.set_timer(Timer::Gossip, fx.params().gossip_us);
+        if self.swim.pending_updates.is_empty() {
             return;
         }
-        let others = shuffled(self.those(|standing| standing != Standing::Faulty), fx);
-        for other in others.into_iter().take(GOSSIP_TO) {
-            let updates = self.news_for(other, fx);
+        let others = shuffled(self.peers_matching(|status| status != PeerStatus::Faulty), fx);
+        for other in others.into_iter().take(GOSSIP_FANOUT) {
+            let updates = self.updates_for(other, fx);
             if !updates.is_empty() {
                 self.send(other, Message::Gossip { updates }, fx);
             }
         }
     }
 
-    /// No answer yet: some others try, over other links.
-    pub(super) fn ask_others(&mut self, fx: &mut Fx<'_>) {
+    /// Asks other members to probe the target, which has not acknowledged, over their own links.
+    pub(super) fn send_ping_reqs(&mut self, fx: &mut Fx<'_>) {
         let Some(Probe { target, number, .. }) = self.swim.probe else { return };
-        if !fx.setup().keeps(Rule::Indirect) {
+        if !fx.params().is_enabled(Rule::Indirect) {
             return;
         }
-        let mut helpers = self.those(|standing| standing != Standing::Faulty);
+        let mut helpers = self.peers_matching(|status| status != PeerStatus::Faulty);
         helpers.retain(|helper| *helper != target);
         let mut helpers = shuffled(helpers, fx);
-        helpers.truncate(fx.setup().helpers as usize);
+        helpers.truncate(fx.params().indirect_probes as usize);
         let count = helpers.len() as u32;
-        self.swim.probe = Some(Probe { target, number, silent: (count > 0).then_some(count) });
+        self.swim.probe = Some(Probe { target, number, missing_nacks: (count > 0).then_some(count) });
         if count > 0 {
             fx.note(Note::AskedOthers { peer: target, helpers: count });
         }
         for helper in helpers {
-            let updates = self.news_for(helper, fx);
+            let updates = self.updates_for(helper, fx);
             self.send(helper, Message::PingReq { number, target, updates }, fx);
         }
     }
 
-    pub(super) fn read_swim(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    pub(super) fn on_swim_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
             Message::Ping { number, life, updates } => {
-                self.learn_all(updates, fx);
-                self.hear(from, life, fx);
-                let updates = self.news_for(from, fx);
-                self.send(from, Message::Ack { number, about: fx.id(), life: self.life, updates }, fx);
+                self.apply_updates(updates, fx);
+                self.record_generation(from, life, fx);
+                let updates = self.updates_for(from, fx);
+                self.send(from, Message::Ack { number, about: fx.id(), life: self.generation, updates }, fx);
             }
             Message::PingReq { number, target, updates } => {
-                self.learn_all(updates, fx);
+                self.apply_updates(updates, fx);
                 self.round += 1;
                 self.swim.relays.insert(self.round, (from, number));
                 self.ping(target, self.round, fx);
-                fx.set_timer(Timer::Relay(self.round), fx.setup().ack_us);
+                fx.set_timer(Timer::Relay(self.round), fx.params().ack_us);
             }
             Message::Ack { number, about, life, updates } => {
-                self.learn_all(updates, fx);
-                self.hear(about, life, fx);
-                if let Some((asker, asked)) = self.swim.relays.remove(&number) {
+                self.apply_updates(updates, fx);
+                self.record_generation(about, life, fx);
+                if let Some((requester, requester_number)) = self.swim.relays.remove(&number) {
                     fx.cancel_timer(Timer::Relay(number));
-                    let updates = self.news_for(asker, fx);
-                    self.send(asker, Message::Ack { number: asked, about, life, updates }, fx);
+                    let updates = self.updates_for(requester, fx);
+                    self.send(requester, Message::Ack { number: requester_number, about, life, updates }, fx);
                 } else if let Some(probe) = self.swim.probe.take_if(|probe| probe.number == number) {
-                    // Who answers at once shows that this member hears well.
-                    self.doubt(0, u32::from(probe.silent.is_none()), fx);
+                    // A direct acknowledgement is evidence of good local health.
+                    self.adjust_local_health(0, u32::from(probe.missing_nacks.is_none()), fx);
                     fx.cancel_timer(Timer::Ack);
                 }
             }
             Message::Nack { number } => {
                 let probe = self.swim.probe.as_mut().filter(|probe| probe.number == number);
-                if let Some(silent) = probe.and_then(|probe| probe.silent.as_mut()) {
-                    *silent = silent.saturating_sub(1);
+                if let Some(missing_nacks) = probe.and_then(|probe| probe.missing_nacks.as_mut()) {
+                    *missing_nacks = missing_nacks.saturating_sub(1);
                 }
             }
-            Message::Gossip { updates } => self.learn_all(updates, fx),
+            Message::Gossip { updates } => self.apply_updates(updates, fx),
             Message::Heartbeat { .. } | Message::Syn { .. } | Message::SynAck { .. } => {}
         }
     }
 
-    pub(super) fn give_up_relay(&mut self, number: u64, fx: &mut Fx<'_>) {
-        if let Some((asker, number)) = self.swim.relays.remove(&number) {
-            self.send(asker, Message::Nack { number }, fx);
+    pub(super) fn on_relay_timeout(&mut self, number: u64, fx: &mut Fx<'_>) {
+        if let Some((requester, number)) = self.swim.relays.remove(&number) {
+            self.send(requester, Message::Nack { number }, fx);
         }
     }
 
-    // News.
+    // Dissemination.
 
-    /// That a member stands so, as far as this one knows it.
-    fn opinion(&self, member: NodeId, standing: Standing, fx: &Fx<'_>) -> Option<Update> {
+    /// Builds an update that reports `member` as `status` in its latest known incarnation.
+    fn make_update(&self, member: NodeId, status: PeerStatus, fx: &Fx<'_>) -> Option<MembershipUpdate> {
         let peer = self.peers.get(&member)?;
-        Some(Update { member, standing, incarnation: peer.incarnation, life: peer.life, by: fx.id() })
+        Some(MembershipUpdate {
+            member,
+            status,
+            incarnation: peer.incarnation,
+            generation: peer.generation,
+            by: fx.id(),
+        })
     }
 
-    /// What the receiver must know first: that it is suspected. Then what was told least.
-    fn news_for(&mut self, to: NodeId, fx: &Fx<'_>) -> Vec<Update> {
-        let accused = self.peers.get(&to).filter(|peer| peer.standing != Standing::Trusted);
-        let first = accused.and_then(|peer| self.opinion(to, peer.standing, fx));
-        sort_by_key(&mut self.swim.news, |(_, left)| std::cmp::Reverse(*left));
-        let told = self.swim.news.iter_mut().take(NEWS_MAX).map(|(update, left)| {
-            *left -= 1;
-            *update
-        });
-        let updates = first.into_iter().chain(told).collect();
-        self.swim.news.retain(|(_, left)| *left > 0);
+    /// Returns the updates to piggyback: any suspicion of the receiver, then those transmitted least often.
+    fn updates_for(&mut self, to: NodeId, fx: &Fx<'_>) -> Vec<MembershipUpdate> {
+        let accused = self.peers.get(&to).filter(|peer| peer.status != PeerStatus::Trusted);
+        let first = accused.and_then(|peer| self.make_update(to, peer.status, fx));
+        sort_by_key(&mut self.swim.pending_updates, |(_, remaining)| std::cmp::Reverse(*remaining));
+        let piggybacked =
+            self.swim.pending_updates.iter_mut().take(MAX_PIGGYBACKED_UPDATES).map(|(update, remaining)| {
+                *remaining -= 1;
+                *update
+            });
+        let updates = first.into_iter().chain(piggybacked).collect();
+        self.swim.pending_updates.retain(|(_, remaining)| *remaining > 0);
         updates
     }
 
-    fn spread(&mut self, update: Update) {
-        // As often as news needs to reach all: four times the digits of their number.
-        let times = 4 * (self.peers.len() as u64 + 1).ilog10().saturating_add(1);
-        let is_beside = |old: &Update| {
-            (old.standing, old.incarnation) == (update.standing, update.incarnation) && old.by != update.by
+    fn enqueue_update(&mut self, update: MembershipUpdate) {
+        // Enough transmissions to reach everyone: four times the number of digits in the cluster size.
+        let transmissions = 4 * (self.peers.len() as u64 + 1).ilog10().saturating_add(1);
+        let is_confirmation = |old: &MembershipUpdate| {
+            (old.status, old.incarnation) == (update.status, update.incarnation) && old.by != update.by
         };
-        self.swim.news.retain(|(old, _)| old.member != update.member || is_beside(old));
-        self.swim.news.push((update, times));
+        self.swim.pending_updates.retain(|(old, _)| old.member != update.member || is_confirmation(old));
+        self.swim.pending_updates.push((update, transmissions));
     }
 
-    fn learn_all(&mut self, updates: Vec<Update>, fx: &mut Fx<'_>) {
-        updates.into_iter().for_each(|update| self.learn(update, fx));
+    fn apply_updates(&mut self, updates: Vec<MembershipUpdate>, fx: &mut Fx<'_>) {
+        updates.into_iter().for_each(|update| self.apply_update(update, fx));
     }
 
-    fn learn(&mut self, update: Update, fx: &mut Fx<'_>) {
-        let Update { member, standing, incarnation, life, by } = update;
+    fn apply_update(&mut self, update: MembershipUpdate, fx: &mut Fx<'_>) {
+        let MembershipUpdate { member, status, incarnation, generation, by } = update;
         if member == fx.id() {
             return self.refute(update, fx);
         }
         let Some(peer) = self.peers.get_mut(&member) else { return };
-        match (standing, peer.standing) {
-            (Standing::Trusted, _) if incarnation > peer.incarnation => {
+        match (status, peer.status) {
+            (PeerStatus::Trusted, _) if incarnation > peer.incarnation => {
                 peer.incarnation = incarnation;
-                self.forgive(member, fx);
-                self.hear(member, life, fx);
+                self.clear_suspicion(member, fx);
+                self.record_generation(member, generation, fx);
                 self.trust(member, fx);
             }
-            (Standing::Suspected, Standing::Trusted) if incarnation >= peer.incarnation => {
+            (PeerStatus::Suspected, PeerStatus::Trusted) if incarnation >= peer.incarnation => {
                 peer.incarnation = incarnation;
                 peer.accusers = vec![by];
-                peer.enough = None;
+                peer.confirmations_needed = None;
                 self.suspect(member, fx);
-                self.time_suspicion(member, fx);
+                self.start_suspicion_timers(member, fx);
             }
-            (Standing::Suspected, Standing::Suspected)
+            (PeerStatus::Suspected, PeerStatus::Suspected)
                 if incarnation == peer.incarnation && !peer.accusers.contains(&by) =>
             {
                 peer.accusers.push(by);
-                let (others, enough) = (peer.accusers.len() as u8 - 1, peer.enough);
-                if others <= CONFIRMATIONS && by != fx.id() {
+                let (confirmations, needed) = (peer.accusers.len() as u8 - 1, peer.confirmations_needed);
+                if confirmations <= MAX_CONFIRMATIONS && by != fx.id() {
                     fx.note(Note::Confirmed { peer: member, by });
                 }
-                if enough.is_some_and(|enough| others >= enough) {
-                    self.bury(member, fx);
+                if needed.is_some_and(|needed| confirmations >= needed) {
+                    self.declare_faulty(member, fx);
                 }
             }
-            (Standing::Faulty, Standing::Trusted | Standing::Suspected)
+            (PeerStatus::Faulty, PeerStatus::Trusted | PeerStatus::Suspected)
                 if incarnation >= peer.incarnation =>
             {
                 peer.incarnation = incarnation;
                 self.suspect(member, fx);
-                self.bury(member, fx);
+                self.declare_faulty(member, fx);
             }
             _ => return,
         }
-        self.spread(update);
+        self.enqueue_update(update);
     }
 
-    /// Nobody else can say that this member is there, so it says so under a higher incarnation.
-    fn refute(&mut self, update: Update, fx: &mut Fx<'_>) {
-        if update.standing == Standing::Trusted || !fx.setup().keeps(Rule::Refute) {
+    /// Refutes a suspicion of this member by announcing a higher incarnation, which only it can do.
+    fn refute(&mut self, update: MembershipUpdate, fx: &mut Fx<'_>) {
+        if update.status == PeerStatus::Trusted || !fx.params().is_enabled(Rule::Refute) {
             return;
         }
         if update.incarnation >= self.swim.incarnation {
@@ -277,53 +291,64 @@ impl Member {
             fx.note(Note::Refuted { incarnation: self.swim.incarnation });
         }
         let (member, incarnation) = (fx.id(), self.swim.incarnation);
-        self.spread(Update { member, standing: Standing::Trusted, incarnation, life: self.life, by: member });
+        self.enqueue_update(MembershipUpdate {
+            member,
+            status: PeerStatus::Trusted,
+            incarnation,
+            generation: self.generation,
+            by: member,
+        });
     }
 
-    /// A suspicion that nobody confirms lasts longest: it may be this member that hears badly.
-    fn time_suspicion(&mut self, member: NodeId, fx: &mut Fx<'_>) {
-        let (least_us, most_us) = (fx.setup().suspicion_us, fx.setup().alone_us.max(fx.setup().suspicion_us));
-        if !fx.setup().keeps(Rule::Confirmations) {
-            return fx.set_timer(Timer::Suspicion(member, 0), least_us);
+    /// Starts one timer per confirmation count. An unconfirmed suspicion lasts longest, as this member may be
+    /// the unhealthy one.
+    fn start_suspicion_timers(&mut self, member: NodeId, fx: &mut Fx<'_>) {
+        let (min_us, max_us) =
+            (fx.params().suspicion_us, fx.params().max_suspicion_us.max(fx.params().suspicion_us));
+        if !fx.params().is_enabled(Rule::Confirmations) {
+            return fx.set_timer(Timer::Suspicion(member, 0), min_us);
         }
-        for (others, taken_off) in (0..).zip(TAKEN_OFF) {
+        for (confirmations, reduction) in (0..).zip(TIMEOUT_REDUCTION_PERMILLE) {
             fx.set_timer(
-                Timer::Suspicion(member, others),
-                most_us - (most_us - least_us) * taken_off / 1_000,
+                Timer::Suspicion(member, confirmations),
+                max_us - (max_us - min_us) * reduction / 1_000,
             );
         }
     }
 
-    pub(super) fn end_suspicion(&mut self, member: NodeId, enough: u8, fx: &mut Fx<'_>) {
+    pub(super) fn on_suspicion_timeout(&mut self, member: NodeId, needed: u8, fx: &mut Fx<'_>) {
         let Some(peer) = self.peers.get_mut(&member) else { return };
-        peer.enough = Some(enough);
-        if peer.accusers.len() > usize::from(enough) {
-            self.bury(member, fx);
-            self.opinion(member, Standing::Faulty, fx).into_iter().for_each(|update| self.spread(update));
+        peer.confirmations_needed = Some(needed);
+        if peer.accusers.len() > usize::from(needed) {
+            self.declare_faulty(member, fx);
+            self.make_update(member, PeerStatus::Faulty, fx)
+                .into_iter()
+                .for_each(|update| self.enqueue_update(update));
         }
     }
 
-    fn bury(&mut self, member: NodeId, fx: &mut Fx<'_>) {
-        self.forgive(member, fx);
+    fn declare_faulty(&mut self, member: NodeId, fx: &mut Fx<'_>) {
+        self.clear_suspicion(member, fx);
         if let Some(peer) = self.peers.get_mut(&member) {
-            peer.standing = Standing::Faulty;
+            peer.status = PeerStatus::Faulty;
             fx.note(Note::Buried { peer: member });
         }
     }
 
-    /// No suspicion runs any more.
-    fn forgive(&mut self, member: NodeId, fx: &mut Fx<'_>) {
+    /// Clears the accusers of `member` and cancels its suspicion timers.
+    fn clear_suspicion(&mut self, member: NodeId, fx: &mut Fx<'_>) {
         if let Some(peer) = self.peers.get_mut(&member).filter(|peer| !peer.accusers.is_empty()) {
             peer.accusers.clear();
-            (0..=CONFIRMATIONS).for_each(|others| fx.cancel_timer(Timer::Suspicion(member, others)));
+            (0..=MAX_CONFIRMATIONS)
+                .for_each(|confirmations| fx.cancel_timer(Timer::Suspicion(member, confirmations)));
         }
     }
 }
 
-/// The same in an order by chance.
+/// Returns `ids` in random order.
 fn shuffled(mut ids: Vec<NodeId>, fx: &mut Fx<'_>) -> Vec<NodeId> {
-    for place in (1..ids.len()).rev() {
-        ids.swap(place, fx.choose("order", place as u32 + 1) as usize);
+    for index in (1..ids.len()).rev() {
+        ids.swap(index, fx.choose("order", index as u32 + 1) as usize);
     }
     ids
 }

@@ -1,120 +1,128 @@
-//! Members on a table: who is suspected, when, by whom, and who is trusted again.
+//! Unit tests of when each detector suspects a peer and when it trusts it again.
+
+use faultscope_core::Note as _;
 
 use super::*;
-use crate::Note as _;
-use crate::table::{self, Chance, Deed, Network, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestRng, n};
 
-type Table = table::Table<Member>;
+type Cluster = test_cluster::TestCluster<Member>;
 
-const METHODS: [Method; 4] = [Method::Heartbeat, Method::Ping, Method::Phi, Method::Swim];
+const METHODS: [DetectionMethod; 4] =
+    [DetectionMethod::Heartbeat, DetectionMethod::Ping, DetectionMethod::Phi, DetectionMethod::Swim];
 
-fn cluster(method: Method, members: u16, without: &[Rule]) -> Table {
-    let without = Without(without.iter().fold(0, |all, rule| all | 1 << *rule as u64));
-    let mut table = Table::new(Setup { method, without, ..Setup::default() }, &[(members, 0)], 0);
-    table.network = Network { latency_us: 5_000, late_us: 10_000, ..Network::default() };
-    table.pass(2_000_000);
-    table
+fn new_cluster(method: DetectionMethod, members: u16, without: &[Rule]) -> Cluster {
+    let without = DisabledRules(without.iter().fold(0, |mask, rule| mask | 1 << *rule as u64));
+    let mut cluster = Cluster::new(Params { method, without, ..Params::default() }, &[(members, 0)], 0);
+    cluster.network = Network { latency_us: 5_000, tail_latency_us: 10_000, ..Network::default() };
+    cluster.advance_by(2_000_000);
+    cluster
 }
 
-impl Table {
-    /// What a member thinks of another.
-    fn standing(&self, observer: u16, peer: u16) -> Standing {
-        self.node(n(observer)).peers[&n(peer)].standing
+impl Cluster {
+    /// Returns the status of `peer` according to `observer`.
+    fn peer_status(&self, observer: u16, peer: u16) -> PeerStatus {
+        self.node(n(observer)).peers[&n(peer)].status
     }
 
-    /// Who does not trust this member.
+    /// Returns the running members that do not trust `peer`.
     fn accusers(&self, peer: u16) -> Vec<u16> {
-        let observers = self.those(|node| node.machine.is_some()).into_iter().map(NodeId::number);
-        observers.filter(|it| *it != peer && self.standing(*it, peer) != Standing::Trusted).collect()
+        let observers = self.nodes_where(|node| node.machine.is_some()).into_iter().map(NodeId::number);
+        observers
+            .filter(|member| *member != peer && self.peer_status(*member, peer) != PeerStatus::Trusted)
+            .collect()
     }
 
-    fn count(&self, name: &str) -> usize {
+    fn count_notes(&self, name: &str) -> usize {
         self.notes.iter().filter(|(_, note)| note.name() == name).count()
     }
 }
 
 #[test]
-fn every_method_suspects_the_dead_and_trusts_who_is_back() {
+fn every_method_suspects_crashed_member_until_restart() {
     for method in METHODS {
-        let mut table = cluster(method, 4, &[]);
-        assert_eq!(table.count("suspects"), 0, "{method:?}");
-        table.crash(n(3));
-        table.pass(4_000_000);
-        assert_eq!(table.accusers(3), [1, 2, 4], "{method:?}");
-        assert_eq!(table.accusers(2), [0; 0], "{method:?}");
-        table.restart(n(3));
-        table.pass(8_000_000);
-        assert_eq!(table.accusers(3), [0; 0], "{method:?}");
-        let mistakes: u32 = table.node(n(1)).peers.values().map(|peer| peer.mistakes).sum();
-        assert_eq!(mistakes, 0, "{method:?}: it had really been away");
+        let mut cluster = new_cluster(method, 4, &[]);
+        assert_eq!(cluster.count_notes("suspects"), 0, "{method:?}");
+        cluster.crash(n(3));
+        cluster.advance_by(4_000_000);
+        assert_eq!(cluster.accusers(3), [1, 2, 4], "{method:?}");
+        assert_eq!(cluster.accusers(2), [0; 0], "{method:?}");
+        cluster.restart(n(3));
+        cluster.advance_by(8_000_000);
+        assert_eq!(cluster.accusers(3), [0; 0], "{method:?}");
+        let mistakes: u32 = cluster.node(n(1)).peers.values().map(|peer| peer.mistakes).sum();
+        assert_eq!(mistakes, 0, "{method:?}: suspecting a crashed member is not a mistake");
     }
 }
 
 #[test]
-fn a_mistake_makes_patient() {
+fn false_suspicion_increases_timeout() {
     let mistakes = |without: &[Rule]| {
-        let mut table = cluster(Method::Heartbeat, 2, without);
-        // One way is closed for 700 ms, again and again.
+        let mut cluster = new_cluster(DetectionMethod::Heartbeat, 2, without);
+        // Repeatedly cut one direction of the link for 700 ms.
         for _ in 0..4 {
-            let until_us = table.now_us + 700_000;
-            table.cuts.insert((n(2), n(1)), until_us);
-            table.pass(2_000_000);
+            let until_us = cluster.now_us + 700_000;
+            cluster.partitions.insert((n(2), n(1)), until_us);
+            cluster.advance_by(2_000_000);
         }
-        table.node(n(1)).peers[&n(2)].mistakes
+        cluster.node(n(1)).peers[&n(2)].mistakes
     };
     assert_eq!((mistakes(&[Rule::LearnTimeout]), mistakes(&[])), (4, 1));
 }
 
 #[test]
-fn a_kernel_answers_for_a_process_that_hangs() {
+fn tcp_check_misses_hung_process() {
     let accusers = |without: &[Rule]| {
-        let mut table = cluster(Method::Ping, 3, without);
-        table.command(n(3), Command::Hang);
-        table.pass(2_000_000);
-        let accusers = table.accusers(3).len();
-        table.command(n(3), Command::Wake);
-        table.pass(4_000_000);
-        assert_eq!(table.accusers(3), [0; 0], "it reads what lay in its buffer, and goes on");
+        let mut cluster = new_cluster(DetectionMethod::Ping, 3, without);
+        cluster.command(n(3), Command::Hang);
+        cluster.advance_by(2_000_000);
+        let accusers = cluster.accusers(3).len();
+        cluster.command(n(3), Command::Wake);
+        cluster.advance_by(4_000_000);
+        assert_eq!(cluster.accusers(3), [0; 0], "the process should drain its buffer and recover");
         accusers
     };
     assert_eq!((accusers(&[]), accusers(&[Rule::ProcessAnswers])), (2, 0));
 }
 
 #[test]
-fn who_only_sends_knows_its_own_cable_alone() {
-    let mut table = cluster(Method::Ping, 3, &[Rule::AwaitAck]);
-    table.crash(n(3));
-    table.pass(2_000_000);
-    assert_eq!(table.accusers(3), [0; 0]);
-    table.command(n(1), Command::Unplug);
-    table.pass(2_000_000);
-    assert_eq!((table.accusers(2), table.accusers(1)), (vec![1], vec![]), "it blames whom it cannot reach");
+fn send_only_check_detects_only_local_unplug() {
+    let mut cluster = new_cluster(DetectionMethod::Ping, 3, &[Rule::AwaitAck]);
+    cluster.crash(n(3));
+    cluster.advance_by(2_000_000);
+    assert_eq!(cluster.accusers(3), [0; 0]);
+    cluster.command(n(1), Command::Unplug);
+    cluster.advance_by(2_000_000);
+    assert_eq!(
+        (cluster.accusers(2), cluster.accusers(1)),
+        (vec![1], vec![]),
+        "the unplugged member should suspect its peers"
+    );
 }
 
 #[test]
-fn one_answer_in_three_is_too_few() {
+fn windowed_miss_count_detects_flapping() {
     let accusers = |without: &[Rule]| {
-        let mut table = cluster(Method::Ping, 2, without);
+        let mut cluster = new_cluster(DetectionMethod::Ping, 2, without);
         for round in 0..12 {
-            let until_us = table.now_us + if round % 3 == 0 { 0 } else { 200_000 };
-            table.cuts.insert((n(2), n(1)), until_us);
-            table.pass(200_000);
+            let until_us = cluster.now_us + if round % 3 == 0 { 0 } else { 200_000 };
+            cluster.partitions.insert((n(2), n(1)), until_us);
+            cluster.advance_by(200_000);
         }
-        table.accusers(2).len()
+        cluster.accusers(2).len()
     };
     assert_eq!((accusers(&[]), accusers(&[Rule::CountAll])), (1, 0));
 }
 
-/// The silences that Hayashibara's formula asks for at a mean of 1,000 ms and a deviation of 100 ms.
+/// The expected values follow from Hayashibara's formula with a mean of 1,000 ms and a deviation of 100 ms.
 #[test]
-fn phi_is_that_of_the_normal_distribution() {
+fn phi_matches_normal_distribution() {
     for (silence_us, expected) in
         [(1_000, 301), (1_128, 1_000), (1_309, 3_000), (1_426, 5_000), (1_561, 8_000)]
     {
         let phi = phi(silence_us, 1_000, 100);
         assert!(phi.abs_diff(expected) < 30, "{silence_us}: {phi}, not {expected}");
     }
-    assert_eq!(phi(1_000_000, 1_000, 100), phi(2_000_000, 1_000, 100), "it has an end");
+    assert_eq!(phi(1_000_000, 1_000, 100), phi(2_000_000, 1_000, 100), "phi should saturate");
     for threshold in (500..=20_000).step_by(100) {
         for deviation_us in [1, 999, 20_000, 1_000_000] {
             let margin_us = margin_us(threshold, deviation_us);
@@ -125,92 +133,93 @@ fn phi_is_that_of_the_normal_distribution() {
 }
 
 #[test]
-fn others_reach_whom_one_link_does_not() {
+fn indirect_probes_bypass_failed_link() {
     for (without, accusers) in [(&[][..], 0), (&[Rule::Indirect][..], 1)] {
-        let mut table = cluster(Method::Swim, 5, without);
-        table.cuts.insert((n(3), n(1)), u64::MAX);
-        table.pass(3_000_000);
-        let has_accused = table.notes.iter().any(|(id, note)| *id == n(1) && note.name() == "suspects");
+        let mut cluster = new_cluster(DetectionMethod::Swim, 5, without);
+        cluster.partitions.insert((n(3), n(1)), u64::MAX);
+        cluster.advance_by(3_000_000);
+        let has_accused = cluster.notes.iter().any(|(id, note)| *id == n(1) && note.name() == "suspects");
         assert_eq!(usize::from(has_accused), accusers, "{without:?}");
     }
 }
 
 #[test]
-fn a_suspect_objects_and_a_dead_one_does_not() {
-    let mut table = cluster(Method::Swim, 5, &[]);
+fn live_suspect_refutes_and_dead_one_becomes_faulty() {
+    let mut cluster = new_cluster(DetectionMethod::Swim, 5, &[]);
     for other in [1, 2, 4, 5] {
-        let until_us = table.now_us + 600_000;
-        table.cuts.insert((n(3), n(other)), until_us);
+        let until_us = cluster.now_us + 600_000;
+        cluster.partitions.insert((n(3), n(other)), until_us);
     }
-    table.pass(4_000_000);
-    assert!(table.count("refuted") > 0 && table.count("faulty") == 0, "{:?}", table.notes);
-    assert_eq!(table.accusers(3), [0; 0]);
-    table.crash(n(3));
-    table.pass(5_000_000);
-    assert!([1, 2, 4, 5].iter().all(|it| table.standing(*it, 3) == Standing::Faulty));
+    cluster.advance_by(4_000_000);
+    assert!(cluster.count_notes("refuted") > 0 && cluster.count_notes("faulty") == 0, "{:?}", cluster.notes);
+    assert_eq!(cluster.accusers(3), [0; 0]);
+    cluster.crash(n(3));
+    cluster.advance_by(5_000_000);
+    assert!([1, 2, 4, 5].iter().all(|member| cluster.peer_status(*member, 3) == PeerStatus::Faulty));
 }
 
-/// With two who share it, a suspicion is as short as it can be; alone it takes six times as long.
+/// Two confirmations give the minimum timeout; an unconfirmed suspicion lasts six times as long.
 #[test]
-fn the_dead_cannot_confirm() {
-    let buried_after_us = |dead: &[u16]| {
-        let mut table = cluster(Method::Swim, 5, &[Rule::LocalHealth]);
-        dead.iter().for_each(|it| table.crash(n(*it)));
-        let since_us = table.now_us;
-        while table.count("faulty") == 0 {
-            table.pass(50_000);
+fn unconfirmed_suspicion_lasts_longer() {
+    let faulty_after_us = |dead: &[u16]| {
+        let mut cluster = new_cluster(DetectionMethod::Swim, 5, &[Rule::LocalHealth]);
+        dead.iter().for_each(|member| cluster.crash(n(*member)));
+        let since_us = cluster.now_us;
+        while cluster.count_notes("faulty") == 0 {
+            cluster.advance_by(50_000);
         }
-        table.now_us - since_us
+        cluster.now_us - since_us
     };
-    let (one, four) = (buried_after_us(&[3]), buried_after_us(&[2, 3, 4, 5]));
+    let (one, four) = (faulty_after_us(&[3]), faulty_after_us(&[2, 3, 4, 5]));
     assert!((800_000..2_600_000).contains(&one), "{one}");
     assert!((4_800_000..5_600_000).contains(&four), "{four}");
 }
 
-/// What waits for no ping is known to all long before the next round of them.
+/// Gossip reaches every member well before the next round of pings.
 #[test]
 fn gossip_is_faster_than_pings() {
-    let spreads_in_us = |gossip_us| {
-        let setup = Setup { method: Method::Swim, interval_us: 1_000_000, gossip_us, ..Setup::default() };
-        let mut table = Table::new(setup, &[(5, 0)], 0);
-        table.network = Network { latency_us: 5_000, late_us: 10_000, ..Network::default() };
-        table.pass(3_000_000);
-        table.crash(n(3));
-        let mut pass_until = |accusers: usize| {
-            while table.accusers(3).len() < accusers {
-                table.pass(10_000);
+    let dissemination_us = |gossip_us| {
+        let params =
+            Params { method: DetectionMethod::Swim, interval_us: 1_000_000, gossip_us, ..Params::default() };
+        let mut cluster = Cluster::new(params, &[(5, 0)], 0);
+        cluster.network = Network { latency_us: 5_000, tail_latency_us: 10_000, ..Network::default() };
+        cluster.advance_by(3_000_000);
+        cluster.crash(n(3));
+        let mut run_until = |accusers: usize| {
+            while cluster.accusers(3).len() < accusers {
+                cluster.advance_by(10_000);
             }
-            table.now_us
+            cluster.now_us
         };
-        let since_us = pass_until(1);
-        pass_until(4) - since_us
+        let since_us = run_until(1);
+        run_until(4) - since_us
     };
-    let (gossip_us, pings_us) = (spreads_in_us(50_000), spreads_in_us(0));
+    let (gossip_us, pings_us) = (dissemination_us(50_000), dissemination_us(0));
     assert!(gossip_us < 150_000 && pings_us > 2 * gossip_us, "{gossip_us} {pings_us}");
 }
 
-/// Whatever happened, once it is over all trust each other.
 #[test]
-fn after_a_storm_all_trust_each_other() {
-    let weather = [
-        (60, Deed::Next),
-        (2, Deed::Fire),
-        (1, Deed::Crash),
-        (2, Deed::Restart),
-        (1, Deed::Cut),
-        (1, Deed::Pause),
+fn all_members_are_trusted_after_faults_heal() {
+    let step_weights = [
+        (60, ChaosStep::NextEvent),
+        (2, ChaosStep::FireTimer),
+        (1, ChaosStep::Crash),
+        (2, ChaosStep::Restart),
+        (1, ChaosStep::Partition),
+        (1, ChaosStep::Pause),
     ];
     for seed in 0..40 {
         let method = METHODS[seed as usize % 4];
-        let mut table = cluster(method, 5, &[]);
-        table.chance = Chance(seed);
-        table.network = Network { latency_us: 5_000, late_us: 400_000, lost_percent: 5, doubled_percent: 5 };
+        let mut cluster = new_cluster(method, 5, &[]);
+        cluster.rng = TestRng(seed);
+        cluster.network =
+            Network { latency_us: 5_000, tail_latency_us: 400_000, loss_percent: 5, duplicate_percent: 5 };
         for _ in 0..3_000 {
-            table.storm(&weather);
+            cluster.chaos_step(&step_weights);
         }
-        table.calm();
-        table.pass(20_000_000);
-        let accused: Vec<u16> = (1..=5).filter(|it| !table.accusers(*it).is_empty()).collect();
+        cluster.clear_faults();
+        cluster.advance_by(20_000_000);
+        let accused: Vec<u16> = (1..=5).filter(|member| !cluster.accusers(*member).is_empty()).collect();
         assert_eq!(accused, [0; 0], "{seed} {method:?}");
     }
 }

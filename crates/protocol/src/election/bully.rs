@@ -1,80 +1,85 @@
-//! The bully algorithm: the highest node that lives leads, and says so to all below.
+//! The bully algorithm: the highest live node becomes leader and announces itself to all lower nodes.
 
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::{Election, Fx, Rule, Stable, Start};
-use crate::{Input, NodeId};
+use super::{Election, Fx, Rule, Stable, StartMode};
 
-/// What a node is at.
+/// The phase of a bully node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
-    /// It knows of no election and no leader.
+    /// No election or leader is known.
     Idle,
-    /// It is back, and listens before it starts an election.
+    /// The node has restarted and is learning the current epoch before it starts an election.
     Listening,
-    /// It follows a leader.
+    /// The node follows a leader.
     Follower,
-    /// It has asked the higher nodes whether one lives.
+    /// The node has sent `ELECTION` to the higher nodes and awaits an `OK`.
     Electing,
-    /// One does: it waits for the new leader.
+    /// The node has received an `OK` and awaits a `COORDINATOR`.
     Waiting,
-    /// It leads.
+    /// The node is the leader.
     Leader,
 }
 
-/// A node's state.
+/// A participant in the bully algorithm.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Bully {
-    /// What it is at.
+    /// The current phase.
     pub phase: Phase,
-    /// The number of the election that it takes part in, or whose leader it knows.
+    /// The epoch of the election in progress, or of the known leader.
     pub epoch: u32,
-    /// No election that it starts has a number below this: it was asked in such a one, or told of the one before.
-    pub asked: u32,
-    /// Whom it takes for the leader.
+    /// The lower bound on the epoch of this node's next election, learned from `ELECTION` and `HELLO`
+    /// messages.
+    #[serde(rename = "asked")]
+    pub min_next_epoch: u32,
+    /// The leader, if known.
     pub leader: Option<NodeId>,
 }
 
 impl Bully {
     pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
-        let mut bully = Self { phase: Phase::Idle, epoch: stable.epoch.unwrap_or(0), asked: 0, leader: None };
-        match (stable.epoch, fx.setup().start) {
-            (Some(_), _) if fx.setup().keeps(Rule::BullyListen) => bully.listen(fx),
-            (Some(_), _) => bully.start(fx),
-            (None, Start::Elect) => bully.start(fx),
-            (None, Start::Settled) => bully.settle(fx),
-            (None, Start::Idle) => bully.persist(fx),
+        let mut bully =
+            Self { phase: Phase::Idle, epoch: stable.epoch.unwrap_or(0), min_next_epoch: 0, leader: None };
+        match (stable.epoch, fx.params().start) {
+            (Some(_), _) if fx.params().is_enabled(Rule::BullyListen) => bully.discover_epoch(fx),
+            (Some(_), _) => bully.start_election(fx),
+            (None, StartMode::Elect) => bully.start_election(fx),
+            (None, StartMode::Settled) => bully.assume_initial_leader(fx),
+            (None, StartMode::Idle) => bully.persist(fx),
         }
         bully
     }
 
     pub(super) fn handle(&mut self, input: Input<Election>, fx: &mut Fx<'_>) {
         match input {
-            Input::Message { from, body: Message::Election { epoch, .. } } => self.answer(from, epoch, fx),
-            Input::Message { from, body: Message::Ok { epoch } } => self.yield_to(from, epoch, fx),
+            Input::Message { from, body: Message::Election { epoch, .. } } => {
+                self.on_election(from, epoch, fx)
+            }
+            Input::Message { from, body: Message::Ok { epoch } } => self.on_ok(from, epoch, fx),
             Input::Message {
                 from,
                 body: Message::Coordinator { epoch } | Message::Heartbeat { epoch, .. },
             } => {
-                self.hear_leader(from, epoch, fx);
+                self.on_leader_announcement(from, epoch, fx);
             }
             Input::Message { from, body: Message::Hello { epoch, is_reply } } => {
-                self.greet(from, epoch, is_reply, fx);
+                self.on_hello(from, epoch, is_reply, fx);
             }
-            Input::Timer(Timer::Answer) if self.phase == Phase::Electing => self.win(fx),
-            Input::Timer(Timer::Coordinator) if self.phase == Phase::Waiting => self.start(fx),
-            Input::Timer(Timer::Detect) => self.miss_leader(fx),
-            Input::Timer(Timer::Heartbeat) if self.phase == Phase::Leader => self.tell_that_it_lives(fx),
+            Input::Timer(Timer::Answer) if self.phase == Phase::Electing => self.become_leader(fx),
+            Input::Timer(Timer::Coordinator) if self.phase == Phase::Waiting => self.start_election(fx),
+            Input::Timer(Timer::Detect) => self.on_leader_timeout(fx),
+            Input::Timer(Timer::Heartbeat) if self.phase == Phase::Leader => self.send_heartbeats(fx),
             Input::Message { .. } | Input::Timer(_) | Input::Command { .. } => {}
         }
     }
 
-    /// Starts an election of its own: asks all that are higher.
-    pub(super) fn start(&mut self, fx: &mut Fx<'_>) {
-        self.epoch = self.asked.max(self.epoch.saturating_add(1));
+    /// Starts an election by sending `ELECTION` to all higher nodes.
+    pub(super) fn start_election(&mut self, fx: &mut Fx<'_>) {
+        self.epoch = self.min_next_epoch.max(self.epoch.saturating_add(1));
         self.phase = Phase::Electing;
         self.leader = None;
         self.persist(fx);
@@ -84,55 +89,56 @@ impl Bully {
             fx.cancel_timer(timer);
         }
         let mut is_highest = true;
-        let asks = fx.setup().keeps(Rule::BullyElection);
-        for higher in fx.setup().others(id).filter(|other| asks && *other > id) {
+        let should_challenge = fx.params().is_enabled(Rule::BullyElection);
+        for higher in fx.params().peers(id).filter(|other| should_challenge && *other > id) {
             is_highest = false;
             fx.send(higher, Message::Election { epoch, id: u32::from(id.number()) });
         }
-        if is_highest { self.win(fx) } else { fx.set_timer(Timer::Answer, fx.setup().answer_us) }
+        if is_highest { self.become_leader(fx) } else { fx.set_timer(Timer::Answer, fx.params().answer_us) }
     }
 
     fn persist(&self, fx: &mut Fx<'_>) {
         fx.persist_forced(Stable { epoch: Some(self.epoch), ..Stable::default() });
     }
 
-    /// After a restart it does not know the epoch. Whoever is up, or comes up, tells it in this time.
-    fn listen(&mut self, fx: &mut Fx<'_>) {
+    /// Asks peers for the current epoch after a restart, and waits long enough for live or restarting ones to
+    /// respond.
+    fn discover_epoch(&mut self, fx: &mut Fx<'_>) {
         self.phase = Phase::Listening;
         fx.note(Note::Listening);
-        for other in fx.setup().others(fx.id()) {
+        for other in fx.params().peers(fx.id()) {
             fx.send(other, Message::Hello { epoch: self.epoch, is_reply: false });
         }
-        let setup = fx.setup();
-        fx.set_timer(Timer::Detect, setup.detect_us.saturating_add(setup.answer_us.saturating_mul(2)));
+        let params = fx.params();
+        fx.set_timer(Timer::Detect, params.detect_us.saturating_add(params.answer_us.saturating_mul(2)));
     }
 
-    /// Another one knows of this epoch: the next election is above it.
-    fn greet(&mut self, from: NodeId, epoch: u32, is_reply: bool, fx: &mut Fx<'_>) {
-        self.asked = self.asked.max(epoch.saturating_add(1));
+    /// Ensures that this node's next election has a higher epoch than the peer's.
+    fn on_hello(&mut self, from: NodeId, epoch: u32, is_reply: bool, fx: &mut Fx<'_>) {
+        self.min_next_epoch = self.min_next_epoch.max(epoch.saturating_add(1));
         if !is_reply {
             fx.send(from, Message::Hello { epoch: self.epoch, is_reply: true });
         }
     }
 
-    /// The highest node leads from the beginning.
-    fn settle(&mut self, fx: &mut Fx<'_>) {
+    /// Initialises the node with the highest participant already elected.
+    fn assume_initial_leader(&mut self, fx: &mut Fx<'_>) {
         self.epoch = 1;
-        self.leader = fx.setup().participants().last();
+        self.leader = fx.params().participants().last();
         self.persist(fx);
         if self.leader == Some(fx.id()) {
             self.phase = Phase::Leader;
-            self.tell_that_it_lives(fx);
+            self.send_heartbeats(fx);
         } else {
             self.phase = Phase::Follower;
-            fx.set_timer(Timer::Detect, fx.setup().detect_us);
+            fx.set_timer(Timer::Detect, fx.params().detect_us);
         }
     }
 
-    /// A lower node asks whether this one lives. It does, and takes the election over.
-    fn answer(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
-        self.asked = self.asked.max(epoch);
-        if !fx.setup().keeps(Rule::BullyOk) {
+    /// Acknowledges a lower node's `ELECTION` and takes the election over.
+    fn on_election(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+        self.min_next_epoch = self.min_next_epoch.max(epoch);
+        if !fx.params().is_enabled(Rule::BullyOk) {
             return;
         }
         fx.send(from, Message::Ok { epoch });
@@ -140,57 +146,57 @@ impl Bully {
             Phase::Leader if epoch <= self.epoch => {
                 fx.send(from, Message::Coordinator { epoch: self.epoch });
             }
-            // The election is over, and the asker has yet to hear of its leader.
+            // The election is over, but the sender has not learned the result yet.
             Phase::Follower if epoch <= self.epoch => {}
-            Phase::Idle | Phase::Follower | Phase::Leader => self.start(fx),
+            Phase::Idle | Phase::Follower | Phase::Leader => self.start_election(fx),
             Phase::Listening | Phase::Electing | Phase::Waiting => {}
         }
     }
 
-    fn yield_to(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+    fn on_ok(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
         if self.phase == Phase::Electing && epoch == self.epoch {
             self.phase = Phase::Waiting;
             fx.note(Note::Yielded { to: from });
             fx.cancel_timer(Timer::Answer);
-            fx.set_timer(Timer::Coordinator, fx.setup().coordinator_us);
+            fx.set_timer(Timer::Coordinator, fx.params().coordinator_us);
         }
     }
 
-    fn win(&mut self, fx: &mut Fx<'_>) {
+    fn become_leader(&mut self, fx: &mut Fx<'_>) {
         self.phase = Phase::Leader;
         self.leader = Some(fx.id());
         let (id, epoch) = (fx.id(), self.epoch);
         fx.note(Note::Highest { epoch });
-        let tells = fx.setup().keeps(Rule::BullyCoordinator);
-        for lower in fx.setup().others(id).filter(|other| tells && *other < id) {
+        let should_announce = fx.params().is_enabled(Rule::BullyCoordinator);
+        for lower in fx.params().peers(id).filter(|other| should_announce && *other < id) {
             fx.send(lower, Message::Coordinator { epoch });
         }
-        // A higher node that is just coming back must hear of this epoch before it starts its own.
-        for higher in fx.setup().others(id).filter(|other| *other > id) {
+        // A higher node that is restarting must learn this epoch before it starts an election.
+        for higher in fx.params().peers(id).filter(|other| *other > id) {
             fx.send(higher, Message::Heartbeat { epoch, leader: id });
         }
-        fx.set_timer(Timer::Heartbeat, fx.setup().heartbeat_us);
+        fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
     }
 
-    fn hear_leader(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
-        if epoch < self.epoch || !fx.setup().keeps(Rule::NewLeader) {
+    fn on_leader_announcement(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+        if epoch < self.epoch || !fx.params().is_enabled(Rule::NewLeader) {
             return;
         }
         if from < fx.id() {
-            self.hear_lower_leader(epoch, fx);
+            self.on_lower_leader(epoch, fx);
         } else {
             self.follow(from, epoch, fx);
         }
     }
 
-    /// A lower node leads: this one takes over, once it knows enough.
-    fn hear_lower_leader(&mut self, epoch: u32, fx: &mut Fx<'_>) {
+    /// Challenges a lower node's leadership, unless this node is still listening or already in an election.
+    fn on_lower_leader(&mut self, epoch: u32, fx: &mut Fx<'_>) {
         match self.phase {
-            // A third node may be winning just now, unheard: this one listens to the end.
+            // A third node may be winning concurrently, so wait out the listening period.
             Phase::Listening => self.epoch = epoch,
             Phase::Idle | Phase::Follower | Phase::Leader => {
                 self.epoch = epoch;
-                self.start(fx);
+                self.start_election(fx);
             }
             Phase::Electing | Phase::Waiting => {}
         }
@@ -198,10 +204,10 @@ impl Bully {
 
     fn follow(&mut self, leader: NodeId, epoch: u32, fx: &mut Fx<'_>) {
         if self.leader != Some(leader) || self.epoch != epoch {
-            let is_new = self.epoch != epoch;
+            let is_new_epoch = self.epoch != epoch;
             self.epoch = epoch;
             self.leader = Some(leader);
-            if is_new {
+            if is_new_epoch {
                 self.persist(fx);
             }
             fx.note(Note::Follows { leader, epoch });
@@ -210,28 +216,28 @@ impl Bully {
         for timer in [Timer::Answer, Timer::Coordinator, Timer::Heartbeat] {
             fx.cancel_timer(timer);
         }
-        fx.set_timer(Timer::Detect, fx.setup().detect_us);
+        fx.set_timer(Timer::Detect, fx.params().detect_us);
     }
 
-    fn miss_leader(&mut self, fx: &mut Fx<'_>) {
+    fn on_leader_timeout(&mut self, fx: &mut Fx<'_>) {
         if let Some(leader) = self.leader {
             fx.note(Note::Silent { leader });
         }
-        let is_due = match self.phase {
-            Phase::Follower => fx.setup().keeps(Rule::LeaderSilent),
+        let should_elect = match self.phase {
+            Phase::Follower => fx.params().is_enabled(Rule::LeaderSilent),
             Phase::Listening => true,
             _ => false,
         };
-        if is_due {
-            self.start(fx);
+        if should_elect {
+            self.start_election(fx);
         }
     }
 
-    fn tell_that_it_lives(&self, fx: &mut Fx<'_>) {
+    fn send_heartbeats(&self, fx: &mut Fx<'_>) {
         let leader = fx.id();
-        for peer in fx.setup().others(leader) {
+        for peer in fx.params().peers(leader) {
             fx.send(peer, Message::Heartbeat { epoch: self.epoch, leader });
         }
-        fx.set_timer(Timer::Heartbeat, fx.setup().heartbeat_us);
+        fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
     }
 }

@@ -1,43 +1,43 @@
-//! A candidate on the coordination service: ZooKeeper's recipe for leader election, and two wrong ways.
+//! Leader election on the coordination service: ZooKeeper's recipe and two flawed variants.
 
-use crate::ordered::sort_by;
+use faultscope_core::collections::sort_by;
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::note::Note;
-use super::{Fx, MASTER, PARENT, Rule, Variant, with_service};
-use crate::coordination::{Answer, Client, Coordination, Event, Op, Refusal, Stable, Zxid};
-use crate::{Input, NodeId};
+use super::{Fx, MASTER_PATH, PARENT_PATH, Rule, Variant, with_service};
+use crate::coordination::{Client, Coordination, Event, Op, OpError, OpResult, Stable, Zxid};
 
-/// What a candidate is at.
+/// The phase of a candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Step {
-    /// It has no session, or no znode.
+pub enum CandidatePhase {
+    /// The candidate has no session or no znode yet.
     Joining,
-    /// It lists the candidates, to find its place.
+    /// The candidate is listing the znodes to find its rank.
     Looking,
-    /// Another one leads; it has left a watch.
+    /// Another node is the leader, and the candidate has set a watch.
     Following,
-    /// It leads.
+    /// The candidate is the leader.
     Leading,
-    /// It would lead, and is not sure that its session stands.
+    /// The candidate has won, but does not act as leader because its session may have expired.
     Doubting,
 }
 
-/// A candidate's state.
+/// A participant that elects through the coordination service.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Candidate {
-    /// Its session with the service.
+    /// The embedded client, which owns the session.
     pub client: Client,
-    /// What it is at.
-    pub step: Step,
-    /// Whom it takes for the leader.
+    /// The current phase.
+    pub step: CandidatePhase,
+    /// The leader, if known.
     pub leader: Option<NodeId>,
-    /// The number of that one's znode, from 1: a fencing token.
+    /// The 1-based sequence number of the leader's znode, usable as a fencing token.
     pub epoch: u32,
-    /// The name of its own znode, once it has seen it.
+    /// The name of this candidate's znode, once it has appeared in a listing.
     pub znode: Option<String>,
-    /// The name of the znode that it watches.
+    /// The name of the watched znode.
     pub watching: Option<String>,
 }
 
@@ -45,7 +45,7 @@ impl Candidate {
     pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
         Self {
             client: with_service(fx, |fx| Client::boot(stable, fx)),
-            step: Step::Joining,
+            step: CandidatePhase::Joining,
             leader: None,
             epoch: 0,
             znode: None,
@@ -55,131 +55,139 @@ impl Candidate {
 
     pub(super) fn handle(&mut self, input: Input<Coordination>, fx: &mut Fx<'_>) {
         for event in with_service(fx, |fx| self.client.handle(input, fx)) {
-            self.hear(event, fx);
+            self.on_event(event, fx);
         }
     }
 
-    fn hear(&mut self, event: Event, fx: &mut Fx<'_>) {
+    fn on_event(&mut self, event: Event, fx: &mut Fx<'_>) {
         match event {
-            Event::Opened(_) => self.join(fx),
-            Event::Answered { answer, .. } => self.take_answer(answer, fx),
+            Event::Opened(_) => self.create_znode(fx),
+            Event::Answered { answer: response, .. } => self.on_response(response, fx),
             Event::Fired { .. } => {
                 self.watching = None;
-                self.look_again(fx);
+                self.recheck_leader(fx);
             }
-            Event::InDoubt if self.step == Step::Leading && fx.setup().keeps(Rule::HoldYourHand) => {
-                self.step = Step::Doubting;
+            Event::InDoubt
+                if self.step == CandidatePhase::Leading && fx.params().is_enabled(Rule::HoldYourHand) =>
+            {
+                self.step = CandidatePhase::Doubting;
                 fx.note(Note::HoldsHand);
             }
-            Event::Sure if self.step == Step::Doubting => self.lead(self.epoch, fx),
+            Event::Confirmed if self.step == CandidatePhase::Doubting => self.become_leader(self.epoch, fx),
             Event::Expired => {
-                (self.step, self.leader, self.znode, self.watching) = (Step::Joining, None, None, None);
+                (self.step, self.leader, self.znode, self.watching) =
+                    (CandidatePhase::Joining, None, None, None);
             }
-            Event::InDoubt | Event::Sure => {}
+            Event::InDoubt | Event::Confirmed => {}
         }
     }
 
-    fn ask(&mut self, op: Op, fx: &mut Fx<'_>) {
+    fn submit(&mut self, op: Op, fx: &mut Fx<'_>) {
         with_service(fx, |fx| self.client.submit(op, fx));
     }
 
-    /// Makes its znode. Its name tells whose it is, and from which session.
-    fn join(&mut self, fx: &mut Fx<'_>) {
-        let is_plain = fx.setup().variant == Variant::ZnodeSameWord;
-        let (path, data) = if is_plain {
-            (MASTER.to_owned(), "master".to_owned())
+    /// Creates this candidate's znode, whose name identifies the owner and session.
+    fn create_znode(&mut self, fx: &mut Fx<'_>) {
+        let is_single_znode = fx.params().variant == Variant::ZnodeSameWord;
+        let (path, data) = if is_single_znode {
+            (MASTER_PATH.to_owned(), "master".to_owned())
         } else {
-            (format!("{PARENT}/{}", self.guid(fx)), fx.id().to_string())
+            (format!("{PARENT_PATH}/{}", self.guid(fx)), fx.id().to_string())
         };
-        self.ask(Op::Create { path, data, ephemeral: true, sequential: !is_plain }, fx);
+        self.submit(Op::Create { path, data, ephemeral: true, sequential: !is_single_znode }, fx);
     }
 
-    /// What its znode's name begins with. The recipe's reason for it: where the answer to a create is lost, the list
-    /// of children still shows which znode is its own.
+    /// Returns the unique prefix of this candidate's znode name. As in the recipe, it lets the candidate find
+    /// its znode among the children if the response to the create is lost.
     fn guid(&self, fx: &Fx<'_>) -> String {
-        format!("{}.{}.{}-n_", fx.id(), self.client.incarnation, self.client.openings)
+        format!("{}.{}.{}-n_", fx.id(), self.client.incarnation, self.client.sessions_requested)
     }
 
-    fn take_answer(&mut self, answer: Answer, fx: &mut Fx<'_>) {
-        match answer {
-            Answer::Created { .. } | Answer::Exists(None) => self.look_again(fx),
-            Answer::Refused(Refusal::NodeExists) => self.read_word(fx),
-            Answer::Refused(Refusal::NoNode) if fx.setup().variant == Variant::ZnodeSameWord => {
-                self.join_again(fx);
+    fn on_response(&mut self, response: OpResult, fx: &mut Fx<'_>) {
+        match response {
+            OpResult::Created { .. } | OpResult::Exists(None) => self.recheck_leader(fx),
+            OpResult::Refused(OpError::NodeExists) => self.read_master_znode(fx),
+            OpResult::Refused(OpError::NoNode) if fx.params().variant == Variant::ZnodeSameWord => {
+                self.rejoin(fx);
             }
-            Answer::Children(names) => self.find_place(names, fx),
-            Answer::Data { data, stat } if data == "master" => self.read_master(stat.created, fx),
-            Answer::Exists(Some(_))
-            | Answer::Refused(_)
-            | Answer::Data { .. }
-            | Answer::Set { .. }
-            | Answer::Done => {}
+            OpResult::Children(names) => self.on_children(names, fx),
+            OpResult::Data { data, stat } if data == "master" => self.on_master_data(stat.created, fx),
+            OpResult::Exists(Some(_))
+            | OpResult::Refused(_)
+            | OpResult::Data { .. }
+            | OpResult::Set { .. }
+            | OpResult::Done => {}
         }
     }
 
-    fn look_again(&mut self, fx: &mut Fx<'_>) {
-        if fx.setup().variant == Variant::ZnodeSameWord {
-            // After a watch has fired there is nothing to read until somebody makes it again.
-            return if self.step == Step::Joining { self.read_word(fx) } else { self.join_again(fx) };
+    fn recheck_leader(&mut self, fx: &mut Fx<'_>) {
+        if fx.params().variant == Variant::ZnodeSameWord {
+            // After the watch fires, the znode has to be recreated before it can be read.
+            return if self.step == CandidatePhase::Joining {
+                self.read_master_znode(fx)
+            } else {
+                self.rejoin(fx)
+            };
         }
-        if self.step != Step::Leading {
-            self.step = Step::Looking;
+        if self.step != CandidatePhase::Leading {
+            self.step = CandidatePhase::Looking;
         }
-        self.ask(Op::GetChildren { path: PARENT.to_owned(), watch: false }, fx);
+        self.submit(Op::GetChildren { path: PARENT_PATH.to_owned(), watch: false }, fx);
     }
 
-    /// Lowest of all: it leads. Else it watches the one before it, or the leader, as a herd.
-    fn find_place(&mut self, mut names: Vec<String>, fx: &mut Fx<'_>) {
-        sort_by(&mut names, |one, other| number_of(one).cmp(&number_of(other)));
+    /// Becomes leader if this candidate's znode is the lowest. Otherwise watches its predecessor, or the
+    /// leader in the herd variant.
+    fn on_children(&mut self, mut names: Vec<String>, fx: &mut Fx<'_>) {
+        sort_by(&mut names, |left, right| sequence_number(left).cmp(&sequence_number(right)));
         let guid = self.guid(fx);
-        let Some(place) = names.iter().position(|name| name.starts_with(&guid)) else { return };
+        let Some(rank) = names.iter().position(|name| name.starts_with(&guid)) else { return };
         let Some(lowest) = names.first() else { return };
-        self.znode = Some(names[place].clone());
+        self.znode = Some(names[rank].clone());
         self.leader = lowest.split('.').next().and_then(|name| name.parse().ok());
-        self.epoch = number_of(lowest).saturating_add(1);
-        if place == 0 || !fx.setup().keeps(Rule::ZnodeLowest) {
-            return self.lead(self.epoch, fx);
+        self.epoch = sequence_number(lowest).saturating_add(1);
+        if rank == 0 || !fx.params().is_enabled(Rule::ZnodeLowest) {
+            return self.become_leader(self.epoch, fx);
         }
-        self.step = Step::Following;
-        let watched = if fx.setup().keeps(Rule::ZnodeWatch) { place - 1 } else { 0 };
+        self.step = CandidatePhase::Following;
+        let watched = if fx.params().is_enabled(Rule::ZnodeWatch) { rank - 1 } else { 0 };
         let watched = names[watched].clone();
         fx.note(Note::Watches { whose: watched.clone() });
-        self.ask(Op::Exists { path: format!("{PARENT}/{watched}"), watch: true }, fx);
+        self.submit(Op::Exists { path: format!("{PARENT_PATH}/{watched}"), watch: true }, fx);
         self.watching = Some(watched);
     }
 
-    fn lead(&mut self, epoch: u32, fx: &mut Fx<'_>) {
-        let is_sure = self.client.is_sure();
-        let is_new = self.step != Step::Leading;
+    fn become_leader(&mut self, epoch: u32, fx: &mut Fx<'_>) {
+        let is_session_valid = self.client.is_session_confirmed();
+        let is_new = self.step != CandidatePhase::Leading;
         self.epoch = epoch;
         self.leader = Some(fx.id());
-        self.step = if is_sure { Step::Leading } else { Step::Doubting };
-        if is_new && is_sure {
+        self.step = if is_session_valid { CandidatePhase::Leading } else { CandidatePhase::Doubting };
+        if is_new && is_session_valid {
             fx.note(Note::Leads { epoch });
         }
     }
 
-    // The same word.
+    // The flawed single-znode variant.
 
-    fn read_word(&mut self, fx: &mut Fx<'_>) {
-        self.ask(Op::GetData { path: MASTER.to_owned(), watch: true }, fx);
+    fn read_master_znode(&mut self, fx: &mut Fx<'_>) {
+        self.submit(Op::GetData { path: MASTER_PATH.to_owned(), watch: true }, fx);
     }
 
-    fn join_again(&mut self, fx: &mut Fx<'_>) {
-        self.step = Step::Joining;
+    fn rejoin(&mut self, fx: &mut Fx<'_>) {
+        self.step = CandidatePhase::Joining;
         self.leader = None;
-        self.join(fx);
+        self.create_znode(fx);
     }
 
-    /// It says "master". Nobody asks whose word that is.
-    fn read_master(&mut self, made: Zxid, fx: &mut Fx<'_>) {
+    /// Becomes leader on reading "master", without checking which node wrote it.
+    fn on_master_data(&mut self, created: Zxid, fx: &mut Fx<'_>) {
         self.watching = Some("master".to_owned());
-        let epoch = made.epoch.saturating_sub(1).saturating_mul(1_000_000).saturating_add(made.counter);
-        self.lead(epoch, fx);
+        let epoch = created.epoch.saturating_sub(1).saturating_mul(1_000_000).saturating_add(created.counter);
+        self.become_leader(epoch, fx);
     }
 }
 
-/// The number at the end of a sequential znode's name.
-fn number_of(name: &str) -> u32 {
+/// Parses the numeric suffix of a sequential znode's name.
+fn sequence_number(name: &str) -> u32 {
     name.rsplit('_').next().and_then(|digits| digits.parse().ok()).unwrap_or(u32::MAX)
 }

@@ -1,56 +1,57 @@
-//! What the nodes of an election say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies of the election protocols.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
-use crate::{NodeId, Outcome, coordination};
+use crate::coordination;
 
-/// A message.
+/// A message of any of the election algorithms.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum Message {
-    /// The number that the sender has drawn.
+    /// Announces the sender's random number.
     Number {
-        /// The number.
+        /// The number, starting at 1.
         value: u32,
     },
-    /// Bully: the sender starts an election and asks whether a higher node lives. Ring: an id on its way around.
+    /// Bully: starts an election by probing a higher node. Ring: carries a candidate id around the ring.
     Election {
-        /// The number of the election.
+        /// The epoch of the election.
         epoch: u32,
-        /// The id: the node's number, or on the ring the id that travels.
+        /// The sender's node number (bully) or the candidate id (ring).
         id: u32,
     },
-    /// Bully: a higher node lives and takes the election over.
+    /// Bully: a live higher node takes the election over.
     Ok {
-        /// The number of the election.
+        /// The epoch of the request.
         epoch: u32,
     },
-    /// Bully: the sender leads.
+    /// Bully: announces the sender as leader.
     Coordinator {
-        /// The number of the election.
+        /// The epoch that the sender won.
         epoch: u32,
     },
-    /// Bully: a node that is back tells what it knows, and is told what others know.
+    /// Bully: exchanges epochs between a restarted node and its peers.
     Hello {
-        /// The number of the last election that the sender knows of.
+        /// The latest epoch known to the sender.
         epoch: u32,
-        /// Whether this answers another one.
+        /// Whether this responds to another `HELLO`.
         is_reply: bool,
     },
-    /// Ring: the election is over; travels around once.
+    /// Ring: announces the result, travelling once around the ring.
     Elected {
-        /// The number of the election.
+        /// The epoch of the election.
         epoch: u32,
         /// The leader's id on the ring.
         id: u32,
-        /// The leader.
+        /// The elected node.
         leader: NodeId,
     },
-    /// The leader lives.
+    /// Signals that the leader is alive.
     Heartbeat {
-        /// The number of its election.
+        /// The epoch that the leader won.
         epoch: u32,
-        /// The leader.
+        /// The node that originated the heartbeat.
         leader: NodeId,
     },
     /// A message of the coordination service.
@@ -58,7 +59,7 @@ pub enum Message {
     Service(coordination::Message),
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Number { .. } => "NUMBER",
@@ -88,24 +89,24 @@ impl From<coordination::Message> for Message {
     }
 }
 
-/// The timers.
+/// A timer of any of the election algorithms.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A node waits no longer for the numbers of the others.
+    /// The deadline for receiving the peers' numbers.
     Collect,
-    /// A leader tells that it lives.
+    /// The leader's next heartbeat.
     Heartbeat,
-    /// The leader has been silent for too long.
+    /// The timeout after which the leader is considered failed.
     Detect,
-    /// Bully: nobody higher has answered.
+    /// Bully: the deadline for an `OK` from a higher node.
     Answer,
-    /// Bully: somebody higher has answered, and nobody has become leader.
+    /// Bully: the deadline for a `COORDINATOR` after an `OK`.
     Coordinator,
     /// A timer of the coordination service.
     Service(coordination::Timer),
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Collect => "collect timeout",
@@ -124,15 +125,15 @@ impl From<coordination::Timer> for Timer {
     }
 }
 
-/// What can be asked of a participant of the bully algorithm or the ring.
+/// A command for a bully or ring participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// Start an election, as if the leader had been silent for too long.
+    /// Starts an election as if the leader had timed out.
     Elect,
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Elect => "elect",
@@ -140,17 +141,17 @@ impl crate::Command for Command {
     }
 }
 
-/// How a command ended.
+/// The response to a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// The election has begun.
+    /// The election has started.
     Started,
-    /// This node starts no elections.
+    /// This node cannot start elections.
     WrongNode,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Started => Outcome::Ok,

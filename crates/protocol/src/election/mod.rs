@@ -1,53 +1,53 @@
-//! Leader election: as tutorials tell it, as Garcia-Molina, Chang and Roberts wrote it, and on a coordination service.
+//! Leader election: a naive tutorial algorithm, two classic algorithms and ZooKeeper's recipe.
 //!
-//! - [`Drawer`]: each node draws a number, the greater wins. Naive in several ways; see [`Variant`].
-//! - [`Bully`]: Garcia-Molina, "Elections in a Distributed Computing System", 1982, in the form of textbooks:
-//!   `ELECTION` to all higher nodes, `OK` from whoever lives, `COORDINATOR` from the highest. It assumes that
-//!   messages between live nodes arrive within the answer timeout.
-//! - [`Ring`]: Chang and Roberts, "An improved algorithm for decentralized extrema-finding in circular configurations
-//!   of processes", 1979: unidirectional, the *largest* id wins. It assumes reliable links, in order, and no crash.
-//! - [`Candidate`]: ZooKeeper's recipe on [`crate::coordination`], and two wrong ways to use the service.
+//! - [`RandomMaxNode`]: each node picks a random number and the highest wins. Flawed in several ways; see
+//!   [`Variant`].
+//! - [`Bully`]: the textbook form of Garcia-Molina, "Elections in a Distributed Computing System", 1982. A
+//!   node sends `ELECTION` to all higher nodes, live ones respond with `OK`, and the highest announces
+//!   `COORDINATOR`. Assumes that messages between live nodes arrive within the answer timeout.
+//! - [`Ring`]: Chang and Roberts, "An improved algorithm for decentralized extrema-finding in circular
+//!   configurations of processes", 1979. The ring is unidirectional and the *largest* id wins. Assumes
+//!   reliable FIFO links and no crashes.
+//! - [`Candidate`]: ZooKeeper's recipe on top of [`crate::coordination`], and two flawed uses of the service.
 //!
-//! Added to the old algorithms is an *epoch*, the number of the election, so that an old leader can be told from a
-//! new one; it decides nothing. A leader tells everybody from time to time that it lives.
+//! The classic algorithms are extended with leader heartbeats and an *epoch*, which numbers the elections.
+//! The epoch distinguishes an old leader from a new one and does not affect who wins.
 //!
-//! What none of them promises: that at one instant only one node believes that it leads.
+//! None of the algorithms guarantees that at most one node considers itself leader at any instant.
 
 mod bully;
 mod candidate;
-mod drawer;
 mod message;
 mod note;
+mod random_max;
 mod ring;
 #[cfg(test)]
 mod tests;
 
 use std::sync::Arc;
 
+pub use bully::{Bully, Phase};
+pub use candidate::{Candidate, CandidatePhase};
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, concat_rule_ids, rules};
+pub use message::{Command, Message, Reply, Timer};
+pub use note::Note;
+pub use random_max::RandomMaxNode;
+pub use ring::Ring;
 use serde::Serialize;
 
 use crate::coordination::{self, Server};
-use crate::rules::{rules, with_inner};
-use crate::{Effects, Input, NodeId, Protocol, Without};
 
-pub use bully::{Bully, Phase};
-pub use candidate::{Candidate, Step};
-pub use drawer::Drawer;
-pub use message::{Command, Message, Reply, Timer};
-pub use note::Note;
-pub use ring::Ring;
-
-/// The role of a seat that stands for election. The servers of the coordination service have role 0.
+/// The role of a node that takes part in the election. Coordination servers have role 0.
 pub const PARTICIPANT: u8 = 1;
 
-/// The znode under which candidates make theirs.
-pub const PARENT: &str = "/election";
-/// The znode of [`Variant::ZnodeSameWord`].
-pub const MASTER: &str = "/election/master";
+/// The parent of the candidates' znodes.
+pub const PARENT_PATH: &str = "/election";
+/// The single znode that candidates compete for in [`Variant::ZnodeSameWord`].
+pub const MASTER_PATH: &str = "/election/master";
 
 rules! {
-    /// The rules of the elections, one algorithm after the other.
-    demand {
+    /// The election rules, grouped by algorithm.
+    switchable {
         Draw = "draw",
         GreatestLeads = "greatest-leads",
         TiesById = "ties-by-id",
@@ -65,154 +65,158 @@ rules! {
         ZnodeWatch = "znode-watch",
         HoldYourHand = "hold-your-hand",
     }
-    name {
+    descriptive {
         LastHeardDecides = "last-heard-decides",
         NobodyDrawsAgain = "nobody-draws-again",
     }
 }
 
-/// The rules that can be left out where the participants use the coordination service: its own stand behind these.
-pub const SERVICE_DEMANDS: &[&str] = &with_inner::<{ Rule::DEMANDS.len() + coordination::Rule::DEMANDS.len() }>(
-    Rule::DEMANDS,
-    coordination::Rule::DEMANDS,
-);
+/// The switchable rules of variants that use the coordination service: the election's, then the service's.
+pub const SWITCHABLE_WITH_SERVICE: &[&str] = &concat_rule_ids::<
+    { Rule::SWITCHABLE.len() + coordination::Rule::SWITCHABLE.len() },
+>(Rule::SWITCHABLE, coordination::Rule::SWITCHABLE);
 
-/// Which algorithm the nodes follow.
+/// An election algorithm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Variant {
-    /// Wrong on purpose: each draws a number and tells it to all; the greatest leads, and nobody needs a majority.
+    /// Deliberately flawed: each node broadcasts a random number and the highest wins, without a quorum.
     #[default]
-    Draw,
-    /// Garcia-Molina's.
+    #[serde(rename = "draw")]
+    RandomMax,
+    /// Garcia-Molina's bully algorithm.
     Bully,
-    /// Chang's and Roberts's.
+    /// The Chang–Roberts ring algorithm.
     Ring,
-    /// ZooKeeper's recipe: ephemeral sequential znodes, each watches the one before its own.
+    /// ZooKeeper's recipe: each candidate creates an ephemeral sequential znode and watches its predecessor.
     Znode,
-    /// Wrong on purpose: all write the same word, and whoever reads it believes that it leads.
+    /// Deliberately flawed: all candidates write the same value, and any that reads it back considers itself
+    /// leader.
     ZnodeSameWord,
 }
 
 impl Variant {
-    /// Whether the participants use the coordination service.
+    /// Returns whether the participants use the coordination service.
     pub const fn uses_service(self) -> bool {
         matches!(self, Self::Znode | Self::ZnodeSameWord)
     }
 }
 
-/// What happens when the run begins.
+/// The initial condition of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Start {
-    /// Every node starts an election at once.
+pub enum StartMode {
+    /// Every node starts an election immediately.
     #[default]
     Elect,
-    /// The highest node leads already, and all know. For the bully algorithm alone; elsewhere the same as `Idle`.
+    /// All nodes already accept the highest node as leader. Bully only; other algorithms treat this as
+    /// `Idle`.
     Settled,
-    /// Nothing, until somebody is told to start an election.
+    /// Nodes wait for a command to start an election.
     Idle,
 }
 
-/// How the ids lie on the ring of Chang and Roberts, in the direction of its messages.
+/// The order of ids around the Chang–Roberts ring, in the direction of travel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Order {
-    /// Each node draws its own.
+pub enum RingOrder {
+    /// Each node picks a random id.
     #[default]
-    Drawn,
-    /// Each greater than the one before: the fewest messages.
+    #[serde(rename = "drawn")]
+    Random,
+    /// Increasing ids, the best case for message count.
     Ascending,
-    /// Each smaller than the one before: the most messages.
+    /// Decreasing ids, the worst case for message count.
     Descending,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// Which algorithm the nodes follow.
+pub struct Params {
+    /// The algorithm to run.
     pub variant: Variant,
-    /// The rules that are left out.
-    pub without: Without,
-    /// How many nodes stand for election: the first servers.
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The number of participants, which have the lowest server ids.
     pub participants: u16,
-    /// Numbers are drawn from 1 to this, with equal chances.
+    /// The inclusive upper bound of the random numbers, which are uniform and start at 1.
     pub numbers: u32,
-    /// How long a node waits for the numbers of the others.
+    /// The time a node waits for its peers' numbers.
     pub collect_us: u64,
-    /// What happens when the run begins.
-    pub start: Start,
-    /// How the ids lie on the ring.
-    pub order: Order,
-    /// How often a leader tells that it lives.
+    /// The initial condition of the run.
+    pub start: StartMode,
+    /// The order of ids around the ring.
+    pub order: RingOrder,
+    /// The interval between leader heartbeats.
     pub heartbeat_us: u64,
-    /// After how much silence a leader counts as dead.
+    /// The time without a heartbeat after which the leader is considered failed.
     pub detect_us: u64,
-    /// How long the bully algorithm waits for an OK.
+    /// Bully: the time to wait for an `OK`.
     pub answer_us: u64,
-    /// How long it waits, after an OK, for the new leader.
+    /// Bully: the time to wait for a `COORDINATOR` after an `OK`.
     pub coordinator_us: u64,
-    /// The knobs of the coordination service.
+    /// The parameters of the coordination service.
     #[serde(skip)]
-    pub service: Arc<coordination::Setup>,
+    pub service: Arc<coordination::Params>,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            variant: Variant::Draw,
-            without: Without(0),
+            variant: Variant::RandomMax,
+            without: DisabledRules(0),
             participants: 5,
             numbers: 10,
             collect_us: 100_000,
-            start: Start::Elect,
-            order: Order::Drawn,
+            start: StartMode::Elect,
+            order: RingOrder::Random,
             heartbeat_us: 100_000,
             detect_us: 350_000,
             answer_us: 60_000,
             coordinator_us: 200_000,
-            service: Arc::new(coordination::Setup { first: 6, roots: &[PARENT], ..Default::default() }),
+            service: Arc::new(coordination::Params { first: 6, roots: &[PARENT_PATH], ..Default::default() }),
         }
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// The nodes that stand for election, in order.
+    /// Returns the participants in id order.
     pub fn participants(&self) -> impl Iterator<Item = NodeId> + use<> {
         (1..=self.participants).filter_map(NodeId::from_code).filter(|id| !id.is_client())
     }
 
-    /// The participants but one.
-    fn others(&self, id: NodeId) -> impl Iterator<Item = NodeId> + use<> {
+    /// Returns the participants other than `id`.
+    fn peers(&self, id: NodeId) -> impl Iterator<Item = NodeId> + use<> {
         self.participants().filter(move |other| *other != id)
     }
 }
 
-/// All that survives a crash; each algorithm uses its own part.
+/// The durable state. Each algorithm uses only its own fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// Bully and ring: the epoch that the node knows of; none before it started for the first time.
+    /// Bully and ring: the latest known epoch, or `None` before the first boot.
     pub epoch: Option<u32>,
-    /// Ring: the id that it drew.
+    /// Ring: the node's ring id.
     pub ring_id: Option<u32>,
-    /// A part of the coordination service: what that has written.
+    /// The durable state of the embedded coordination server or client.
     pub service: Option<coordination::Stable>,
 }
 
-/// One node of an election.
+/// The state machine of one node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Election {
-    /// Draws a number.
-    Drawer(Drawer),
-    /// Bullies.
+    /// A participant in the highest-random-number algorithm.
+    #[serde(rename = "drawer")]
+    RandomMax(RandomMaxNode),
+    /// A participant in the bully algorithm.
     Bully(Bully),
-    /// Stands on a ring.
+    /// A participant in the ring algorithm.
     Ring(Ring),
     /// A client of the coordination service.
     Candidate(Candidate),
@@ -220,7 +224,6 @@ pub enum Election {
     Service(Server),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Election>;
 
 impl Protocol for Election {
@@ -229,17 +232,17 @@ impl Protocol for Election {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        let setup = fx.setup();
+        let params = fx.params();
         let service = stable.service.clone().unwrap_or_default();
-        if setup.variant.uses_service() && setup.service.ensemble().any(|server| server == fx.id()) {
+        if params.variant.uses_service() && params.service.ensemble().any(|server| server == fx.id()) {
             return Self::Service(with_service(fx, |inner| Server::boot(service, inner)));
         }
-        match setup.variant {
-            Variant::Draw => Self::Drawer(Drawer::boot(fx)),
+        match params.variant {
+            Variant::RandomMax => Self::RandomMax(RandomMaxNode::boot(fx)),
             Variant::Bully => Self::Bully(Bully::boot(&stable, fx)),
             Variant::Ring => Self::Ring(Ring::boot(&stable, fx)),
             Variant::Znode | Variant::ZnodeSameWord => Self::Candidate(Candidate::boot(&service, fx)),
@@ -250,23 +253,23 @@ impl Protocol for Election {
         match (self, input) {
             (Self::Bully(bully), Input::Command { op, .. }) => {
                 fx.reply(op, Reply::Started);
-                bully.start(fx);
+                bully.start_election(fx);
             }
             (Self::Ring(ring), Input::Command { op, .. }) => {
                 fx.reply(op, Reply::Started);
-                ring.start(fx);
+                ring.start_election(fx);
             }
             (_, Input::Command { op, .. }) => fx.reply(op, Reply::WrongNode),
-            (Self::Drawer(drawer), input) => drawer.handle(input, fx),
+            (Self::RandomMax(random_max), input) => random_max.handle(input, fx),
             (Self::Bully(bully), input) => bully.handle(input, fx),
             (Self::Ring(ring), input) => ring.handle(input, fx),
             (Self::Candidate(candidate), input) => {
-                if let Some(inner) = inner_input(input) {
+                if let Some(inner) = service_input(input) {
                     candidate.handle(inner, fx);
                 }
             }
             (Self::Service(server), input) => {
-                if let Some(inner) = inner_input(input) {
+                if let Some(inner) = service_input(input) {
                     with_service(fx, |fx| server.handle(inner, fx));
                 }
             }
@@ -274,45 +277,49 @@ impl Protocol for Election {
     }
 }
 
-/// What a node believes, whatever the algorithm.
+/// A participant's local view of the leader, independent of the algorithm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Belief {
-    /// The number of the election.
+pub struct LeaderView {
+    /// The election that this view belongs to.
     pub epoch: u32,
-    /// Who leads, if it knows anybody.
+    /// The leader, if known.
     pub leader: Option<NodeId>,
-    /// Whether it leads itself.
-    pub leads: bool,
+    /// Whether this node considers itself leader.
+    pub is_leader: bool,
 }
 
 impl Election {
-    /// What a participant believes.
-    pub fn belief(&self) -> Option<Belief> {
+    /// Returns this node's view of the leader, or `None` for a coordination server.
+    pub fn leader_view(&self) -> Option<LeaderView> {
         Some(match self {
-            Self::Drawer(drawer) => Belief { epoch: 1, leader: drawer.leader, leads: drawer.leads },
-            Self::Bully(bully) => {
-                Belief { epoch: bully.epoch, leader: bully.leader, leads: bully.phase == Phase::Leader }
+            Self::RandomMax(random_max) => {
+                LeaderView { epoch: 1, leader: random_max.leader, is_leader: random_max.leads }
             }
-            Self::Ring(ring) => Belief { epoch: ring.epoch, leader: ring.leader, leads: ring.leads },
-            Self::Candidate(candidate) => Belief {
+            Self::Bully(bully) => LeaderView {
+                epoch: bully.epoch,
+                leader: bully.leader,
+                is_leader: bully.phase == Phase::Leader,
+            },
+            Self::Ring(ring) => LeaderView { epoch: ring.epoch, leader: ring.leader, is_leader: ring.leads },
+            Self::Candidate(candidate) => LeaderView {
                 epoch: candidate.epoch,
                 leader: candidate.leader,
-                leads: candidate.step == Step::Leading,
+                is_leader: candidate.step == CandidatePhase::Leading,
             },
             Self::Service(_) => return None,
         })
     }
 }
 
-/// Runs a part of the coordination service inside a node.
+/// Runs the node's embedded coordination server or client.
 fn with_service<R>(fx: &mut Fx<'_>, run: impl FnOnce(&mut coordination::Fx<'_>) -> R) -> R {
-    let seat = coordination::seat(fx.seat(), &fx.setup().service);
-    let keep = |service| Stable { service: Some(service), ..Stable::default() };
-    fx.embed(&seat, run, |effect| coordination::lift(effect, keep))
+    let node_config = coordination::node_config(fx.node_config(), &fx.params().service);
+    let wrap_stable = |service| Stable { service: Some(service), ..Stable::default() };
+    fx.embed(&node_config, run, |effect| coordination::lift(effect, wrap_stable))
 }
 
-/// An input for the coordination service, if it is one.
-fn inner_input(input: Input<Election>) -> Option<Input<coordination::Coordination>> {
+/// Unwraps an input addressed to the embedded coordination service.
+fn service_input(input: Input<Election>) -> Option<Input<coordination::Coordination>> {
     match input {
         Input::Message { from, body: Message::Service(body) } => Some(Input::Message { from, body }),
         Input::Timer(Timer::Service(timer)) => Some(Input::Timer(timer)),

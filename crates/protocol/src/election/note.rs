@@ -1,102 +1,104 @@
-//! What the nodes of an election remark, and the rules that they name.
+//! Trace events of the election protocols, and the rules that each refers to.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
-use crate::{NodeId, coordination};
+use crate::coordination;
 
-/// What a node remarks.
+/// A trace event of an election.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Note {
-    /// A node drew its number.
+    /// The node picked its random number.
     Drew {
-        /// The number.
+        /// The number, starting at 1.
         number: u32,
     },
-    /// A node compared the numbers and takes this one for the greatest.
+    /// The node picked the owner of the highest known number as leader.
     Compared {
-        /// Whom it takes for the leader.
+        /// The selected leader.
         leader: NodeId,
-        /// That one's number.
+        /// The leader's number.
         number: u32,
     },
-    /// A node compared its own number with the one that just came, and forgot what it knew before.
+    /// The node compared its number with the latest one received, discarding earlier results.
     Overwrote {
-        /// Whom it takes for the leader now.
+        /// The winner of this comparison.
         leader: NodeId,
     },
-    /// The leader is silent, and the algorithm has nothing to say of it.
+    /// The leader timed out, but the algorithm has no re-election.
     NobodyDraws {
-        /// The leader.
+        /// The unresponsive leader.
         leader: NodeId,
     },
-    /// A node starts an election and asks all that are higher.
+    /// Bully: the node started an election.
     Started {
-        /// The number of the election.
+        /// The epoch of the new election.
         epoch: u32,
     },
-    /// A higher node answered: it takes over.
+    /// Bully: a higher node responded and took the election over.
     Yielded {
-        /// Who answered.
+        /// The higher node.
         to: NodeId,
     },
-    /// No higher node lives.
+    /// Bully: the node won because no higher node responded.
     Highest {
-        /// The number of the election.
+        /// The epoch that the node won.
         epoch: u32,
     },
-    /// A node is back, and listens before it bullies anybody.
+    /// Bully: the node restarted and is learning the current epoch.
     Listening,
-    /// A node of the ring starts an election.
+    /// Ring: the node sent its own id around.
     StartedRing {
-        /// The number of the election.
+        /// The epoch of the election.
         epoch: u32,
-        /// Its id.
+        /// The node's ring id.
         id: u32,
     },
-    /// A node of the ring passes a larger id on.
+    /// Ring: the node forwarded a larger id.
     Passed {
-        /// The id.
+        /// The forwarded id.
         id: u32,
     },
-    /// A node of the ring swallows a smaller id.
+    /// Ring: the node discarded a smaller id.
     Swallowed {
-        /// The id.
+        /// The discarded id.
         id: u32,
     },
-    /// A node's own id came back.
+    /// Ring: the node received its own id and won.
     CameAround {
-        /// Its id.
+        /// The node's ring id.
         id: u32,
     },
-    /// A node follows a new leader.
+    /// The node accepted a new leader.
     Follows {
-        /// The leader.
+        /// The new leader.
         leader: NodeId,
-        /// The number of the election.
+        /// The epoch that the leader won.
         epoch: u32,
     },
-    /// The leader has been silent for too long.
+    /// The leader's heartbeats timed out.
     Silent {
-        /// The leader.
+        /// The unresponsive leader.
         leader: NodeId,
     },
-    /// The candidate's znode is the lowest: it leads. Or it read the word, and believes so.
+    /// The candidate became leader because its znode is the lowest or, in the flawed variant, because it read
+    /// "master".
     Leads {
-        /// The number of the election.
+        /// The epoch derived from the znode.
         epoch: u32,
     },
-    /// A candidate watches a znode.
+    /// The candidate set a watch on a znode.
     Watches {
-        /// Whose it is.
+        /// The name of the znode, which identifies its owner.
         whose: String,
     },
-    /// A leader is not sure of its session and stops acting.
+    /// The leader suspended itself because its session may have expired.
     HoldsHand,
-    /// A remark of the coordination service.
+    /// A trace event of the coordination service.
     Service(coordination::Note),
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Drew { .. } => "drew",

@@ -1,173 +1,171 @@
-//! Chang and Roberts on a ring: ids travel in one direction, a larger id swallows a smaller one, and whose own comes
-//! back leads.
+//! The Chang–Roberts algorithm. Ids travel one way around a ring, each node discards ids smaller than its
+//! own, and the node whose id returns becomes leader.
 
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::{Election, Fx, Order, Rule, Stable, Start};
-use crate::{Input, NodeId};
+use super::{Election, Fx, RingOrder, Rule, Stable, StartMode};
 
-/// How many ids a node may draw from; its number is put behind, so that no two are equal.
-const DRAWS: u64 = 10_000;
-/// Room for the numbers of nodes behind a draw.
-const NODES: u32 = 1_000;
+/// The exclusive upper bound of the random part of a ring id.
+const RANDOM_ID_BOUND: u64 = 10_000;
+/// The multiplier that frees the low digits of a random id for the node number, which makes ids unique.
+const NODE_NUMBER_RADIX: u32 = 1_000;
 
-/// A node's state.
+/// A participant in the ring algorithm.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Ring {
-    /// Its id on the ring.
+    /// The node's ring id.
     pub id: u32,
-    /// The number of the election.
+    /// The latest known epoch.
     pub epoch: u32,
-    /// Whether it has sent an id in this election, its own or a larger one.
+    /// Whether the node has sent its own id or forwarded a larger one in this epoch.
     pub takes_part: bool,
-    /// Whom it takes for the leader.
+    /// The leader, if known.
     pub leader: Option<NodeId>,
-    /// Whether it leads itself.
+    /// Whether this node considers itself leader.
     pub leads: bool,
 }
 
 impl Ring {
     pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
-        let id = stable.ring_id.unwrap_or_else(|| first_id(fx));
+        let id = stable.ring_id.unwrap_or_else(|| initial_ring_id(fx));
         let epoch = stable.epoch.unwrap_or(0);
         let mut ring = Self { id, epoch, takes_part: false, leader: None, leads: false };
         ring.persist(fx);
-        if stable.epoch.is_none() && fx.setup().start == Start::Elect {
-            ring.start(fx);
+        if stable.epoch.is_none() && fx.params().start == StartMode::Elect {
+            ring.start_election(fx);
         }
         ring
     }
 
     pub(super) fn handle(&mut self, input: Input<Election>, fx: &mut Fx<'_>) {
         match input {
-            Input::Message { body: Message::Election { epoch, id }, .. } => self.hear_id(epoch, id, fx),
+            Input::Message { body: Message::Election { epoch, id }, .. } => self.on_election(epoch, id, fx),
             Input::Message { body: Message::Elected { epoch, id, leader }, .. } => {
-                self.hear_elected(epoch, id, leader, fx);
+                self.on_elected(epoch, id, leader, fx);
             }
             Input::Message { body: Message::Heartbeat { epoch, leader }, .. } => {
-                self.pass_heartbeat(epoch, leader, fx);
+                self.on_heartbeat(epoch, leader, fx);
             }
-            Input::Timer(Timer::Heartbeat) if self.leads => self.tell_that_it_lives(fx),
+            Input::Timer(Timer::Heartbeat) if self.leads => self.send_heartbeat(fx),
             Input::Timer(Timer::Detect) => {
                 if let Some(leader) = self.leader {
                     fx.note(Note::Silent { leader });
                 }
-                if fx.setup().keeps(Rule::LeaderSilent) {
-                    self.start(fx);
+                if fx.params().is_enabled(Rule::LeaderSilent) {
+                    self.start_election(fx);
                 }
             }
             Input::Message { .. } | Input::Timer(_) | Input::Command { .. } => {}
         }
     }
 
-    /// Starts a new election.
-    pub(super) fn start(&mut self, fx: &mut Fx<'_>) {
-        self.enter(self.epoch.saturating_add(1), fx);
-        self.send_own(fx);
+    pub(super) fn start_election(&mut self, fx: &mut Fx<'_>) {
+        self.enter_epoch(self.epoch.saturating_add(1), fx);
+        self.send_own_id(fx);
     }
 
     fn persist(&self, fx: &mut Fx<'_>) {
         fx.persist_lazily(Stable { epoch: Some(self.epoch), ring_id: Some(self.id), ..Stable::default() });
     }
 
-    fn enter(&mut self, epoch: u32, fx: &mut Fx<'_>) {
+    fn enter_epoch(&mut self, epoch: u32, fx: &mut Fx<'_>) {
         (self.epoch, self.takes_part, self.leader, self.leads) = (epoch, false, None, false);
         self.persist(fx);
         fx.cancel_timer(Timer::Detect);
         fx.cancel_timer(Timer::Heartbeat);
     }
 
-    fn send_own(&mut self, fx: &mut Fx<'_>) {
+    fn send_own_id(&mut self, fx: &mut Fx<'_>) {
         self.takes_part = true;
         fx.note(Note::StartedRing { epoch: self.epoch, id: self.id });
-        if fx.setup().keeps(Rule::RingStart) {
-            send_on(Message::Election { epoch: self.epoch, id: self.id }, fx);
+        if fx.params().is_enabled(Rule::RingStart) {
+            send_to_successor(Message::Election { epoch: self.epoch, id: self.id }, fx);
         }
     }
 
-    fn hear_id(&mut self, epoch: u32, id: u32, fx: &mut Fx<'_>) {
+    fn on_election(&mut self, epoch: u32, id: u32, fx: &mut Fx<'_>) {
         if epoch < self.epoch {
             return;
         }
         if epoch > self.epoch {
-            self.enter(epoch, fx);
+            self.enter_epoch(epoch, fx);
         }
         if id == self.id {
-            self.win(fx);
-        } else if id > self.id || !fx.setup().keeps(Rule::RingSwallow) {
+            self.become_leader(fx);
+        } else if id > self.id || !fx.params().is_enabled(Rule::RingSwallow) {
             self.takes_part = true;
             fx.note(Note::Passed { id });
-            if fx.setup().keeps(Rule::RingPass) {
-                send_on(Message::Election { epoch, id }, fx);
+            if fx.params().is_enabled(Rule::RingPass) {
+                send_to_successor(Message::Election { epoch, id }, fx);
             }
         } else {
             fx.note(Note::Swallowed { id });
             if !self.takes_part {
-                self.send_own(fx);
+                self.send_own_id(fx);
             }
         }
     }
 
-    fn win(&mut self, fx: &mut Fx<'_>) {
-        if self.leads || !fx.setup().keeps(Rule::RingWon) {
+    fn become_leader(&mut self, fx: &mut Fx<'_>) {
+        if self.leads || !fx.params().is_enabled(Rule::RingWon) {
             return;
         }
         (self.leads, self.leader) = (true, Some(fx.id()));
         fx.note(Note::CameAround { id: self.id });
-        send_on(Message::Elected { epoch: self.epoch, id: self.id, leader: fx.id() }, fx);
-        fx.set_timer(Timer::Heartbeat, fx.setup().heartbeat_us);
+        send_to_successor(Message::Elected { epoch: self.epoch, id: self.id, leader: fx.id() }, fx);
+        fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
     }
 
-    fn hear_elected(&mut self, epoch: u32, id: u32, leader: NodeId, fx: &mut Fx<'_>) {
+    fn on_elected(&mut self, epoch: u32, id: u32, leader: NodeId, fx: &mut Fx<'_>) {
         if epoch < self.epoch || leader == fx.id() {
             return;
         }
         if epoch > self.epoch {
-            self.enter(epoch, fx);
+            self.enter_epoch(epoch, fx);
         }
-        if fx.setup().keeps(Rule::NewLeader) {
+        if fx.params().is_enabled(Rule::NewLeader) {
             self.leader = Some(leader);
             fx.note(Note::Follows { leader, epoch });
-            fx.set_timer(Timer::Detect, fx.setup().detect_us);
+            fx.set_timer(Timer::Detect, fx.params().detect_us);
         }
-        send_on(Message::Elected { epoch, id, leader }, fx);
+        send_to_successor(Message::Elected { epoch, id, leader }, fx);
     }
 
-    fn pass_heartbeat(&self, epoch: u32, leader: NodeId, fx: &mut Fx<'_>) {
+    fn on_heartbeat(&self, epoch: u32, leader: NodeId, fx: &mut Fx<'_>) {
         if epoch == self.epoch && self.leader == Some(leader) && leader != fx.id() {
-            fx.set_timer(Timer::Detect, fx.setup().detect_us);
-            send_on(Message::Heartbeat { epoch, leader }, fx);
+            fx.set_timer(Timer::Detect, fx.params().detect_us);
+            send_to_successor(Message::Heartbeat { epoch, leader }, fx);
         }
     }
 
-    fn tell_that_it_lives(&self, fx: &mut Fx<'_>) {
-        send_on(Message::Heartbeat { epoch: self.epoch, leader: fx.id() }, fx);
-        fx.set_timer(Timer::Heartbeat, fx.setup().heartbeat_us);
+    fn send_heartbeat(&self, fx: &mut Fx<'_>) {
+        send_to_successor(Message::Heartbeat { epoch: self.epoch, leader: fx.id() }, fx);
+        fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
     }
 }
 
-/// Sends to the next node of the ring.
-fn send_on(body: Message, fx: &mut Fx<'_>) {
+fn send_to_successor(body: Message, fx: &mut Fx<'_>) {
     let id = fx.id();
     let next =
-        fx.setup().participants().find(|other| *other > id).or_else(|| fx.setup().participants().next());
+        fx.params().participants().find(|other| *other > id).or_else(|| fx.params().participants().next());
     if let Some(next) = next {
         fx.send(next, body);
     }
 }
 
-/// The id of a node that starts for the first time. It is drawn as a delay is, so that a search does not try every
-/// arrangement of ids.
-fn first_id(fx: &mut Fx<'_>) -> u32 {
+/// Returns the ring id for a node's first boot. A random id is sampled as a delay so that a search does not
+/// enumerate every arrangement.
+fn initial_ring_id(fx: &mut Fx<'_>) -> u32 {
     let number = u32::from(fx.id().number());
-    match fx.setup().order {
-        Order::Ascending => number,
-        Order::Descending => u32::from(fx.setup().participants).saturating_sub(number).saturating_add(1),
-        Order::Drawn => {
-            let draw = u32::try_from(fx.delay_us("ring id", 1..DRAWS)).unwrap_or(0);
-            draw.saturating_mul(NODES).saturating_add(number % NODES)
+    match fx.params().order {
+        RingOrder::Ascending => number,
+        RingOrder::Descending => u32::from(fx.params().participants).saturating_sub(number).saturating_add(1),
+        RingOrder::Random => {
+            let random_part = u32::try_from(fx.delay_us("ring id", 1..RANDOM_ID_BOUND)).unwrap_or(0);
+            random_part.saturating_mul(NODE_NUMBER_RADIX).saturating_add(number % NODE_NUMBER_RADIX)
         }
     }
 }

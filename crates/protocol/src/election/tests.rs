@@ -1,244 +1,258 @@
-//! Elections on a table: the test carries every message by hand, in order, and lets timers run out when nothing is
-//! left to carry. Counts are those of the literature.
+//! Unit tests of the election algorithms. Messages are delivered in order, and timers fire only when none are
+//! in flight. Expected message counts come from the literature.
 
 use std::collections::BTreeMap;
 
+use faultscope_core::{Message as _, Note as _};
+
 use super::*;
-use crate::table::{self, Chance, Deed, Network, Witness, n};
-use crate::{Message as _, Note as _};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, n};
 
-type Table = table::Table<Election, Sent>;
+type Cluster = test_cluster::TestCluster<Election, MessageCounts>;
 
-/// How many messages of which name were sent.
+/// The number of messages sent, by message name.
 #[derive(Default)]
-struct Sent(BTreeMap<&'static str, u32>);
+struct MessageCounts(BTreeMap<&'static str, u32>);
 
-impl Witness<Election> for Sent {
-    fn sent(&mut self, _: NodeId, _: NodeId, body: &Message) {
+impl TestOracle<Election> for MessageCounts {
+    fn on_send(&mut self, _: NodeId, _: NodeId, body: &Message) {
         *self.0.entry(body.name()).or_default() += 1;
     }
 }
 
-impl Table {
-    /// `draws` are taken from the end.
-    fn of(setup: Setup, draws: Vec<u64>) -> Self {
-        let participants = setup.participants;
-        let mut table = Self::new(setup, &[], 0);
-        table.draws = draws;
-        (1..=participants).for_each(|number| table.add(n(number), PARTICIPANT));
-        table
+impl Cluster {
+    /// Creates a cluster whose nodes pop their random values from the end of `random_values`.
+    fn with_scripted_random(params: Params, random_values: Vec<u64>) -> Self {
+        let participants = params.participants;
+        let mut cluster = Self::new(params, &[], 0);
+        cluster.scripted_random = random_values;
+        (1..=participants).for_each(|number| cluster.add_node(n(number), PARTICIPANT));
+        cluster
     }
 
     fn elect(&mut self, id: NodeId) {
         self.command(id, Command::Elect);
     }
 
-    fn belief(&self, number: u16) -> Belief {
-        self.node(n(number)).belief().expect("a participant")
+    fn leader_view(&self, number: u16) -> LeaderView {
+        self.node(n(number)).leader_view().expect("the node should be a participant")
     }
 
     fn leaders(&self) -> Vec<u16> {
-        let leads = |it: &Election| it.belief().is_some_and(|it| it.leads);
-        let leaders = self.those(|node| node.machine.as_ref().is_some_and(leads));
+        let is_leader = |state: &Election| state.leader_view().is_some_and(|state| state.is_leader);
+        let leaders = self.nodes_where(|node| node.machine.as_ref().is_some_and(is_leader));
         leaders.iter().map(|id| id.number()).collect()
     }
 
-    fn count(&self, name: &str) -> u32 {
-        self.seen.0.get(name).copied().unwrap_or(0)
+    fn sent_count(&self, name: &str) -> u32 {
+        self.oracle.0.get(name).copied().unwrap_or(0)
     }
 }
 
-const fn but(rule: Rule) -> Without {
-    Without(1 << rule as u64)
+const fn disable(rule: Rule) -> DisabledRules {
+    DisabledRules(1 << rule as u64)
 }
 
-fn draw(without: Without, participants: u16, numbers: &[u64]) -> Table {
-    let setup = Setup { without, participants, numbers: 10, ..Setup::default() };
-    // The door counts from 0, people from 1.
-    Table::of(setup, numbers.iter().rev().map(|number| number - 1).collect())
-}
-
-#[test]
-fn the_greatest_number_leads_and_equal_ones_lead_both() {
-    let mut table = draw(but(Rule::TiesById), 3, &[4, 9, 2]);
-    table.settle();
-    assert_eq!(table.leaders(), [2]);
-    assert_eq!(table.count("NUMBER"), 3 * 2);
-    assert!((1..=3).all(|number| table.belief(number).leader == Some(n(2))));
-    let mut table = draw(but(Rule::TiesById), 4, &[9, 3, 9, 1]);
-    table.settle();
-    assert_eq!(table.leaders(), [1, 3]);
-    let mut table = draw(Without(0), 4, &[9, 3, 9, 1]);
-    table.settle();
-    assert_eq!(table.leaders(), [3]);
+fn random_max_cluster(without: DisabledRules, participants: u16, numbers: &[u64]) -> Cluster {
+    let params = Params { without, participants, numbers: 10, ..Params::default() };
+    // Choices are 0-based, but the nodes' numbers start at 1.
+    Cluster::with_scripted_random(params, numbers.iter().rev().map(|number| number - 1).collect())
 }
 
 #[test]
-fn whoever_was_heard_last_decides() {
-    // n2 hears the greatest first and the least last.
-    let mut table = draw(but(Rule::GreatestLeads), 3, &[9, 5, 1]);
-    table.settle();
-    assert_eq!(table.leaders(), [1, 2]);
-    assert_eq!(table.belief(3).leader, Some(n(2)), "it heard n2 last");
+fn highest_number_wins_and_unbroken_tie_elects_two() {
+    let mut cluster = random_max_cluster(disable(Rule::TiesById), 3, &[4, 9, 2]);
+    cluster.settle();
+    assert_eq!(cluster.leaders(), [2]);
+    assert_eq!(cluster.sent_count("NUMBER"), 3 * 2);
+    assert!((1..=3).all(|number| cluster.leader_view(number).leader == Some(n(2))));
+    let mut cluster = random_max_cluster(disable(Rule::TiesById), 4, &[9, 3, 9, 1]);
+    cluster.settle();
+    assert_eq!(cluster.leaders(), [1, 3]);
+    let mut cluster = random_max_cluster(DisabledRules(0), 4, &[9, 3, 9, 1]);
+    cluster.settle();
+    assert_eq!(cluster.leaders(), [3]);
 }
 
 #[test]
-fn without_a_majority_each_side_elects() {
-    let mut table = draw(Without(0), 5, &[1, 2, 3, 4, 5]);
-    table.settle_but(|letter| (letter.from.number() <= 2) != (letter.to.number() <= 2));
-    table.fire_all(&Timer::Collect);
-    assert_eq!(table.leaders(), [2, 5]);
+fn pairwise_comparison_depends_on_last_message() {
+    // n2 receives the highest number first and the lowest last.
+    let mut cluster = random_max_cluster(disable(Rule::GreatestLeads), 3, &[9, 5, 1]);
+    cluster.settle();
+    assert_eq!(cluster.leaders(), [1, 2]);
+    assert_eq!(cluster.leader_view(3).leader, Some(n(2)), "n3 should follow the last sender, n2");
 }
 
 #[test]
-fn nobody_draws_again() {
-    let mut table = draw(but(Rule::TiesById), 3, &[4, 9, 2]);
-    table.settle();
-    table.crash(n(2));
-    table.fire_all(&Timer::Detect);
-    table.settle();
-    assert_eq!(table.leaders(), [0; 0]);
-    assert!(table.notes.iter().any(|(_, note)| note.rules() == ["nobody-draws-again"]));
-    assert_eq!(table.count("NUMBER"), 6);
-}
-
-fn bully(participants: u16) -> Table {
-    let setup = Setup { variant: Variant::Bully, participants, start: Start::Settled, ..Setup::default() };
-    let mut table = Table::of(setup, Vec::new());
-    table.settle();
-    assert_eq!(table.leaders(), [participants]);
-    table.crash(n(participants));
-    table
+fn random_max_elects_leader_in_each_partition() {
+    let mut cluster = random_max_cluster(DisabledRules(0), 5, &[1, 2, 3, 4, 5]);
+    cluster.settle_dropping(|envelope| (envelope.from.number() <= 2) != (envelope.to.number() <= 2));
+    cluster.fire_all(&Timer::Collect);
+    assert_eq!(cluster.leaders(), [2, 5]);
 }
 
 #[test]
-fn the_bully_counts_of_the_lowest_detector() {
+fn random_max_never_reelects() {
+    let mut cluster = random_max_cluster(disable(Rule::TiesById), 3, &[4, 9, 2]);
+    cluster.settle();
+    cluster.crash(n(2));
+    cluster.fire_all(&Timer::Detect);
+    cluster.settle();
+    assert_eq!(cluster.leaders(), [0; 0]);
+    assert!(cluster.notes.iter().any(|(_, note)| note.rules() == ["nobody-draws-again"]));
+    assert_eq!(cluster.sent_count("NUMBER"), 6);
+}
+
+fn bully_cluster_with_crashed_leader(participants: u16) -> Cluster {
+    let params =
+        Params { variant: Variant::Bully, participants, start: StartMode::Settled, ..Params::default() };
+    let mut cluster = Cluster::with_scripted_random(params, Vec::new());
+    cluster.settle();
+    assert_eq!(cluster.leaders(), [participants]);
+    cluster.crash(n(participants));
+    cluster
+}
+
+#[test]
+fn bully_message_counts_when_lowest_node_starts() {
     for participants in [2, 3, 5, 10, 20] {
-        let mut table = bully(participants);
-        table.elect(n(1));
-        table.settle();
-        table.fire_all(&Timer::Answer);
-        table.settle();
+        let mut cluster = bully_cluster_with_crashed_leader(participants);
+        cluster.elect(n(1));
+        cluster.settle();
+        cluster.fire_all(&Timer::Answer);
+        cluster.settle();
         let count = u32::from(participants);
-        assert_eq!(table.leaders(), [participants - 1]);
-        assert_eq!(table.count("ELECTION"), count * (count - 1) / 2, "n = {count}");
-        assert_eq!(table.count("OK"), (count - 1) * (count - 2) / 2, "n = {count}");
-        assert_eq!(table.count("COORDINATOR"), count - 2, "n = {count}");
+        assert_eq!(cluster.leaders(), [participants - 1]);
+        assert_eq!(cluster.sent_count("ELECTION"), count * (count - 1) / 2, "n = {count}");
+        assert_eq!(cluster.sent_count("OK"), (count - 1) * (count - 2) / 2, "n = {count}");
+        assert_eq!(cluster.sent_count("COORDINATOR"), count - 2, "n = {count}");
     }
 }
 
 #[test]
-fn the_bully_counts_of_the_second_highest_detector() {
+fn bully_message_counts_when_second_highest_node_starts() {
     for participants in [3, 5, 10] {
-        let mut table = bully(participants);
-        table.elect(n(participants - 1));
-        table.settle();
-        table.fire_all(&Timer::Answer);
-        table.settle();
-        assert_eq!(table.leaders(), [participants - 1]);
-        let counts = ["ELECTION", "OK", "COORDINATOR"].map(|name| table.count(name));
+        let mut cluster = bully_cluster_with_crashed_leader(participants);
+        cluster.elect(n(participants - 1));
+        cluster.settle();
+        cluster.fire_all(&Timer::Answer);
+        cluster.settle();
+        assert_eq!(cluster.leaders(), [participants - 1]);
+        let counts = ["ELECTION", "OK", "COORDINATOR"].map(|name| cluster.sent_count(name));
         assert_eq!(counts, [1, 0, u32::from(participants) - 2]);
     }
 }
 
-/// It was away, does not know the epoch, and must not lead in one that is taken.
+/// A restarted node does not know the current epoch and must not lead in one that already has a leader.
 #[test]
-fn a_higher_node_that_comes_back_listens_first() {
-    let mut table = bully(5);
-    table.elect(n(1));
-    table.settle();
-    table.fire_all(&Timer::Answer);
-    table.settle();
-    assert_eq!((table.leaders(), table.belief(4).epoch), (vec![4], 2));
-    table.restart(n(5));
-    table.fire_all(&Timer::Heartbeat);
-    table.settle();
-    assert_eq!(table.leaders(), [4], "n5 listens");
-    table.fire(n(5), Timer::Detect);
-    table.settle();
-    assert_eq!((table.leaders(), table.belief(5).epoch), (vec![5], 3));
-    assert!((1..=5).all(|number| table.belief(number).leader == Some(n(5))));
+fn restarted_node_learns_epoch_before_electing() {
+    let mut cluster = bully_cluster_with_crashed_leader(5);
+    cluster.elect(n(1));
+    cluster.settle();
+    cluster.fire_all(&Timer::Answer);
+    cluster.settle();
+    assert_eq!((cluster.leaders(), cluster.leader_view(4).epoch), (vec![4], 2));
+    cluster.restart(n(5));
+    cluster.fire_all(&Timer::Heartbeat);
+    cluster.settle();
+    assert_eq!(cluster.leaders(), [4], "n5 listens");
+    cluster.fire(n(5), Timer::Detect);
+    cluster.settle();
+    assert_eq!((cluster.leaders(), cluster.leader_view(5).epoch), (vec![5], 3));
+    assert!((1..=5).all(|number| cluster.leader_view(number).leader == Some(n(5))));
 }
 
 #[test]
-fn a_cut_gives_the_bullies_two_leaders() {
-    let setup = Setup { variant: Variant::Bully, start: Start::Elect, ..Setup::default() };
-    let mut table = Table::of(setup, Vec::new());
-    let cut = |letter: &table::Letter<Message>| (letter.from.number() <= 2) != (letter.to.number() <= 2);
-    table.settle_but(cut);
-    table.fire_all(&Timer::Answer);
-    table.settle_but(cut);
-    assert_eq!(table.leaders(), [2, 5]);
-    assert_eq!(table.belief(2).epoch, table.belief(5).epoch);
+fn bully_elects_two_leaders_under_partition() {
+    let params = Params { variant: Variant::Bully, start: StartMode::Elect, ..Params::default() };
+    let mut cluster = Cluster::with_scripted_random(params, Vec::new());
+    let crosses_partition = |envelope: &test_cluster::Envelope<Message>| {
+        (envelope.from.number() <= 2) != (envelope.to.number() <= 2)
+    };
+    cluster.settle_dropping(crosses_partition);
+    cluster.fire_all(&Timer::Answer);
+    cluster.settle_dropping(crosses_partition);
+    assert_eq!(cluster.leaders(), [2, 5]);
+    assert_eq!(cluster.leader_view(2).epoch, cluster.leader_view(5).epoch);
 }
 
-/// Hops of ELECTION and of ELECTED when all start.
-fn around(participants: u16, order: Order, draws: Vec<u64>) -> (u32, u32) {
-    let setup = Setup { variant: Variant::Ring, participants, order, ..Setup::default() };
-    let mut table = Table::of(setup, draws);
-    table.settle();
-    let [leader] = table.leaders()[..] else { panic!("{:?}", table.leaders()) };
-    assert!((1..=participants).all(|number| table.belief(number).leader == Some(n(leader))));
-    (table.count("ELECTION"), table.count("ELECTED"))
+/// Returns the number of `ELECTION` and `ELECTED` hops when all nodes start at once.
+fn ring_hop_counts(participants: u16, order: RingOrder, random_values: Vec<u64>) -> (u32, u32) {
+    let params = Params { variant: Variant::Ring, participants, order, ..Params::default() };
+    let mut cluster = Cluster::with_scripted_random(params, random_values);
+    cluster.settle();
+    let [leader] = cluster.leaders()[..] else { panic!("{:?}", cluster.leaders()) };
+    assert!((1..=participants).all(|number| cluster.leader_view(number).leader == Some(n(leader))));
+    (cluster.sent_count("ELECTION"), cluster.sent_count("ELECTED"))
 }
 
 #[test]
-fn the_ring_counts_of_chang_and_roberts() {
+fn ring_message_counts_match_chang_roberts() {
     for participants in [2, 3, 5, 10, 50] {
         let count = u32::from(participants);
-        assert_eq!(around(participants, Order::Descending, vec![]), (count * (count + 1) / 2, count));
-        assert_eq!(around(participants, Order::Ascending, vec![]), (2 * count - 1, count));
+        assert_eq!(
+            ring_hop_counts(participants, RingOrder::Descending, vec![]),
+            (count * (count + 1) / 2, count)
+        );
+        assert_eq!(ring_hop_counts(participants, RingOrder::Ascending, vec![]), (2 * count - 1, count));
     }
 }
 
 /// n·Hₙ: 11.42 for five nodes, 29.29 for ten.
 #[test]
-fn a_random_ring_takes_n_times_the_harmonic_number() {
-    let mut chance = Chance(1);
+fn random_ring_averages_n_times_harmonic_number_hops() {
+    let mut rng = TestRng(1);
     for (participants, hundredths) in [(5_u16, 1_142_u32), (10, 2_929)] {
         let trials = 3_000;
         let mut hops = 0;
         for _ in 0..trials {
-            let draws = (0..participants).map(|_| chance.below(u64::MAX)).collect();
-            hops += around(participants, Order::Drawn, draws).0;
+            let random_values = (0..participants).map(|_| rng.below(u64::MAX)).collect();
+            hops += ring_hop_counts(participants, RingOrder::Random, random_values).0;
         }
         let measured = hops * 100 / trials;
         assert!(measured.abs_diff(hundredths) < hundredths / 50, "n = {participants}: {measured}/100");
     }
 }
 
-/// All that knew of the second epoch are back and silent; they tell it nevertheless.
+/// Every node that knew epoch 2 has restarted, so no heartbeat carries it. It must spread through `HELLO`.
 #[test]
-fn who_is_back_tells_what_it_knows() {
-    let mut table = bully(5);
-    table.elect(n(1));
-    table.settle();
-    table.fire_all(&Timer::Answer);
-    table.settle();
-    (1..=4).for_each(|number| table.crash(n(number)));
-    (1..=5).for_each(|number| table.restart(n(number)));
-    table.settle();
-    table.fire(n(5), Timer::Detect);
-    table.settle();
-    assert_eq!((table.leaders(), table.belief(5).epoch), (vec![5], 3));
+fn restarted_nodes_exchange_epochs() {
+    let mut cluster = bully_cluster_with_crashed_leader(5);
+    cluster.elect(n(1));
+    cluster.settle();
+    cluster.fire_all(&Timer::Answer);
+    cluster.settle();
+    (1..=4).for_each(|number| cluster.crash(n(number)));
+    (1..=5).for_each(|number| cluster.restart(n(number)));
+    cluster.settle();
+    cluster.fire(n(5), Timer::Detect);
+    cluster.settle();
+    assert_eq!((cluster.leaders(), cluster.leader_view(5).epoch), (vec![5], 3));
 }
 
-/// Whatever rule is left out, a machine stays total; what it breaks by that the lab shows.
+/// Checks only for panics. The lab covers the properties that each disabled rule violates.
 #[test]
-fn no_missing_rule_stops_a_machine() {
-    let weather = [(80, Deed::Next), (12, Deed::Fire), (4, Deed::Ask), (2, Deed::Crash), (12, Deed::Restart)];
-    for place in 0..Rule::DEMANDS.len() {
-        for variant in [Variant::Draw, Variant::Bully, Variant::Ring, Variant::Znode, Variant::ZnodeSameWord]
+fn disabling_a_rule_never_panics() {
+    let step_weights = [
+        (80, ChaosStep::NextEvent),
+        (12, ChaosStep::FireTimer),
+        (4, ChaosStep::SubmitCommand),
+        (2, ChaosStep::Crash),
+        (12, ChaosStep::Restart),
+    ];
+    for rule_index in 0..Rule::SWITCHABLE.len() {
+        for variant in
+            [Variant::RandomMax, Variant::Bully, Variant::Ring, Variant::Znode, Variant::ZnodeSameWord]
         {
-            let setup = Setup { variant, without: Without(1 << place), ..Setup::default() };
-            let service = if variant.uses_service() { setup.service.count } else { 0 };
-            let mut table = Table::new(setup, &[(5, PARTICIPANT), (service, 0)], 0);
-            (table.chance, table.disk_us) = (Chance(place as u64), 1_000);
-            table.network =
-                Network { latency_us: 1_000, late_us: 20_000, lost_percent: 5, doubled_percent: 5 };
-            for turn in 0..2_000 {
-                if table.storm(&weather) {
-                    table.elect(n(1 + turn % 5));
+            let params = Params { variant, without: DisabledRules(1 << rule_index), ..Params::default() };
+            let service = if variant.uses_service() { params.service.count } else { 0 };
+            let mut cluster = Cluster::new(params, &[(5, PARTICIPANT), (service, 0)], 0);
+            (cluster.rng, cluster.disk_us) = (TestRng(rule_index as u64), 1_000);
+            cluster.network =
+                Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 5, duplicate_percent: 5 };
+            for step in 0..2_000 {
+                if cluster.chaos_step(&step_weights) {
+                    cluster.elect(n(1 + step % 5));
                 }
             }
         }

@@ -1,85 +1,86 @@
-//! What the nodes say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies of the failover protocol.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
 use super::View;
 use crate::replication::{Position, Record, Write};
-use crate::{NodeId, Outcome};
 
-/// A message.
+/// A message between clients, sites and the witness.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Message {
-    /// A client asks which site is active.
+    /// A query for the active site.
     Lookup,
-    /// The name server says which.
+    /// The name server's response to a client's lookup.
     Address {
         /// The active site.
         site: NodeId,
     },
-    /// A client writes.
+    /// A client's write request.
     Write {
-        /// The write.
+        /// The write to append.
         write: Write,
     },
-    /// The active site acknowledges a write.
+    /// The active site's acknowledgement of a write.
     Written {
-        /// The write.
+        /// The acknowledged write.
         write: Write,
     },
-    /// A site that is not active takes no writes.
+    /// The standby's rejection of a write.
     NotActive,
-    /// The active site sends records, and says on which one they follow; without any it is a sign of life.
+    /// Log records from the active site. Without records it serves as a heartbeat.
     Replicate {
-        /// The view in which it is active.
+        /// The sender's view.
         view: View,
-        /// Where its log ended when that view began: the other site has all that counts once it is so far.
+        /// The end of the sender's log when the view began. The standby is in sync once it reaches this
+        /// point.
         since: u64,
-        /// The position before the first of them.
+        /// The log position that precedes `records`.
         prev: Position,
-        /// The records.
+        /// The records to append.
         records: Vec<Record>,
     },
-    /// The other site says up to where it has them on disk.
+    /// The standby's acknowledgement of replicated records.
     Ack {
-        /// The epoch.
+        /// The sender's epoch.
         epoch: u32,
-        /// Up to here.
+        /// The log sequence number up to which the records are durable.
         flushed: u64,
     },
-    /// The records do not follow on what the other site has: up to here the two may agree.
+    /// The standby's rejection of records that do not follow on from its log.
     Missing {
-        /// The epoch.
+        /// The sender's epoch.
         epoch: u32,
-        /// Its last position that may be the active site's too.
+        /// The standby's last position at which the logs may agree.
         last: Position,
     },
-    /// A site asks the witness to go on without the other.
+    /// A site's request to the witness to continue without its peer.
     Claim {
-        /// The latest epoch that it knows of.
+        /// The sender's epoch.
         epoch: u32,
-        /// Whether it has all that was acknowledged.
+        /// Whether the sender has every acknowledged write.
         is_up_to_date: bool,
-        /// Whether a person wants it: then nobody is missed.
+        /// Whether an operator requested the switch, rather than a timeout.
         is_planned: bool,
     },
-    /// The witness asks the active site whether it is still there, as the other one misses it.
+    /// The witness's probe of an active site that the standby suspects.
     StillThere {
-        /// The epoch.
+        /// The witness's epoch.
         epoch: u32,
     },
-    /// The active site asks the witness to count the other one again.
+    /// The active site's request to the witness to readmit the standby.
     Rejoin {
-        /// The epoch.
+        /// The sender's epoch.
         epoch: u32,
     },
-    /// The latest view, for whoever does not know it.
+    /// An announcement of the latest view.
     Active {
-        /// It.
+        /// The sender's view.
         view: View,
     },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Lookup => "Lookup",
@@ -110,26 +111,26 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A timer of a site, the witness or a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// The active site sends again.
+    /// The active site's next heartbeat is due.
     Beat,
-    /// A site has heard nothing of the other for too long.
+    /// A site times out waiting to hear from its peer.
     Detect,
-    /// A site asks the witness again.
+    /// A site retries its request to the witness.
     Claim,
-    /// The witness has waited long enough for the active site's own word.
+    /// The witness times out waiting for the active site.
     Decide,
-    /// The service is started.
+    /// The service finishes starting.
     Start,
-    /// An address is too old.
+    /// A client's cached address expires.
     Ttl,
-    /// A client asks again.
+    /// A client retries its write.
     Retry,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Beat => "heartbeat",
@@ -143,17 +144,17 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be asked: of a client, or of a site.
+/// A command for a client or a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// A client writes: the name follows from the client and how often it wrote.
+    /// Makes a client issue a write, identified by the client and its next serial.
     Write,
-    /// A person wants this site to take the writes, whatever the other does.
+    /// Requests, as an operator, that this site become active regardless of its peer's health.
     Activate,
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Write => "write",
@@ -162,22 +163,22 @@ impl crate::Command for Command {
     }
 }
 
-/// How a command ended.
+/// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// The write is acknowledged.
+    /// The write was acknowledged.
     Written {
-        /// The write.
+        /// The acknowledged write.
         write: Write,
     },
-    /// The request was passed on.
+    /// The activation was initiated.
     Begun,
-    /// This node does not do that.
+    /// The command does not apply to this node's role.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Written { .. } | Self::Begun => Outcome::Ok,

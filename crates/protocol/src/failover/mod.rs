@@ -1,15 +1,17 @@
-//! Two sites and a third place: one site takes the writes, the other copies them and takes over when the first goes dark.
+//! Active-standby failover between two sites, arbitrated by a witness at a third location.
 //!
-//! At the third place stands a server of two jobs. As a *name server* it tells clients which site is active, and they
-//! keep its answer for a while (the TTL). As a *witness* it has the third vote: a site that hears nothing of the other
-//! cannot know whether the other site is dark or the line between them, so it asks the witness before it goes on alone.
+//! The active site accepts writes and replicates them to the standby. The third node has two jobs. As a *name
+//! server*, it gives clients the address of the active site, which they cache for a TTL. As a *witness*, it
+//! holds the deciding vote: a site cannot distinguish a failed peer from a failed link, so it asks the
+//! witness before continuing alone.
 //!
-//! Who is active, and whether the other site counts, is a [`View`]; each change begins a new *epoch*, and the witness
-//! makes them all. While both sites count, a write is acknowledged once both have it on disk, and a site that takes over
-//! must have been up to date in the latest epoch. So whoever takes over has every acknowledged write (RPO 0).
+//! A [`View`] names the active site and says whether it runs alone. The witness issues every view, and each
+//! starts a new *epoch*. While both sites participate, a write is acknowledged only once it is durable on
+//! both, and a site may take over only if it was in sync in the latest epoch. A new active site therefore has
+//! every acknowledged write (RPO 0).
 //!
-//! What it does not promise: service while a site is dark *and* the witness cannot be reached, or while the only site that
-//! has everything is dark.
+//! The service is unavailable while one site is down *and* the witness is unreachable, or while the only
+//! up-to-date site is down.
 
 mod client;
 mod message;
@@ -19,31 +21,29 @@ mod site;
 mod tests;
 mod witness;
 
-use serde::Serialize;
-
-use crate::replication::Log;
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
-pub use client::{Call, Client};
+pub use client::{Client, PendingWrite};
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
-pub use site::{Leading, Outage, Site};
+use serde::Serialize;
+pub use site::{ActiveState, Outage, Site};
 pub use witness::Witness;
 
-/// The role of a site that keeps data.
+use crate::replication::Log;
+
+/// The role of a data site.
 pub const SITE: u8 = 1;
-/// The role of the server at the third place.
+/// The role of the witness.
 pub const WITNESS: u8 = 2;
 
-/// The sites; the first one is active at the beginning.
+/// The two sites. The first is initially active.
 pub const SITES: [NodeId; 2] = [NodeId::server(1), NodeId::server(2)];
-/// The server at the third place.
-pub const THIRD: NodeId = NodeId::server(3);
+/// The node id of the witness.
+pub const WITNESS_ID: NodeId = NodeId::server(3);
 
 rules! {
-    /// The rules of two sites.
-    demand {
+    /// The rules of two-site failover.
+    switchable {
         BothSites = "both-sites",
         AskWitness = "ask-witness",
         UpToDate = "up-to-date",
@@ -52,7 +52,7 @@ rules! {
         LookUpAgain = "look-up-again",
         ClientRetry = "client-retry",
     }
-    name {
+    descriptive {
         Detect = "detect",
         SecondLook = "second-look",
         Start = "start",
@@ -61,44 +61,45 @@ rules! {
     }
 }
 
-/// Who decides that a site goes on without the other.
+/// The trigger for a site to continue without its peer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Decider {
-    /// The sites ask for it by themselves.
+pub enum FailoverTrigger {
+    /// Automatic: a site asks the witness when its peer times out.
     #[default]
     Machine,
-    /// They wait for a command.
+    /// Manual: a site waits for an operator's command.
     Person,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// Who decides that a site goes on without the other.
-    pub decider: Decider,
-    /// How often the active site sends, if only a sign of life.
-    pub beat_us: u64,
-    /// After how much silence a site misses the other.
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// Whether failover is automatic or manual.
+    pub decider: FailoverTrigger,
+    /// The heartbeat interval of the active site.
+    #[serde(rename = "beat_us")]
+    pub heartbeat_us: u64,
+    /// The period of silence after which a site suspects its peer.
     pub detect_us: u64,
-    /// How long the witness waits for the active site's own word.
+    /// The time the witness waits for the active site to respond before granting a takeover.
     pub decide_us: u64,
-    /// How long a site takes to start the service.
+    /// The time a site needs to start the service.
     pub start_us: u64,
-    /// For how long clients keep an address.
+    /// The time for which clients cache an address.
     pub ttl_us: u64,
-    /// How long a client waits for an answer before it asks again.
+    /// The client's retry timeout.
     pub client_retry_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
-            decider: Decider::Machine,
-            beat_us: 100_000,
+            without: DisabledRules(0),
+            decider: FailoverTrigger::Machine,
+            heartbeat_us: 100_000,
             detect_us: 500_000,
             decide_us: 200_000,
             start_us: 300_000,
@@ -108,21 +109,21 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 }
 
-/// Which site is active, and whether the other one counts. Of two views the greater one is newer.
+/// The assignment of the active role in one epoch. A greater view is newer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct View {
-    /// Each view has a number of its own.
+    /// The view's unique, increasing number.
     pub epoch: u32,
-    /// The site that takes writes.
+    /// The site that accepts writes.
     pub active: NodeId,
-    /// Whether it goes on without the other.
+    /// Whether the active site acknowledges writes without the standby.
     pub is_alone: bool,
 }
 
@@ -133,22 +134,22 @@ impl Default for View {
 }
 
 impl View {
-    /// The next view, with this site as the active one.
+    /// Returns the view of the next epoch.
     const fn next(self, active: NodeId, is_alone: bool) -> Self {
         Self { epoch: self.epoch + 1, active, is_alone }
     }
 }
 
-/// All that survives a crash; each role uses its own part.
+/// Durable state. Each role uses only its own fields.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// The latest view that it knows of.
+    /// The latest known view.
     pub view: View,
-    /// A site's: the latest epoch in which it had all that was acknowledged.
+    /// Site: the latest epoch in which it had every acknowledged write.
     pub synced: u32,
-    /// A site's log.
+    /// Site: the replicated log.
     pub log: Log,
-    /// A client's: how often it wrote. No name is used twice.
+    /// Client: the last write serial, persisted so that none is reused.
     pub serial: u32,
 }
 
@@ -158,19 +159,18 @@ impl Default for Stable {
     }
 }
 
-/// One node of a world with two sites.
+/// The state machine of a node, by role.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Failover {
-    /// A site that keeps data.
+    /// A site that stores data.
     Site(Site),
-    /// The witness, which is the name server, too.
+    /// The witness, which is also the name server.
     Witness(Witness),
-    /// A client.
+    /// A client that issues writes.
     Client(Client),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Failover>;
 
 impl Protocol for Failover {
@@ -179,11 +179,11 @@ impl Protocol for Failover {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        match fx.seat().role {
+        match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::boot(&stable)),
             WITNESS => Self::Witness(Witness::boot(&stable)),
             _ => Self::Site(Site::boot(stable, fx)),

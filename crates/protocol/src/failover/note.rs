@@ -1,78 +1,78 @@
-//! What the nodes remark, and the rules that they name.
+//! Trace notes of the failover protocol and the rules that they cite.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
-use crate::NodeId;
 use crate::replication::Write;
 
-/// What a node remarks.
+/// An event reported by a site, the witness or a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Note {
     /// The active site acknowledged a write.
     Acknowledged {
-        /// The write.
+        /// The acknowledged write.
         write: Write,
-        /// Whether the other site has it, too.
+        /// Whether the write is also durable on the standby.
         is_on_both: bool,
     },
-    /// A site has heard nothing of the other for too long.
+    /// A site timed out waiting to hear from its peer.
     Missed {
-        /// The other one.
+        /// The suspected site.
         site: NodeId,
     },
-    /// The witness asks the active site itself.
+    /// The witness probed the active site before deciding.
     Asked {
         /// The active site.
         site: NodeId,
     },
-    /// The witness lets a site go on without the other.
+    /// The witness allowed a site to continue alone.
     Decided {
-        /// That site.
+        /// The site that is active in the new view.
         site: NodeId,
-        /// The epoch that begins.
+        /// The new epoch.
         epoch: u32,
     },
-    /// A site that was not active becomes so, and starts the service.
+    /// The standby became active and is starting the service.
     TakesOver {
-        /// The epoch.
+        /// The new epoch.
         epoch: u32,
     },
-    /// The active site goes on without the other.
+    /// The active site continues without the standby.
     Alone {
-        /// The epoch.
+        /// The new epoch.
         epoch: u32,
     },
-    /// The service runs: clients that come are served.
+    /// The service has started and accepts writes.
     Started {
-        /// The epoch.
+        /// The current epoch.
         epoch: u32,
     },
-    /// The other site has everything again, and counts.
+    /// The standby caught up and was readmitted.
     Rejoined {
-        /// The epoch.
+        /// The new epoch.
         epoch: u32,
     },
-    /// A site learned that it is not the active one any more.
+    /// A site learned that it is no longer active.
     SteppedDown {
-        /// The epoch of which it has heard.
+        /// The epoch of the newer view.
         epoch: u32,
     },
-    /// A site dropped records that the active one does not have.
+    /// A site truncated records that the active site does not have.
     Dropped {
-        /// How many.
+        /// The number of records removed.
         records: u64,
         /// The active site.
         active: NodeId,
     },
-    /// The active site sent again what the other has not confirmed.
+    /// The active site retransmitted unacknowledged records.
     Resent,
-    /// A client's address is too old: it will ask for a new one.
+    /// A client's cached address expired.
     AddressExpired,
-    /// A client had no answer, and asks again.
+    /// A client timed out and retried.
     ClientRetried,
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Acknowledged { .. } => "acknowledged",

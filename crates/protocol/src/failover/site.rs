@@ -1,76 +1,83 @@
-//! A site: the active one takes writes and sends them to the other, which copies them and misses it when it is silent.
+//! A data site. The active site accepts and replicates writes; the standby copies them and detects its
+//! failure.
 
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
-use super::{Decider, Failover, Fx, Rule, SITES, Stable, THIRD, View};
+use super::{Failover, FailoverTrigger, Fx, Rule, SITES, Stable, View, WITNESS_ID};
 use crate::replication::{Log, Position, Record, Write};
-use crate::{Input, NodeId};
 
-/// The most records of a message.
-const RECORDS_MAX: usize = 32;
-/// So many records behind the end of the log, the other site counts again: the rest is on its way.
-const NEAR: u64 = 4;
+/// The maximum number of records per message.
+const MAX_BATCH_LEN: usize = 32;
+/// The maximum lag, in records, at which the standby may rejoin. The remainder is in flight.
+const MAX_REJOIN_LAG: u64 = 4;
 
-/// What a site knows only while it is the active one.
+/// Volatile state of the active site.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Leading {
-    /// Whether the service runs.
+pub struct ActiveState {
+    /// Whether the service has started.
     pub is_started: bool,
-    /// Where the log ended when the epoch began.
-    pub since: u64,
-    /// Up to here the other site was sent the log.
+    /// The end of the log when the epoch began.
+    #[serde(rename = "since")]
+    pub epoch_start_lsn: u64,
+    /// The last log sequence number sent to the standby.
     pub sent: u64,
-    /// Up to here the other site has it on disk; none before it has said so in this epoch.
+    /// The last log sequence number durable on the standby, or `None` until it acknowledges in this epoch.
     pub flushed: Option<u64>,
-    /// Where the log ended at the last heartbeat: what is not confirmed by the next one is sent again.
-    pub due: u64,
-    /// Writes that are not acknowledged yet: whose they are, and where they stand.
+    /// The end of the log at the last heartbeat. Records up to here are resent unless acknowledged by the
+    /// next.
+    #[serde(rename = "due")]
+    pub resend_threshold: u64,
+    /// Unacknowledged writes, each with its client and log sequence number.
     pub waiting: Vec<(NodeId, Write, u64)>,
 }
 
-/// How far the way back to a working service has come, by the clock of the site that went it; 0 for what has not happened.
+/// The milestones of a failover on the surviving site's clock, in microseconds. 0 means not reached yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Outage {
-    /// When it heard the other site last.
+    /// The time of the last message from the peer.
     pub heard_us: u64,
-    /// When it missed it.
-    pub missed_us: u64,
-    /// When it learned that it may go on without it.
+    /// The time at which the peer was suspected.
+    #[serde(rename = "missed_us")]
+    pub detected_us: u64,
+    /// The time at which the site learned that it may continue alone.
     pub decided_us: u64,
-    /// When the service ran.
+    /// The time at which the service had started.
     pub started_us: u64,
-    /// When it acknowledged a client's write again.
+    /// The time of the first write acknowledged afterwards.
     pub served_us: u64,
 }
 
 /// A site's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Site {
-    /// The latest view that it knows of (persistent).
+    /// The latest known view (persistent).
     pub view: View,
-    /// The latest epoch in which it had all that was acknowledged (persistent).
+    /// The latest epoch in which this site had every acknowledged write (persistent).
     pub synced: u32,
-    /// Its log (persistent).
+    /// The replicated log (persistent).
     pub log: Log,
-    /// Up to here its log is known to be the active site's.
-    pub agreed: u64,
-    /// What it knows as the active site.
-    pub leading: Option<Leading>,
-    /// Whether a person wants it to be the active site.
-    pub is_wanted: bool,
-    /// When it heard the other site last, by its own clock.
+    /// The log sequence number up to which the log is known to match the active site's.
+    #[serde(rename = "agreed")]
+    pub matched_lsn: u64,
+    /// State held only while this site is active.
+    pub leading: Option<ActiveState>,
+    /// Whether an operator has asked this site to become active.
+    #[serde(rename = "is_wanted")]
+    pub activation_requested: bool,
+    /// The local time of the last message from the peer.
     pub heard_us: u64,
-    /// The last time that it went on without the other.
+    /// The milestones of the most recent failover.
     pub outage: Outage,
 }
 
-fn other(site: NodeId) -> NodeId {
+fn peer_of(site: NodeId) -> NodeId {
     if site == SITES[0] { SITES[1] } else { SITES[0] }
 }
 
-/// The site's clock, which is never 0, however wrong it is.
+/// Returns the local time, clamped to at least 1 because 0 marks an unreached milestone.
 fn clock_us(fx: &mut Fx<'_>) -> u64 {
     fx.now_us().max(1)
 }
@@ -83,46 +90,48 @@ impl Site {
             view,
             synced,
             log,
-            agreed: 0,
+            matched_lsn: 0,
             leading: None,
-            is_wanted: false,
+            activation_requested: false,
             heard_us: clock_us(fx),
             outage: Outage::default(),
         };
         if view.active == fx.id() {
-            // A run begins with a running service.
+            // The service is already running when a run begins.
             let is_started = view == View::default() && end == 0;
-            site.leading = Some(Leading { is_started, since: end, sent: end, ..Leading::default() });
+            site.leading =
+                Some(ActiveState { is_started, epoch_start_lsn: end, sent: end, ..ActiveState::default() });
             if !is_started {
-                fx.set_timer(Timer::Start, fx.setup().start_us);
+                fx.set_timer(Timer::Start, fx.params().start_us);
             }
-            site.beat(fx);
+            site.send_heartbeat(fx);
         }
-        fx.set_timer(Timer::Detect, fx.setup().detect_us);
-        site.look_up(fx);
+        fx.set_timer(Timer::Detect, fx.params().detect_us);
+        site.request_view(fx);
         site
     }
 
     pub(super) fn handle(&mut self, input: Input<Failover>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { from, body } => {
-                if from == other(fx.id()) {
-                    self.hear_other(fx);
+                if from == peer_of(fx.id()) {
+                    self.record_peer_contact(fx);
                 }
-                self.hear(from, body, fx);
+                self.on_message(from, body, fx);
             }
-            Input::Timer(Timer::Beat) => self.beat(fx),
-            Input::Timer(Timer::Detect) => self.miss(fx),
-            Input::Timer(Timer::Claim) => self.ask_again(fx),
-            Input::Timer(Timer::Start) => self.start(fx),
+            Input::Timer(Timer::Beat) => self.send_heartbeat(fx),
+            Input::Timer(Timer::Detect) => self.on_peer_timeout(fx),
+            Input::Timer(Timer::Claim) => self.retry_witness_request(fx),
+            Input::Timer(Timer::Start) => self.on_service_started(fx),
             Input::Timer(_) => {}
             Input::Command { op, body: Command::Activate } => {
                 if self.leading.is_none() || !self.view.is_alone {
-                    self.is_wanted = true;
-                    // Whoever decides may have been told that the other is missing; else nothing had to be noticed.
-                    if !self.is_missing() {
+                    self.activation_requested = true;
+                    // If the peer was not already suspected, the switch is planned and has no detection
+                    // phase.
+                    if !self.suspects_peer() {
                         let now_us = clock_us(fx);
-                        self.outage = Outage { heard_us: now_us, missed_us: now_us, ..Outage::default() };
+                        self.outage = Outage { heard_us: now_us, detected_us: now_us, ..Outage::default() };
                     }
                     self.claim(fx);
                 }
@@ -132,140 +141,142 @@ impl Site {
         }
     }
 
-    fn hear(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
-            Message::Write { write } => self.write(from, write, fx),
+            Message::Write { write } => self.on_write(from, write, fx),
             Message::Replicate { view, since, prev, records } => {
-                self.take(from, view, since, prev, &records, fx);
+                self.on_replicate(from, view, since, prev, &records, fx);
             }
-            Message::Ack { epoch, flushed } if epoch == self.view.epoch => self.count(flushed, fx),
-            Message::Missing { epoch, last } if epoch == self.view.epoch => self.step_back(last, fx),
+            Message::Ack { epoch, flushed } if epoch == self.view.epoch => self.on_ack(flushed, fx),
+            Message::Missing { epoch, last } if epoch == self.view.epoch => self.on_log_mismatch(last, fx),
             Message::StillThere { epoch } if epoch == self.view.epoch && self.leading.is_some() => {
-                self.open_outage(fx);
+                self.begin_outage(fx);
                 self.claim(fx);
             }
             Message::StillThere { .. } => fx.send(from, Message::Active { view: self.view }),
             Message::Active { view } => {
-                if from == THIRD && (view > self.view || !self.is_asking(fx)) {
+                if from == WITNESS_ID && (view > self.view || !self.should_claim(fx)) {
                     fx.cancel_timer(Timer::Claim);
                 }
-                self.adopt(view, fx);
+                self.adopt_view(view, fx);
             }
             _ => {}
         }
     }
 
-    fn save(&self, is_forced: bool, fx: &mut Fx<'_>) {
+    fn persist(&self, is_forced: bool, fx: &mut Fx<'_>) {
         let (view, synced, log) = (self.view, self.synced, self.log.clone());
         fx.persist(Stable { view, synced, log, serial: 0 }, is_forced);
     }
 
-    // -------------------------------------------------------------------------------------------------------------
-    // The active site
+    // Active site.
 
-    fn write(&mut self, client: NodeId, write: Write, fx: &mut Fx<'_>) {
+    fn on_write(&mut self, client: NodeId, write: Write, fx: &mut Fx<'_>) {
         let Some(leading) = &self.leading else {
-            // Whoever sent the client here may know more.
-            fx.send(THIRD, Message::Lookup);
+            // The witness that directed the client here may have a newer view.
+            fx.send(WITNESS_ID, Message::Lookup);
             return fx.send(client, Message::NotActive);
         };
         if !leading.is_started {
             return;
         }
-        let of_client = |(lsn, record): (u64, Record)| {
-            record.write.filter(|known| known.client == client).map(|known| (known, lsn))
+        let client_write = |(lsn, record): (u64, Record)| {
+            record.write.filter(|existing| existing.client == client).map(|existing| (existing, lsn))
         };
-        let last = self.log.iter().rev().find_map(of_client);
+        let last = self.log.iter().rev().find_map(client_write);
         let lsn = match last {
-            // The client has gone on since: this comes late.
-            Some((known, _)) if known > write => return,
-            // It asks again, and means the same write.
-            Some((known, lsn)) if known == write => lsn,
+            // A stale request: the client has since issued a later write.
+            Some((existing, _)) if existing > write => return,
+            // A retry of a write that is already in the log.
+            Some((existing, lsn)) if existing == write => lsn,
             _ => {
-                self.log.put(self.log.end() + 1, Record { epoch: self.view.epoch, write: Some(write) });
-                self.save(fx.setup().keeps(Rule::FlushFirst), fx);
-                self.send_more(fx);
+                self.log.insert(self.log.end() + 1, Record { epoch: self.view.epoch, write: Some(write) });
+                self.persist(fx.params().is_enabled(Rule::FlushFirst), fx);
+                self.send_records(fx);
                 self.log.end()
             }
         };
         if let Some(leading) = &mut self.leading {
-            leading.waiting.retain(|(known, ..)| *known != client);
+            leading.waiting.retain(|(existing, ..)| *existing != client);
             leading.waiting.push((client, write, lsn));
         }
         self.acknowledge(fx);
     }
 
-    /// Sends what the other site was not sent yet.
-    fn send_more(&mut self, fx: &mut Fx<'_>) {
+    /// Sends the next batch of unsent records to the standby.
+    fn send_records(&mut self, fx: &mut Fx<'_>) {
         let Some(leading) = &mut self.leading else { return };
-        let prev = self.log.at(leading.sent);
-        let records = self.log.after(leading.sent, RECORDS_MAX);
+        let prev = self.log.position_at(leading.sent);
+        let records = self.log.records_after(leading.sent, MAX_BATCH_LEN);
         leading.sent += records.len() as u64;
-        fx.send(other(fx.id()), Message::Replicate { view: self.view, since: leading.since, prev, records });
+        fx.send(
+            peer_of(fx.id()),
+            Message::Replicate { view: self.view, since: leading.epoch_start_lsn, prev, records },
+        );
     }
 
-    fn beat(&mut self, fx: &mut Fx<'_>) {
+    fn send_heartbeat(&mut self, fx: &mut Fx<'_>) {
         let Some(leading) = &mut self.leading else { return };
-        if let Some(flushed) = leading.flushed.filter(|flushed| *flushed < leading.due)
-            && fx.setup().keeps(Rule::Resend)
+        if let Some(flushed) = leading.flushed.filter(|flushed| *flushed < leading.resend_threshold)
+            && fx.params().is_enabled(Rule::Resend)
         {
             leading.sent = flushed;
             fx.note(Note::Resent);
         }
-        leading.due = self.log.end();
-        self.send_more(fx);
-        if !fx.setup().keeps(Rule::AskWitness) {
-            fx.send(THIRD, Message::Active { view: self.view });
+        leading.resend_threshold = self.log.end();
+        self.send_records(fx);
+        if !fx.params().is_enabled(Rule::AskWitness) {
+            fx.send(WITNESS_ID, Message::Active { view: self.view });
         }
-        fx.set_timer(Timer::Beat, fx.setup().beat_us);
+        fx.set_timer(Timer::Beat, fx.params().heartbeat_us);
     }
 
-    fn count(&mut self, flushed: u64, fx: &mut Fx<'_>) {
+    fn on_ack(&mut self, flushed: u64, fx: &mut Fx<'_>) {
         let (view, end) = (self.view, self.log.end());
         let Some(leading) = &mut self.leading else { return };
         leading.flushed = leading.flushed.max(Some(flushed));
         leading.sent = leading.sent.max(flushed);
         if leading.sent < end {
-            self.send_more(fx);
+            self.send_records(fx);
         }
-        if view.is_alone && flushed + NEAR >= end {
-            if fx.setup().keeps(Rule::AskWitness) {
-                fx.send(THIRD, Message::Rejoin { epoch: view.epoch });
+        if view.is_alone && flushed + MAX_REJOIN_LAG >= end {
+            if fx.params().is_enabled(Rule::AskWitness) {
+                fx.send(WITNESS_ID, Message::Rejoin { epoch: view.epoch });
             } else {
-                self.adopt(view.next(fx.id(), false), fx);
+                self.adopt_view(view.next(fx.id(), false), fx);
             }
         }
         self.acknowledge(fx);
     }
 
-    /// The other site lacks what was sent, or has something else there: on from the last record that both may have.
-    fn step_back(&mut self, last: Position, fx: &mut Fx<'_>) {
-        let common = self.log.common(last);
-        if let Some(leading) = self.leading.as_mut().filter(|_| fx.setup().keeps(Rule::Resend)) {
+    /// Rewinds replication to the last record that both logs may share.
+    fn on_log_mismatch(&mut self, last: Position, fx: &mut Fx<'_>) {
+        let common = self.log.last_possible_match(last);
+        if let Some(leading) = self.leading.as_mut().filter(|_| fx.params().is_enabled(Rule::Resend)) {
             leading.sent = common;
-            self.send_more(fx);
+            self.send_records(fx);
         }
     }
 
-    /// Answers every write that is safe: on both disks, or on this one while the other site does not count.
+    /// Acknowledges every write that is durable on both sites, or on this one if it runs alone.
     fn acknowledge(&mut self, fx: &mut Fx<'_>) {
-        let is_one_enough = self.view.is_alone || !fx.setup().keeps(Rule::BothSites);
+        let local_suffices = self.view.is_alone || !fx.params().is_enabled(Rule::BothSites);
         let Some(leading) = self.leading.as_mut().filter(|leading| leading.is_started) else { return };
-        let both = leading.flushed.unwrap_or(0);
+        let replicated_lsn = leading.flushed.unwrap_or(0);
         let (done, waiting): (Vec<_>, Vec<_>) = std::mem::take(&mut leading.waiting)
             .into_iter()
-            .partition(|(.., lsn)| is_one_enough || *lsn <= both);
+            .partition(|(.., lsn)| local_suffices || *lsn <= replicated_lsn);
         leading.waiting = waiting;
         if !done.is_empty() && self.outage.started_us > 0 && self.outage.served_us == 0 {
             self.outage.served_us = clock_us(fx);
         }
         for (client, write, lsn) in done {
-            fx.note(Note::Acknowledged { write, is_on_both: lsn <= both });
+            fx.note(Note::Acknowledged { write, is_on_both: lsn <= replicated_lsn });
             fx.send(client, Message::Written { write });
         }
     }
 
-    fn start(&mut self, fx: &mut Fx<'_>) {
+    fn on_service_started(&mut self, fx: &mut Fx<'_>) {
         let Some(leading) = &mut self.leading else { return };
         leading.is_started = true;
         if self.outage.decided_us > 0 {
@@ -274,10 +285,9 @@ impl Site {
         fx.note(Note::Started { epoch: self.view.epoch });
     }
 
-    // -------------------------------------------------------------------------------------------------------------
-    // The other site
+    // Standby.
 
-    fn take(
+    fn on_replicate(
         &mut self,
         from: NodeId,
         view: View,
@@ -289,151 +299,157 @@ impl Site {
         if view < self.view {
             return fx.send(from, Message::Active { view: self.view });
         }
-        self.adopt(view, fx);
+        self.adopt_view(view, fx);
         let epoch = view.epoch;
-        if self.log.at(prev.lsn) != prev {
-            let last = self.log.at(self.log.common(prev));
+        if self.log.position_at(prev.lsn) != prev {
+            let last = self.log.position_at(self.log.last_possible_match(prev));
             return fx.send(from, Message::Missing { epoch, last });
         }
         let mut is_changed = false;
         for (lsn, &record) in (prev.lsn + 1..).zip(records) {
-            if self.log.at(lsn).epoch != record.epoch {
-                self.drop_behind(lsn - 1, fx);
-                self.log.put(lsn, record);
+            if self.log.position_at(lsn).epoch != record.epoch {
+                self.truncate_after(lsn - 1, fx);
+                self.log.insert(lsn, record);
                 is_changed = true;
             }
         }
-        self.agreed = self.agreed.max(prev.lsn + records.len() as u64);
-        let is_synced = !view.is_alone && self.agreed >= since && self.synced != epoch;
+        self.matched_lsn = self.matched_lsn.max(prev.lsn + records.len() as u64);
+        let is_synced = !view.is_alone && self.matched_lsn >= since && self.synced != epoch;
         if is_synced {
             self.synced = epoch;
         }
         if is_changed || is_synced {
-            self.save(true, fx);
+            self.persist(true, fx);
         }
-        fx.send(from, Message::Ack { epoch, flushed: self.agreed });
-        if is_synced && self.is_wanted {
+        fx.send(from, Message::Ack { epoch, flushed: self.matched_lsn });
+        if is_synced && self.activation_requested {
             self.claim(fx);
         }
     }
 
-    /// Drops what the active site does not have, where there is any.
-    fn drop_behind(&mut self, lsn: u64, fx: &mut Fx<'_>) {
+    /// Removes any records after `lsn`, which the active site does not have.
+    fn truncate_after(&mut self, lsn: u64, fx: &mut Fx<'_>) {
         let records = self.log.end().saturating_sub(lsn);
         if records > 0 {
-            self.log.cut(lsn);
+            self.log.truncate(lsn);
             fx.note(Note::Dropped { records, active: self.view.active });
         }
     }
 
-    // -------------------------------------------------------------------------------------------------------------
-    // Going on without the other
+    // Failure detection and view changes.
 
-    fn hear_other(&mut self, fx: &mut Fx<'_>) {
+    fn record_peer_contact(&mut self, fx: &mut Fx<'_>) {
         self.heard_us = clock_us(fx);
-        fx.set_timer(Timer::Detect, fx.setup().detect_us);
-        if !self.is_wanted && self.is_missing() {
+        fx.set_timer(Timer::Detect, fx.params().detect_us);
+        if !self.activation_requested && self.suspects_peer() {
             self.outage = Outage::default();
         }
     }
 
-    /// Whether it misses the other site, and has not gone on without it.
-    const fn is_missing(&self) -> bool {
-        self.outage.missed_us > 0 && self.outage.decided_us == 0
+    /// Returns whether the peer is suspected and no failover has been granted yet.
+    const fn suspects_peer(&self) -> bool {
+        self.outage.detected_us > 0 && self.outage.decided_us == 0
     }
 
-    /// Whether it wants to go on without the other.
-    fn is_asking(&self, fx: &Fx<'_>) -> bool {
-        self.is_missing() && (self.is_wanted || fx.setup().decider == Decider::Machine)
+    /// Returns whether this site should ask to continue alone.
+    fn should_claim(&self, fx: &Fx<'_>) -> bool {
+        self.suspects_peer() && (self.activation_requested || fx.params().decider == FailoverTrigger::Machine)
     }
 
-    /// Asks the witness which site is active, until it says so.
-    fn look_up(&self, fx: &mut Fx<'_>) {
-        fx.send(THIRD, Message::Lookup);
-        fx.set_timer(Timer::Claim, fx.setup().detect_us);
+    /// Requests the current view from the witness and schedules a retry.
+    fn request_view(&self, fx: &mut Fx<'_>) {
+        fx.send(WITNESS_ID, Message::Lookup);
+        fx.set_timer(Timer::Claim, fx.params().detect_us);
     }
 
-    /// Whoever has asked and heard nothing may have been given the lead all the same.
-    fn ask_again(&mut self, fx: &mut Fx<'_>) {
-        if self.is_asking(fx) { self.claim(fx) } else { self.look_up(fx) }
+    /// Repeats the claim, or else fetches the view: an unanswered claim may still have been granted.
+    fn retry_witness_request(&mut self, fx: &mut Fx<'_>) {
+        if self.should_claim(fx) { self.claim(fx) } else { self.request_view(fx) }
     }
 
-    fn open_outage(&mut self, fx: &mut Fx<'_>) {
-        if !self.is_missing() {
-            self.outage = Outage { heard_us: self.heard_us, missed_us: clock_us(fx), ..Outage::default() };
+    fn begin_outage(&mut self, fx: &mut Fx<'_>) {
+        if !self.suspects_peer() {
+            self.outage = Outage { heard_us: self.heard_us, detected_us: clock_us(fx), ..Outage::default() };
         }
     }
 
-    fn miss(&mut self, fx: &mut Fx<'_>) {
-        fx.note(Note::Missed { site: other(fx.id()) });
+    fn on_peer_timeout(&mut self, fx: &mut Fx<'_>) {
+        fx.note(Note::Missed { site: peer_of(fx.id()) });
         if self.leading.is_none() || !self.view.is_alone {
-            self.open_outage(fx);
+            self.begin_outage(fx);
         }
         if let Some(leading) = &mut self.leading {
-            // How far the other is it has to say anew: until then there is nothing to send again.
+            // Resend nothing until the standby reports its position again.
             (leading.flushed, leading.sent) = (None, self.log.end());
         }
-        if self.is_asking(fx) {
+        if self.should_claim(fx) {
             self.claim(fx);
         }
     }
 
-    /// It asks to go on without the other, if it is of any use: as the active site, or with everything that counts.
+    /// Asks to continue alone, if this site is active with a standby or is an up-to-date standby.
     fn claim(&mut self, fx: &mut Fx<'_>) {
         let View { epoch, is_alone, .. } = self.view;
         let is_up_to_date = self.synced == epoch;
-        let may = match self.leading {
+        let is_eligible = match self.leading {
             Some(_) => !is_alone,
-            None => is_up_to_date || !fx.setup().keeps(Rule::UpToDate),
+            None => is_up_to_date || !fx.params().is_enabled(Rule::UpToDate),
         };
-        if !may {
+        if !is_eligible {
             return;
         }
-        if !fx.setup().keeps(Rule::AskWitness) {
-            return self.adopt(self.view.next(fx.id(), true), fx);
+        if !fx.params().is_enabled(Rule::AskWitness) {
+            return self.adopt_view(self.view.next(fx.id(), true), fx);
         }
-        fx.send(THIRD, Message::Claim { epoch, is_up_to_date, is_planned: self.is_wanted });
-        fx.set_timer(Timer::Claim, fx.setup().detect_us);
+        fx.send(WITNESS_ID, Message::Claim { epoch, is_up_to_date, is_planned: self.activation_requested });
+        fx.set_timer(Timer::Claim, fx.params().detect_us);
     }
 
-    /// Takes a newer view, and its place in it.
-    fn adopt(&mut self, view: View, fx: &mut Fx<'_>) {
+    /// Adopts `view` if it is newer, and assumes the role that it assigns.
+    fn adopt_view(&mut self, view: View, fx: &mut Fx<'_>) {
         if view <= self.view {
             return;
         }
-        let had_led = self.leading.take();
-        (self.view, self.agreed) = (view, 0);
+        let previous = self.leading.take();
+        (self.view, self.matched_lsn) = (view, 0);
         if view.active == fx.id() {
-            self.lead(had_led, fx);
+            self.become_active(previous, fx);
         } else {
             fx.cancel_timer(Timer::Beat);
             fx.cancel_timer(Timer::Start);
-            if had_led.is_some() {
+            if previous.is_some() {
                 fx.note(Note::SteppedDown { epoch: view.epoch });
-                if !fx.setup().keeps(Rule::AskWitness) {
-                    // Two sites have led one epoch: nobody can tell how far they agree, so it copies everything anew.
-                    self.drop_behind(0, fx);
+                if !fx.params().is_enabled(Rule::AskWitness) {
+                    // Both sites may have led the same epoch, so the point of divergence is unknown. Copy the
+                    // whole log.
+                    self.truncate_after(0, fx);
                 }
             }
-            self.save(true, fx);
-            if self.is_wanted {
+            self.persist(true, fx);
+            if self.activation_requested {
                 self.claim(fx);
             }
         }
     }
 
-    fn lead(&mut self, had_led: Option<Leading>, fx: &mut Fx<'_>) {
+    fn become_active(&mut self, previous: Option<ActiveState>, fx: &mut Fx<'_>) {
         let (View { epoch, is_alone, .. }, end) = (self.view, self.log.end());
-        let was_active = had_led.is_some();
-        let Leading { is_started, waiting, .. } = had_led.unwrap_or_default();
-        self.leading = Some(Leading { is_started, since: end, sent: end, waiting, ..Leading::default() });
-        (self.synced, self.is_wanted) = (epoch, false);
+        let was_active = previous.is_some();
+        let ActiveState { is_started, waiting, .. } = previous.unwrap_or_default();
+        self.leading = Some(ActiveState {
+            is_started,
+            epoch_start_lsn: end,
+            sent: end,
+            waiting,
+            ..ActiveState::default()
+        });
+        (self.synced, self.activation_requested) = (epoch, false);
         fx.cancel_timer(Timer::Claim);
-        self.save(true, fx);
+        self.persist(true, fx);
         if is_alone {
             let now_us = clock_us(fx);
-            if self.outage.missed_us == 0 {
-                (self.outage.heard_us, self.outage.missed_us) = (now_us, now_us);
+            if self.outage.detected_us == 0 {
+                (self.outage.heard_us, self.outage.detected_us) = (now_us, now_us);
             }
             self.outage.decided_us = now_us;
             self.outage.started_us = if is_started { now_us } else { 0 };
@@ -444,9 +460,9 @@ impl Site {
             (true, false) => Note::Rejoined { epoch },
         });
         if !was_active {
-            fx.set_timer(Timer::Start, fx.setup().start_us);
+            fx.set_timer(Timer::Start, fx.params().start_us);
         }
         self.acknowledge(fx);
-        self.beat(fx);
+        self.send_heartbeat(fx);
     }
 }

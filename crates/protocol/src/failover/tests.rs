@@ -1,183 +1,184 @@
-//! Two sites on a table: the test carries every message by hand; then random runs with crashes, loss and repetition.
+//! Unit tests with manual message delivery, and random runs with crashes, loss and duplication.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::*;
-use crate::Note as _;
-use crate::replication::Write;
-use crate::table::{self, Chance, Deed, Network, c, n};
+use faultscope_core::Note as _;
 
-/// n1 and n2 are the sites, n3 is the third place; one client.
-type Table = table::Table<Failover, Ledger>;
+use super::*;
+use crate::replication::Write;
+use crate::test_cluster::{self, ChaosStep, Network, TestRng, c, n};
+
+/// A cluster of the sites n1 and n2, the witness n3 and one client.
+type Cluster = test_cluster::TestCluster<Failover, Oracle>;
 
 #[derive(Default)]
-struct Ledger {
+struct Oracle {
     acknowledged: BTreeSet<Write>,
-    /// Who has led which epoch.
+    /// The active site of each epoch.
     leaders: BTreeMap<u32, NodeId>,
     /// Acknowledged writes that a site did not have when it took over.
     lost: BTreeSet<Write>,
     has_two_active: bool,
 }
 
-impl table::Witness<Failover> for Ledger {
-    fn noted(&mut self, _: NodeId, note: &Note) {
+impl test_cluster::TestOracle<Failover> for Oracle {
+    fn on_note(&mut self, _: NodeId, note: &Note) {
         if let Note::Acknowledged { write, .. } = *note {
             self.acknowledged.insert(write);
         }
     }
 
-    fn stands(&mut self, node: NodeId, machine: &Failover) {
+    fn on_step(&mut self, node: NodeId, machine: &Failover) {
         let Failover::Site(Site { view, log, leading: Some(_), .. }) = machine else { return };
         match self.leaders.insert(view.epoch, node) {
-            None => self.lost.extend(self.acknowledged.iter().filter(|write| !log.has(**write))),
-            Some(known) => self.has_two_active |= known != node,
+            None => self.lost.extend(self.acknowledged.iter().filter(|write| !log.contains(**write))),
+            Some(previous) => self.has_two_active |= previous != node,
         }
     }
 }
 
-fn table(setup: Setup) -> Table {
-    let mut table = Table::new(setup, &[(2, SITE), (1, WITNESS)], 1);
-    table.settle();
-    table
+fn new_cluster(params: Params) -> Cluster {
+    let mut cluster = Cluster::new(params, &[(2, SITE), (1, WITNESS)], 1);
+    cluster.settle();
+    cluster
 }
 
-const fn but(rule: Rule) -> Without {
-    Without(1 << rule as u64)
+const fn disable(rule: Rule) -> DisabledRules {
+    DisabledRules(1 << rule as u64)
 }
 
-fn without(rule: Rule) -> Setup {
-    Setup { without: but(rule), ..Setup::default() }
+fn without(rule: Rule) -> Params {
+    Params { without: disable(rule), ..Params::default() }
 }
 
-fn a(serial: u32) -> Write {
+fn client_write(serial: u32) -> Write {
     Write { client: c(1), serial }
 }
 
-fn site(table: &Table, number: u16) -> &Site {
-    match table.node(n(number)) {
+fn site(cluster: &Cluster, number: u16) -> &Site {
+    match cluster.node(n(number)) {
         Failover::Site(site) => site,
         other => panic!("{other:?}"),
     }
 }
 
-fn is_active(table: &Table, number: u16) -> bool {
-    site(table, number).leading.as_ref().is_some_and(|leading| leading.is_started)
+fn is_active(cluster: &Cluster, number: u16) -> bool {
+    site(cluster, number).leading.as_ref().is_some_and(|leading| leading.is_started)
 }
 
-/// The first site is dark, the second takes over.
-fn take_over(table: &mut Table) {
-    table.crash(n(1));
-    table.fire(n(2), Timer::Detect);
-    table.settle();
-    table.fire(n(3), Timer::Decide);
-    table.settle();
-    table.fire(n(2), Timer::Start);
+/// Crashes the first site and drives the second through a takeover.
+fn take_over(cluster: &mut Cluster) {
+    cluster.crash(n(1));
+    cluster.fire(n(2), Timer::Detect);
+    cluster.settle();
+    cluster.fire(n(3), Timer::Decide);
+    cluster.settle();
+    cluster.fire(n(2), Timer::Start);
 }
 
 #[test]
-fn a_write_is_acknowledged_once_both_sites_have_it() {
-    for (setup, is_early) in [(Setup::default(), false), (without(Rule::BothSites), true)] {
-        let mut table = table(setup);
-        let op = table.command(c(1), Command::Write);
-        let to_other = table.settle_but(|letter| letter.to == n(2));
-        assert_eq!(table.replies.contains_key(&op), is_early);
-        to_other.into_iter().for_each(|letter| table.deliver(letter));
-        table.settle();
-        assert_eq!(table.replies[&op], Reply::Written { write: a(1) });
-        assert!(site(&table, 2).log.has(a(1)));
+fn write_is_acknowledged_once_both_sites_have_it() {
+    for (params, is_early) in [(Params::default(), false), (without(Rule::BothSites), true)] {
+        let mut cluster = new_cluster(params);
+        let op = cluster.command(c(1), Command::Write);
+        let held_back = cluster.settle_dropping(|envelope| envelope.to == n(2));
+        assert_eq!(cluster.replies.contains_key(&op), is_early);
+        held_back.into_iter().for_each(|envelope| cluster.deliver(envelope));
+        cluster.settle();
+        assert_eq!(cluster.replies[&op], Reply::Written { write: client_write(1) });
+        assert!(site(&cluster, 2).log.contains(client_write(1)));
     }
 }
 
 #[test]
-fn the_other_site_takes_over_and_the_first_rejoins() {
-    let mut table = table(Setup::default());
-    table.command(c(1), Command::Write);
-    table.settle();
-    take_over(&mut table);
-    assert!(is_active(&table, 2) && site(&table, 2).log.has(a(1)));
-    // The client keeps the address of the dark site until it is too old.
-    let op = table.command(c(1), Command::Write);
-    table.settle();
-    table.fire(c(1), Timer::Retry);
-    table.settle();
-    assert!(!table.replies.contains_key(&op));
-    table.fire(c(1), Timer::Ttl);
-    table.fire(c(1), Timer::Retry);
-    table.settle();
-    assert_eq!(table.replies[&op], Reply::Written { write: a(2) });
-    table.restart(n(1));
-    table.settle();
-    table.fire(n(2), Timer::Beat);
-    table.settle();
-    assert!(table.has_noted(n(2), Note::Rejoined { epoch: 3 }));
-    assert_eq!(site(&table, 1).synced, 3);
-    assert_eq!(site(&table, 1).log, site(&table, 2).log);
+fn standby_takes_over_and_failed_site_rejoins() {
+    let mut cluster = new_cluster(Params::default());
+    cluster.command(c(1), Command::Write);
+    cluster.settle();
+    take_over(&mut cluster);
+    assert!(is_active(&cluster, 2) && site(&cluster, 2).log.contains(client_write(1)));
+    // The client uses the crashed site's address until the TTL expires.
+    let op = cluster.command(c(1), Command::Write);
+    cluster.settle();
+    cluster.fire(c(1), Timer::Retry);
+    cluster.settle();
+    assert!(!cluster.replies.contains_key(&op));
+    cluster.fire(c(1), Timer::Ttl);
+    cluster.fire(c(1), Timer::Retry);
+    cluster.settle();
+    assert_eq!(cluster.replies[&op], Reply::Written { write: client_write(2) });
+    cluster.restart(n(1));
+    cluster.settle();
+    cluster.fire(n(2), Timer::Beat);
+    cluster.settle();
+    assert!(cluster.has_note(n(2), Note::Rejoined { epoch: 3 }));
+    assert_eq!(site(&cluster, 1).synced, 3);
+    assert_eq!(site(&cluster, 1).log, site(&cluster, 2).log);
 }
 
-/// Only the line between the sites is down: the active one says so, and stays.
+/// Only the link between the sites is down, so the active site responds and keeps its role.
 #[test]
-fn the_witness_asks_the_active_site_before_it_decides() {
-    let mut table = table(Setup::default());
-    table.fire(n(2), Timer::Detect);
-    table.settle_but(|letter| (letter.from, letter.to) == (n(1), n(2)));
-    assert!(table.has_noted(n(3), Note::Asked { site: n(1) }));
-    assert!(table.has_noted(n(1), Note::Alone { epoch: 2 }));
-    assert!(is_active(&table, 1) && site(&table, 2).leading.is_none());
+fn witness_probes_active_site_before_deciding() {
+    let mut cluster = new_cluster(Params::default());
+    cluster.fire(n(2), Timer::Detect);
+    cluster.settle_dropping(|envelope| (envelope.from, envelope.to) == (n(1), n(2)));
+    assert!(cluster.has_note(n(3), Note::Asked { site: n(1) }));
+    assert!(cluster.has_note(n(1), Note::Alone { epoch: 2 }));
+    assert!(is_active(&cluster, 1) && site(&cluster, 2).leading.is_none());
 }
 
 #[test]
-fn without_a_witness_both_sites_go_on() {
-    for (setup, is_split) in [(Setup::default(), false), (without(Rule::AskWitness), true)] {
-        let mut table = table(setup);
+fn partition_without_witness_causes_split_brain() {
+    for (params, is_split) in [(Params::default(), false), (without(Rule::AskWitness), true)] {
+        let mut cluster = new_cluster(params);
         for number in [1, 2] {
-            table.fire(n(number), Timer::Detect);
+            cluster.fire(n(number), Timer::Detect);
         }
-        table.settle_but(|letter| SITES.contains(&letter.from) && SITES.contains(&letter.to));
-        table.fire(n(2), Timer::Start);
-        assert_eq!(is_active(&table, 1) && is_active(&table, 2), is_split);
-        assert_eq!(table.seen.has_two_active, is_split);
+        cluster.settle_dropping(|envelope| SITES.contains(&envelope.from) && SITES.contains(&envelope.to));
+        cluster.fire(n(2), Timer::Start);
+        assert_eq!(is_active(&cluster, 1) && is_active(&cluster, 2), is_split);
+        assert_eq!(cluster.oracle.has_two_active, is_split);
     }
 }
 
-/// The first site is back, and has not copied yet what was written meanwhile.
+/// The first site restarts and is activated before it has copied the newer writes.
 #[test]
-fn a_careless_failback_buries_what_is_newer() {
-    for (setup, is_lost) in [(Setup::default(), false), (without(Rule::UpToDate), true)] {
-        let mut table = table(setup);
-        take_over(&mut table);
-        table.fire(c(1), Timer::Ttl);
-        table.command(c(1), Command::Write);
-        table.settle();
-        assert!(table.seen.acknowledged.contains(&a(1)));
-        table.restart(n(1));
-        table.command(n(1), Command::Activate);
-        table.carry_all(|letter| [letter.from, letter.to].contains(&n(3)));
-        table.settle();
-        assert_eq!(table.seen.lost.contains(&a(1)), is_lost);
-        // The careful way: it copies first, and is the active site then.
-        table.fire(n(2), Timer::Beat);
-        table.settle();
-        table.fire(n(1), Timer::Claim);
-        table.settle();
-        assert!(site(&table, 1).leading.is_some());
+fn failback_to_stale_site_loses_writes() {
+    for (params, is_lost) in [(Params::default(), false), (without(Rule::UpToDate), true)] {
+        let mut cluster = new_cluster(params);
+        take_over(&mut cluster);
+        cluster.fire(c(1), Timer::Ttl);
+        cluster.command(c(1), Command::Write);
+        cluster.settle();
+        assert!(cluster.oracle.acknowledged.contains(&client_write(1)));
+        cluster.restart(n(1));
+        cluster.command(n(1), Command::Activate);
+        cluster.deliver_matching(|envelope| [envelope.from, envelope.to].contains(&n(3)));
+        cluster.settle();
+        assert_eq!(cluster.oracle.lost.contains(&client_write(1)), is_lost);
+        // With the rule enabled, the site catches up first and then becomes active.
+        cluster.fire(n(2), Timer::Beat);
+        cluster.settle();
+        cluster.fire(n(1), Timer::Claim);
+        cluster.settle();
+        assert!(site(&cluster, 1).leading.is_some());
     }
 }
 
 #[test]
-fn a_person_decides_where_machines_may_not() {
-    let mut table = table(Setup { decider: Decider::Person, ..Setup::default() });
-    take_over(&mut table);
-    assert!(!is_active(&table, 2));
-    table.command(n(2), Command::Activate);
-    table.settle();
-    table.fire(n(2), Timer::Start);
-    assert!(is_active(&table, 2));
+fn manual_failover_waits_for_operator() {
+    let mut cluster = new_cluster(Params { decider: FailoverTrigger::Person, ..Params::default() });
+    take_over(&mut cluster);
+    assert!(!is_active(&cluster, 2));
+    cluster.command(n(2), Command::Activate);
+    cluster.settle();
+    cluster.fire(n(2), Timer::Start);
+    assert!(is_active(&cluster, 2));
 }
 
 #[test]
 fn every_rule_has_a_note() {
-    let (write, site, epoch) = (a(1), n(1), 1);
+    let (write, site, epoch) = (client_write(1), n(1), 1);
     let notes = [
         Note::Acknowledged { write, is_on_both: true },
         Note::Missed { site },
@@ -194,52 +195,59 @@ fn every_rule_has_a_note() {
     assert_eq!(named, Rule::ALL.iter().copied().collect());
 }
 
-/// Any order, loss, repetition, crashes of anybody in the middle of a write, timers at any time.
-fn random_run(setup: Setup, seed: u64) -> Table {
-    let mut table = table(setup);
-    (table.chance, table.disk_us) = (Chance(seed), 1_000);
-    table.network = Network { latency_us: 1_000, late_us: 20_000, lost_percent: 10, doubled_percent: 5 };
-    let weather =
-        [(120, Deed::Next), (6, Deed::Fire), (8, Deed::Ask), (2, Deed::CrashServer), (8, Deed::Restart)];
-    for turn in 0..1_500_u16 {
-        if table.storm(&weather) {
-            let (node, command) = if turn % 16 == 0 {
-                (n(1 + turn / 16 % 2), Command::Activate)
+/// Runs with reordering, loss, duplication, crashes during disk writes and arbitrary timer firings.
+fn random_run(params: Params, seed: u64) -> Cluster {
+    let mut cluster = new_cluster(params);
+    (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
+    cluster.network =
+        Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 10, duplicate_percent: 5 };
+    let step_weights = [
+        (120, ChaosStep::NextEvent),
+        (6, ChaosStep::FireTimer),
+        (8, ChaosStep::SubmitCommand),
+        (2, ChaosStep::CrashServer),
+        (8, ChaosStep::Restart),
+    ];
+    for step in 0..1_500_u16 {
+        if cluster.chaos_step(&step_weights) {
+            let (node, command) = if step % 16 == 0 {
+                (n(1 + step / 16 % 2), Command::Activate)
             } else {
                 (c(1), Command::Write)
             };
-            if table.is_up(node) {
-                table.command(node, command);
+            if cluster.is_up(node) {
+                cluster.command(node, command);
             }
         }
     }
-    table
+    cluster
 }
 
-fn is_broken(table: &Table) -> bool {
-    !table.seen.lost.is_empty() || table.seen.has_two_active
+fn has_violation(cluster: &Cluster) -> bool {
+    !cluster.oracle.lost.is_empty() || cluster.oracle.has_two_active
 }
 
 #[test]
-fn random_runs_keep_what_both_have_and_naive_ones_do_not() {
-    let runs = |setup: Setup| (0..300).map(move |seed| random_run(setup.clone(), seed));
-    for decider in [Decider::Machine, Decider::Person] {
-        let setup = Setup { decider, ..Setup::default() };
-        assert_eq!(runs(setup).position(|table| is_broken(&table)), None, "{decider:?}");
+fn random_runs_are_safe_unless_a_rule_is_disabled() {
+    let runs = |params: Params| (0..300).map(move |seed| random_run(params.clone(), seed));
+    for decider in [FailoverTrigger::Machine, FailoverTrigger::Person] {
+        let params = Params { decider, ..Params::default() };
+        assert_eq!(runs(params).position(|cluster| has_violation(&cluster)), None, "{decider:?}");
     }
-    let work = runs(Setup::default()).map(|table| (table.seen.acknowledged.len(), table.seen.leaders.len()));
-    let (written, led) = work.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
-    assert!(written > 1_000 && led > 600, "{written} writes, {led} epochs");
+    let progress = runs(Params::default())
+        .map(|cluster| (cluster.oracle.acknowledged.len(), cluster.oracle.leaders.len()));
+    let (written, epochs) = progress.fold((0, 0), |sum, run| (sum.0 + run.0, sum.1 + run.1));
+    assert!(written > 1_000 && epochs > 600, "{written} writes, {epochs} epochs");
     for rule in [Rule::BothSites, Rule::AskWitness, Rule::UpToDate, Rule::FlushFirst] {
-        assert!(runs(without(rule)).any(|table| is_broken(&table)), "{rule:?}");
+        assert!(runs(without(rule)).any(|cluster| has_violation(&cluster)), "{rule:?}");
     }
 }
 
-/// Whatever rule is left out, a machine stays total; what it breaks by that the lab shows.
+/// The resulting violations are covered by the lab's tests.
 #[test]
-fn no_missing_rule_stops_a_machine() {
-    for place in 0..Rule::DEMANDS.len() {
-        let setup = Setup { without: Without(1 << place), ..Setup::default() };
-        (0..10).for_each(|seed| drop(random_run(setup.clone(), seed)));
+fn disabling_a_rule_never_panics() {
+    for index in 0..Rule::SWITCHABLE.len() {
+        let params = Params { without: DisabledRules(1 << index), ..Params::default() };
+        (0..10).for_each(|seed| drop(random_run(params.clone(), seed)));
     }
 }

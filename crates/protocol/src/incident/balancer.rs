@@ -1,69 +1,77 @@
-//! The balancer: it gives each request to a replica of the shop, and where that fails, to another one.
+//! The balancer, which routes each request to a shop replica and retries on another if it fails.
 
+use faultscope_core::collections::VecMap;
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, Message, News, Reply, Service, Timer};
+use super::message::{Command, ConsoleEvent, Message, Reply, Service, Timer};
 use super::note::Note;
-use super::{Fx, Shop, tell};
-use crate::detector::monitor::{Span, Trace};
-use crate::ordered::Map;
-use crate::{Input, NodeId};
+use super::{Fx, IncidentNode, notify_console};
+use crate::detector::monitor::{SpanStatus, Trace};
 
-/// So many traces are kept for the monitor.
-const TRACES: usize = 8;
+/// The maximum number of traces buffered for the monitor.
+const MAX_TRACES: usize = 8;
 
-/// A request under way.
+/// The current attempt at a customer's request.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Try {
-    /// Who buys.
+pub struct Attempt {
+    /// The customer that sent the request.
     pub customer: NodeId,
-    /// The number that the request has there.
+    /// The customer's request number.
     pub number: u64,
-    /// The replica that has it now.
+    /// The shop replica handling this attempt.
     pub shop: NodeId,
-    /// Hosts that have failed it.
+    /// The hosts that failed earlier attempts.
     pub failed: Vec<NodeId>,
 }
 
 /// The balancer's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Balancer {
-    /// The last number that it used.
-    pub last: u64,
-    /// The replicas of the shop that get requests.
+    /// The last attempt number assigned.
+    #[serde(rename = "last")]
+    pub last_number: u64,
+    /// The shop replicas in rotation.
     pub shops: Vec<NodeId>,
-    /// Those of the stock.
+    /// The stock replicas in rotation.
     pub stocks: Vec<NodeId>,
-    /// Whose turn it is.
+    /// The round-robin counter.
     pub turn: u32,
-    /// Requests under way, by its own numbers.
-    pub open: Map<u64, Try>,
-    /// Requests that went well since the monitor asked.
+    /// Outstanding attempts, keyed by attempt number.
+    pub open: VecMap<u64, Attempt>,
+    /// The number of successful requests since the last probe.
     pub ok: u32,
-    /// Requests that failed.
+    /// The number of failed requests since the last probe.
     pub failed: u32,
-    /// Tries that failed, whether or not the customer noticed.
+    /// The traces of failed attempts, including those masked by a retry.
     pub traces: Vec<Trace>,
 }
 
 impl Balancer {
-    pub(super) fn boot(last: u64, fx: &Fx<'_>) -> Self {
-        let opening = fx.setup().opening();
-        let of = |service: Service| {
-            opening.iter().filter(|(_, job)| job.service == service).map(|(host, _)| *host).collect()
+    pub(super) fn boot(last_number: u64, fx: &Fx<'_>) -> Self {
+        let placement = fx.params().initial_placement();
+        let hosts_running = |service: Service| {
+            placement.iter().filter(|(_, job)| job.service == service).map(|(host, _)| *host).collect()
         };
-        Self { last, shops: of(Service::Shop), stocks: of(Service::Stock), ..Self::default() }
+        Self {
+            last_number,
+            shops: hosts_running(Service::Shop),
+            stocks: hosts_running(Service::Stock),
+            ..Self::default()
+        }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Shop>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { from, body: Message::Buy { number } } => {
-                self.ask(Try { customer: from, number, shop: from, failed: Vec::new() }, fx);
+                self.start_attempt(Attempt { customer: from, number, shop: from, failed: Vec::new() }, fx);
             }
-            Input::Message { body: Message::Served { number, trace }, .. } => self.end(number, trace, fx),
+            Input::Message { body: Message::Served { number, trace }, .. } => {
+                self.complete_attempt(number, trace, fx)
+            }
             Input::Timer(Timer::Try(number)) => {
-                let silent = self.open.get(&number).map(|call| (call.shop, Span::Silent));
-                self.end(number, silent.into_iter().collect(), fx);
+                let timed_out_span = self.open.get(&number).map(|attempt| (attempt.shop, SpanStatus::Silent));
+                self.complete_attempt(number, timed_out_span.into_iter().collect(), fx);
             }
             Input::Message { body: Message::Routes { shops, stocks }, .. } => {
                 (self.shops, self.stocks) = (shops, stocks);
@@ -73,58 +81,58 @@ impl Balancer {
                 let traces = std::mem::take(&mut self.traces);
                 fx.send(from, Message::Traffic { number, ok, failed, traces });
             }
-            Input::Command { op, body: Command::Order(_) | Command::Buy | Command::Watch }
+            Input::Command { op, body: Command::OperatorAction(_) | Command::Buy | Command::Watch }
             | Input::Command { op, body: Command::Hang | Command::Deploy } => fx.reply(op, Reply::Refused),
             Input::Message { .. } | Input::Timer(_) => {}
         }
     }
 
-    fn ask(&mut self, call: Try, fx: &mut Fx<'_>) {
+    fn start_attempt(&mut self, attempt: Attempt, fx: &mut Fx<'_>) {
         let turn = self.turn as usize;
         self.turn = self.turn.wrapping_add(1);
-        // So that each replica of the shop meets each of the stock.
+        // Advance the stock once per cycle of shops, so that every pairing occurs.
         let round = turn.checked_div(self.shops.len()).unwrap_or(0);
-        let shop = next(&self.shops, turn, &call.failed);
-        let Some((shop, stock)) = shop.zip(next(&self.stocks, round, &call.failed)) else {
-            return self.answer(&call, false, fx);
+        let shop = next_replica(&self.shops, turn, &attempt.failed);
+        let Some((shop, stock)) = shop.zip(next_replica(&self.stocks, round, &attempt.failed)) else {
+            return self.send_response(&attempt, false, fx);
         };
-        self.last += 1;
-        let number = self.last;
-        self.open.insert(number, Try { shop, ..call });
+        self.last_number += 1;
+        let number = self.last_number;
+        self.open.insert(number, Attempt { shop, ..attempt });
         fx.send(shop, Message::Serve { number, stock });
-        fx.set_timer(Timer::Try(number), 2 * fx.setup().call_us);
+        fx.set_timer(Timer::Try(number), 2 * fx.params().call_us);
     }
 
-    /// A try ends. Behind the first one of its way that has failed, all went well.
-    fn end(&mut self, number: u64, trace: Trace, fx: &mut Fx<'_>) {
-        let Some(mut call) = self.open.remove(&number) else { return };
+    /// Completes an attempt. The first failed span is the deepest, so it identifies the host to avoid.
+    fn complete_attempt(&mut self, number: u64, trace: Trace, fx: &mut Fx<'_>) {
+        let Some(mut attempt) = self.open.remove(&number) else { return };
         fx.cancel_timer(Timer::Try(number));
-        let Some(&(host, span)) = trace.iter().find(|(_, span)| *span != Span::Ok) else {
-            return self.answer(&call, true, fx);
+        let Some(&(host, span)) = trace.iter().find(|(_, span)| *span != SpanStatus::Ok) else {
+            return self.send_response(&attempt, true, fx);
         };
-        if span == Span::Silent && host == call.shop {
-            tell(News::NoAnswer(host), fx);
+        if span == SpanStatus::Silent && host == attempt.shop {
+            notify_console(ConsoleEvent::NoAnswer(host), fx);
         }
-        if self.traces.len() < TRACES {
+        if self.traces.len() < MAX_TRACES {
             self.traces.push(trace);
         }
-        call.failed.push(host);
-        if call.failed.len() < fx.setup().tries() as usize {
+        attempt.failed.push(host);
+        if attempt.failed.len() < fx.params().max_attempts() as usize {
             fx.note(Note::Retried { host });
-            self.ask(call, fx);
+            self.start_attempt(attempt, fx);
         } else {
-            self.answer(&call, false, fx);
+            self.send_response(&attempt, false, fx);
         }
     }
 
-    fn answer(&mut self, call: &Try, is_ok: bool, fx: &mut Fx<'_>) {
+    fn send_response(&mut self, attempt: &Attempt, is_ok: bool, fx: &mut Fx<'_>) {
         *(if is_ok { &mut self.ok } else { &mut self.failed }) += 1;
-        fx.send(call.customer, Message::Bought { number: call.number, is_ok });
+        fx.send(attempt.customer, Message::Bought { number: attempt.number, is_ok });
     }
 }
 
-/// The replicas take turns. One that has failed this request comes last.
-fn next(replicas: &[NodeId], turn: usize, failed: &[NodeId]) -> Option<NodeId> {
-    let in_turn = || (0..replicas.len()).map(|place| replicas[(turn + place) % replicas.len()]);
-    in_turn().find(|host| !failed.contains(host)).or_else(|| in_turn().next())
+/// Picks a replica in round-robin order, using one in `failed` only as a last resort.
+fn next_replica(replicas: &[NodeId], turn: usize, failed: &[NodeId]) -> Option<NodeId> {
+    let rotation = || (0..replicas.len()).map(|offset| replicas[(turn + offset) % replicas.len()]);
+    rotation().find(|host| !failed.contains(host)).or_else(|| rotation().next())
 }

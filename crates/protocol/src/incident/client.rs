@@ -1,46 +1,47 @@
-//! Who sits outside: customers, and the console of whoever is on call.
+//! The clients: customers and the on-call console.
 
+use faultscope_core::collections::VecMap;
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, Message, News, Order, Reply, Report, Timer};
+use super::message::{Command, ConsoleEvent, Message, OperatorAction, Reply, Report, Timer};
 use super::note::Note;
-use super::{Fx, GATE, Shop, WATCH};
-use crate::ordered::Map;
-use crate::{Input, NodeId};
+use super::{BALANCER_ID, Fx, IncidentNode, MONITOR_ID};
 
 /// A customer's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Customer {
-    /// The number of its last request.
-    pub last: u64,
-    /// Requests that have not ended, each with its command.
-    pub open: Map<u64, u64>,
-    /// How many were answered well.
+    /// The number of the most recent request.
+    #[serde(rename = "last")]
+    pub last_number: u64,
+    /// Outstanding request numbers, mapped to their operation ids.
+    pub open: VecMap<u64, u64>,
+    /// The number of successful requests.
     pub ok: u32,
-    /// How many were not.
+    /// The number of requests that failed or timed out.
     pub failed: u32,
 }
 
 impl Customer {
-    pub(super) fn handle(&mut self, input: Input<Shop>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut Fx<'_>) {
         match input {
             Input::Command { op, body: Command::Buy } => {
-                self.last += 1;
-                self.open.insert(self.last, op);
-                fx.send(GATE, Message::Buy { number: self.last });
-                fx.set_timer(Timer::Patience(self.last), fx.setup().patience_us());
+                self.last_number += 1;
+                self.open.insert(self.last_number, op);
+                fx.send(BALANCER_ID, Message::Buy { number: self.last_number });
+                fx.set_timer(Timer::Patience(self.last_number), fx.params().customer_timeout_us());
             }
             Input::Message { body: Message::Bought { number, is_ok }, .. } => {
-                self.end(number, if is_ok { Reply::Bought } else { Reply::Failed }, fx);
+                self.complete_request(number, if is_ok { Reply::Bought } else { Reply::Failed }, fx);
             }
-            Input::Timer(Timer::Patience(number)) => self.end(number, Reply::Unanswered, fx),
+            Input::Timer(Timer::Patience(number)) => self.complete_request(number, Reply::Unanswered, fx),
             Input::Command { op, .. } => fx.reply(op, Reply::Refused),
             Input::Message { .. } | Input::Timer(_) => {}
         }
     }
 
-    /// A request ends once: what comes later, or twice, nobody waits for.
-    fn end(&mut self, number: u64, reply: Reply, fx: &mut Fx<'_>) {
+    /// Completes a request. Late and duplicate responses are ignored.
+    fn complete_request(&mut self, number: u64, reply: Reply, fx: &mut Fx<'_>) {
         let Some(op) = self.open.remove(&number) else { return };
         fx.cancel_timer(Timer::Patience(number));
         if reply == Reply::Bought {
@@ -54,41 +55,44 @@ impl Customer {
     }
 }
 
-/// So many lines a console shows.
-const LINES: usize = 12;
+/// The maximum number of entries that the console keeps.
+const MAX_ENTRIES: usize = 12;
 
-/// An alert, or a line of a log, as it reached the console.
+/// An alert or log entry received by the console.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Line {
-    /// When it was written, by the clock of who wrote it.
+pub struct ConsoleEntry {
+    /// The time of creation on the sender's clock.
     pub written_us: u64,
-    /// When it came, by the console's clock.
-    pub came_us: u64,
-    /// Who wrote it.
+    /// The time of arrival on the console's clock.
+    #[serde(rename = "came_us")]
+    pub received_us: u64,
+    /// The node that sent the entry.
     pub from: NodeId,
-    /// What it says.
-    pub news: News,
+    /// The reported event.
+    pub news: ConsoleEvent,
 }
 
-/// What has reached the console, and the orders that were given there.
+/// The console's state: received telemetry and pending operator actions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Console {
-    /// The number of its last order.
-    pub last: u64,
-    /// The newest report, and when it came.
+    /// The sequence number of the latest action.
+    #[serde(rename = "last")]
+    pub last_number: u64,
+    /// The latest report and its arrival time.
     pub report: Option<(u64, Report)>,
-    /// Alerts and logs, the newest last. What is said again stands once.
-    pub lines: Vec<Line>,
-    /// Orders that the controller has not confirmed, each with its command. Only the first is under way.
-    pub orders: Map<u64, (u64, Order)>,
-    /// Whoever waits for a report.
+    /// Alerts and log entries, oldest first. A repeated entry replaces the earlier one.
+    pub lines: Vec<ConsoleEntry>,
+    /// Unacknowledged actions with their operation ids. Only the first is in flight.
+    #[serde(rename = "orders")]
+    pub pending_actions: VecMap<u64, (u64, OperatorAction)>,
+    /// The operation ids of commands that wait for the next report.
     pub watching: Vec<u64>,
-    /// Whether the last alert was declared a false one.
+    /// Whether the last alert was dismissed as a false alarm.
     pub is_dismissed: bool,
 }
 
 impl Console {
-    pub(super) fn handle(&mut self, input: Input<Shop>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { body: Message::Report { report }, .. } => {
                 let is_new = self.report.as_ref().is_none_or(|(_, old)| old.written_us < report.written_us);
@@ -102,40 +106,40 @@ impl Console {
                 body: Message::Page { written_us, news } | Message::Log { written_us, news },
             } => {
                 self.lines.retain(|line| (line.from, line.news) != (from, news));
-                self.lines.push(Line { written_us, came_us: fx.now_us(), from, news });
-                let old = self.lines.len().saturating_sub(LINES);
+                self.lines.push(ConsoleEntry { written_us, received_us: fx.now_us(), from, news });
+                let old = self.lines.len().saturating_sub(MAX_ENTRIES);
                 self.lines.drain(..old);
                 self.is_dismissed &= !news.is_alert();
             }
             Input::Command { op, body: Command::Watch } => self.watching.push(op),
-            Input::Command { op, body: Command::Order(order) } => {
-                self.last += 1;
-                self.orders.insert(self.last, (op, order));
-                if self.orders.len() == 1 {
-                    self.send(fx);
+            Input::Command { op, body: Command::OperatorAction(order) } => {
+                self.last_number += 1;
+                self.pending_actions.insert(self.last_number, (op, order));
+                if self.pending_actions.len() == 1 {
+                    self.send_next_action(fx);
                 }
             }
             Input::Message { body: Message::Obeyed { number }, .. } => {
-                if let Some((op, order)) = self.orders.remove(&number) {
-                    self.is_dismissed |= order == Order::Dismiss;
+                if let Some((op, order)) = self.pending_actions.remove(&number) {
+                    self.is_dismissed |= order == OperatorAction::Dismiss;
                     fx.reply(op, Reply::Done);
-                    self.send(fx);
+                    self.send_next_action(fx);
                 }
             }
-            Input::Timer(Timer::Order) => self.send(fx),
+            Input::Timer(Timer::OperatorAction) => self.send_next_action(fx),
             Input::Command { op, .. } => fx.reply(op, Reply::Refused),
             Input::Message { .. } | Input::Timer(_) => {}
         }
     }
 
-    /// Orders go one by one, each until it is confirmed.
-    fn send(&self, fx: &mut Fx<'_>) {
-        match self.orders.first_key_value() {
+    /// Sends the oldest pending action and retries until it is acknowledged.
+    fn send_next_action(&self, fx: &mut Fx<'_>) {
+        match self.pending_actions.first_key_value() {
             Some((&number, &(_, order))) => {
-                fx.send(WATCH, Message::Order { number, order });
-                fx.set_timer(Timer::Order, fx.setup().check_us);
+                fx.send(MONITOR_ID, Message::OperatorAction { number, order });
+                fx.set_timer(Timer::OperatorAction, fx.params().check_us);
             }
-            None => fx.cancel_timer(Timer::Order),
+            None => fx.cancel_timer(Timer::OperatorAction),
         }
     }
 }

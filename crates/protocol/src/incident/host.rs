@@ -1,82 +1,88 @@
-//! A host: it runs a replica of one service, or none, and starts it again when it crashes.
+//! A host, which runs at most one replica and restarts it when it crashes.
 
+use faultscope_core::collections::VecMap;
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, Job, Message, News, Phase, Replica, Reply, Service, Timer};
+use super::message::{Command, ConsoleEvent, Job, Message, Phase, Replica, Reply, Service, Timer};
 use super::note::Note;
-use super::{Fx, Shop, Stable, tell};
-use crate::detector::monitor::Span;
-use crate::ordered::Map;
-use crate::{Input, NodeId};
+use super::{Fx, IncidentNode, Stable, notify_console};
+use crate::detector::monitor::SpanStatus;
 
-/// How much longer a crashed replica waits at the most, beside the first time. Kubernetes begins with 10 s and ends with 300.
-const BACKOFF_MOST: u64 = 30;
+/// The cap on the back-off, as a multiple of its initial value. Kubernetes grows from 10 s to 300 s.
+const MAX_BACKOFF_FACTOR: u64 = 30;
 
-/// A request that a replica works on.
+/// A request in progress at a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Call {
-    /// Who asked.
+pub struct PendingRequest {
+    /// The caller.
     pub from: NodeId,
-    /// Whom the shop asks in turn.
+    /// The stock replica to call, if this is a shop.
     pub stock: Option<NodeId>,
 }
 
 /// A host's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Host {
-    /// How often it has started.
-    pub lives: u32,
-    /// What runs here.
+    /// The number of times the host has booted.
+    #[serde(rename = "lives")]
+    pub boot_count: u32,
+    /// The replica on this host, if any.
     pub replica: Option<Replica>,
-    /// Whether the replica hangs: it takes longer than others wait. Its host does not notice.
+    /// Whether the replica is slower than its callers' timeout. The host still reports it as ready.
     pub hangs: bool,
-    /// What it works on.
-    pub open: Map<u64, Call>,
+    /// The requests in progress, keyed by number.
+    pub open: VecMap<u64, PendingRequest>,
 }
 
 impl Host {
     pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        let mut host = Self { lives: stable.lives, ..Self::default() };
+        let mut host = Self { boot_count: stable.boot_count, ..Self::default() };
         match stable.job {
-            // When the shop opens, all is ready.
-            Some(job) if stable.lives == 1 => {
+            // Replicas are already running when a run begins.
+            Some(job) if stable.boot_count == 1 => {
                 host.replica = Some(Replica { phase: Phase::Ready, ..Replica::new(job) });
             }
-            job => host.run(job, fx),
+            job => host.assign_job(job, fx),
         }
         host
     }
 
-    pub(super) fn handle(&mut self, input: Input<Shop>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { from, body: Message::Serve { number, stock } } => {
-                if !self.begin(Service::Shop, number, Call { from, stock: Some(stock) }, fx) {
-                    fx.send(from, Message::Served { number, trace: vec![(fx.id(), Span::Failed)] });
+                if !self.try_start_request(
+                    Service::Shop,
+                    number,
+                    PendingRequest { from, stock: Some(stock) },
+                    fx,
+                ) {
+                    fx.send(from, Message::Served { number, trace: vec![(fx.id(), SpanStatus::Failed)] });
                 }
             }
             Input::Message { from, body: Message::Reserve { number } } => {
-                if !self.begin(Service::Stock, number, Call { from, stock: None }, fx) {
+                if !self.try_start_request(Service::Stock, number, PendingRequest { from, stock: None }, fx) {
                     fx.send(from, Message::Reserved { number, is_ok: false });
                 }
             }
             Input::Message { body: Message::Reserved { number, is_ok }, .. } => {
-                self.end(number, if is_ok { Span::Ok } else { Span::Failed }, fx);
+                self.on_stock_result(number, if is_ok { SpanStatus::Ok } else { SpanStatus::Failed }, fx);
             }
             Input::Message { from, body: Message::Probe { number } } => {
                 fx.send(from, Message::Status { number, replica: self.replica });
             }
             Input::Message { body: Message::Run { job }, .. } => {
                 if self.replica.map(|replica| replica.job) != job {
-                    fx.persist_forced(Stable { lives: self.lives, job });
-                    self.run(job, fx);
+                    fx.persist_forced(Stable { boot_count: self.boot_count, job });
+                    self.assign_job(job, fx);
                 }
             }
-            Input::Message { body: Message::Restart, .. } => self.start(fx),
-            Input::Timer(Timer::Work(number)) => self.pass_on(number, fx),
-            Input::Timer(Timer::Call(number)) => self.end(number, Span::Silent, fx),
-            Input::Timer(Timer::Start) => self.started(fx),
-            Input::Timer(Timer::Bug) => self.crash(fx),
-            Input::Timer(Timer::Backoff) => self.start(fx),
+            Input::Message { body: Message::Restart, .. } => self.start_replica(fx),
+            Input::Timer(Timer::Work(number)) => self.on_work_done(number, fx),
+            Input::Timer(Timer::Call(number)) => self.on_stock_result(number, SpanStatus::Silent, fx),
+            Input::Timer(Timer::Start) => self.on_replica_ready(fx),
+            Input::Timer(Timer::Bug) => self.crash_replica(fx),
+            Input::Timer(Timer::Backoff) => self.start_replica(fx),
             Input::Command { op, body: Command::Hang } => {
                 self.hangs = self.replica.is_some();
                 fx.reply(op, Reply::Done);
@@ -86,13 +92,13 @@ impl Host {
         }
     }
 
-    fn run(&mut self, job: Option<Job>, fx: &mut Fx<'_>) {
+    fn assign_job(&mut self, job: Option<Job>, fx: &mut Fx<'_>) {
         self.replica = job.map(Replica::new);
-        self.start(fx);
+        self.start_replica(fx);
     }
 
-    /// The replica starts, and knows nothing of what it worked on.
-    fn start(&mut self, fx: &mut Fx<'_>) {
+    /// Starts or restarts the replica, dropping all requests in progress.
+    fn start_replica(&mut self, fx: &mut Fx<'_>) {
         self.open.clear();
         self.hangs = false;
         for timer in [Timer::Start, Timer::Bug, Timer::Backoff] {
@@ -100,50 +106,57 @@ impl Host {
         }
         if let Some(replica) = &mut self.replica {
             replica.phase = Phase::Starting;
-            fx.set_timer(Timer::Start, fx.setup().start_us);
+            fx.set_timer(Timer::Start, fx.params().start_us);
         }
     }
 
-    fn started(&mut self, fx: &mut Fx<'_>) {
+    fn on_replica_ready(&mut self, fx: &mut Fx<'_>) {
         let Some(replica) = &mut self.replica else { return };
         replica.phase = Phase::Ready;
         fx.note(Note::Ready { job: replica.job });
         if replica.job.version > 1 {
-            fx.set_timer(Timer::Bug, fx.setup().start_us);
+            fx.set_timer(Timer::Bug, fx.params().start_us);
         }
     }
 
-    /// It waits twice as long each time, so that what crashes for ever costs little.
-    fn crash(&mut self, fx: &mut Fx<'_>) {
+    /// Crashes the replica and schedules a restart. Exponential back-off limits the cost of a crash loop.
+    fn crash_replica(&mut self, fx: &mut Fx<'_>) {
         let Some(replica) = &mut self.replica else { return };
-        let times = 1_u64.checked_shl(replica.crashes).unwrap_or(BACKOFF_MOST).min(BACKOFF_MOST);
+        let factor = 1_u64.checked_shl(replica.crashes).unwrap_or(MAX_BACKOFF_FACTOR).min(MAX_BACKOFF_FACTOR);
         replica.crashes = replica.crashes.saturating_add(1);
         replica.phase = Phase::Waiting;
         self.open.clear();
-        let (crashes, wait_us) = (replica.crashes, fx.setup().backoff_us.saturating_mul(times));
+        let (crashes, wait_us) = (replica.crashes, fx.params().backoff_us.saturating_mul(factor));
         fx.set_timer(Timer::Backoff, wait_us);
         fx.note(Note::Crashed { crashes, wait_us });
-        tell(News::Crashed(crashes), fx);
+        notify_console(ConsoleEvent::Crashed(crashes), fx);
     }
 
-    /// Whether the replica that is asked for runs here, and begins.
-    fn begin(&mut self, service: Service, number: u64, call: Call, fx: &mut Fx<'_>) -> bool {
-        let runs = self.replica.is_some_and(|replica| replica.is_ready() && replica.job.service == service);
-        if runs {
+    /// Starts processing a request, or returns `false` if no ready replica of `service` runs here.
+    fn try_start_request(
+        &mut self,
+        service: Service,
+        number: u64,
+        call: PendingRequest,
+        fx: &mut Fx<'_>,
+    ) -> bool {
+        let can_serve =
+            self.replica.is_some_and(|replica| replica.is_ready() && replica.job.service == service);
+        if can_serve {
             self.open.insert(number, call);
-            let call_us = fx.setup().call_us;
+            let call_us = fx.params().call_us;
             fx.set_timer(Timer::Work(number), if self.hangs { 4 * call_us } else { call_us / 20 });
         }
-        runs
+        can_serve
     }
 
-    fn pass_on(&mut self, number: u64, fx: &mut Fx<'_>) {
+    fn on_work_done(&mut self, number: u64, fx: &mut Fx<'_>) {
         match self.open.get(&number).copied() {
-            Some(Call { stock: Some(stock), .. }) => {
+            Some(PendingRequest { stock: Some(stock), .. }) => {
                 fx.send(stock, Message::Reserve { number });
-                fx.set_timer(Timer::Call(number), fx.setup().call_us);
+                fx.set_timer(Timer::Call(number), fx.params().call_us);
             }
-            Some(Call { from, stock: None }) => {
+            Some(PendingRequest { from, stock: None }) => {
                 self.open.remove(&number);
                 fx.send(from, Message::Reserved { number, is_ok: true });
             }
@@ -151,14 +164,14 @@ impl Host {
         }
     }
 
-    /// The stock has answered, or has not.
-    fn end(&mut self, number: u64, span: Span, fx: &mut Fx<'_>) {
-        let Some(Call { from, stock: Some(stock) }) = self.open.remove(&number) else { return };
+    /// Responds to the balancer once the call to the stock has completed or timed out.
+    fn on_stock_result(&mut self, number: u64, span: SpanStatus, fx: &mut Fx<'_>) {
+        let Some(PendingRequest { from, stock: Some(stock) }) = self.open.remove(&number) else { return };
         fx.cancel_timer(Timer::Call(number));
-        let own = if span == Span::Ok { Span::Ok } else { Span::Failed };
-        if span != Span::Ok {
-            tell(News::NoAnswer(stock), fx);
+        let own_span = if span == SpanStatus::Ok { SpanStatus::Ok } else { SpanStatus::Failed };
+        if span != SpanStatus::Ok {
+            notify_console(ConsoleEvent::NoAnswer(stock), fx);
         }
-        fx.send(from, Message::Served { number, trace: vec![(stock, span), (fx.id(), own)] });
+        fx.send(from, Message::Served { number, trace: vec![(stock, span), (fx.id(), own_span)] });
     }
 }

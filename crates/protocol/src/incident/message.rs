@@ -1,49 +1,49 @@
-//! What the nodes say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies of the incident response protocol.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
 use crate::detector::monitor::Trace;
-use crate::{NodeId, Outcome};
 
 /// One of the two services.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Service {
-    /// Customers buy here.
+    /// The front end, which handles purchases.
     Shop,
-    /// The shop asks here whether there is something to sell.
+    /// The inventory service, which the shop calls.
     Stock,
 }
 
-/// What a replica runs.
+/// The service and version that a replica runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Job {
-    /// The service.
+    /// The service to run.
     pub service: Service,
-    /// Version 1 works. Version 2 has a bug: it crashes soon after it has started.
+    /// The software version. Version 1 works; version 2 crashes shortly after starting.
     pub version: u32,
 }
 
-/// How far a replica is.
+/// The lifecycle phase of a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
-    /// It starts.
+    /// Starting up.
     Starting,
-    /// It answers.
+    /// Accepting requests.
     Ready,
-    /// It has crashed, and waits before it starts again.
+    /// Crashed, and backing off before a restart.
     Waiting,
 }
 
-/// A replica as its host knows it. The host does not know whether it answers in time.
+/// A replica's status as reported by its host, which cannot tell whether it responds in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Replica {
-    /// What it runs.
+    /// The service and version.
     pub job: Job,
-    /// How far it is.
+    /// The lifecycle phase.
     pub phase: Phase,
-    /// How often it has crashed.
+    /// The number of crashes so far.
     pub crashes: u32,
 }
 
@@ -52,108 +52,109 @@ impl Replica {
         Self { job, phase: Phase::Starting, crashes: 0 }
     }
 
-    /// Whether it answers.
+    /// Returns whether the replica accepts requests.
     pub fn is_ready(&self) -> bool {
         self.phase == Phase::Ready
     }
 }
 
-/// What a person on call orders.
+/// A remediation requested by the on-call engineer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Order {
-    /// The replica on a host starts anew.
+pub enum OperatorAction {
+    /// Restarts the replica on a host.
     Restart(NodeId),
-    /// Nothing runs on a host any more; its replica is placed on another one.
+    /// Takes a host out of service and moves its replica elsewhere.
     Drain(NodeId),
-    /// All replicas run version 1 again.
+    /// Reverts all replicas to version 1.
     Rollback,
-    /// A service has one replica more.
+    /// Adds a replica of a service.
     Add(Service),
-    /// All is well: the alert was a false one.
+    /// Dismisses the alert as a false alarm.
     Dismiss,
 }
 
-/// What whoever is on call is told.
+/// An alert or log event for the on-call console.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub enum News {
-    /// An alert: requests of customers fail.
+pub enum ConsoleEvent {
+    /// Alert: customer requests are failing.
     Errors,
-    /// An alert: a host does not answer the monitor.
+    /// Alert: a host does not respond to probes.
     Silent(NodeId),
-    /// An alert: a replica crashes again and again.
+    /// Alert: a replica is in a crash loop.
     Looping(NodeId),
-    /// A log: a host had no answer of another one in time, or an error.
+    /// Log: a call to this host timed out or failed.
     NoAnswer(NodeId),
-    /// A log: the replica here has crashed, so often.
+    /// Log: the sender's replica has crashed this many times.
     Crashed(u32),
-    /// A log: one more replica of the shop runs version 2.
+    /// Log: one more shop replica was upgraded to version 2.
     Deployed,
-    /// A log: nothing is wrong any more.
+    /// Log: the incident is resolved.
     Over,
 }
 
-impl News {
-    /// Whether somebody is called for it.
+impl ConsoleEvent {
+    /// Returns whether the event pages the on-call engineer.
     pub const fn is_alert(self) -> bool {
         matches!(self, Self::Errors | Self::Silent(_) | Self::Looping(_))
     }
 }
 
-/// What the monitor has seen at a check, for the console.
+/// The results of one health check, as sent to the console.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Report {
-    /// When that was.
+    /// The time of creation on the monitor's clock.
     pub written_us: u64,
-    /// Requests that were answered since the check before.
+    /// The number of successful requests since the previous check.
     pub ok: u32,
-    /// Requests that failed.
+    /// The number of failed requests since the previous check.
     pub failed: u32,
-    /// Each host: whether it has answered, and what runs there, as far as is known.
+    /// Each host, whether it responded, and its last known replica.
     pub hosts: Vec<(NodeId, bool, Option<Replica>)>,
 }
 
-/// A message.
+/// A message between clients, the balancer, hosts and the monitor.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "`number` pairs a question with its answer")]
+#[expect(missing_docs, reason = "`number` matches a response to its request")]
 pub enum Message {
-    /// A customer buys something.
+    /// A customer's purchase request.
     Buy { number: u64 },
-    /// It was sold, or something failed.
+    /// The balancer's response to a purchase.
     Bought { number: u64, is_ok: bool },
-    /// The balancer gives a request to a replica of the shop, and says whom that may ask.
+    /// The balancer's request to a shop replica, naming the stock replica to call.
     Serve { number: u64, stock: NodeId },
-    /// It is done, or not; the trace says who had no answer of whom.
+    /// The shop's response, with a trace that shows which call failed, if any.
     Served { number: u64, trace: Trace },
-    /// The shop asks for a piece.
+    /// The shop's request to reserve an item.
     Reserve { number: u64 },
-    /// The stock has put it aside, or runs nothing that could.
+    /// The stock's response. It fails if no ready stock replica runs on the host.
     Reserved { number: u64, is_ok: bool },
-    /// The monitor checks a node.
+    /// A health check from the monitor.
     Probe { number: u64 },
-    /// A host says what runs there.
+    /// A host's response to a probe.
     Status { number: u64, replica: Option<Replica> },
-    /// The balancer says how many requests went well, how many failed, and the traces of tries that failed.
+    /// The balancer's response to a probe: request counts and the traces of failed attempts.
     Traffic { number: u64, ok: u32, failed: u32, traces: Vec<Trace> },
-    /// The controller says who gets requests.
+    /// The controller's routing table for the balancer.
     Routes { shops: Vec<NodeId>, stocks: Vec<NodeId> },
-    /// The controller tells a host what to run.
+    /// The controller's job assignment for a host.
     Run { job: Option<Job> },
-    /// The controller has a replica start anew.
+    /// The controller's request to restart a host's replica.
     Restart,
-    /// An order of whoever is on call.
-    Order { number: u64, order: Order },
-    /// The controller has done it.
+    /// An operator action from the console.
+    #[serde(rename = "Order")]
+    OperatorAction { number: u64, order: OperatorAction },
+    /// The controller's acknowledgement of an operator action.
     Obeyed { number: u64 },
-    /// What the monitor has seen, for the console.
+    /// Health check results for the console.
     Report { report: Report },
-    /// Whoever is on call is woken.
-    Page { written_us: u64, news: News },
-    /// A line of a log.
-    Log { written_us: u64, news: News },
+    /// An alert that pages the on-call engineer.
+    Page { written_us: u64, news: ConsoleEvent },
+    /// A log entry for the console.
+    Log { written_us: u64, news: ConsoleEvent },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Buy { .. } => "Buy",
@@ -168,7 +169,7 @@ impl crate::Message for Message {
             Self::Routes { .. } => "Routes",
             Self::Run { .. } => "Run",
             Self::Restart => "Restart",
-            Self::Order { .. } => "Order",
+            Self::OperatorAction { .. } => "Order",
             Self::Obeyed { .. } => "Obeyed",
             Self::Report { .. } => "Report",
             Self::Page { .. } => "Page",
@@ -189,32 +190,33 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A timer of a client, the balancer, a host or the monitor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A customer waits no longer for this request.
+    /// The customer's timeout for this request.
     Patience(u64),
-    /// The balancer waits no longer for the shop.
+    /// The balancer's timeout for this attempt.
     Try(u64),
-    /// The shop waits no longer for the stock.
+    /// The shop's timeout for this call to the stock.
     Call(u64),
-    /// A replica has done its part of a request.
+    /// A replica finishes processing this request.
     Work(u64),
-    /// A replica has started.
+    /// A replica finishes starting.
     Start,
-    /// The bug in version 2 strikes.
+    /// The bug in version 2 crashes the replica.
     Bug,
-    /// A crashed replica has waited for long enough.
+    /// A crashed replica's back-off ends.
     Backoff,
-    /// The monitor checks all hosts again.
+    /// The next health check is due.
     Check,
-    /// Who has not answered by now does not.
+    /// The current health check times out.
     CheckTimeout,
-    /// The console sends an order again.
-    Order,
+    /// The console retransmits an operator action.
+    #[serde(rename = "Order")]
+    OperatorAction,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Patience(_) => "patience",
@@ -226,60 +228,61 @@ impl crate::Timer for Timer {
             Self::Backoff => "back-off",
             Self::Check => "next check",
             Self::CheckTimeout => "check timeout",
-            Self::Order => "order again",
+            Self::OperatorAction => "order again",
         }
     }
 }
 
-/// What can be asked of a node.
+/// A command for a customer, the console, a host or the monitor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// A customer buys something.
+    /// Makes a customer send a purchase.
     Buy,
-    /// Whoever is on call waits for the next report.
+    /// Waits at the console for the next report.
     Watch,
-    /// The replica on a host hangs: from now on it takes longer than others wait.
+    /// Makes a host's replica slower than its callers' timeout.
     Hang,
-    /// One more replica of the shop runs version 2.
+    /// Upgrades one more shop replica to version 2.
     Deploy,
-    /// An order at the console.
-    Order(Order),
+    /// Submits an operator action at the console.
+    #[serde(rename = "order")]
+    OperatorAction(OperatorAction),
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Buy => "buy",
             Self::Watch => "watch",
             Self::Hang => "hang",
             Self::Deploy => "deploy",
-            Self::Order(Order::Restart(_)) => "restart",
-            Self::Order(Order::Drain(_)) => "drain",
-            Self::Order(Order::Rollback) => "rollback",
-            Self::Order(Order::Add(_)) => "add",
-            Self::Order(Order::Dismiss) => "dismiss",
+            Self::OperatorAction(OperatorAction::Restart(_)) => "restart",
+            Self::OperatorAction(OperatorAction::Drain(_)) => "drain",
+            Self::OperatorAction(OperatorAction::Rollback) => "rollback",
+            Self::OperatorAction(OperatorAction::Add(_)) => "add",
+            Self::OperatorAction(OperatorAction::Dismiss) => "dismiss",
         }
     }
 }
 
-/// How that ended.
+/// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
-    /// It was sold.
+    /// The purchase succeeded.
     Bought,
-    /// Something failed, and the customer was told.
+    /// The purchase failed with an error response.
     Failed,
-    /// No answer came; perhaps it was sold.
+    /// The purchase timed out, and may have succeeded.
     Unanswered,
-    /// It is done.
+    /// The command was applied.
     Done,
-    /// This node does not do that.
+    /// The command does not apply to this node's role.
     Refused,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Bought | Self::Done => Outcome::Ok,

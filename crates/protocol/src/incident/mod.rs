@@ -1,16 +1,19 @@
-//! A shop behind a balancer, and who keeps it open: a monitor that finds out what is wrong and where, and a controller
-//! that restarts what hangs and places anew what is lost.
+//! A replicated shop behind a load balancer, with a monitor that detects and locates faults and a controller
+//! that repairs them.
 //!
-//! Customers ask the balancer, the balancer a replica of the *shop*, and the shop a replica of the *stock*. So whoever has
-//! to report an error is often not at fault. Each replica has a host of its own, and three hosts are one machine.
+//! A request goes from a customer to the balancer, then to a *shop* replica, then to a *stock* replica, so
+//! the node that reports an error is often not its cause. Each replica has its own host, and three hosts
+//! share one physical machine.
 //!
-//! The monitor checks all hosts, and the requests that failed, at regular intervals. What is wrong at several checks in a
-//! row is an *incident*. It notes when the incident was noticed, when it knew the culprit, when no request failed any more,
-//! and when there were as many replicas again as there should be. The same node is the controller: it compares what
-//! should run with what runs. It may also leave all decisions to a person on call, who knows only what reaches his console.
+//! The monitor periodically probes every host and collects the traces of failed requests. A problem that
+//! persists for several consecutive checks opens an *incident*, for which the monitor records the times of
+//! detection, localisation, recovery and return to full redundancy. The same node is the controller, which
+//! reconciles the running replicas with the desired ones. Alternatively, decisions are left to an on-call
+//! engineer, who sees only what reaches the console.
 //!
-//! What is promised: while all is well, one host that dies goes unnoticed by customers, and is replaced. Against faults that
-//! strike all replicas at once, such as a bug in the program that all of them run, more replicas are of no use.
+//! In an otherwise healthy system, the failure of one host is hidden from customers and its replica is
+//! replaced. Redundancy does not help against correlated faults, such as a bug in the code that all replicas
+//! run.
 
 mod balancer;
 mod client;
@@ -21,56 +24,55 @@ mod note;
 #[cfg(test)]
 mod tests;
 
+pub use balancer::{Attempt, Balancer};
+pub use client::{Console, ConsoleEntry, Customer};
+use faultscope_core::collections::VecMap;
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+pub use host::{Host, PendingRequest};
+pub use message::{
+    Command, ConsoleEvent, Job, Message, OperatorAction, Phase, Replica, Reply, Report, Service, Timer,
+};
+pub use monitor::{HostStatus, Incident, Monitor};
+pub use note::Note;
 use serde::Serialize;
 
-use crate::ordered::Map;
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
-pub use balancer::{Balancer, Try};
-pub use client::{Console, Customer, Line};
-pub use host::{Call, Host};
-pub use message::{Command, Job, Message, News, Order, Phase, Replica, Reply, Report, Service, Timer};
-pub use monitor::{Incident, Monitor, Seen};
-pub use note::Note;
-
-/// The role of the balancer in [`crate::Seat::role`].
+/// The role of the balancer in [`faultscope_core::NodeConfig::role`].
 pub const BALANCER: u8 = 1;
-/// The role of the monitor, which is the controller, too.
+/// The role of the monitor, which is also the controller.
 pub const MONITOR: u8 = 2;
 /// The role of a host.
 pub const HOST: u8 = 3;
-/// The role of the client at which a person on call sits; customers have none.
+/// The role of the client that acts as the on-call console. Customers have the default role.
 pub const CONSOLE: u8 = 4;
 
-/// The balancer.
-pub const GATE: NodeId = NodeId::server(1);
-/// The monitor.
-pub const WATCH: NodeId = NodeId::server(2);
+/// The node id of the balancer.
+pub const BALANCER_ID: NodeId = NodeId::server(1);
+/// The node id of the monitor.
+pub const MONITOR_ID: NodeId = NodeId::server(2);
 const FIRST_HOST: u16 = 3;
-/// How many machines there are, and how many hosts each of them is.
-pub const MACHINES: u16 = 2;
-const HOSTS_EACH: u16 = 3;
+/// The number of physical machines.
+pub const MACHINE_COUNT: u16 = 2;
+const HOSTS_PER_MACHINE: u16 = 3;
 
-/// The hosts, in order.
+/// Returns the ids of the hosts in ascending order.
 pub fn hosts() -> impl Iterator<Item = NodeId> {
-    (FIRST_HOST..FIRST_HOST + MACHINES * HOSTS_EACH).map(NodeId::server)
+    (FIRST_HOST..FIRST_HOST + MACHINE_COUNT * HOSTS_PER_MACHINE).map(NodeId::server)
 }
 
-/// The machine on which a host runs, from 0.
+/// Returns the zero-based index of the machine on which `host` runs.
 pub const fn machine_of(host: NodeId) -> u16 {
-    host.number().saturating_sub(FIRST_HOST) / HOSTS_EACH
+    host.number().saturating_sub(FIRST_HOST) / HOSTS_PER_MACHINE
 }
 
 rules! {
-    /// The rules of keeping a shop open.
-    demand {
+    /// The rules of fault masking and incident response.
+    switchable {
         Retry = "retry",
         FollowTraces = "follow-traces",
         Spread = "spread",
         Replace = "replace",
     }
-    name {
+    descriptive {
         InTurn = "in-turn",
         Hold = "hold",
         Locate = "locate",
@@ -82,35 +84,35 @@ rules! {
     }
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// Where a person on call sits who decides what is done; without one the controller decides.
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The on-call engineer's console, or `None` if the controller remediates automatically.
     pub console: Option<NodeId>,
-    /// How many replicas the shop has.
+    /// The number of shop replicas.
     pub shops: u32,
-    /// How many the stock has.
+    /// The number of stock replicas.
     pub stocks: u32,
-    /// How often the monitor checks all hosts.
+    /// The interval between health checks.
     pub check_us: u64,
-    /// How long the answers to a check may take.
+    /// The timeout of a health check.
     pub check_timeout_us: u64,
-    /// At how many checks in a row something must be wrong.
+    /// The number of consecutive bad checks that opens an incident.
     pub hold: u32,
-    /// How long a replica takes to start.
+    /// The start-up time of a replica.
     pub start_us: u64,
-    /// How long a crashed replica waits before it starts again, the first time.
+    /// The initial restart back-off of a crashed replica.
     pub backoff_us: u64,
-    /// How long the shop waits for the stock; the balancer waits twice as long for the shop.
+    /// The shop's timeout for the stock. The balancer's timeout for the shop is twice as long.
     pub call_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
+            without: DisabledRules(0),
             console: None,
             shops: 2,
             stocks: 2,
@@ -124,108 +126,114 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// How often a request is tried: once more for each replica that may be at fault.
-    pub const fn tries(&self) -> u32 {
-        if self.keeps(Rule::Retry) { self.shops + self.stocks - 1 } else { 1 }
+    /// Returns the maximum number of attempts per request: one, plus one for each redundant replica.
+    pub const fn max_attempts(&self) -> u32 {
+        if self.is_enabled(Rule::Retry) { self.shops + self.stocks - 1 } else { 1 }
     }
 
-    /// How long a customer waits.
-    pub const fn patience_us(&self) -> u64 {
+    /// Returns the customer's request timeout.
+    pub const fn customer_timeout_us(&self) -> u64 {
         2 * self.call_us * (self.shops + self.stocks) as u64
     }
 
-    /// What should run: each replica.
-    pub fn wanted(&self) -> Vec<Job> {
-        let of = |service, count| (0..count).map(move |_| Job { service, version: 1 });
-        of(Service::Shop, self.shops).chain(of(Service::Stock, self.stocks)).collect()
+    /// Returns the desired state, with one job per replica.
+    pub fn desired_jobs(&self) -> Vec<Job> {
+        let jobs_for = |service, count| (0..count).map(move |_| Job { service, version: 1 });
+        jobs_for(Service::Shop, self.shops).chain(jobs_for(Service::Stock, self.stocks)).collect()
     }
 
-    /// What runs where when the shop opens.
-    pub fn opening(&self) -> Map<NodeId, Job> {
-        let mut placed = Map::new();
-        for job in self.wanted() {
-            if let Some(host) = self.place(job.service, &placed, |_| true) {
+    /// Returns the initial assignment of jobs to hosts.
+    pub fn initial_placement(&self) -> VecMap<NodeId, Job> {
+        let mut placed = VecMap::new();
+        for job in self.desired_jobs() {
+            if let Some(host) = self.pick_host(job.service, &placed, |_| true) {
                 placed.insert(host, job);
             }
         }
         placed
     }
 
-    /// The free host for one more replica of a service: on the machine that has the fewest of them.
-    fn place(
+    /// Picks a free host for a new replica, preferring the machine with the fewest replicas of `service`.
+    fn pick_host(
         &self,
         service: Service,
-        placed: &Map<NodeId, Job>,
-        may: impl Fn(NodeId) -> bool,
+        placed: &VecMap<NodeId, Job>,
+        is_eligible: impl Fn(NodeId) -> bool,
     ) -> Option<NodeId> {
-        let free = hosts().filter(|host| !placed.contains_key(host) && may(*host));
-        free.min_by_key(|host| if self.keeps(Rule::Spread) { crowd(*host, service, placed) } else { 0 })
+        let free = hosts().filter(|host| !placed.contains_key(host) && is_eligible(*host));
+        free.min_by_key(|host| {
+            if self.is_enabled(Rule::Spread) { colocated_replicas(*host, service, placed) } else { 0 }
+        })
     }
 }
 
-/// How many replicas of a service stand on the machine of a host.
-fn crowd(host: NodeId, service: Service, placed: &Map<NodeId, Job>) -> usize {
-    let is_there =
+/// Counts the replicas of `service` on the machine of `host`.
+fn colocated_replicas(host: NodeId, service: Service, placed: &VecMap<NodeId, Job>) -> usize {
+    let is_colocated =
         |(other, job): &(&NodeId, &Job)| job.service == service && machine_of(**other) == machine_of(host);
-    placed.iter().filter(is_there).count()
+    placed.iter().filter(is_colocated).count()
 }
 
-/// All that survives a crash.
+/// State that survives a crash.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// How often the node has started.
-    pub lives: u32,
-    /// What a host was told to run last.
+    /// The number of times the node has booted.
+    #[serde(rename = "lives")]
+    pub boot_count: u32,
+    /// The job last assigned to this host.
     pub job: Option<Job>,
 }
 
-/// So many numbers a life has for its requests: none of an earlier one is used again.
-const NUMBERS: u64 = 1_000_000;
+/// The size of the range of request numbers reserved for each boot, so that none is reused.
+const REQUEST_NUMBERS_PER_BOOT: u64 = 1_000_000;
 
-/// One node of the world.
+/// The state machine of a node, by role.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Shop {
-    /// Passes requests on.
+pub enum IncidentNode {
+    /// Routes and retries requests.
     Balancer(Balancer),
-    /// Checks, and decides.
+    /// Detects and remediates faults.
     Monitor(Monitor),
-    /// Runs a replica, or none.
+    /// Runs at most one replica.
     Host(Host),
-    /// Buys.
+    /// Issues purchases.
     Customer(Customer),
-    /// Shows a person on call what has reached it, and passes on his orders.
+    /// Shows alerts and logs to the on-call engineer and forwards operator actions.
     Console(Console),
 }
 
-/// The effects of these machines.
-type Fx<'a> = Effects<'a, Shop>;
+type Fx<'a> = Effects<'a, IncidentNode>;
 
-impl Protocol for Shop {
+impl Protocol for IncidentNode {
     type Message = Message;
     type Timer = Timer;
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        let first = if stable.lives == 0 { fx.setup().opening().get(&fx.id()).copied() } else { stable.job };
-        let stable = Stable { lives: stable.lives.saturating_add(1), job: first };
+        let initial_job = if stable.boot_count == 0 {
+            fx.params().initial_placement().get(&fx.id()).copied()
+        } else {
+            stable.job
+        };
+        let stable = Stable { boot_count: stable.boot_count.saturating_add(1), job: initial_job };
         fx.persist_forced(stable);
-        let last = u64::from(stable.lives) * NUMBERS;
-        match fx.seat().role {
-            CONSOLE => Self::Console(Console { last, ..Console::default() }),
-            _ if fx.id().is_client() => Self::Customer(Customer { last, ..Customer::default() }),
-            BALANCER => Self::Balancer(Balancer::boot(last, fx)),
-            MONITOR => Self::Monitor(Monitor::boot(last, fx)),
+        let last_number = u64::from(stable.boot_count) * REQUEST_NUMBERS_PER_BOOT;
+        match fx.node_config().role {
+            CONSOLE => Self::Console(Console { last_number, ..Console::default() }),
+            _ if fx.id().is_client() => Self::Customer(Customer { last_number, ..Customer::default() }),
+            BALANCER => Self::Balancer(Balancer::boot(last_number, fx)),
+            MONITOR => Self::Monitor(Monitor::boot(last_number, fx)),
             _ => Self::Host(Host::boot(stable, fx)),
         }
     }
@@ -241,9 +249,9 @@ impl Protocol for Shop {
     }
 }
 
-/// Tells whoever is on call, if somebody is.
-fn tell(news: News, fx: &mut Fx<'_>) {
-    if let Some(console) = fx.setup().console {
+/// Sends a page or log entry to the console, if there is one.
+fn notify_console(news: ConsoleEvent, fx: &mut Fx<'_>) {
+    if let Some(console) = fx.params().console {
         let written_us = fx.now_us();
         let body = if news.is_alert() {
             Message::Page { written_us, news }

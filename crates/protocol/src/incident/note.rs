@@ -1,45 +1,45 @@
-//! What the nodes remark, and the rules that they name.
+//! Trace notes of the incident response protocol and the rules that they cite.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
-use super::message::{Job, News, Order};
-use crate::NodeId;
+use super::message::{ConsoleEvent, Job, OperatorAction};
 
-/// What a node remarks.
+/// An event reported by a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "the lab says each in a sentence")]
+#[expect(missing_docs, reason = "the lab's strings describe each field")]
 pub enum Note {
-    /// A customer has bought something.
+    /// A customer's purchase succeeded.
     Sold { number: u64 },
-    /// A customer's request has failed.
+    /// A customer's purchase failed or timed out.
     Failed { number: u64 },
-    /// The balancer tries a request elsewhere, as this host has failed.
+    /// The balancer retried a request that this host had failed.
     Retried { host: NodeId },
-    /// A replica has started.
+    /// A replica finished starting.
     Ready { job: Job },
-    /// A replica has crashed, and waits before it starts again.
+    /// A replica crashed and is backing off.
     Crashed { crashes: u32, wait_us: u64 },
-    /// Something was wrong at several checks in a row.
-    Alerted { news: News },
-    /// The monitor names the culprit.
+    /// The monitor opened an incident after consecutive bad checks.
+    Alerted { news: ConsoleEvent },
+    /// The monitor identified the root cause.
     Located { host: NodeId },
-    /// The controller has a replica start anew.
+    /// The controller restarted a replica.
     Restarted { host: NodeId },
-    /// The controller places a replica.
+    /// The controller placed a replica.
     Placed { job: Job, host: NodeId },
-    /// It stops one of which there are too many.
+    /// The controller stopped a surplus replica.
     Stopped { host: NodeId },
-    /// No request fails any more.
+    /// Requests stopped failing.
     Recovered,
-    /// All replicas are there again.
+    /// Full redundancy was restored.
     Whole,
-    /// What was wrong went away by itself.
+    /// The incident cleared without intervention.
     Passed,
-    /// The controller does what whoever is on call wants.
-    Obeyed { order: Order },
+    /// The controller applied an operator action.
+    Obeyed { order: OperatorAction },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Sold { .. } => "sold",

@@ -1,4 +1,4 @@
-//! What each role keeps on its disk.
+//! Persistent state for each role.
 
 use serde::Serialize;
 
@@ -6,23 +6,23 @@ use super::resource::Resource;
 use super::store::Store;
 use crate::coordination;
 
-/// All that survives a crash of a node, by role. Mutexes keep nothing, and clients at most how often they have started.
+/// The state that survives a crash, by role. Mutexes persist nothing, and clients at most their incarnation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Stable {
-    /// A disk that was never written, or that was lost.
+    /// A new or wiped disk.
     #[default]
     Blank,
-    /// The resource's.
+    /// The resource's disk.
     Resource(Resource),
-    /// A store's.
+    /// A store's disk.
     Store(Store),
-    /// A part of the coordination service: what that has written.
+    /// The disk of a coordination server or client.
     Service(coordination::Stable),
 }
 
 impl Stable {
-    // A disk of another role cannot be: a node keeps its seat. Were it so, a blank disk is the safe reading.
+    // Nodes never change role. Should a disk belong to another role anyway, treat it as blank.
 
     pub(super) fn into_resource(self) -> Resource {
         if let Self::Resource(resource) = self { resource } else { Resource::default() }

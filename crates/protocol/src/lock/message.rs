@@ -1,26 +1,28 @@
-//! What the nodes of a lock world say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies for distributed locks.
 
 use std::fmt;
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
-use super::store::Held;
-use crate::{NodeId, Outcome, coordination};
+use super::store::LockKey;
+use crate::coordination;
 
-/// One attempt of a client to get the lock: the random value of Redis, here one that can be read.
+/// The ID of one attempt to acquire the lock. It is a readable substitute for the random value used with
+/// Redis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Owner {
-    /// The client.
+    /// The requesting client.
     pub client: NodeId,
-    /// The command that it works on.
+    /// The ID of the increment command.
     pub op: u64,
-    /// How often it has tried to get the lock for that command, from 1.
+    /// The attempt number within that command, starting at 1.
     pub attempt: u32,
 }
 
 impl Owner {
-    /// Reads what [`Owner`] prints, as it stands in a znode.
-    pub fn read(text: &str) -> Option<Self> {
+    /// Parses the `client.op.attempt` form stored in znodes.
+    pub fn parse(text: &str) -> Option<Self> {
         let mut parts = text.split('.');
         let (client, op, attempt) = (parts.next()?, parts.next()?, parts.next()?);
         Some(Self { client: client.parse().ok()?, op: op.parse().ok()?, attempt: attempt.parse().ok()? })
@@ -33,10 +35,10 @@ impl fmt::Display for Owner {
     }
 }
 
-/// Which command a store answers.
+/// The store command that a response refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Asked {
+pub enum StoreCommand {
     /// `SETEX`.
     SetEx,
     /// `SETNX`, or `SET NX PX`.
@@ -45,118 +47,118 @@ pub enum Asked {
     Del,
 }
 
-/// A message.
+/// A message between nodes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Message {
     /// Set the key if it does not exist: `SETNX`, or `SET NX PX` with an expiry.
     SetNx {
-        /// The value.
+        /// The value to store.
         owner: Owner,
-        /// After how long the store removes it, in microseconds.
+        /// The key's time to live, or `None` for no expiry.
         ttl_us: Option<u64>,
     },
-    /// Set the key, whatever it is: `SETEX`.
+    /// Set the key unconditionally: `SETEX`.
     SetEx {
-        /// The value.
+        /// The value to store.
         owner: Owner,
-        /// After how long the store removes it, in microseconds.
+        /// The key's time to live.
         ttl_us: u64,
     },
-    /// Remove the key, whoever set it: `DEL`.
+    /// Remove the key regardless of its owner: `DEL`.
     Del {
-        /// Who asks.
+        /// The requester.
         owner: Owner,
     },
     /// Remove the key if it has this value: the compare-and-delete script.
     DelIfMine {
-        /// The value.
+        /// The expected value.
         owner: Owner,
     },
-    /// A store's answer.
+    /// A store's response to a command.
     Answer {
-        /// Who asked.
+        /// The requester.
         owner: Owner,
-        /// For what.
-        asked: Asked,
-        /// Whether it was done.
+        /// The command being answered.
+        asked: StoreCommand,
+        /// Whether the command took effect.
         is_ok: bool,
-        /// The fencing token of a grant, where the variant has tokens.
+        /// The grant's fencing token, in variants that issue them.
         token: Option<u64>,
     },
-    /// A primary sends its replicas what it holds now.
+    /// The primary's current state, sent to a replica.
     Replicate {
         /// The primary's epoch.
         epoch: u32,
-        /// How many changes it has made.
+        /// The replication offset, which counts the primary's changes.
         offset: u64,
-        /// What it holds.
-        lock: Option<Held>,
-        /// The token that it gives next.
+        /// The lock key, if set.
+        lock: Option<LockKey>,
+        /// The next fencing token to issue.
         next_token: u64,
     },
-    /// Who is primary, as far as the sender knows; also the answer of a replica to whoever takes it for the primary
-    /// (`READONLY`).
+    /// Announces the primary known to the sender. A replica also uses it to redirect clients, like `READONLY`
+    /// in Redis.
     Primary {
-        /// Since which failover.
+        /// The failover epoch.
         epoch: u32,
-        /// Who.
+        /// The primary in that epoch.
         primary: NodeId,
     },
-    /// Ask a machine's mutex.
+    /// Acquire a machine-local mutex.
     Lock {
-        /// Who asks.
+        /// The requester.
         owner: Owner,
     },
-    /// The mutex is the asker's.
+    /// The mutex was granted.
     Locked {
-        /// Whose.
+        /// The new holder.
         owner: Owner,
     },
-    /// Let a machine's mutex go.
+    /// Release a machine-local mutex.
     Unlock {
-        /// Who lets go.
+        /// The requester.
         owner: Owner,
     },
-    /// The mutex was let go.
+    /// The release is acknowledged.
     Unlocked {
-        /// Who let go.
+        /// The requester.
         owner: Owner,
     },
-    /// Ask the resource for its value.
+    /// Read the resource's value.
     Read {
-        /// Who asks.
+        /// The reader.
         owner: Owner,
-        /// The fencing token, where one is sent.
+        /// The fencing token, if reads are fenced.
         token: Option<u64>,
     },
-    /// The resource's value.
+    /// The response to a read.
     Value {
-        /// Who asked.
+        /// The reader.
         owner: Owner,
-        /// The counter.
+        /// The current counter value.
         value: u64,
     },
     /// Set the resource's value.
     Write {
-        /// Who asks.
+        /// The writer.
         owner: Owner,
-        /// The fencing token, where one is sent.
+        /// The fencing token, in variants that issue them.
         token: Option<u64>,
-        /// What the counter shall be.
+        /// The new counter value.
         value: u64,
     },
-    /// The value was set.
+    /// The write is acknowledged.
     Written {
-        /// Who asked.
+        /// The writer.
         owner: Owner,
-        /// What the counter was set to.
+        /// The value written.
         value: u64,
     },
-    /// The resource has seen a higher token, and does nothing.
+    /// The resource rejected a request with a stale fencing token.
     Refused {
-        /// Who asked.
+        /// The requester.
         owner: Owner,
-        /// The highest token that it has seen.
+        /// The highest token the resource has seen.
         highest_token: u64,
     },
     /// A message of the coordination service.
@@ -170,7 +172,7 @@ impl From<coordination::Message> for Message {
     }
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::SetNx { .. } => "SetNx",
@@ -209,20 +211,20 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A client, store or coordination timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A client has waited long enough for an answer, and asks again.
+    /// Client: a request timed out.
     Retry,
-    /// A client has waited long enough to try again for the lock.
+    /// Client: start the next attempt to acquire the lock.
     Backoff,
-    /// A client has worked on what it read.
+    /// Client: the work between read and write is complete.
     Work,
-    /// A client's lease has run out, by its own clock.
+    /// Client: the lease, or Chubby's grace period, expired on the local clock.
     Lease,
     /// A store removes a key that has expired.
     Expiry,
-    /// The lock-delay after a holder that failed is over.
+    /// Client: the lock-delay after a failed holder has elapsed.
     LockDelay,
     /// A timer of the coordination service.
     Service(coordination::Timer),
@@ -234,7 +236,7 @@ impl From<coordination::Timer> for Timer {
     }
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Retry => "client retry",
@@ -248,19 +250,19 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be asked.
+/// A command from the workload or the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// Of a client: add one to the counter, under the lock.
+    /// To a client: increment the counter under the lock.
     Increment,
-    /// Of a store that is a replica: become the primary.
+    /// To a replica store: become the primary.
     Promote,
-    /// Of a client: delete the lock, whoever holds it.
+    /// To a client: delete the lock regardless of its holder.
     Release,
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Increment => "increment",
@@ -270,32 +272,32 @@ impl crate::Command for Command {
     }
 }
 
-/// How a command ended.
+/// The result of a [`Command`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The resource has acknowledged the write.
     Incremented {
-        /// What the counter was set to.
+        /// The value written.
         value: u64,
     },
-    /// The store is the primary now.
+    /// The store has become the primary.
     Promoted {
-        /// Its epoch.
+        /// The store's failover epoch.
         epoch: u32,
     },
     /// The lock is free.
     Released {
-        /// Whether it was held.
+        /// Whether the lock was held beforehand.
         was_held: bool,
     },
-    /// The session ended before the answer came.
+    /// The session expired before the response arrived.
     Unknown,
-    /// The node cannot do this.
+    /// The node does not support the command.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Incremented { .. } | Self::Promoted { .. } | Self::Released { .. } => Outcome::Ok,

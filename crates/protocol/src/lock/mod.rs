@@ -1,18 +1,18 @@
-//! Distributed locks: clients add one to a shared counter, each under a lock, or what it takes for one.
+//! Distributed locks protecting a shared counter.
 //!
-//! A resource `n1` holds the counter. A client takes the lock, reads the counter, works, writes one more, and lets the
-//! lock go. The lock service behind `n1` differs from variant to variant: a mutex on each machine, a key in a store
-//! after Redis, a majority of five masters (Redlock).
+//! The resource `n1` stores the counter. Each client acquires the lock, reads the counter, works, writes the
+//! value plus one, and releases the lock. The remaining servers form the lock service selected by
+//! [`Variant`], such as per-machine mutexes, a Redis-style key, or a majority of five masters (Redlock).
 //!
-//! What no lock with a lease can promise: that nobody else believes to hold it. A client that stands still for longer
-//! than its lease wakes up believing, and writes. What can be promised is that its late write does no harm: with each
-//! grant comes a higher *fencing token*, and the resource refuses a token below the highest that it has seen
-//! (Kleppmann, "How to do distributed locking", 2016). The token goes along with reads too: a late write that comes
-//! between the next holder's read and its write would else be accepted, and then be overwritten.
+//! No lease-based lock can stop two clients from believing that they hold it: a client paused beyond its
+//! lease resumes and writes anyway. *Fencing tokens* make that write harmless. Each grant carries a higher
+//! token, and the resource rejects any token below the highest it has seen (Kleppmann, "How to do distributed
+//! locking", 2016). Reads carry the token too; otherwise a stale write between the next holder's read and
+//! write would be accepted and then overwritten.
 //!
-//! Sources: the Redis documentation, "Distributed Locks with Redis" and `SET`; ZooKeeper's recipes; Burrows, "The Chubby
-//! lock service for loosely-coupled distributed systems", 2006; and for what is wrong, what tutorials print. Redis
-//! expires keys by its wall clock; so does the store here.
+//! Sources: the Redis documentation ("Distributed Locks with Redis" and `SET`), the ZooKeeper recipes, and
+//! Burrows, "The Chubby lock service for loosely-coupled distributed systems" (2006). The flawed variants
+//! come from tutorials. As in Redis, keys expire by the store's wall clock.
 
 mod client;
 mod disk;
@@ -27,33 +27,31 @@ mod tests;
 
 use std::sync::Arc;
 
-use serde::Serialize;
-
-use crate::coordination::{self, Coordination, Server};
-use crate::rules::{rules, with_inner};
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
 pub use client::{Client, Job, Phase};
 pub use disk::Stable;
-pub use message::{Asked, Command, Message, Owner, Reply, Timer};
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, concat_rule_ids, rules};
+pub use message::{Command, Message, Owner, Reply, StoreCommand, Timer};
 pub use mutex::Mutex;
 pub use note::Note;
 pub use resource::Resource;
-pub use session::{HOLDER, PARENT, Service, Step};
-pub use store::{Held, Store};
+use serde::Serialize;
+pub use session::{HOLDER_PATH, LOCK_ROOT, LockSession, RecipeStep};
+pub use store::{LockKey, Store};
 
-/// The role of the resource in [`crate::Seat::role`]. There is one, the first server.
+use crate::coordination::{self, Coordination, Server};
+
+/// The [`faultscope_core::NodeConfig::role`] of the protected resource, which is always the first server.
 pub const RESOURCE: u8 = 1;
-/// The role of a store that gives the lock.
+/// The role of a key-value store that grants the lock.
 pub const STORE: u8 = 2;
-/// The role of a machine's own mutex.
+/// The role of a machine-local mutex.
 pub const MUTEX: u8 = 3;
 /// The role of a server of the coordination service.
 pub const SERVICE: u8 = 4;
 
 rules! {
-    /// The rules of the locks.
-    demand {
+    /// The rules of the lock protocols.
+    switchable {
         Deny = "deny",
         NoMajority = "no-majority",
         Release = "release",
@@ -63,7 +61,7 @@ rules! {
         Jeopardy = "jeopardy",
         LockDelay = "lock-delay",
     }
-    name {
+    descriptive {
         Grant = "grant",
         SetExOverwrites = "setex-overwrites",
         MasterVotes = "master-votes",
@@ -74,96 +72,96 @@ rules! {
     }
 }
 
-/// The rules that can be left out where the lock is kept by the coordination service: its own stand behind these.
-pub const SERVICE_DEMANDS: &[&str] = &with_inner::<{ Rule::DEMANDS.len() + coordination::Rule::DEMANDS.len() }>(
-    Rule::DEMANDS,
-    coordination::Rule::DEMANDS,
-);
+/// The switchable rules of variants built on the coordination service: the lock's rules followed by the
+/// service's.
+pub const SWITCHABLE_WITH_SERVICE: &[&str] = &concat_rule_ids::<
+    { Rule::SWITCHABLE.len() + coordination::Rule::SWITCHABLE.len() },
+>(Rule::SWITCHABLE, coordination::Rule::SWITCHABLE);
 
-/// What gives the lock.
+/// A lock implementation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Variant {
     /// No lock at all.
     None,
-    /// A mutex on each machine: it knows nothing of the other machines.
+    /// An independent mutex on each machine.
     LocalMutex,
-    /// `SETEX`, then `SETNX`, then `DEL` whatever the answer was.
+    /// `SETEX`, then `SETNX`, then `DEL` regardless of the result.
     SetExFirst,
-    /// `SET NX PX`, then compare-and-delete; with a token for each grant, which the resource checks.
+    /// `SET NX PX` and compare-and-delete, with a fencing token for each grant.
     #[default]
     Store,
     /// `SET NX PX` on a majority of independent masters.
     Redlock,
-    /// One plain znode, which anybody may delete.
+    /// A single persistent znode that any client can delete.
     ZnodePersistent,
     /// Ephemeral sequential znodes: ZooKeeper's recipe.
     Znode,
-    /// Chubby: sessions with grace, a sequencer that the resource checks, a lock-delay.
+    /// Chubby: sessions with a grace period, a sequencer checked by the resource, and a lock-delay.
     Chubby,
 }
 
 impl Variant {
-    /// Whether the lock is kept by the coordination service.
+    /// Returns whether the variant is built on the coordination service.
     pub const fn uses_service(self) -> bool {
         matches!(self, Self::ZnodePersistent | Self::Znode | Self::Chubby)
     }
 }
 
-/// When a store's changes are safe.
+/// A store's durability policy.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Fsync {
-    /// Before they are answered.
+    /// Changes are durable before the response is sent.
     #[default]
     Always,
-    /// Some time later; a crash loses what is not there yet.
+    /// Changes are flushed later, so a crash can lose them.
     EverySecond,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// What gives the lock.
+pub struct Params {
+    /// The lock implementation to run.
     pub variant: Variant,
-    /// The rules that are left out.
-    pub without: Without,
-    /// How many stores there are, behind the resource: one primary and its replicas, or independent masters.
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// Number of stores, starting at `n2`: either a primary and its replicas, or independent masters.
     pub stores: u16,
-    /// How many machines with a mutex there are, behind the resource.
+    /// Number of machines with a local mutex, starting at `n2`.
     pub machines: u16,
-    /// How long a lease is.
+    /// Time to live of the lock key.
     pub ttl_us: u64,
-    /// How much faster a clock may run than another, in millionths: Redlock takes it off the lease.
+    /// Assumed relative clock drift in parts per million, which Redlock subtracts from the lease.
     pub drift_ppm: u64,
-    /// How long a Redlock client waits for the masters.
+    /// Time a Redlock client waits for the masters.
     pub node_timeout_us: u64,
-    /// How long a client waits for an answer before it asks again.
+    /// Time a client waits for a response before retrying.
     pub retry_us: u64,
-    /// How long a client waits before it tries for the lock again (half open).
+    /// Half-open range of the random delay between attempts to acquire the lock.
     pub backoff_us: (u64, u64),
-    /// How long a client works between its read and its write.
+    /// Time a client works between its read and its write.
     pub work_us: u64,
-    /// Whether a fencing token goes along with reads, and not with writes alone.
+    /// Whether reads carry the fencing token as well as writes.
     pub fences_reads: bool,
-    /// When a store's changes are safe.
+    /// The stores' durability policy.
     pub fsync: Fsync,
-    /// Whether everybody who waits watches the list of all znodes, and not the znode before its own.
+    /// Whether each waiter watches the whole child list instead of only its predecessor.
     pub watches_all: bool,
-    /// How long a client whose session is doubtful waits for a master (Chubby).
+    /// Chubby: time a client in jeopardy waits for a master.
     pub grace_us: u64,
-    /// How long nobody gets the lock after a holder that failed (Chubby).
+    /// Chubby: time the lock is withheld after its holder fails.
     pub lock_delay_us: u64,
-    /// The knobs of the coordination service.
+    /// Parameters of the embedded coordination service.
     #[serde(skip)]
-    pub service: Arc<coordination::Setup>,
+    pub service: Arc<coordination::Params>,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
             variant: Variant::Store,
-            without: Without(0),
+            without: DisabledRules(0),
             stores: 1,
             machines: 0,
             ttl_us: 300_000,
@@ -177,86 +175,87 @@ impl Default for Setup {
             watches_all: false,
             grace_us: 2_000_000,
             lock_delay_us: 300_000,
-            service: Arc::new(coordination::Setup { first: 2, roots: &[PARENT], ..Default::default() }),
+            service: Arc::new(coordination::Params { first: 2, roots: &[LOCK_ROOT], ..Default::default() }),
         }
     }
 }
 
-/// Redis' documentation adds so much to the drift, for what expiry rounds.
-const DRIFT_MORE_US: u64 = 2_000;
+/// Margin that the Redis documentation adds to the drift to cover expiry precision.
+const DRIFT_MARGIN_US: u64 = 2_000;
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// The resource.
+    /// Returns the node that stores the counter.
     pub const fn resource(&self) -> NodeId {
         NodeId::server(1)
     }
 
-    /// The stores, in order.
+    /// Returns the stores in ascending order.
     pub fn stores(&self) -> impl Iterator<Item = NodeId> + use<> {
-        servers(1, self.stores)
+        server_range(1, self.stores)
     }
 
-    /// The machine on which a client runs: they are dealt out in turn.
+    /// Returns the machine that hosts `client`, assigned round-robin.
     pub fn machine_of(&self, client: NodeId) -> NodeId {
-        let place = (client.number() - 1).checked_rem(self.machines).unwrap_or(0);
-        NodeId::server(2 + place)
+        let index = (client.number() - 1).checked_rem(self.machines).unwrap_or(0);
+        NodeId::server(2 + index)
     }
 
-    /// Who is the primary before any failover: the first store, or each where they are independent.
-    pub(crate) fn first_primary(&self, id: NodeId) -> NodeId {
+    /// Returns the primary before any failover: the first store, or `id` itself in Redlock.
+    pub(crate) fn initial_primary(&self, id: NodeId) -> NodeId {
         if self.variant == Variant::Redlock { id } else { NodeId::server(2) }
     }
 
-    /// Whether so many masters are a majority.
+    /// Returns whether `count` masters form a majority.
     pub fn is_majority(&self, count: usize) -> bool {
         count * 2 > usize::from(self.stores)
     }
 
-    /// After how long a key expires at the store.
+    /// Returns the TTL sent with `SET NX`, or `None` if the key does not expire.
     pub fn key_ttl_us(&self) -> Option<u64> {
-        let expires = matches!(self.variant, Variant::Store | Variant::Redlock) && self.keeps(Rule::Expiry);
+        let expires =
+            matches!(self.variant, Variant::Store | Variant::Redlock) && self.is_enabled(Rule::Expiry);
         expires.then_some(self.ttl_us)
     }
 
-    /// For how long a client may take the lock for its own, from when it asked.
+    /// Returns the time for which a client may assume it holds the lock, counted from its request, or `None`
+    /// without a lease.
     pub fn lease_us(&self) -> Option<u64> {
-        let ttl_us = self.key_ttl_us().filter(|_| self.keeps(Rule::Lease))?;
+        let ttl_us = self.key_ttl_us().filter(|_| self.is_enabled(Rule::Lease))?;
         if self.variant != Variant::Redlock {
             return Some(ttl_us);
         }
         let drift_us = u128::from(ttl_us) * u128::from(self.drift_ppm) / 1_000_000;
-        Some(ttl_us.saturating_sub(drift_us as u64).saturating_sub(DRIFT_MORE_US))
+        Some(ttl_us.saturating_sub(drift_us as u64).saturating_sub(DRIFT_MARGIN_US))
     }
 }
 
-/// So many servers behind the first `before`.
-fn servers(before: u16, count: u16) -> impl Iterator<Item = NodeId> {
-    let numbers = before.saturating_add(1)..=before.saturating_add(count);
+/// Returns `count` consecutive server IDs, skipping the first `offset`.
+fn server_range(offset: u16, count: u16) -> impl Iterator<Item = NodeId> {
+    let numbers = offset.saturating_add(1)..=offset.saturating_add(count);
     numbers.filter_map(NodeId::from_code).filter(|id| !id.is_client())
 }
 
-/// One node of a lock world.
+/// The state machine of one node, by role.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Lock {
     /// Holds the counter.
     Resource(Resource),
-    /// Gives the lock as a key.
+    /// Represents the lock as a key.
     Store(Store),
-    /// Gives the lock to whoever runs on its machine.
+    /// Grants the lock to clients on the same machine.
     Mutex(Mutex),
-    /// Takes the lock and adds one.
+    /// Increments the counter under the lock.
     Client(Client),
     /// A server of the coordination service.
     Service(Server),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Lock>;
 
 impl Protocol for Lock {
@@ -265,14 +264,14 @@ impl Protocol for Lock {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
         if fx.id().is_client() {
             return Self::Client(Client::boot(&stable.into_service(), fx));
         }
-        match fx.seat().role {
+        match fx.node_config().role {
             RESOURCE => Self::Resource(stable.into_resource()),
             MUTEX => Self::Mutex(Mutex::default()),
             SERVICE => {
@@ -303,8 +302,8 @@ impl Protocol for Lock {
     }
 }
 
-/// Runs a part of the coordination service inside a node.
+/// Runs embedded coordination code and lifts its effects into `fx`.
 fn with_service<R>(fx: &mut Fx<'_>, run: impl FnOnce(&mut Effects<'_, Coordination>) -> R) -> R {
-    let seat = coordination::seat(fx.seat(), &fx.setup().service);
-    fx.embed(&seat, run, |effect| coordination::lift(effect, Stable::Service))
+    let node_config = coordination::node_config(fx.node_config(), &fx.params().service);
+    fx.embed(&node_config, run, |effect| coordination::lift(effect, Stable::Service))
 }

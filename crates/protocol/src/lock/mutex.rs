@@ -1,20 +1,20 @@
-//! A machine's own mutex: first come, first served, for whoever runs on that machine, and for nobody else.
+//! A FIFO mutex that excludes only clients on the same machine.
 
 use std::collections::VecDeque;
 
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Message, Owner, Reply};
 use super::note::Note;
 use super::{Fx, Lock};
-use crate::{Input, NodeId};
 
-/// The mutex, in memory alone.
+/// The volatile state of a mutex.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Mutex {
-    /// Who holds it.
+    /// The current holder, if any.
     pub holder: Option<Owner>,
-    /// Who waits, in the order of asking.
+    /// Waiters in arrival order.
     pub queue: VecDeque<Owner>,
 }
 
@@ -33,11 +33,11 @@ impl Mutex {
             return fx.send(from, Message::Locked { owner });
         }
         if self.queue.contains(&owner)
-            || self.holder.is_some_and(|it| it.client == owner.client && it > owner)
+            || self.holder.is_some_and(|holder| holder.client == owner.client && holder > owner)
         {
             return;
         }
-        // What an earlier life of the same program held or waited for died with it.
+        // A new request means that the client restarted, so drop its earlier hold or queue entry.
         self.queue.retain(|waiting| waiting.client != owner.client);
         self.queue.push_back(owner);
         if self.holder.is_some_and(|holder| holder.client == owner.client) {

@@ -1,126 +1,127 @@
-//! What the nodes of a lock world remark, and the rules that they name.
+//! Notes emitted by the lock protocols, and the rules each one cites.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::message::Owner;
-use crate::{NodeId, coordination};
+use crate::coordination;
 
-/// What a node remarks.
+/// An observable protocol event.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Note {
-    /// The service gave the lock. With Redlock nobody but the client can say so.
+    /// The lock was granted. In Redlock only the client can determine this.
     Granted {
-        /// To whom.
+        /// The new holder.
         owner: Owner,
-        /// The fencing token, where the variant has tokens.
+        /// The fencing token, in variants that issue them.
         token: Option<u64>,
     },
-    /// One of several masters set its key.
+    /// A Redlock master set its key.
     MasterGranted {
-        /// For whom.
+        /// The requester.
         owner: Owner,
     },
-    /// A store did not set the key, for it exists.
+    /// A store denied the lock because the key exists.
     Denied {
-        /// Who asked.
+        /// The requester.
         owner: Owner,
-        /// Whose value it has.
+        /// The key's current owner.
         holder: Owner,
     },
-    /// A store set the key, whatever it was.
+    /// A store set the key unconditionally.
     Overwrote {
-        /// For whom.
+        /// The key's new owner.
         owner: Owner,
     },
     /// Too few masters granted in time.
     NoMajority {
-        /// Who asked.
+        /// The failed attempt.
         owner: Owner,
     },
     /// The service freed the lock.
     Released {
-        /// Who asked for it.
+        /// The requester of the release.
         owner: Owner,
-        /// Whose lock it was.
+        /// The holder whose lock was released.
         whose: Owner,
     },
-    /// A store removed the key, for its time was over.
+    /// A store removed the key after its TTL elapsed.
     Expired {
-        /// Whose lock it was.
+        /// The former holder.
         owner: Owner,
     },
-    /// A client believes from now on that it holds the lock.
+    /// A client began acting as the lock holder.
     Acquired {
-        /// Its attempt.
+        /// The successful attempt.
         owner: Owner,
-        /// The fencing token, where the variant has tokens.
+        /// The fencing token, in variants that issue them.
         token: Option<u64>,
     },
-    /// A client no longer believes so: it is done.
+    /// A client finished its increment and stopped acting as the holder.
     LetGo {
-        /// Its attempt.
+        /// The former holder.
         owner: Owner,
     },
-    /// A client no longer believes so: its lease is over by its own clock.
+    /// A client stopped acting as the holder because its lease expired.
     LeaseEnded {
-        /// Its attempt.
+        /// The former holder.
         owner: Owner,
     },
-    /// A client heard from the resource that its grant is over.
+    /// A client learned that the resource has fenced it.
     TooLate {
-        /// Its attempt.
+        /// The stale holder.
         owner: Owner,
         /// The highest token that the resource has seen.
         highest_token: u64,
     },
     /// The resource set the counter.
     Accepted {
-        /// For whom.
+        /// The writer.
         owner: Owner,
-        /// To what.
+        /// The value written.
         value: u64,
-        /// The fencing token, where one came along.
+        /// The write's fencing token, if any.
         token: Option<u64>,
     },
     /// The resource refused a token that is lower than one it has seen.
     Fenced {
-        /// Who asked.
+        /// The stale holder.
         owner: Owner,
-        /// The token.
+        /// The rejected token.
         token: u64,
-        /// The highest token that it has seen.
+        /// The highest token that the resource has seen.
         highest_token: u64,
     },
     /// A replica became the primary.
     Promoted {
-        /// Its epoch.
+        /// The new failover epoch.
         epoch: u32,
-        /// Who holds the lock, as far as it has copied.
+        /// The lock holder according to the state replicated so far.
         holder: Option<Owner>,
     },
-    /// A primary heard of a later failover.
+    /// A primary learned of a later failover.
     SteppedDown {
-        /// Who is the primary now.
+        /// The new primary.
         primary: NodeId,
     },
-    /// A store is back, with what its disk held.
+    /// A store restarted from its disk.
     StoreRestarted {
-        /// Who holds the lock by that.
+        /// The lock holder in the recovered state.
         holder: Option<Owner>,
     },
-    /// A client's session is doubtful: it acts no more under the lock until it knows (Chubby).
+    /// Chubby: a client suspended its critical section because its session is in doubt.
     Jeopardy {
-        /// Its attempt.
+        /// The suspended holder.
         owner: Owner,
     },
-    /// The session stood after all (Chubby).
+    /// Chubby: a session in jeopardy was confirmed alive.
     Safe {
-        /// Its attempt.
+        /// The resuming holder.
         owner: Owner,
     },
-    /// The last holder failed: the lock is not given before its requests have died out (Chubby).
+    /// Chubby: the previous holder failed, so the lock is withheld while its requests drain.
     LockDelay,
-    /// A remark of the coordination service.
+    /// A note from the coordination service.
     #[serde(untagged)]
     Service(coordination::Note),
 }
@@ -131,7 +132,7 @@ impl From<coordination::Note> for Note {
     }
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Granted { .. } => "granted",

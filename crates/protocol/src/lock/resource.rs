@@ -1,63 +1,63 @@
-//! The resource that the lock protects: a counter on a disk, which can refuse writes with an old fencing token.
+//! The protected resource: a durable counter that can reject stale fencing tokens.
 
+use faultscope_core::collections::VecMap;
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::disk::Stable;
 use super::message::{Message, Owner, Reply};
 use super::note::Note;
 use super::{Fx, Lock, Rule};
-use crate::ordered::Map;
-use crate::{Input, NodeId};
 
-/// The resource: all of it is on its disk.
+/// The resource's state, all of which is persistent.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Resource {
-    /// What the counter is.
+    /// The current value.
     pub counter: u64,
-    /// What it should be: how many increments were acknowledged, each once.
+    /// Number of distinct acknowledged increments, which the counter should equal.
     pub acknowledged: u64,
-    /// The highest fencing token that it has seen.
+    /// The highest fencing token seen.
     pub highest_token: u64,
-    /// Who wrote last.
+    /// The author of the last accepted write.
     pub last_writer: Option<Owner>,
-    /// The last increment of each client, and what it set the counter to: asked again, it is not done again.
-    pub applied: Map<NodeId, (u64, u64)>,
+    /// The command ID and value of each client's last write, used for deduplication.
+    pub applied: VecMap<NodeId, (u64, u64)>,
 }
 
 impl Resource {
     pub(super) fn handle(&mut self, input: Input<Lock>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { from, body: Message::Read { owner, token } } => {
-                self.read(from, owner, token, fx);
+                self.on_read(from, owner, token, fx);
             }
             Input::Message { from, body: Message::Write { owner, token, value } } => {
-                self.write(from, owner, token, value, fx);
+                self.on_write(from, owner, token, value, fx);
             }
             Input::Command { op, .. } => fx.reply(op, Reply::WrongRole),
             Input::Message { .. } | Input::Timer(_) => {}
         }
     }
 
-    fn read(&mut self, from: NodeId, owner: Owner, token: Option<u64>, fx: &mut Fx<'_>) {
-        if self.is_fenced(from, owner, token, fx) {
+    fn on_read(&mut self, from: NodeId, owner: Owner, token: Option<u64>, fx: &mut Fx<'_>) {
+        if self.reject_if_stale(from, owner, token, fx) {
             return;
         }
-        if self.raise(token) {
+        if self.observe_token(token) {
             fx.persist_forced(Stable::Resource(self.clone()));
         }
         fx.send(from, Message::Value { owner, value: self.counter });
     }
 
-    fn write(&mut self, from: NodeId, owner: Owner, token: Option<u64>, value: u64, fx: &mut Fx<'_>) {
+    fn on_write(&mut self, from: NodeId, owner: Owner, token: Option<u64>, value: u64, fx: &mut Fx<'_>) {
         match self.applied.get(&owner.client) {
             Some(&(op, value)) if op == owner.op => return fx.send(from, Message::Written { owner, value }),
             Some(&(op, _)) if op > owner.op => return,
             _ => {}
         }
-        if self.is_fenced(from, owner, token, fx) {
+        if self.reject_if_stale(from, owner, token, fx) {
             return;
         }
-        self.raise(token);
+        self.observe_token(token);
         self.counter = value;
         self.acknowledged += 1;
         self.last_writer = Some(owner);
@@ -67,10 +67,10 @@ impl Resource {
         fx.send(from, Message::Written { owner, value });
     }
 
-    /// Whether the token is too old; then it says so.
-    fn is_fenced(&self, from: NodeId, owner: Owner, token: Option<u64>, fx: &mut Fx<'_>) -> bool {
+    /// Rejects the request and returns true if `token` is stale.
+    fn reject_if_stale(&self, from: NodeId, owner: Owner, token: Option<u64>, fx: &mut Fx<'_>) -> bool {
         let highest_token = self.highest_token;
-        let Some(token) = token.filter(|&token| token < highest_token && fx.setup().keeps(Rule::Fence))
+        let Some(token) = token.filter(|&token| token < highest_token && fx.params().is_enabled(Rule::Fence))
         else {
             return false;
         };
@@ -79,8 +79,8 @@ impl Resource {
         true
     }
 
-    /// Takes in a token. Returns whether it was higher than all before.
-    fn raise(&mut self, token: Option<u64>) -> bool {
+    /// Records `token` and returns whether it is a new maximum.
+    fn observe_token(&mut self, token: Option<u64>) -> bool {
         let before = self.highest_token;
         self.highest_token = before.max(token.unwrap_or(0));
         self.highest_token > before

@@ -1,189 +1,208 @@
-//! The parts of a lock world by hand: what a store, a mutex and the resource do with one message after the other.
+//! Message-level tests for the store, the mutex and the resource.
+
+use faultscope_core::Note as _;
 
 use super::*;
-use crate::Note as _;
-use crate::table::{Chance, Deed, Letter, Network, Table, c, n};
+use crate::test_cluster::{ChaosStep, Envelope, Network, TestCluster, TestRng, c, n};
 
-/// One node that the test talks to; what it says stays on the table.
-struct Desk {
-    table: Table<Lock>,
+/// A single node under test, whose outgoing messages stay queued for inspection.
+struct Fixture {
+    cluster: TestCluster<Lock>,
     id: NodeId,
 }
 
-fn by(client: u16, attempt: u32) -> Owner {
+fn owner_id(client: u16, attempt: u32) -> Owner {
     Owner { client: c(client), op: 1, attempt }
 }
 
-impl Desk {
-    fn new(id: NodeId, role: u8, setup: Setup) -> Self {
-        let mut table = Table::new(setup, &[], 0);
-        table.add(id, role);
-        Self { table, id }
+impl Fixture {
+    fn new(id: NodeId, role: u8, params: Params) -> Self {
+        let mut cluster = TestCluster::new(params, &[], 0);
+        cluster.add_node(id, role);
+        Self { cluster, id }
     }
 
     fn store(variant: Variant) -> Self {
-        Self::new(n(2), STORE, Setup { variant, ..Setup::default() })
+        Self::new(n(2), STORE, Params { variant, ..Params::default() })
     }
 
     fn store_without(rule: Rule) -> Self {
-        Self::new(n(2), STORE, Setup { without: Without(1 << rule as u64), ..Setup::default() })
+        Self::new(n(2), STORE, Params { without: DisabledRules(1 << rule as u64), ..Params::default() })
     }
 
     fn notes(&self) -> Vec<&'static str> {
-        self.table.notes.iter().map(|(_, note)| note.name()).collect()
+        self.cluster.notes.iter().map(|(_, note)| note.name()).collect()
     }
 
-    /// A message from its owner, and the last thing that is said to it.
-    fn hear(&mut self, from: u16, body: Message) -> Option<Message> {
-        self.table.tell(c(from), self.id, body);
-        self.table.mail.iter().rev().find(|letter| letter.to == c(from)).map(|letter| letter.body.clone())
+    /// Delivers a message from client `from` and returns the latest message sent to that client.
+    fn request(&mut self, from: u16, body: Message) -> Option<Message> {
+        self.cluster.inject_message(c(from), self.id, body);
+        self.cluster
+            .in_flight
+            .iter()
+            .rev()
+            .find(|envelope| envelope.to == c(from))
+            .map(|envelope| envelope.body.clone())
     }
 
     fn set_nx(&mut self, owner: Owner) -> bool {
-        let ttl_us = self.table.setup.key_ttl_us();
-        let answer = self.hear(owner.client.number(), Message::SetNx { owner, ttl_us });
-        matches!(answer, Some(Message::Answer { owner: to, is_ok: true, .. }) if to == owner)
+        let ttl_us = self.cluster.params.key_ttl_us();
+        let response = self.request(owner.client.number(), Message::SetNx { owner, ttl_us });
+        matches!(response, Some(Message::Answer { owner: to, is_ok: true, .. }) if to == owner)
     }
 }
 
 #[test]
-fn a_key_expires_by_the_wall_clock() {
-    let mut store = Desk::store_without(Rule::Fence);
-    assert!(store.set_nx(by(1, 1)));
-    assert!(!store.set_nx(by(2, 1)), "it is held");
-    store.table.now_us = store.table.setup.ttl_us - 1;
-    assert!(!store.set_nx(by(2, 2)));
-    store.table.now_us += 1;
-    assert!(store.set_nx(by(2, 3)), "its time is over");
+fn key_expires_by_wall_clock() {
+    let mut store = Fixture::store_without(Rule::Fence);
+    assert!(store.set_nx(owner_id(1, 1)));
+    assert!(!store.set_nx(owner_id(2, 1)), "the lock should be held");
+    store.cluster.now_us = store.cluster.params.ttl_us - 1;
+    assert!(!store.set_nx(owner_id(2, 2)));
+    store.cluster.now_us += 1;
+    assert!(store.set_nx(owner_id(2, 3)), "the key should have expired");
     assert_eq!(store.notes(), ["granted", "denied", "denied", "expired", "granted"]);
 }
 
 #[test]
-fn a_repeated_command_is_answered_and_not_done_again() {
-    let mut store = Desk::store(Variant::Store);
-    assert!(store.set_nx(by(1, 1)));
-    assert!(store.set_nx(by(1, 1)), "the same answer");
-    store.hear(1, Message::DelIfMine { owner: by(1, 1) });
-    assert!(store.set_nx(by(2, 1)));
-    let before = store.table.mail.len();
-    store.hear(1, Message::SetNx { owner: by(1, 1), ttl_us: Some(1) });
-    assert_eq!(store.table.mail.len(), before, "it is older than the DEL, and late");
+fn duplicate_command_gets_cached_response() {
+    let mut store = Fixture::store(Variant::Store);
+    assert!(store.set_nx(owner_id(1, 1)));
+    assert!(store.set_nx(owner_id(1, 1)), "a duplicate should get the cached response");
+    store.request(1, Message::DelIfMine { owner: owner_id(1, 1) });
+    assert!(store.set_nx(owner_id(2, 1)));
+    let before = store.cluster.in_flight.len();
+    store.request(1, Message::SetNx { owner: owner_id(1, 1), ttl_us: Some(1) });
+    assert_eq!(store.cluster.in_flight.len(), before, "a SETNX older than the DEL should be ignored");
     let tokens: Vec<u64> = store
-        .table
-        .mail
+        .cluster
+        .in_flight
         .iter()
-        .filter_map(|letter| if let Message::Answer { token, .. } = letter.body { token } else { None })
+        .filter_map(|envelope| if let Message::Answer { token, .. } = envelope.body { token } else { None })
         .collect();
     assert_eq!(tokens, [33, 33, 34]);
 }
 
 #[test]
-fn only_a_plain_del_deletes_anothers_lock() {
-    let mut store = Desk::store_without(Rule::Release);
-    assert!(store.set_nx(by(1, 1)));
-    store.hear(2, Message::DelIfMine { owner: by(2, 1) });
-    assert!(!store.set_nx(by(3, 1)));
-    store.hear(2, Message::Del { owner: by(2, 2) });
-    assert!(store.set_nx(by(3, 2)));
+fn only_unconditional_del_removes_another_clients_lock() {
+    let mut store = Fixture::store_without(Rule::Release);
+    assert!(store.set_nx(owner_id(1, 1)));
+    store.request(2, Message::DelIfMine { owner: owner_id(2, 1) });
+    assert!(!store.set_nx(owner_id(3, 1)));
+    store.request(2, Message::Del { owner: owner_id(2, 2) });
+    assert!(store.set_nx(owner_id(3, 2)));
     assert!(store.notes().contains(&"deleted another's lock"));
 }
 
 #[test]
-fn setex_stands_in_the_way_of_its_own_setnx() {
-    let mut store = Desk::store(Variant::SetExFirst);
-    store.hear(1, Message::SetEx { owner: by(1, 1), ttl_us: 1_000 });
-    assert!(!store.set_nx(by(1, 1)));
-    store.hear(1, Message::Del { owner: by(1, 1) });
-    assert!(store.set_nx(by(2, 1)), "the loser's DEL lets another one in");
+fn setex_makes_own_setnx_fail() {
+    let mut store = Fixture::store(Variant::SetExFirst);
+    store.request(1, Message::SetEx { owner: owner_id(1, 1), ttl_us: 1_000 });
+    assert!(!store.set_nx(owner_id(1, 1)));
+    store.request(1, Message::Del { owner: owner_id(1, 1) });
+    assert!(store.set_nx(owner_id(2, 1)), "the failed client's DEL should admit another");
 }
 
 #[test]
-fn a_store_comes_back_with_what_its_disk_held() {
-    let mut store = Desk::store(Variant::Store);
-    assert!(store.set_nx(by(1, 1)));
-    store.table.restart(n(2));
-    assert!(!store.set_nx(by(2, 1)), "the lock was on the disk");
+fn store_recovers_lock_from_disk() {
+    let mut store = Fixture::store(Variant::Store);
+    assert!(store.set_nx(owner_id(1, 1)));
+    store.cluster.restart(n(2));
+    assert!(!store.set_nx(owner_id(2, 1)), "the lock should survive the restart");
 }
 
 #[test]
-fn the_resource_refuses_tokens_below_the_highest() {
-    let mut resource = Desk::new(n(1), RESOURCE, Setup::default());
-    resource.hear(1, Message::Read { owner: by(1, 1), token: Some(33) });
-    resource.hear(2, Message::Read { owner: by(2, 1), token: Some(34) });
-    let answer = resource.hear(1, Message::Write { owner: by(1, 1), token: Some(33), value: 1 });
-    assert_eq!(answer, Some(Message::Refused { owner: by(1, 1), highest_token: 34 }));
-    let write = Message::Write { owner: by(2, 1), token: Some(34), value: 1 };
-    assert_eq!(resource.hear(2, write.clone()), Some(Message::Written { owner: by(2, 1), value: 1 }));
-    assert_eq!(resource.hear(2, write), Some(Message::Written { owner: by(2, 1), value: 1 }));
-    let Lock::Resource(Resource { counter, acknowledged, highest_token, .. }) = *resource.table.node(n(1))
+fn resource_rejects_stale_tokens() {
+    let mut resource = Fixture::new(n(1), RESOURCE, Params::default());
+    resource.request(1, Message::Read { owner: owner_id(1, 1), token: Some(33) });
+    resource.request(2, Message::Read { owner: owner_id(2, 1), token: Some(34) });
+    let response = resource.request(1, Message::Write { owner: owner_id(1, 1), token: Some(33), value: 1 });
+    assert_eq!(response, Some(Message::Refused { owner: owner_id(1, 1), highest_token: 34 }));
+    let write = Message::Write { owner: owner_id(2, 1), token: Some(34), value: 1 };
+    assert_eq!(
+        resource.request(2, write.clone()),
+        Some(Message::Written { owner: owner_id(2, 1), value: 1 })
+    );
+    assert_eq!(resource.request(2, write), Some(Message::Written { owner: owner_id(2, 1), value: 1 }));
+    let Lock::Resource(Resource { counter, acknowledged, highest_token, .. }) = *resource.cluster.node(n(1))
     else {
-        unreachable!("it is the resource")
+        unreachable!("n1 should be the resource")
     };
-    assert_eq!((counter, acknowledged, highest_token), (1, 1, 34), "a repeated write counts once");
+    assert_eq!((counter, acknowledged, highest_token), (1, 1, 34), "a duplicate write should count once");
 }
 
 #[test]
-fn a_mutex_serves_in_order_and_forgets_the_dead() {
-    let setup = Setup { variant: Variant::LocalMutex, machines: 1, stores: 0, ..Setup::default() };
-    let mut mutex = Desk::new(n(2), MUTEX, setup);
+fn mutex_is_fifo_and_drops_restarted_holder() {
+    let params = Params { variant: Variant::LocalMutex, machines: 1, stores: 0, ..Params::default() };
+    let mut mutex = Fixture::new(n(2), MUTEX, params);
     for client in [1, 2, 3] {
-        mutex.hear(client, Message::Lock { owner: by(client, 1) });
+        mutex.request(client, Message::Lock { owner: owner_id(client, 1) });
     }
-    mutex.hear(1, Message::Unlock { owner: by(1, 1) });
+    mutex.request(1, Message::Unlock { owner: owner_id(1, 1) });
     let locked: Vec<NodeId> = mutex
-        .table
-        .mail
+        .cluster
+        .in_flight
         .iter()
-        .filter(|letter| matches!(letter.body, Message::Locked { .. }))
-        .map(|letter| letter.to)
+        .filter(|envelope| matches!(envelope.body, Message::Locked { .. }))
+        .map(|envelope| envelope.to)
         .collect();
     assert_eq!(locked, [c(1), c(2)]);
-    // c2 crashed and asks anew: what it held died with it, and c3 is next.
-    mutex.hear(2, Message::Lock { owner: Owner { op: 2, ..by(2, 1) } });
+    // c2 restarts and requests the lock again, so its old hold is dropped and c3 is next.
+    mutex.request(2, Message::Lock { owner: Owner { op: 2, ..owner_id(2, 1) } });
     assert!(
-        matches!(mutex.table.mail.last(), Some(Letter { to, body: Message::Locked { .. }, .. }) if *to == c(3))
+        matches!(mutex.cluster.in_flight.last(), Some(Envelope { to, body: Message::Locked { .. }, .. }) if *to == c(3))
     );
 }
 
 #[test]
-fn redlock_takes_the_drift_off_its_lease() {
-    let setup = Setup { variant: Variant::Redlock, ttl_us: 10_000_000, stores: 5, ..Setup::default() };
-    assert_eq!(setup.lease_us(), Some(10_000_000 - 100_000 - 2_000));
-    assert!(setup.is_majority(3) && !setup.is_majority(2));
-    let tiny = Setup { ttl_us: 1_000, ..setup };
-    assert_eq!(tiny.lease_us(), Some(0), "nothing is left, and nobody holds");
+fn redlock_subtracts_drift_from_lease() {
+    let params = Params { variant: Variant::Redlock, ttl_us: 10_000_000, stores: 5, ..Params::default() };
+    assert_eq!(params.lease_us(), Some(10_000_000 - 100_000 - 2_000));
+    assert!(params.is_majority(3) && !params.is_majority(2));
+    let tiny = Params { ttl_us: 1_000, ..params };
+    assert_eq!(tiny.lease_us(), Some(0), "the lease should saturate at zero");
 }
 
 #[test]
-fn whoever_is_asked_for_what_it_cannot_do_says_so() {
-    let mut store = Desk::store_without(Rule::Fence);
-    store.table.command(n(2), Command::Increment);
-    store.table.command(n(2), Command::Release);
-    store.table.command(n(2), Command::Promote);
-    let replies = store.table.replies.into_values();
+fn unsupported_commands_return_wrong_role() {
+    let mut store = Fixture::store_without(Rule::Fence);
+    store.cluster.command(n(2), Command::Increment);
+    store.cluster.command(n(2), Command::Release);
+    store.cluster.command(n(2), Command::Promote);
+    let replies = store.cluster.replies.into_values();
     assert!(replies.eq([Reply::WrongRole, Reply::WrongRole, Reply::Promoted { epoch: 0 }]));
 }
 
-/// Whatever rule is left out, a machine stays total; what it breaks by that the lab shows.
+/// Checks only for panics. The lab covers the resulting violations.
 #[test]
-fn no_missing_rule_stops_a_machine() {
-    let weather = [(80, Deed::Next), (12, Deed::Fire), (6, Deed::Ask), (2, Deed::Crash), (12, Deed::Restart)];
-    for place in 0..Rule::DEMANDS.len() {
+fn disabling_a_rule_never_panics() {
+    let weights = [
+        (80, ChaosStep::NextEvent),
+        (12, ChaosStep::FireTimer),
+        (6, ChaosStep::SubmitCommand),
+        (2, ChaosStep::Crash),
+        (12, ChaosStep::Restart),
+    ];
+    for index in 0..Rule::SWITCHABLE.len() {
         for (variant, servers) in [
             (Variant::Store, (2, STORE)),
             (Variant::Redlock, (3, STORE)),
             (Variant::Znode, (3, SERVICE)),
             (Variant::Chubby, (3, SERVICE)),
         ] {
-            let setup =
-                Setup { variant, without: Without(1 << place), stores: servers.0, ..Setup::default() };
-            let mut table: Table<Lock> = Table::new(setup, &[(1, RESOURCE), servers], 3);
-            (table.chance, table.disk_us) = (Chance(place as u64), 1_000);
-            table.network =
-                Network { latency_us: 1_000, late_us: 20_000, lost_percent: 5, doubled_percent: 5 };
-            for turn in 0..2_000 {
-                if table.storm(&weather) {
-                    table.command(c(1 + turn % 3), Command::Increment);
+            let params = Params {
+                variant,
+                without: DisabledRules(1 << index),
+                stores: servers.0,
+                ..Params::default()
+            };
+            let mut cluster: TestCluster<Lock> = TestCluster::new(params, &[(1, RESOURCE), servers], 3);
+            (cluster.rng, cluster.disk_us) = (TestRng(index as u64), 1_000);
+            cluster.network =
+                Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 5, duplicate_percent: 5 };
+            for step in 0..2_000 {
+                if cluster.chaos_step(&weights) {
+                    cluster.command(c(1 + step % 3), Command::Increment);
                 }
             }
         }

@@ -1,230 +1,239 @@
-//! The master: knows which worker has what, hands out tasks, and sees to the copies of blocks.
+//! The master, which tracks block locations, schedules tasks and maintains block replication.
 
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::data::{BlockId, Lines, Task};
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
-use super::{Fx, MapReduce, Output, Rule, Setup, Stable};
-use crate::ordered::{Map, Set};
-use crate::{Input, NodeId};
+use super::{Fx, MapReduce, Output, Params, Rule, Stable};
 
-/// What the master knows of a worker that it takes for alive.
+/// The master's record of a worker that it considers alive.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Known {
-    /// Its latest heartbeat: how often it has booted, and the number since.
+pub struct WorkerInfo {
+    /// The incarnation and sequence number of the latest heartbeat.
     pub beat: (u32, u32),
-    /// Its rack.
+    /// The worker's rack.
     pub rack: u16,
-    /// Its blocks.
-    pub blocks: Set<BlockId>,
+    /// The blocks stored on the worker.
+    pub blocks: VecSet<BlockId>,
 }
 
-/// A run of a task on a worker.
+/// One execution of a task on a worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Run {
-    /// The worker.
+pub struct Attempt {
+    /// The worker running the attempt.
     pub worker: NodeId,
-    /// Whether its last heartbeat did not speak of the task: the order may be lost, or the answer.
+    /// Whether the last heartbeat omitted the task, which suggests that the request or its response was lost.
     pub is_missed: bool,
-    /// Whether it waits for words. Then it is not slow.
+    /// Whether the attempt is waiting for map output, in which case it is not a straggler.
     pub waits: bool,
 }
 
-/// How far a task is.
+/// The progress of one task.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Work {
-    /// How often it was started.
+pub struct TaskState {
+    /// The number of attempts started.
     pub attempts: u16,
-    /// How often it has failed in this job: with an error, or with its worker.
+    /// The number of attempts in this job that raised an error or lost their worker.
     pub failures: u16,
-    /// Who runs it.
-    pub runs: Vec<Run>,
-    /// Who has done it.
-    pub done: Option<NodeId>,
-    /// A partition's: who has its counts in memory.
-    pub home: Option<NodeId>,
-    /// A partition's: its file, block by block.
+    /// The attempts in progress.
+    pub runs: Vec<Attempt>,
+    /// The worker that completed the task.
+    #[serde(rename = "done")]
+    pub completed_by: Option<NodeId>,
+    /// The worker that caches the partition's counts in memory (reduce tasks only).
+    #[serde(rename = "home")]
+    pub cached_on: Option<NodeId>,
+    /// The blocks of the output file (reduce tasks only).
     pub file: Vec<BlockId>,
-    /// A partition's: its counts, where they are in no file.
+    /// The counts, if output is kept in memory (reduce tasks only).
     pub counts: Option<Lines>,
-    /// A partition's: whether its file is whole, and every block of it has its copies.
-    pub is_safe: bool,
+    /// Whether the output file is complete and fully replicated (reduce tasks only).
+    #[serde(rename = "is_safe")]
+    pub is_finalized: bool,
 }
 
-impl Work {
+impl TaskState {
     fn is_idle(&self) -> bool {
-        self.done.is_none() && self.runs.is_empty()
+        self.completed_by.is_none() && self.runs.is_empty()
     }
 }
 
-/// What a job has come to, partition by partition.
+/// The result of a job, by partition.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Outcome {
-    /// The job; 0 for none yet.
-    pub turn: u32,
-    /// The files.
+pub struct JobResult {
+    /// The job number, or 0 if no job has completed.
+    #[serde(rename = "turn")]
+    pub job: u32,
+    /// The blocks of each partition's output file.
     pub files: Vec<Vec<BlockId>>,
-    /// The counts, where they are in no file.
+    /// The counts of each partition, if output is kept in memory.
     pub counts: Vec<Lines>,
 }
 
 /// The master's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Master {
-    /// How many jobs it has begun (persistent).
-    pub turn: u32,
-    /// The job whose words and counts the workers have: an earlier one where they still serve.
+    /// The number of jobs started (durable).
+    #[serde(rename = "turn")]
+    pub jobs_started: u32,
+    /// The job whose map output and counts the workers hold. This is an earlier job if its cached results are
+    /// being reused.
     pub job: u32,
-    /// Whether the workers have the text (persistent). Until then the master has it.
+    /// Whether the input has been distributed to the workers (durable). Until then the master holds it.
     pub is_placed: bool,
-    /// Whether it waits for workers that know where blocks are.
+    /// Whether the master is waiting for workers to report their blocks.
     pub is_in_safe_mode: bool,
-    /// Whether a job runs.
+    /// Whether a job is running.
     pub is_running: bool,
-    /// Whether the last job was given up.
+    /// Whether the last job was aborted.
     pub has_given_up: bool,
-    /// The workers that it takes for alive.
-    pub workers: Map<NodeId, Known>,
-    /// The newest heartbeat of each worker, dead or alive: an older one that comes late speaks of blocks that are gone.
-    pub beats: Map<NodeId, (u32, u32)>,
-    /// Copies that were ordered, and their receivers.
-    pub copies: Set<(BlockId, NodeId)>,
-    /// Blocks of the text that no worker has.
-    pub missing: Set<u16>,
+    /// The workers considered alive.
+    pub workers: VecMap<NodeId, WorkerInfo>,
+    /// The newest heartbeat of every worker, dead or alive. Used to reject delayed heartbeats, which may list
+    /// deleted blocks.
+    pub beats: VecMap<NodeId, (u32, u32)>,
+    /// The block copies in progress, with their destinations.
+    #[serde(rename = "copies")]
+    pub pending_copies: VecSet<(BlockId, NodeId)>,
+    /// The input blocks that no live worker holds.
+    pub missing: VecSet<u16>,
     /// The map tasks, by block.
-    pub maps: Vec<Work>,
+    pub maps: Vec<TaskState>,
     /// The reduce tasks, by partition.
-    pub reduces: Vec<Work>,
-    /// What the last job has come to (persistent).
-    pub outcome: Outcome,
-    /// Commands that wait for the counts.
-    pub asked: Vec<u64>,
+    pub reduces: Vec<TaskState>,
+    /// The result of the last completed job (durable).
+    pub outcome: JobResult,
+    /// The commands waiting for the current job to end.
+    #[serde(rename = "asked")]
+    pub pending_ops: Vec<u64>,
 }
 
 impl Master {
     pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
         let master = Self {
-            turn: stable.turn,
-            job: stable.turn,
+            jobs_started: stable.jobs_started,
+            job: stable.jobs_started,
             is_placed: stable.is_placed,
             is_in_safe_mode: true,
             is_running: false,
             has_given_up: false,
-            workers: Map::new(),
-            beats: Map::new(),
-            copies: Set::new(),
-            missing: Set::new(),
+            workers: VecMap::new(),
+            beats: VecMap::new(),
+            pending_copies: VecSet::new(),
+            missing: VecSet::new(),
             maps: Vec::new(),
             reduces: Vec::new(),
             outcome: stable.outcome,
-            asked: Vec::new(),
+            pending_ops: Vec::new(),
         };
-        fx.set_timer(Timer::SafeMode, fx.setup().dead_us);
-        if master.turn > 0 {
+        fx.set_timer(Timer::SafeMode, fx.params().dead_us);
+        if master.jobs_started > 0 {
             fx.note(Note::SafeMode);
         }
-        // A job that a crash has ended is begun anew.
-        if master.turn < fx.setup().jobs || master.outcome.turn < master.turn {
-            fx.set_timer(Timer::Begin, fx.setup().pause_us);
+        // Restart a job that a crash interrupted.
+        if master.jobs_started < fx.params().jobs || master.outcome.job < master.jobs_started {
+            fx.set_timer(Timer::Begin, fx.params().pause_us);
         }
         master
     }
 
     pub(super) fn handle(&mut self, input: Input<MapReduce>, fx: &mut Fx<'_>) {
         match input {
-            Input::Message { from, body } => self.hear(from, body, fx),
-            Input::Timer(Timer::Begin) => self.begin(fx),
+            Input::Message { from, body } => self.on_message(from, body, fx),
+            Input::Timer(Timer::Begin) => self.start_job(fx),
             Input::Timer(Timer::SafeMode) => self.is_in_safe_mode = false,
             Input::Timer(Timer::Silence(worker)) => {
                 fx.note(Note::Dead { worker });
-                self.forget(worker, fx);
+                self.remove_worker(worker, fx);
             }
-            Input::Timer(Timer::Copies) => self.copies.clear(),
-            Input::Timer(Timer::Backup) => self.back_up(fx),
+            Input::Timer(Timer::Copies) => self.pending_copies.clear(),
+            Input::Timer(Timer::Backup) => self.start_backups(fx),
             Input::Timer(_) => {}
             Input::Command { op, .. } => {
-                self.asked.push(op);
-                self.begin(fx);
+                self.pending_ops.push(op);
+                self.start_job(fx);
             }
         }
-        self.plan(fx);
+        self.schedule(fx);
     }
 
-    fn hear(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
             Message::Heartbeat { life, beat, rack, blocks, job, tasks, waits } => {
-                let known = Known { beat: (life, beat), rack, blocks };
-                if self.register(from, known, fx) {
+                let info = WorkerInfo { beat: (life, beat), rack, blocks };
+                if self.record_heartbeat(from, info, fx) {
                     let tasks = if job == self.job { &tasks[..] } else { &[] };
-                    self.check_orders(from, tasks, waits, fx);
+                    self.reconcile_tasks(from, tasks, waits, fx);
                 }
             }
-            Message::MapDone { job, split } if self.expects(job, from) => {
-                self.map_done(split, from, fx);
+            Message::MapDone { job, split } if self.accepts_report(job, from) => {
+                self.on_map_done(split, from, fx);
             }
-            Message::MapFailed { job, split } if self.expects(job, from) => {
-                let Some(work) = self.work(Task::Map(split)) else { return };
-                let runs = work.runs.len();
-                work.runs.retain(|run| run.worker != from);
-                if work.runs.len() < runs {
-                    self.failed(Task::Map(split), fx);
+            Message::MapFailed { job, split } if self.accepts_report(job, from) => {
+                let Some(state) = self.task_mut(Task::Map(split)) else { return };
+                let runs = state.runs.len();
+                state.runs.retain(|run| run.worker != from);
+                if state.runs.len() < runs {
+                    self.on_task_failed(Task::Map(split), fx);
                 }
             }
-            Message::Append { job, part, block } if self.expects(job, from) => {
-                self.append(part, from, block, fx);
+            Message::Append { job, part, block } if self.accepts_report(job, from) => {
+                self.on_append(part, from, block, fx);
             }
-            Message::ReduceDone { job, part, blocks, counts } if self.expects(job, from) => {
-                self.reduce_done(part, from, blocks, counts, fx);
+            Message::ReduceDone { job, part, blocks, counts } if self.accepts_report(job, from) => {
+                self.on_reduce_done(part, from, blocks, counts, fx);
             }
             _ => {}
         }
     }
 
-    fn expects(&self, job: u32, worker: NodeId) -> bool {
+    fn accepts_report(&self, job: u32, worker: NodeId) -> bool {
         job == self.job && self.workers.contains_key(&worker)
     }
 
-    fn save(&self, fx: &mut Fx<'_>) {
-        let (turn, is_placed, outcome) = (self.turn, self.is_placed, self.outcome.clone());
-        fx.persist_forced(Stable { turn, is_placed, outcome, ..Stable::default() });
+    fn persist(&self, fx: &mut Fx<'_>) {
+        let (jobs_started, is_placed, outcome) = (self.jobs_started, self.is_placed, self.outcome.clone());
+        fx.persist_forced(Stable { jobs_started, is_placed, outcome, ..Stable::default() });
     }
 
     // -------------------------------------------------------------------------------------------------------------
     // Workers
 
-    /// Takes note of a heartbeat. False for one that was overtaken by a later one.
-    fn register(&mut self, worker: NodeId, known: Known, fx: &mut Fx<'_>) -> bool {
-        let beat = known.beat;
+    /// Records a heartbeat. Returns `false` if it is stale.
+    fn record_heartbeat(&mut self, worker: NodeId, info: WorkerInfo, fx: &mut Fx<'_>) -> bool {
+        let beat = info.beat;
         if self.beats.get(&worker).is_some_and(|newest| beat <= *newest) {
             return false;
         }
         self.beats.insert(worker, beat);
-        if self.workers.get(&worker).is_some_and(|before| before.beat.0 != beat.0) {
-            // It has restarted faster than its silence was noticed.
-            self.forget(worker, fx);
+        if self.workers.get(&worker).is_some_and(|previous| previous.beat.0 != beat.0) {
+            // The worker restarted before its heartbeat timed out.
+            self.remove_worker(worker, fx);
         }
-        self.copies.retain(|(block, to)| *to != worker || !known.blocks.contains(block));
-        self.workers.insert(worker, known);
-        fx.set_timer(Timer::Silence(worker), fx.setup().dead_us);
-        if self.is_in_safe_mode && self.workers.len() == usize::from(fx.setup().workers) {
+        self.pending_copies.retain(|(block, to)| *to != worker || !info.blocks.contains(block));
+        self.workers.insert(worker, info);
+        fx.set_timer(Timer::Silence(worker), fx.params().dead_us);
+        if self.is_in_safe_mode && self.workers.len() == usize::from(fx.params().workers) {
             self.is_in_safe_mode = false;
             fx.cancel_timer(Timer::SafeMode);
         }
-        let blocks = self.unneeded(worker, fx.setup());
+        let blocks = self.unneeded_blocks(worker, fx.params());
         if !self.is_in_safe_mode && !blocks.is_empty() {
-            if let Some(known) = self.workers.get_mut(&worker) {
-                known.blocks.retain(|block| !blocks.contains(block));
+            if let Some(info) = self.workers.get_mut(&worker) {
+                info.blocks.retain(|block| !blocks.contains(block));
             }
             fx.send(worker, Message::Drop { beat, blocks });
         }
         true
     }
 
-    /// Finds orders that were lost, and tells a reduce task that waits where the words are now.
-    fn check_orders(&mut self, worker: NodeId, tasks: &[Task], waits: bool, fx: &mut Fx<'_>) {
-        for (task, work) in self.tasks_mut() {
-            work.runs.retain_mut(|run| {
+    /// Drops attempts whose assignment was lost, and resends map output locations to a waiting reduce task.
+    fn reconcile_tasks(&mut self, worker: NodeId, tasks: &[Task], waits: bool, fx: &mut Fx<'_>) {
+        for (task, state) in self.tasks_mut() {
+            state.runs.retain_mut(|run| {
                 let is_missed = run.worker == worker && !tasks.contains(&task);
                 let is_lost = is_missed && run.is_missed;
                 if run.worker == worker {
@@ -234,150 +243,155 @@ impl Master {
             });
         }
         if waits {
-            self.tell_reducers(Some(worker), fx);
+            self.send_map_locations(Some(worker), fx);
         }
     }
 
-    fn tasks_mut(&mut self) -> impl Iterator<Item = (Task, &mut Work)> {
-        let maps = (0..).zip(&mut self.maps).map(|(split, work)| (Task::Map(split), work));
-        maps.chain((0..).zip(&mut self.reduces).map(|(part, work)| (Task::Reduce(part), work)))
+    fn tasks_mut(&mut self) -> impl Iterator<Item = (Task, &mut TaskState)> {
+        let maps = (0..).zip(&mut self.maps).map(|(split, state)| (Task::Map(split), state));
+        maps.chain((0..).zip(&mut self.reduces).map(|(part, state)| (Task::Reduce(part), state)))
     }
 
-    /// A worker is dead, or has restarted: what it ran is to be run by others, and so is what only it had.
-    fn forget(&mut self, worker: NodeId, fx: &mut Fx<'_>) {
+    /// Removes a dead or restarted worker, rescheduling its running tasks and those whose output only it
+    /// held.
+    fn remove_worker(&mut self, worker: NodeId, fx: &mut Fx<'_>) {
         fx.cancel_timer(Timer::Silence(worker));
         self.workers.remove(&worker);
-        self.copies.retain(|(_, to)| *to != worker);
-        let keeps_dead = !fx.setup().keeps(Rule::MapAgain);
-        let in_files = fx.setup().output == Output::Files;
+        self.pending_copies.retain(|(_, to)| *to != worker);
+        let keeps_dead_maps = !fx.params().is_enabled(Rule::MapAgain);
+        let in_files = fx.params().output == Output::Files;
         let mut failed = Vec::new();
-        for (task, work) in self.tasks_mut() {
-            if work.runs.iter().any(|run| run.worker == worker) {
+        for (task, state) in self.tasks_mut() {
+            if state.runs.iter().any(|run| run.worker == worker) {
                 failed.push(task);
             }
-            work.runs.retain(|run| run.worker != worker);
-            work.home = work.home.filter(|home| *home != worker);
-            if work.done != Some(worker) {
+            state.runs.retain(|run| run.worker != worker);
+            state.cached_on = state.cached_on.filter(|cached_on| *cached_on != worker);
+            if state.completed_by != Some(worker) {
                 continue;
             }
             match task {
-                Task::Map(_) if keeps_dead => {}
+                Task::Map(_) if keeps_dead_maps => {}
                 Task::Map(split) => {
-                    work.done = None;
+                    state.completed_by = None;
                     fx.note(Note::LostMap { split, worker });
                 }
-                Task::Reduce(_) if in_files && !work.is_safe => work.done = None,
+                Task::Reduce(_) if in_files && !state.is_finalized => state.completed_by = None,
                 Task::Reduce(_) => {}
             }
         }
-        failed.into_iter().for_each(|task| self.failed(task, fx));
+        failed.into_iter().for_each(|task| self.on_task_failed(task, fx));
     }
 
     // -------------------------------------------------------------------------------------------------------------
     // Blocks
 
-    /// The workers that have a block, or will soon, with their racks.
+    /// Returns the workers that hold or are receiving `block`, with their racks.
     fn holders(&self, block: BlockId) -> impl Iterator<Item = (NodeId, u16)> + '_ {
-        let has = move |(worker, known): &(&NodeId, &Known)| {
-            known.blocks.contains(&block) || self.copies.contains(&(block, **worker))
+        let has_block = move |(worker, info): &(&NodeId, &WorkerInfo)| {
+            info.blocks.contains(&block) || self.pending_copies.contains(&(block, **worker))
         };
-        self.workers.iter().filter(has).map(|(worker, known)| (*worker, known.rack))
+        self.workers.iter().filter(has_block).map(|(worker, info)| (*worker, info.rack))
     }
 
-    /// A worker that has a block now.
+    /// Returns a live worker that holds `block`.
     fn source(&self, block: BlockId) -> Option<NodeId> {
         let mut workers = self.workers.iter();
-        workers.find(|(_, known)| known.blocks.contains(&block)).map(|(worker, _)| *worker)
+        workers.find(|(_, info)| info.blocks.contains(&block)).map(|(worker, _)| *worker)
     }
 
-    /// Where the next copy of a block belongs; none where it has enough. The last copy stands in another rack than all
-    /// the others, if these share one.
-    fn place_for(&self, block: BlockId, setup: &Setup) -> Option<NodeId> {
-        let here: Vec<(NodeId, u16)> = self.holders(block).collect();
-        let replicas = usize::from(setup.replicas);
-        let rack = here.first().map(|(_, rack)| *rack);
-        let in_one = here.iter().all(|(_, other)| Some(*other) == rack);
-        let spreads = setup.keeps(Rule::TwoRacks) && setup.racks > 1 && replicas > 1;
-        if here.len() >= replicas && !(spreads && in_one) {
+    /// Chooses the worker for the next replica of `block`, or `None` if it has enough. If all other replicas
+    /// share a rack, the last one goes to a different rack.
+    fn choose_replica_target(&self, block: BlockId, params: &Params) -> Option<NodeId> {
+        let holders: Vec<(NodeId, u16)> = self.holders(block).collect();
+        let replicas = usize::from(params.replicas);
+        let rack = holders.first().map(|(_, rack)| *rack);
+        let in_one_rack = holders.iter().all(|(_, other)| Some(*other) == rack);
+        let spreads = params.is_enabled(Rule::TwoRacks) && params.racks > 1 && replicas > 1;
+        if holders.len() >= replicas && !(spreads && in_one_rack) {
             return None;
         }
-        let fits = |(worker, known): &(&NodeId, &Known)| {
-            let is_near = rack.is_none_or(|rack| known.rack == rack);
-            let may_stand = match spreads {
-                true => here.is_empty() || !in_one || here.len() + 1 < replicas || !is_near,
-                false => is_near || setup.keeps(Rule::TwoRacks),
+        let is_candidate = |(worker, info): &(&NodeId, &WorkerInfo)| {
+            let is_same_rack = rack.is_none_or(|rack| info.rack == rack);
+            let is_rack_allowed = match spreads {
+                true => holders.is_empty() || !in_one_rack || holders.len() + 1 < replicas || !is_same_rack,
+                false => is_same_rack || params.is_enabled(Rule::TwoRacks),
             };
-            may_stand && !here.iter().any(|(holder, _)| holder == *worker)
+            is_rack_allowed && !holders.iter().any(|(holder, _)| holder == *worker)
         };
-        let rank = |(worker, known): &(&NodeId, &Known)| {
-            let coming = self.copies.iter().filter(|(_, to)| to == *worker).count();
-            let is_second_best = spreads && in_one && Some(known.rack) == rack;
-            (is_second_best, known.blocks.len() + coming, **worker)
+        let rank = |(worker, info): &(&NodeId, &WorkerInfo)| {
+            let incoming = self.pending_copies.iter().filter(|(_, to)| to == *worker).count();
+            let shares_rack = spreads && in_one_rack && Some(info.rack) == rack;
+            (shares_rack, info.blocks.len() + incoming, **worker)
         };
-        self.workers.iter().filter(fits).min_by_key(rank).map(|(worker, _)| *worker)
+        self.workers.iter().filter(is_candidate).min_by_key(rank).map(|(worker, _)| *worker)
     }
 
-    /// Whether a block has all the copies that it can have now.
-    fn is_copied(&self, block: BlockId, setup: &Setup) -> bool {
-        let is_coming = self.copies.iter().any(|(coming, _)| *coming == block);
-        !is_coming && self.source(block).is_some() && self.place_for(block, setup).is_none()
+    /// Returns whether `block` has as many replicas as the live workers allow.
+    fn is_fully_replicated(&self, block: BlockId, params: &Params) -> bool {
+        let is_copying = self.pending_copies.iter().any(|(incoming, _)| *incoming == block);
+        !is_copying && self.source(block).is_some() && self.choose_replica_target(block, params).is_none()
     }
 
-    /// The blocks of the text, of the last outcome, and of the job that runs.
-    fn needed(&self, setup: &Setup) -> Vec<BlockId> {
-        let text = (0..setup.text.len() as u16).map(BlockId::Text);
-        let files = self.outcome.files.iter().chain(self.reduces.iter().map(|work| &work.file));
+    /// Returns the blocks of the input, the last result and the running job.
+    fn needed_blocks(&self, params: &Params) -> Vec<BlockId> {
+        let text = (0..params.text.len() as u16).map(BlockId::Text);
+        let files = self.outcome.files.iter().chain(self.reduces.iter().map(|state| &state.file));
         text.chain(files.flatten().copied()).collect()
     }
 
-    /// What a worker has in vain: pieces of old jobs, and a copy too many, if the others still stand in two racks.
-    fn unneeded(&self, worker: NodeId, setup: &Setup) -> Vec<BlockId> {
-        let needed = self.needed(setup);
+    /// Returns the blocks that `worker` can delete: output of old jobs, and excess replicas if the others
+    /// still span two racks.
+    fn unneeded_blocks(&self, worker: NodeId, params: &Params) -> Vec<BlockId> {
+        let needed = self.needed_blocks(params);
         let is_extra = |block: &BlockId| {
             let others: Vec<u16> = (self.workers.iter())
-                .filter(|(other, known)| **other != worker && known.blocks.contains(block))
-                .map(|(_, known)| known.rack)
+                .filter(|(other, info)| **other != worker && info.blocks.contains(block))
+                .map(|(_, info)| info.rack)
                 .collect();
-            let is_spread = setup.racks < 2 || others.iter().any(|rack| *rack != others[0]);
-            others.len() >= usize::from(setup.replicas) && (is_spread || !setup.keeps(Rule::TwoRacks))
+            let is_spread = params.racks < 2 || others.iter().any(|rack| *rack != others[0]);
+            others.len() >= usize::from(params.replicas) && (is_spread || !params.is_enabled(Rule::TwoRacks))
         };
         let is_old = |block: &BlockId| match block {
             BlockId::Text(_) => false,
             BlockId::Output { job, .. } => *job != self.job && !needed.contains(block),
         };
-        let blocks = self.workers.get(&worker).into_iter().flat_map(|known| known.blocks.iter());
+        let blocks = self.workers.get(&worker).into_iter().flat_map(|info| info.blocks.iter());
         blocks.filter(|block| is_old(block) || is_extra(block)).copied().collect()
     }
 
-    /// Orders the copies that are missing. What no worker has yet the master sends itself.
-    fn copy(&mut self, fx: &mut Fx<'_>) {
-        let setup = fx.setup();
-        for block in self.needed(setup) {
+    /// Requests the missing replicas. The master itself sends input blocks that no worker has received yet.
+    fn replicate_blocks(&mut self, fx: &mut Fx<'_>) {
+        let params = fx.params();
+        for block in self.needed_blocks(params) {
             let is_text = matches!(block, BlockId::Text(_));
-            if self.is_placed && is_text && !setup.keeps(Rule::CopyAgain) {
+            if self.is_placed && is_text && !params.is_enabled(Rule::CopyAgain) {
                 continue;
             }
-            while let Some(to) = self.place_for(block, setup) {
+            while let Some(to) = self.choose_replica_target(block, params) {
                 match (self.source(block), block) {
                     (Some(from), _) => fx.send(from, Message::Copy { block, to }),
                     (None, BlockId::Text(number)) if !self.is_placed => {
-                        fx.send(to, Message::Block { block, lines: setup.text[usize::from(number)].clone() });
+                        fx.send(
+                            to,
+                            Message::Block { block, lines: params.text[usize::from(number)].clone() },
+                        );
                     }
                     (None, _) => break,
                 }
                 if self.is_placed && is_text {
                     fx.note(Note::Copying { block, to });
                 }
-                if self.copies.is_empty() {
-                    fx.set_timer(Timer::Copies, setup.retry_us);
+                if self.pending_copies.is_empty() {
+                    fx.set_timer(Timer::Copies, params.retry_us);
                 }
-                self.copies.insert((block, to));
+                self.pending_copies.insert((block, to));
             }
         }
-        let mut text = (0..setup.text.len() as u16).map(BlockId::Text);
-        if !self.is_placed && text.all(|block| self.is_copied(block, setup)) {
+        let mut text = (0..params.text.len() as u16).map(BlockId::Text);
+        if !self.is_placed && text.all(|block| self.is_fully_replicated(block, params)) {
             self.is_placed = true;
-            self.save(fx);
+            self.persist(fx);
             fx.note(Note::Placed);
         }
     }
@@ -385,51 +399,55 @@ impl Master {
     // -------------------------------------------------------------------------------------------------------------
     // Jobs
 
-    /// Somebody wants the counts. What is in memory from the job before still serves.
-    fn begin(&mut self, fx: &mut Fx<'_>) {
+    /// Starts a job unless one is running, reusing any results cached in memory.
+    fn start_job(&mut self, fx: &mut Fx<'_>) {
         if self.is_running {
             return;
         }
-        let setup = fx.setup();
-        self.turn += 1;
+        let params = fx.params();
+        self.jobs_started += 1;
         (self.is_running, self.has_given_up) = (true, false);
-        self.maps.iter_mut().for_each(|work| work.failures = 0);
-        if setup.output == Output::Files || self.maps.is_empty() {
-            self.job = self.turn;
-            self.maps = vec![Work::default(); setup.text.len()];
-            self.reduces = vec![Work::default(); usize::from(setup.reducers)];
+        self.maps.iter_mut().for_each(|state| state.failures = 0);
+        if params.output == Output::Files || self.maps.is_empty() {
+            self.job = self.jobs_started;
+            self.maps = vec![TaskState::default(); params.text.len()];
+            self.reduces = vec![TaskState::default(); usize::from(params.reducers)];
         } else {
-            for work in &mut self.reduces {
-                *work = Work { attempts: work.attempts, home: work.home, ..Work::default() };
+            for state in &mut self.reduces {
+                *state = TaskState {
+                    attempts: state.attempts,
+                    cached_on: state.cached_on,
+                    ..TaskState::default()
+                };
             }
         }
         fx.cancel_timer(Timer::Begin);
-        self.save(fx);
-        fx.note(Note::Began { turn: self.turn });
+        self.persist(fx);
+        fx.note(Note::Began { turn: self.jobs_started });
     }
 
-    /// Whatever has changed, this finds what is to be done now.
-    fn plan(&mut self, fx: &mut Fx<'_>) {
+    /// Starts whatever copies and tasks the current state calls for. Runs after every input.
+    fn schedule(&mut self, fx: &mut Fx<'_>) {
         if self.is_in_safe_mode {
             return;
         }
-        self.copy(fx);
+        self.replicate_blocks(fx);
         if !self.is_running {
             return;
         }
-        self.close_files(fx);
-        if self.reduces.iter().all(|work| work.is_safe) {
-            return self.finish(fx);
+        self.finalize_files(fx);
+        if self.reduces.iter().all(|state| state.is_finalized) {
+            return self.finish_job(fx);
         }
-        self.hand_out(fx);
+        self.assign_tasks(fx);
     }
 
-    /// Whether the words of the blocks are needed: not where all counts are in memory.
+    /// Returns whether map output is needed, which it is not if every partition is done or cached.
     fn needs_maps(&self) -> bool {
-        self.reduces.iter().any(|work| work.done.is_none() && work.home.is_none())
+        self.reduces.iter().any(|state| state.completed_by.is_none() && state.cached_on.is_none())
     }
 
-    fn hand_out(&mut self, fx: &mut Fx<'_>) {
+    fn assign_tasks(&mut self, fx: &mut Fx<'_>) {
         let needs_maps = self.needs_maps();
         for split in (0..self.maps.len() as u16).filter(|_| needs_maps) {
             if !self.maps[usize::from(split)].is_idle() {
@@ -440,134 +458,139 @@ impl Master {
             } else if self.is_placed && self.missing.insert(split) {
                 fx.note(Note::Missing { split });
             }
-            self.start(Task::Map(split), fx);
+            self.start_attempt(Task::Map(split), fx);
         }
-        let has_maps = self.maps.iter().all(|work| work.done.is_some());
+        let has_maps = self.maps.iter().all(|state| state.completed_by.is_some());
         for part in 0..self.reduces.len() as u16 {
-            let work = &self.reduces[usize::from(part)];
-            if work.is_idle() && (has_maps || work.home.is_some()) {
-                self.start(Task::Reduce(part), fx);
+            let state = &self.reduces[usize::from(part)];
+            if state.is_idle() && (has_maps || state.cached_on.is_some()) {
+                self.start_attempt(Task::Reduce(part), fx);
             }
         }
     }
 
-    fn work(&mut self, task: Task) -> Option<&mut Work> {
+    fn task_mut(&mut self, task: Task) -> Option<&mut TaskState> {
         match task {
             Task::Map(split) => self.maps.get_mut(usize::from(split)),
             Task::Reduce(part) => self.reduces.get_mut(usize::from(part)),
         }
     }
 
-    /// A worker that is free for a task: for a map task one that has the block, for a reduce task the one that has the
-    /// counts in memory, or else one with few map tasks.
-    fn free_for(&self, task: Task) -> Option<NodeId> {
-        let busy = |works: &[Work], worker: NodeId| {
-            works.iter().any(|work| work.runs.iter().any(|run| run.worker == worker))
+    /// Chooses a worker for `task`. A map task needs an idle worker that holds its block. A reduce task goes
+    /// to the worker that caches its counts, or else to the idle worker with the fewest completed map tasks.
+    fn choose_worker(&self, task: Task) -> Option<NodeId> {
+        let busy = |states: &[TaskState], worker: NodeId| {
+            states.iter().any(|state| state.runs.iter().any(|run| run.worker == worker))
         };
-        let load = |worker: NodeId| self.maps.iter().filter(|work| work.done == Some(worker)).count();
+        let load =
+            |worker: NodeId| self.maps.iter().filter(|state| state.completed_by == Some(worker)).count();
         match task {
             Task::Map(split) => {
-                let has = |known: &Known| known.blocks.contains(&BlockId::Text(split));
-                let all =
-                    self.workers.iter().filter(|(worker, known)| has(known) && !busy(&self.maps, **worker));
-                all.map(|(worker, _)| *worker).min_by_key(|worker| (load(*worker), *worker))
+                let has_block = |info: &WorkerInfo| info.blocks.contains(&BlockId::Text(split));
+                let candidates = self
+                    .workers
+                    .iter()
+                    .filter(|(worker, info)| has_block(info) && !busy(&self.maps, **worker));
+                candidates.map(|(worker, _)| *worker).min_by_key(|worker| (load(*worker), *worker))
             }
             Task::Reduce(part) => {
-                let home = self.reduces[usize::from(part)].home;
-                let all = self.workers.keys().copied().filter(|worker| !busy(&self.reduces, *worker));
-                home.or_else(|| all.min_by_key(|worker| (load(*worker), *worker)))
+                let cached_on = self.reduces[usize::from(part)].cached_on;
+                let candidates = self.workers.keys().copied().filter(|worker| !busy(&self.reduces, *worker));
+                cached_on.or_else(|| candidates.min_by_key(|worker| (load(*worker), *worker)))
             }
         }
     }
 
-    /// Gives a task to a free worker, if there is one.
-    fn start(&mut self, task: Task, fx: &mut Fx<'_>) -> Option<NodeId> {
-        let worker = self.free_for(task)?;
+    /// Assigns `task` to an available worker, if any, and returns that worker.
+    fn start_attempt(&mut self, task: Task, fx: &mut Fx<'_>) -> Option<NodeId> {
+        let worker = self.choose_worker(task)?;
         let job = self.job;
-        let from = self.maps.iter().map(|work| work.done).collect();
-        let work = self.work(task)?;
-        work.attempts += 1;
-        work.runs.push(Run { worker, is_missed: false, waits: false });
-        let order = match task {
+        let from = self.maps.iter().map(|state| state.completed_by).collect();
+        let state = self.task_mut(task)?;
+        state.attempts += 1;
+        state.runs.push(Attempt { worker, is_missed: false, waits: false });
+        let request = match task {
             Task::Map(split) => Message::Map { job, split },
-            Task::Reduce(part) => Message::Reduce { job, part, attempt: work.attempts, from },
+            Task::Reduce(part) => Message::Reduce { job, part, attempt: state.attempts, from },
         };
-        fx.send(worker, order);
-        fx.set_timer(Timer::Backup, fx.setup().backup_us);
+        fx.send(worker, request);
+        fx.set_timer(Timer::Backup, fx.params().backup_us);
         Some(worker)
     }
 
-    /// When every task has started, those that still run get a second worker.
-    fn back_up(&mut self, fx: &mut Fx<'_>) {
-        if !self.is_running || !fx.setup().keeps(Rule::Backup) {
+    /// Starts a backup attempt for each straggling task.
+    fn start_backups(&mut self, fx: &mut Fx<'_>) {
+        if !self.is_running || !fx.params().is_enabled(Rule::Backup) {
             return;
         }
-        let slow: Vec<Task> = (self.tasks_mut())
-            .filter(|(_, work)| work.done.is_none() && matches!(work.runs[..], [Run { waits: false, .. }]))
+        let stragglers: Vec<Task> = (self.tasks_mut())
+            .filter(|(_, state)| {
+                state.completed_by.is_none() && matches!(state.runs[..], [Attempt { waits: false, .. }])
+            })
             .map(|(task, _)| task)
             .collect();
-        for task in slow {
-            if let Some(worker) = self.start(task, fx) {
+        for task in stragglers {
+            if let Some(worker) = self.start_attempt(task, fx) {
                 fx.note(Note::Backup { task, worker });
             }
         }
-        fx.set_timer(Timer::Backup, fx.setup().backup_us);
+        fx.set_timer(Timer::Backup, fx.params().backup_us);
     }
 
-    /// The first one who is done counts. True if that is this worker.
-    fn take(&mut self, task: Task, worker: NodeId, fx: &mut Fx<'_>) -> bool {
-        let Some(work) = self.work(task) else { return false };
-        if let Some(first) = work.done {
+    /// Marks `task` as completed by `worker`. Returns `false` if it was already complete: the first result
+    /// wins.
+    fn try_complete(&mut self, task: Task, worker: NodeId, fx: &mut Fx<'_>) -> bool {
+        let Some(state) = self.task_mut(task) else { return false };
+        if let Some(first) = state.completed_by {
             if first != worker {
                 fx.note(Note::Late { task, worker });
             }
             return false;
         }
-        if work.runs.iter().skip(1).any(|run| run.worker == worker) {
+        if state.runs.iter().skip(1).any(|run| run.worker == worker) {
             fx.note(Note::BackupWon { task, worker });
         }
-        work.done = Some(worker);
-        work.runs.clear();
+        state.completed_by = Some(worker);
+        state.runs.clear();
         true
     }
 
-    fn map_done(&mut self, split: u16, worker: NodeId, fx: &mut Fx<'_>) {
-        if self.take(Task::Map(split), worker, fx) {
-            self.tell_reducers(None, fx);
+    fn on_map_done(&mut self, split: u16, worker: NodeId, fx: &mut Fx<'_>) {
+        if self.try_complete(Task::Map(split), worker, fx) {
+            self.send_map_locations(None, fx);
         }
     }
 
-    /// Tells those who run reduce tasks, or one of them, where the words are now.
-    fn tell_reducers(&self, only: Option<NodeId>, fx: &mut Fx<'_>) {
-        let from: Vec<Option<NodeId>> = self.maps.iter().map(|work| work.done).collect();
-        for (part, work) in (0..).zip(&self.reduces) {
-            let runs = work.runs.iter().filter(|run| only.is_none_or(|only| only == run.worker));
+    /// Sends the current map output locations to all running reducers, or just to `only`.
+    fn send_map_locations(&self, only: Option<NodeId>, fx: &mut Fx<'_>) {
+        let from: Vec<Option<NodeId>> = self.maps.iter().map(|state| state.completed_by).collect();
+        for (part, state) in (0..).zip(&self.reduces) {
+            let runs = state.runs.iter().filter(|run| only.is_none_or(|only| only == run.worker));
             for run in runs {
-                let order =
-                    Message::Reduce { job: self.job, part, attempt: work.attempts, from: from.clone() };
-                fx.send(run.worker, order);
+                let request =
+                    Message::Reduce { job: self.job, part, attempt: state.attempts, from: from.clone() };
+                fx.send(run.worker, request);
             }
         }
     }
 
-    /// Takes note of blocks that a worker has written.
-    fn has_written(&mut self, worker: NodeId, blocks: &[BlockId]) {
-        if let Some(known) = self.workers.get_mut(&worker) {
-            known.blocks.extend(blocks);
+    fn record_blocks(&mut self, worker: NodeId, blocks: &[BlockId]) {
+        if let Some(info) = self.workers.get_mut(&worker) {
+            info.blocks.extend(blocks);
         }
     }
 
-    /// Where nothing is renamed, whatever a task writes is in the final file at once.
-    fn append(&mut self, part: u16, worker: NodeId, block: BlockId, fx: &mut Fx<'_>) {
-        self.has_written(worker, &[block]);
-        let Some(work) = self.work(Task::Reduce(part)) else { return };
-        if !work.file.contains(&block) {
-            work.file.push(block);
+    /// Adds a block directly to the final file, as happens without atomic rename.
+    fn on_append(&mut self, part: u16, worker: NodeId, block: BlockId, fx: &mut Fx<'_>) {
+        self.record_blocks(worker, &[block]);
+        let Some(state) = self.task_mut(Task::Reduce(part)) else { return };
+        if !state.file.contains(&block) {
+            state.file.push(block);
             fx.note(Note::Appended { block });
         }
     }
 
-    fn reduce_done(
+    fn on_reduce_done(
         &mut self,
         part: u16,
         worker: NodeId,
@@ -575,46 +598,46 @@ impl Master {
         counts: Option<Lines>,
         fx: &mut Fx<'_>,
     ) {
-        let renames = fx.setup().keeps(Rule::AtomicRename);
+        let renames = fx.params().is_enabled(Rule::AtomicRename);
         if !renames {
-            blocks.iter().for_each(|block| self.append(part, worker, *block, fx));
+            blocks.iter().for_each(|block| self.on_append(part, worker, *block, fx));
         }
-        self.has_written(worker, &blocks);
-        if !self.take(Task::Reduce(part), worker, fx) {
+        self.record_blocks(worker, &blocks);
+        if !self.try_complete(Task::Reduce(part), worker, fx) {
             return;
         }
-        let Some(work) = self.work(Task::Reduce(part)) else { return };
-        work.home = counts.is_some().then_some(worker);
-        work.counts = counts;
+        let Some(state) = self.task_mut(Task::Reduce(part)) else { return };
+        state.cached_on = counts.is_some().then_some(worker);
+        state.counts = counts;
         if renames {
-            work.file = blocks;
+            state.file = blocks;
         }
     }
 
-    /// A partition's file is final when each of its blocks has its copies.
-    fn close_files(&mut self, fx: &mut Fx<'_>) {
-        let setup = fx.setup();
+    /// Finalises each output file whose blocks are all fully replicated.
+    fn finalize_files(&mut self, fx: &mut Fx<'_>) {
+        let params = fx.params();
         for part in 0..self.reduces.len() {
-            let work = &self.reduces[part];
-            // Pieces of those who died may be in a file that nobody renames.
-            let is_there = |block: &BlockId| {
-                self.is_copied(*block, setup)
-                    || !setup.keeps(Rule::AtomicRename) && self.source(*block).is_none()
+            let state = &self.reduces[part];
+            // Without atomic rename, the file may list blocks that were lost with a dead worker.
+            let is_settled = |block: &BlockId| {
+                self.is_fully_replicated(*block, params)
+                    || !params.is_enabled(Rule::AtomicRename) && self.source(*block).is_none()
             };
-            if work.done.is_some() && !work.is_safe && work.file.iter().all(is_there) {
-                self.reduces[part].is_safe = true;
-                if setup.output == Output::Files && setup.keeps(Rule::AtomicRename) {
+            if state.completed_by.is_some() && !state.is_finalized && state.file.iter().all(is_settled) {
+                self.reduces[part].is_finalized = true;
+                if params.output == Output::Files && params.is_enabled(Rule::AtomicRename) {
                     fx.note(Note::Renamed { part: part as u16 });
                 }
             }
         }
     }
 
-    /// A run of a task has failed. It is run again, or the whole job is given up.
-    fn failed(&mut self, task: Task, fx: &mut Fx<'_>) {
-        let Some(work) = self.work(task) else { return };
-        work.failures = work.failures.saturating_add(1);
-        if work.failures != fx.setup().max_failures || !self.is_running {
+    /// Counts a failed attempt, and aborts the job if the task has reached the failure limit.
+    fn on_task_failed(&mut self, task: Task, fx: &mut Fx<'_>) {
+        let Some(state) = self.task_mut(task) else { return };
+        state.failures = state.failures.saturating_add(1);
+        if state.failures != fx.params().max_failures || !self.is_running {
             return;
         }
         (self.is_running, self.has_given_up) = (false, true);
@@ -622,31 +645,31 @@ impl Master {
         self.maps.clear();
         self.reduces.clear();
         fx.cancel_timer(Timer::Backup);
-        fx.note(Note::GivenUp { turn: self.turn, task });
-        self.end(fx, |turn| Reply::GivenUp { turn });
+        fx.note(Note::GivenUp { turn: self.jobs_started, task });
+        self.end_job(fx, |turn| Reply::GivenUp { turn });
     }
 
-    fn finish(&mut self, fx: &mut Fx<'_>) {
+    fn finish_job(&mut self, fx: &mut Fx<'_>) {
         self.is_running = false;
         self.missing.clear();
-        self.outcome = Outcome {
-            turn: self.turn,
-            files: self.reduces.iter().map(|work| work.file.clone()).collect(),
-            counts: self.reduces.iter().filter_map(|work| work.counts.clone()).collect(),
+        self.outcome = JobResult {
+            job: self.jobs_started,
+            files: self.reduces.iter().map(|state| state.file.clone()).collect(),
+            counts: self.reduces.iter().filter_map(|state| state.counts.clone()).collect(),
         };
         fx.cancel_timer(Timer::Backup);
-        self.save(fx);
-        fx.note(Note::Finished { turn: self.turn });
-        self.end(fx, |turn| Reply::Counted { turn });
+        self.persist(fx);
+        fx.note(Note::Finished { turn: self.jobs_started });
+        self.end_job(fx, |turn| Reply::Counted { turn });
     }
 
-    /// Tells those who have asked, and waits for the next job.
-    fn end(&mut self, fx: &mut Fx<'_>, reply: fn(u32) -> Reply) {
-        for op in std::mem::take(&mut self.asked) {
-            fx.reply(op, reply(self.turn));
+    /// Replies to the pending commands and schedules the next job.
+    fn end_job(&mut self, fx: &mut Fx<'_>, reply: fn(u32) -> Reply) {
+        for op in std::mem::take(&mut self.pending_ops) {
+            fx.reply(op, reply(self.jobs_started));
         }
-        if self.turn < fx.setup().jobs {
-            fx.set_timer(Timer::Begin, fx.setup().pause_us);
+        if self.jobs_started < fx.params().jobs {
+            fx.set_timer(Timer::Begin, fx.params().pause_us);
         }
     }
 }

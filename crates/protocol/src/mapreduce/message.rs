@@ -1,127 +1,127 @@
-//! What master and workers say to each other, and what a person asks of the master.
+//! Messages, timers, commands and replies of the `MapReduce` protocol.
 
+use faultscope_core::collections::VecSet;
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
 use super::data::{BlockId, Lines, Task};
-use crate::ordered::Set;
-use crate::{NodeId, Outcome};
 
-/// A message.
+/// A message between the master and a worker, or between two workers.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Message {
-    /// A worker is alive, and tells what it has.
+    /// A worker's periodic report of its blocks and tasks.
     Heartbeat {
-        /// How often it has booted.
+        /// The worker's incarnation (boot count).
         life: u32,
-        /// The number of the heartbeat in this life.
+        /// The heartbeat's sequence number within the incarnation.
         beat: u32,
-        /// Its rack.
+        /// The worker's rack.
         rack: u16,
-        /// The blocks on its disk.
-        blocks: Set<BlockId>,
-        /// The job that it works for.
+        /// The blocks on the worker's disk.
+        blocks: VecSet<BlockId>,
+        /// The worker's current job.
         job: u32,
-        /// The tasks that it runs.
+        /// The tasks running on the worker.
         tasks: Vec<Task>,
-        /// Whether its reduce task waits for words.
+        /// Whether the worker's reduce task is waiting for map output.
         waits: bool,
     },
-    /// The master needs these blocks there no more.
+    /// Instructs a worker to delete blocks.
     Drop {
-        /// The heartbeat that it answers; a worker that has sent another one since keeps them.
+        /// The heartbeat being answered. A worker that has sent a newer one ignores the request.
         beat: (u32, u32),
-        /// Which.
+        /// The blocks to delete.
         blocks: Vec<BlockId>,
     },
-    /// Send a block to another worker.
+    /// Instructs a worker to send a block to another worker.
     Copy {
-        /// Which.
+        /// The block to copy.
         block: BlockId,
-        /// To whom.
+        /// The destination worker.
         to: NodeId,
     },
-    /// A block.
+    /// Transfers a block to a worker.
     Block {
-        /// Its name.
+        /// The block's identifier.
         block: BlockId,
-        /// What it holds.
+        /// The block's contents.
         lines: Lines,
     },
-    /// Run a map task.
+    /// Assigns a map task.
     Map {
-        /// The job.
+        /// The job number.
         job: u32,
-        /// The block.
+        /// The input block index.
         split: u16,
     },
-    /// A map task is done; its words lie on the worker.
+    /// Reports a completed map task. The output stays on the worker.
     MapDone {
-        /// The job.
+        /// The job number.
         job: u32,
-        /// The block.
+        /// The input block index.
         split: u16,
     },
-    /// Run a reduce task, or go on with it and look for words here.
+    /// Assigns a reduce task, or updates the map output locations of a running one.
     Reduce {
-        /// The job.
+        /// The job number.
         job: u32,
-        /// The partition.
+        /// The partition index.
         part: u16,
-        /// Which run of the task this is, from 1.
+        /// The attempt number, starting at 1.
         attempt: u16,
-        /// Where the words of each block lie; none where nobody has them.
+        /// The worker holding each input block's map output, if any.
         from: Vec<Option<NodeId>>,
     },
-    /// A piece was written into the final file.
+    /// Reports a chunk written directly to the final file.
     Append {
-        /// The job.
+        /// The job number.
         job: u32,
-        /// The partition.
+        /// The partition index.
         part: u16,
-        /// The piece.
+        /// The block holding the chunk.
         block: BlockId,
     },
-    /// A reduce task is done.
+    /// Reports a completed reduce task.
     ReduceDone {
-        /// The job.
+        /// The job number.
         job: u32,
-        /// The partition.
+        /// The partition index.
         part: u16,
-        /// The blocks that it has written.
+        /// The output blocks written.
         blocks: Vec<BlockId>,
-        /// The counts, where they stay in memory.
+        /// The counts, if output is kept in memory.
         counts: Option<Lines>,
     },
-    /// Send the words of a block that belong to a partition.
+    /// Requests one partition of a map task's output.
     Fetch {
-        /// The job.
+        /// The job number.
         job: u32,
-        /// The block.
+        /// The input block index.
         split: u16,
-        /// The partition.
+        /// The partition index.
         part: u16,
     },
-    /// These words; each stands for a pair of it and 1.
+    /// Returns one partition of a map task's output.
     Pairs {
-        /// The job.
+        /// The job number.
         job: u32,
-        /// The block.
+        /// The input block index.
         split: u16,
-        /// The partition.
+        /// The partition index.
         part: u16,
-        /// The words.
+        /// The words, each representing the pair `(word, 1)`.
         words: Lines,
     },
-    /// A map task has ended with an error.
+    /// Reports that a map task raised an error.
     MapFailed {
-        /// The job.
+        /// The job number.
         job: u32,
-        /// The block.
+        /// The input block index.
         split: u16,
     },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Heartbeat { .. } => "Heartbeat",
@@ -151,30 +151,30 @@ impl crate::Message for Message {
     }
 }
 
-/// A timer.
+/// A timer of the master or a worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// The master begins the next job.
+    /// Starts the next job.
     Begin,
-    /// The master has waited long enough for workers that know where blocks are.
+    /// Ends the master's wait for block reports.
     SafeMode,
-    /// A worker is silent for too long.
+    /// The heartbeat timeout of a worker.
     Silence(NodeId),
-    /// A copy that was ordered should be there.
+    /// Retries unconfirmed block copies.
     Copies,
-    /// A task that still runs is given to a second worker.
+    /// Starts backups of the tasks that are still running.
     Backup,
-    /// The worker's next heartbeat.
+    /// Sends the worker's next heartbeat.
     Beat,
-    /// The map task is through with its next line.
+    /// Completes the map task's current line.
     Map,
-    /// Words that were asked for should be there.
+    /// Retries unanswered fetches.
     Fetch,
-    /// The reduce task is through with its next piece.
+    /// Completes the reduce task's current chunk.
     Reduce,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Begin => "next job",
@@ -190,38 +190,38 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What a person may ask for.
+/// A user command to the master.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Command {
-    /// The counts: the action that makes a job run.
+    /// Requests the word counts. This is the action that triggers a job.
     Count,
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         "count"
     }
 }
 
-/// How a command ended.
+/// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// The words are counted.
+    /// The job completed.
     Counted {
-        /// The job.
+        /// The job number.
         turn: u32,
     },
-    /// This node does not do that.
+    /// The command was sent to a worker.
     WrongRole,
-    /// The job was given up.
+    /// The job was aborted.
     GivenUp {
-        /// The job.
+        /// The job number.
         turn: u32,
     },
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Counted { .. } => Outcome::Ok,

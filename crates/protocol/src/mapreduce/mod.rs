@@ -1,14 +1,14 @@
-//! Word count by `MapReduce`, over blocks that several workers keep.
+//! Word count with `MapReduce` over replicated blocks.
 //!
-//! The *master* (n1) first gives each block of the text to some *workers*, and sees to it that so many copies stay. A
-//! *job* counts the words: a *map task* for each block turns lines into words, and keeps them on its worker; a *reduce
-//! task* for each partition fetches the words that belong to it from all those workers, and counts them. The counts
-//! become blocks again, or, with [`Output::Memory`], stay on their workers and are *recomputed* from the text when they
-//! are lost: a job then runs only what somebody asks for and nobody has.
+//! The *master* (n1) distributes the blocks of the input text to *workers* and maintains their replication
+//! factor. A *job* runs one *map task* per block, which splits lines into words and keeps them on its worker,
+//! and one *reduce task* per partition, which fetches that partition's words from the mappers and counts
+//! them. The counts are written as replicated blocks. With [`Output::Memory`] they are cached on their
+//! workers instead, and a job recomputes only the partitions that were lost.
 //!
-//! What it promises: as long as a worker that runs has each block, every job ends with the counts that one computer
-//! would come to, whichever workers die. What it does not promise: that a job goes on while its master is down; the
-//! master begins a new one when it is back.
+//! As long as every block is on a live worker, each job produces the same counts as a sequential run,
+//! whichever workers crash. A job does not survive a master crash: the master starts a new one after it
+//! restarts.
 
 mod data;
 mod master;
@@ -20,25 +20,22 @@ mod worker;
 
 use std::sync::Arc;
 
-use serde::Serialize;
-
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
-pub use data::{BlockId, Lines, Task, part_name, part_of};
-pub use master::{Known, Master, Outcome, Run, Work};
+pub use data::{BlockId, Lines, Task, part_name, partition_for};
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+pub use master::{Attempt, JobResult, Master, TaskState, WorkerInfo};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
-pub use worker::{Mapping, Reduced, Reducing, Worker};
+use serde::Serialize;
+pub use worker::{MapTask, ReduceOutput, ReduceTask, Worker};
 
-/// The role of the seat that plans.
+/// The role of the master, which schedules tasks and places blocks.
 pub const MASTER: u8 = 1;
-/// The role of a seat that keeps blocks and runs tasks.
+/// The role of a worker, which stores blocks and runs tasks.
 pub const WORKER: u8 = 2;
 
 rules! {
-    /// The rules of a job, and of the blocks beneath it.
-    demand {
+    /// The rules of job execution and block replication.
+    switchable {
         MapAgain = "map-again",
         AtomicRename = "atomic-rename",
         FlatMap = "flat-map",
@@ -47,7 +44,7 @@ rules! {
         CopyAgain = "copy-again",
         Pairs = "pairs",
     }
-    name {
+    descriptive {
         Action = "action",
         Dead = "dead",
         FirstWins = "first-wins",
@@ -57,58 +54,58 @@ rules! {
     }
 }
 
-/// Where the counts go.
+/// The destination of a job's counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Output {
-    /// Into files, whose blocks have copies like those of the text.
+    /// Files, whose blocks are replicated like those of the input.
     #[default]
     Files,
-    /// Into the memory of the worker that counted.
+    /// The memory of the worker that ran the reduce task.
     Memory,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// The text, in blocks.
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The input text, split into blocks.
     pub text: Arc<[Lines]>,
-    /// How many workers there are; n1 is the master.
+    /// The number of workers, excluding the master (n1).
     pub workers: u16,
-    /// In how many racks they stand.
+    /// The number of racks.
     pub racks: u16,
-    /// How many workers keep each block.
+    /// The replication factor of each block.
     pub replicas: u16,
-    /// Into how many partitions the words are dealt.
+    /// The number of reduce partitions.
     pub reducers: u16,
-    /// Where the counts go.
+    /// The destination of the counts.
     pub output: Output,
-    /// After how many failures of one task its job is given up (`spark.task.maxFailures`); 0 for never.
+    /// The number of failures of one task that aborts its job (`spark.task.maxFailures`); 0 means no limit.
     pub max_failures: u16,
-    /// How many jobs the master begins by itself.
+    /// The number of jobs that the master starts automatically.
     pub jobs: u32,
-    /// How long it waits before each.
+    /// The delay before each automatic job.
     pub pause_us: u64,
-    /// How long a map task takes for a line.
+    /// The time that a map task spends on one line.
     pub map_us: u64,
-    /// How long a reduce task takes for a piece of its counts.
+    /// The time that a reduce task spends on one chunk of output.
     pub reduce_us: u64,
-    /// How often a worker says that it is alive.
+    /// The interval between worker heartbeats.
     pub heartbeat_us: u64,
-    /// After how much silence it is taken for dead.
+    /// The time without a heartbeat after which a worker is presumed dead.
     pub dead_us: u64,
-    /// How long after the last start of a task those that still run get a backup.
+    /// The delay from the most recent task start until running tasks get a backup.
     pub backup_us: u64,
-    /// How long a node waits for words or copies before it asks again.
+    /// The retry timeout for fetches and block copies.
     pub retry_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
+            without: DisabledRules(0),
             text: Arc::new([]),
             workers: 6,
             racks: 2,
@@ -128,43 +125,43 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 }
 
-/// All that survives a crash; each role uses its own part.
+/// The durable state of a node. Each role uses only its own fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// A worker's: how often it has booted.
-    pub life: u32,
-    /// A worker's: its blocks.
-    pub blocks: crate::ordered::Map<BlockId, Lines>,
-    /// The master's: how many jobs it has begun.
-    pub turn: u32,
-    /// The master's: whether the workers have the text.
+    /// The worker's boot count.
+    #[serde(rename = "life")]
+    pub incarnation: u32,
+    /// The worker's stored blocks.
+    pub blocks: faultscope_core::collections::VecMap<BlockId, Lines>,
+    /// The number of jobs that the master has started.
+    #[serde(rename = "turn")]
+    pub jobs_started: u32,
+    /// Whether the master has finished distributing the input.
     pub is_placed: bool,
-    /// The master's: what the last job has come to.
-    pub outcome: Outcome,
+    /// The master's record of the last completed job.
+    pub outcome: JobResult,
 }
 
-/// One node.
+/// The state machine of one node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum MapReduce {
-    /// The master.
+    /// The master, always n1.
     Master(Master),
-    /// A worker.
+    /// A worker, which stores blocks and runs tasks.
     Worker(Worker),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, MapReduce>;
 
-/// The master.
-const N1: NodeId = NodeId::server(1);
+const MASTER_ID: NodeId = NodeId::server(1);
 
 impl Protocol for MapReduce {
     type Message = Message;
@@ -172,11 +169,11 @@ impl Protocol for MapReduce {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        match fx.seat().role {
+        match fx.node_config().role {
             MASTER => Self::Master(Master::boot(stable, fx)),
             _ => Self::Worker(Worker::boot(stable, fx)),
         }

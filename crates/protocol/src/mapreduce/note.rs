@@ -1,97 +1,97 @@
-//! What the nodes remark, and the rules that they name.
+//! Events that nodes report, and the rules that each one illustrates.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::data::{BlockId, Task};
-use crate::NodeId;
 
-/// What a node remarks.
+/// A protocol event reported by a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Note {
-    /// The workers have the text.
+    /// The input has been replicated to the workers.
     Placed,
-    /// The master waits until workers have told what they keep.
+    /// The restarted master is waiting for block reports.
     SafeMode,
-    /// A job begins, for somebody wants the counts.
+    /// A job started.
     Began {
-        /// Its number.
+        /// The job number.
         turn: u32,
     },
-    /// A worker is silent for too long.
+    /// A worker's heartbeat timed out.
     Dead {
-        /// Which.
+        /// The worker presumed dead.
         worker: NodeId,
     },
-    /// The words of a block are lost with the worker that had them.
+    /// A map task's output was lost with its worker.
     LostMap {
-        /// The block.
+        /// The input block index.
         split: u16,
-        /// The worker.
+        /// The worker that held the output.
         worker: NodeId,
     },
-    /// A block has too few copies, and another one is made.
+    /// An under-replicated block is being copied.
     Copying {
-        /// Which.
+        /// The under-replicated block.
         block: BlockId,
-        /// Where.
+        /// The destination worker.
         to: NodeId,
     },
-    /// No worker that runs has a block.
+    /// No live worker holds an input block.
     Missing {
-        /// Which, by its number from 0.
+        /// The zero-based input block index.
         split: u16,
     },
-    /// A task takes long, and a second worker runs it too.
+    /// A backup attempt started.
     Backup {
-        /// Which.
+        /// The straggling task.
         task: Task,
-        /// The second one.
+        /// The worker running the backup.
         worker: NodeId,
     },
-    /// The backup was done first.
+    /// A backup attempt finished before the original.
     BackupWon {
-        /// Which task.
+        /// The completed task.
         task: Task,
-        /// The second worker.
+        /// The worker that ran the backup.
         worker: NodeId,
     },
-    /// A task was done once more, and that is ignored.
+    /// A duplicate completion was ignored.
     Late {
-        /// Which.
+        /// The task that was already complete.
         task: Task,
-        /// By whom.
+        /// The worker that finished late.
         worker: NodeId,
     },
-    /// A partition got its final file, whole.
+    /// A partition's complete output was atomically renamed to its final file.
     Renamed {
-        /// Which.
+        /// The partition index.
         part: u16,
     },
-    /// A piece went straight into a partition's final file.
+    /// A chunk was appended directly to a partition's final file.
     Appended {
-        /// The piece.
+        /// The block holding the chunk.
         block: BlockId,
     },
-    /// All words are counted.
+    /// A job completed.
     Finished {
-        /// The job.
+        /// The job number.
         turn: u32,
     },
-    /// A task ends with an error: a word is no pair of key and value.
+    /// A map task raised an error because a word could not be unpacked as a key-value pair.
     Raised {
-        /// The block, by its number from 0.
+        /// The zero-based input block index.
         split: u16,
     },
-    /// A task has failed too often, and with it its job.
+    /// A job was aborted because a task reached the failure limit.
     GivenUp {
-        /// The job.
+        /// The job number.
         turn: u32,
-        /// The task.
+        /// The failing task.
         task: Task,
     },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Placed => "placed",

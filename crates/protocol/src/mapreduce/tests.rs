@@ -1,28 +1,29 @@
-//! A job on a table: the test carries every message by hand; then random runs with crashes, loss and repetition.
+//! Scripted `MapReduce` tests, followed by randomised runs with crashes, message loss and duplication.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_core::Note as _;
+
 use super::*;
-use crate::Note as _;
-use crate::table::{self, Chance, Deed, Network, Witness, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, n};
 
 /// n1 is the master.
-type Table = table::Table<MapReduce, Results>;
+type Table = test_cluster::TestCluster<MapReduce, Results>;
 
-/// What lies on the disks, and which jobs were right.
+/// An observer that records disk contents and job results.
 #[derive(Default)]
 struct Results {
     disks: BTreeMap<NodeId, Stable>,
-    /// By job, the counted words, in order.
+    /// The sorted word counts of each completed job.
     finished: BTreeMap<u32, Vec<String>>,
 }
 
-impl Witness<MapReduce> for Results {
-    fn stored(&mut self, node: NodeId, stable: &Stable) {
+impl TestOracle<MapReduce> for Results {
+    fn on_persist(&mut self, node: NodeId, stable: &Stable) {
         self.disks.insert(node, stable.clone());
     }
 
-    fn noted(&mut self, node: NodeId, note: &Note) {
+    fn on_note(&mut self, node: NodeId, note: &Note) {
         let Note::Finished { turn } = *note else { return };
         let outcome = &self.disks[&node].outcome;
         let files = outcome.files.iter().flatten();
@@ -36,165 +37,167 @@ impl Witness<MapReduce> for Results {
 
 const COUNTS: [&str; 4] = ["a 3", "b 2", "c 1", "d 1"];
 
-fn setup() -> Setup {
+fn params() -> Params {
     let block = |lines: &[&str]| lines.iter().map(|line| Arc::from(*line)).collect::<Lines>();
     let text = Arc::new([block(&["a b a"]), block(&["b c", "d"]), block(&["a"])]);
-    Setup { text, workers: 4, racks: 1, replicas: 2, reducers: 2, jobs: 0, ..Setup::default() }
+    Params { text, workers: 4, racks: 1, replicas: 2, reducers: 2, jobs: 0, ..Params::default() }
 }
 
-fn table(setup: Setup) -> Table {
-    let workers = setup.workers;
-    let mut table = Table::new(setup, &[(1, MASTER), (workers, WORKER)], 0);
-    table.settle();
-    table
+fn new_cluster(params: Params) -> Table {
+    let workers = params.workers;
+    let mut cluster = Table::new(params, &[(1, MASTER), (workers, WORKER)], 0);
+    cluster.settle();
+    cluster
 }
 
-const fn but(rule: Rule) -> Without {
-    Without(1 << rule as u64)
+const fn without_rule(rule: Rule) -> DisabledRules {
+    DisabledRules(1 << rule as u64)
 }
 
-fn master(table: &Table) -> &Master {
-    match table.node(n(1)) {
+fn master(cluster: &Table) -> &Master {
+    match cluster.node(n(1)) {
         MapReduce::Master(master) => master,
         MapReduce::Worker(_) => panic!("n1 is the master"),
     }
 }
 
-/// Lets the tasks go on, as long as they do.
-fn work(table: &mut Table) {
+/// Fires task timers for enough rounds to finish any job that can progress.
+fn run_tasks(cluster: &mut Table) {
     for _ in 0..20 {
         for timer in [Timer::Map, Timer::Reduce, Timer::Fetch] {
-            table.fire_all(&timer);
+            cluster.fire_all(&timer);
         }
-        table.settle();
+        cluster.settle();
     }
 }
 
-/// REAL: Spark gives a job up after so many failures of one task.
+/// Matches Spark's behaviour with `spark.task.maxFailures`.
 #[test]
-fn a_job_is_given_up_after_so_many_failures() {
-    for (max_failures, goes_on) in [(0, true), (2, true), (1, false)] {
-        let mut table = table(Setup { max_failures, ..setup() });
-        table.command(n(1), Command::Count);
-        table.settle();
-        let worker = master(&table).maps[0].runs[0].worker;
-        table.crash(worker);
-        table.restart(worker);
-        table.settle();
-        assert_eq!((master(&table).is_running, master(&table).has_given_up), (goes_on, !goes_on));
+fn job_aborts_after_max_failures() {
+    for (max_failures, continues) in [(0, true), (2, true), (1, false)] {
+        let mut cluster = new_cluster(Params { max_failures, ..params() });
+        cluster.command(n(1), Command::Count);
+        cluster.settle();
+        let worker = master(&cluster).maps[0].runs[0].worker;
+        cluster.crash(worker);
+        cluster.restart(worker);
+        cluster.settle();
+        assert_eq!((master(&cluster).is_running, master(&cluster).has_given_up), (continues, !continues));
     }
 }
 
-/// REAL: it adds up letters where nobody has made pairs, and fails at words that do not have two.
+/// Matches `PySpark`: without the pairing step it concatenates the second letters of two-letter words, and
+/// fails on other words.
 #[test]
-fn without_pairs_letters_are_added_up() {
+fn reduce_without_pairs_concatenates_letters() {
     for (word, counts) in [("me", Some(vec!["b e", "m e", "t oo"])), ("she", None)] {
         let words: Lines = Arc::new([Arc::from("to be to"), Arc::from(word)]);
         let text = Arc::new([words]);
-        let mut table = table(Setup { without: but(Rule::Pairs), max_failures: 1, text, ..setup() });
-        table.command(n(1), Command::Count);
-        table.settle();
-        work(&mut table);
-        let found = table.seen.finished.get(&1).map(|lines| lines.iter().map(String::as_str).collect());
-        assert_eq!((found, master(&table).has_given_up), (counts, word == "she"));
+        let mut cluster =
+            new_cluster(Params { without: without_rule(Rule::Pairs), max_failures: 1, text, ..params() });
+        cluster.command(n(1), Command::Count);
+        cluster.settle();
+        run_tasks(&mut cluster);
+        let found = cluster.oracle.finished.get(&1).map(|lines| lines.iter().map(String::as_str).collect());
+        assert_eq!((found, master(&cluster).has_given_up), (counts, word == "she"));
     }
 }
 
 #[test]
-fn the_text_is_copied_and_its_words_are_counted() {
+fn replicates_input_and_counts_words() {
     for output in [Output::Files, Output::Memory] {
-        let mut table = table(Setup { output, ..setup() });
-        assert!(master(&table).is_placed);
-        assert!(master(&table).maps.is_empty(), "nothing runs before somebody asks");
-        let op = table.command(n(1), Command::Count);
-        table.settle();
-        work(&mut table);
-        assert_eq!(table.replies[&op], Reply::Counted { turn: 1 });
-        assert_eq!(table.seen.finished[&1], COUNTS);
+        let mut cluster = new_cluster(Params { output, ..params() });
+        assert!(master(&cluster).is_placed);
+        assert!(master(&cluster).maps.is_empty(), "no task should run before a job is requested");
+        let op = cluster.command(n(1), Command::Count);
+        cluster.settle();
+        run_tasks(&mut cluster);
+        assert_eq!(cluster.replies[&op], Reply::Counted { turn: 1 });
+        assert_eq!(cluster.oracle.finished[&1], COUNTS);
     }
 }
 
 #[test]
-fn words_that_die_with_their_worker_are_made_again() {
-    for (without, is_right) in [(Without(0), true), (but(Rule::MapAgain), false)] {
-        let mut table = table(Setup { without, ..setup() });
-        table.command(n(1), Command::Count);
-        table.settle();
+fn lost_map_output_is_recomputed() {
+    for (without, is_correct) in [(DisabledRules(0), true), (without_rule(Rule::MapAgain), false)] {
+        let mut cluster = new_cluster(Params { without, ..params() });
+        cluster.command(n(1), Command::Count);
+        cluster.settle();
         for _ in 0..2 {
-            table.fire_all(&Timer::Map);
-            table.settle_but(|letter| matches!(letter.body, Message::Fetch { .. }));
+            cluster.fire_all(&Timer::Map);
+            cluster.settle_dropping(|envelope| matches!(envelope.body, Message::Fetch { .. }));
         }
-        let dead = master(&table).maps[0].done.expect("it is done");
-        table.crash(dead);
-        table.fire(n(1), Timer::Silence(dead));
-        table.settle();
-        work(&mut table);
-        assert_eq!(table.seen.finished.contains_key(&1), is_right);
-        if is_right {
-            assert_eq!(table.seen.finished[&1], COUNTS);
-            assert!(table.has_noted(n(1), Note::LostMap { split: 0, worker: dead }));
+        let dead = master(&cluster).maps[0].completed_by.expect("the map task should be complete");
+        cluster.crash(dead);
+        cluster.fire(n(1), Timer::Silence(dead));
+        cluster.settle();
+        run_tasks(&mut cluster);
+        assert_eq!(cluster.oracle.finished.contains_key(&1), is_correct);
+        if is_correct {
+            assert_eq!(cluster.oracle.finished[&1], COUNTS);
+            assert!(cluster.has_note(n(1), Note::LostMap { split: 0, worker: dead }));
         }
     }
 }
 
 #[test]
-fn only_lost_partitions_are_made_again_from_memory() {
-    let mut table = table(Setup { output: Output::Memory, ..setup() });
-    let started = |table: &Table| {
-        let works = master(table).maps.iter().chain(&master(table).reduces);
-        works.map(|work| work.attempts).collect::<Vec<_>>()
+fn in_memory_job_recomputes_only_lost_partitions() {
+    let mut cluster = new_cluster(Params { output: Output::Memory, ..params() });
+    let started = |cluster: &Table| {
+        let states = master(cluster).maps.iter().chain(&master(cluster).reduces);
+        states.map(|work| work.attempts).collect::<Vec<_>>()
     };
-    let count = |table: &mut Table| {
-        table.command(n(1), Command::Count);
-        table.settle();
-        work(table);
+    let count = |cluster: &mut Table| {
+        cluster.command(n(1), Command::Count);
+        cluster.settle();
+        run_tasks(cluster);
     };
-    count(&mut table);
-    let first = started(&table);
-    count(&mut table);
-    assert_eq!(started(&table)[..3], first[..3], "no map task runs: all counts are there");
-    let home = master(&table).reduces[0].home.expect("somebody has them");
-    table.crash(home);
-    table.fire(n(1), Timer::Silence(home));
-    let before = started(&table);
-    table.settle();
-    assert_eq!(started(&table), before, "nobody asks, nothing runs");
-    count(&mut table);
-    assert_eq!(table.seen.finished[&3], COUNTS);
+    count(&mut cluster);
+    let first = started(&cluster);
+    count(&mut cluster);
+    assert_eq!(started(&cluster)[..3], first[..3], "no map task should run while all counts are cached");
+    let cached_on = master(&cluster).reduces[0].cached_on.expect("a worker should cache the counts");
+    cluster.crash(cached_on);
+    cluster.fire(n(1), Timer::Silence(cached_on));
+    let before = started(&cluster);
+    cluster.settle();
+    assert_eq!(started(&cluster), before, "recomputation should be lazy");
+    count(&mut cluster);
+    assert_eq!(cluster.oracle.finished[&3], COUNTS);
 }
 
 #[test]
-fn two_who_write_one_file_count_twice_unless_it_is_renamed() {
-    for (without, is_right) in [(Without(0), true), (but(Rule::AtomicRename), false)] {
-        let mut table = table(Setup { without, reducers: 1, ..setup() });
-        table.command(n(1), Command::Count);
-        table.settle();
+fn backup_double_counts_without_atomic_rename() {
+    for (without, is_correct) in [(DisabledRules(0), true), (without_rule(Rule::AtomicRename), false)] {
+        let mut cluster = new_cluster(Params { without, reducers: 1, ..params() });
+        cluster.command(n(1), Command::Count);
+        cluster.settle();
         for _ in 0..2 {
-            table.fire_all(&Timer::Map);
-            table.settle();
+            cluster.fire_all(&Timer::Map);
+            cluster.settle();
         }
-        table.fire(n(1), Timer::Backup);
-        table.settle();
-        assert_eq!(master(&table).reduces[0].runs.len(), 2);
-        work(&mut table);
-        assert_eq!(table.seen.finished[&1] == COUNTS, is_right, "{:?}", table.seen.finished);
+        cluster.fire(n(1), Timer::Backup);
+        cluster.settle();
+        assert_eq!(master(&cluster).reduces[0].runs.len(), 2);
+        run_tasks(&mut cluster);
+        assert_eq!(cluster.oracle.finished[&1] == COUNTS, is_correct, "{:?}", cluster.oracle.finished);
     }
 }
 
 #[test]
-fn a_block_that_nobody_has_is_named() {
-    let mut table = table(setup());
+fn missing_block_is_reported() {
+    let mut cluster = new_cluster(params());
     let holders: Vec<NodeId> = (2..=5).map(n).collect();
     for worker in &holders {
-        table.crash(*worker);
-        table.fire(n(1), Timer::Silence(*worker));
+        cluster.crash(*worker);
+        cluster.fire(n(1), Timer::Silence(*worker));
     }
-    table.command(n(1), Command::Count);
-    assert!(table.has_noted(n(1), Note::Missing { split: 0 }));
-    holders.into_iter().for_each(|worker| table.restart(worker));
-    table.settle();
-    work(&mut table);
-    assert_eq!(table.seen.finished[&1], COUNTS);
+    cluster.command(n(1), Command::Count);
+    assert!(cluster.has_note(n(1), Note::Missing { split: 0 }));
+    holders.into_iter().for_each(|worker| cluster.restart(worker));
+    cluster.settle();
+    run_tasks(&mut cluster);
+    assert_eq!(cluster.oracle.finished[&1], COUNTS);
 }
 
 #[test]
@@ -218,46 +221,53 @@ fn every_rule_has_a_note() {
     assert_eq!(named, Rule::ALL.iter().copied().collect());
 }
 
-/// Any order, loss, repetition, crashes of anybody in the middle of a write, timers at any time; then all is calm.
-fn random_run(setup: Setup, seed: u64) -> Table {
-    let mut table = table(setup);
-    (table.chance, table.disk_us) = (Chance(seed), 1_000);
-    table.network = Network { latency_us: 5_000, late_us: 200_000, lost_percent: 10, doubled_percent: 5 };
-    let weather =
-        [(200, Deed::Next), (4, Deed::Fire), (1, Deed::Crash), (4, Deed::Restart), (1, Deed::Pause)];
+/// Runs with reordering, loss, duplication, crashes during writes and arbitrary timer firings, then heals all
+/// faults.
+fn random_run(params: Params, seed: u64) -> Table {
+    let mut cluster = new_cluster(params);
+    (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
+    cluster.network =
+        Network { latency_us: 5_000, tail_latency_us: 200_000, loss_percent: 10, duplicate_percent: 5 };
+    let weights = [
+        (200, ChaosStep::NextEvent),
+        (4, ChaosStep::FireTimer),
+        (1, ChaosStep::Crash),
+        (4, ChaosStep::Restart),
+        (1, ChaosStep::Pause),
+    ];
     for _ in 0..2_000 {
-        table.storm(&weather);
+        cluster.chaos_step(&weights);
     }
-    table.calm();
-    table.pass(5_000_000);
-    table
+    cluster.clear_faults();
+    cluster.advance_by(5_000_000);
+    cluster
 }
 
 #[test]
-fn random_runs_count_right_and_come_to_an_end() {
+fn random_runs_terminate_with_correct_counts() {
     for output in [Output::Files, Output::Memory] {
-        let setup = Setup { jobs: 1_000, output, ..setup() };
+        let params = Params { jobs: 1_000, output, ..params() };
         let mut jobs = 0;
         for seed in 0..60 {
-            let table = random_run(setup.clone(), seed);
-            let finished = &table.seen.finished;
+            let cluster = random_run(params.clone(), seed);
+            let finished = &cluster.oracle.finished;
             let wrong = finished.iter().find(|(_, counts)| **counts != COUNTS);
             assert_eq!(wrong, None, "{output:?}, seed {seed}");
-            let master = master(&table);
-            assert!(master.outcome.turn + 1 >= master.turn && finished.len() > 5, "seed {seed} hangs");
+            let master = master(&cluster);
+            assert!(master.outcome.job + 1 >= master.jobs_started && finished.len() > 5, "seed {seed} hangs");
             jobs += finished.len();
         }
         assert!(jobs > 600, "{jobs}");
     }
 }
 
-/// Whatever rule is left out, a machine stays total; what it breaks by that the lab shows.
+/// The lab's tests cover the violations that disabling each rule causes.
 #[test]
-fn no_missing_rule_stops_a_machine() {
-    for place in 0..Rule::DEMANDS.len() {
+fn disabling_a_rule_never_panics() {
+    for index in 0..Rule::SWITCHABLE.len() {
         for output in [Output::Files, Output::Memory] {
-            let setup = Setup { without: Without(1 << place), jobs: 1_000, output, ..setup() };
-            (0..5).for_each(|seed| drop(random_run(setup.clone(), seed)));
+            let params = Params { without: DisabledRules(1 << index), jobs: 1_000, output, ..params() };
+            (0..5).for_each(|seed| drop(random_run(params.clone(), seed)));
         }
     }
 }

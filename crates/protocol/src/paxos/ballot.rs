@@ -1,19 +1,19 @@
-//! Ballots, votes, and the one question of Paxos: has a majority accepted the same ballot?
+//! Ballots, votes and majority counting.
 
 use std::fmt;
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, VecSet};
 use serde::{Serialize, Serializer};
 
-use super::{Rule, Setup};
-use crate::NodeId;
-use crate::ordered::{Map, Set};
+use super::{Params, Rule};
 
-/// The number of a proposal (§2.2): a round and its proposer, so that no two proposers ever use the same.
+/// A proposal number (§2.2). Including the proposer's id makes it unique.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ballot {
-    /// The round, from 1.
+    /// The round, starting at 1.
     pub round: u32,
-    /// Whose it is; among ballots of a round the later proposer's is higher.
+    /// The owner of the ballot. Within a round, the higher id wins.
     pub proposer: NodeId,
 }
 
@@ -29,51 +29,52 @@ impl Serialize for Ballot {
     }
 }
 
-/// A proposal: a value in a ballot.
+/// A proposal: a value and its ballot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Vote {
-    /// The ballot.
+    /// The ballot in which the value was proposed.
     pub ballot: Ballot,
-    /// The value.
+    /// The proposed value.
     pub value: u32,
 }
 
-/// Who has accepted what, in one instance, as far as a proposer or a learner has heard.
+/// The acceptances that a proposer or learner has received for one instance.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Tally {
-    votes: Map<Vote, Set<NodeId>>,
+    votes: VecMap<Vote, VecSet<NodeId>>,
 }
 
 impl Tally {
-    /// Counts an acceptance. Returns whether the value is chosen now, as this run counts.
-    pub fn count(&mut self, vote: Vote, acceptor: NodeId, setup: &Setup) -> bool {
+    /// Records an acceptance. Returns whether the value counts as chosen under the enabled rules.
+    pub fn record(&mut self, vote: Vote, acceptor: NodeId, params: &Params) -> bool {
         self.votes.entry(vote).or_default().insert(acceptor);
-        let count = if setup.keeps(Rule::Chosen) {
-            self.acceptors_in(vote).count()
+        let count = if params.is_enabled(Rule::Chosen) {
+            self.acceptors_for(vote).count()
         } else {
-            self.acceptors_of(vote.value)
+            self.count_across_ballots(vote.value)
         };
-        setup.is_majority(count)
+        params.is_majority(count)
     }
 
-    /// Who has accepted this value in this ballot.
-    pub fn acceptors_in(&self, vote: Vote) -> impl Iterator<Item = NodeId> + use<'_> {
+    /// Returns the acceptors that accepted this value in this ballot.
+    pub fn acceptors_for(&self, vote: Vote) -> impl Iterator<Item = NodeId> + use<'_> {
         self.votes.get(&vote).into_iter().flatten().copied()
     }
 
-    /// The votes that it has heard of, lowest ballot first, each with its acceptors.
-    pub fn votes(&self) -> impl Iterator<Item = (Vote, &Set<NodeId>)> {
+    /// Iterates over the recorded votes and their acceptors, in ballot order.
+    pub fn votes(&self) -> impl Iterator<Item = (Vote, &VecSet<NodeId>)> {
         self.votes.iter().map(|(&vote, acceptors)| (vote, acceptors))
     }
 
-    /// How many acceptors have accepted this value in any ballot: no measure of anything.
-    fn acceptors_of(&self, value: u32) -> usize {
-        let of_value = self.votes.iter().filter(|(vote, _)| vote.value == value);
-        of_value.flat_map(|(_, acceptors)| acceptors).collect::<Set<_>>().len()
+    /// Counts the acceptors of `value` across all ballots. This is unsound and only used by the flawed
+    /// variant.
+    fn count_across_ballots(&self, value: u32) -> usize {
+        let matching = self.votes.iter().filter(|(vote, _)| vote.value == value);
+        matching.flat_map(|(_, acceptors)| acceptors).collect::<VecSet<_>>().len()
     }
 }
 
-/// As a list: JSON has no maps with such keys.
+/// Serialises as a list, because JSON object keys must be strings.
 impl Serialize for Tally {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(self.votes.iter())

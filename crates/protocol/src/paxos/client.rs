@@ -1,33 +1,33 @@
-//! A client: it has a value for one instance at a time, and asks until it hears which value was chosen.
+//! The client, which proposes for one instance at a time and retries until it learns the chosen value.
 
 use std::collections::VecDeque;
 
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
 use super::{Fx, Paxos, Rule};
-use crate::{Input, NodeId};
 
-/// The command that a client waits for.
+/// A client's outstanding request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Call {
-    /// The command's number in the run.
+pub struct PendingRequest {
+    /// The operation id of the command.
     pub op: u64,
-    /// The instance.
+    /// The target instance.
     pub instance: u64,
     /// The client's value.
     pub value: u32,
-    /// How often it has asked.
+    /// The number of times the request has been sent.
     pub attempts: u32,
 }
 
-/// A client's state. It keeps nothing on disk: to ask again does no harm.
+/// A client's state. Nothing is persisted, because requests are idempotent.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
-    /// The command that it waits for.
-    pub call: Option<Call>,
-    /// Commands that wait for their turn, oldest first.
+    /// The outstanding request, if any.
+    pub call: Option<PendingRequest>,
+    /// The commands not yet started, oldest first.
     pub queue: VecDeque<(u64, Command)>,
 }
 
@@ -36,49 +36,50 @@ impl Client {
         match input {
             Input::Command { op, body } => {
                 self.queue.push_back((op, body));
-                self.next_call(fx);
+                self.start_next_request(fx);
             }
             Input::Message { body: Message::Answer { instance, value }, .. } => {
-                self.take_answer(instance, value, fx);
+                self.on_response(instance, value, fx);
             }
-            Input::Timer(Timer::Retry) if fx.setup().keeps(Rule::ClientRetry) => self.retry(fx),
+            Input::Timer(Timer::Retry) if fx.params().is_enabled(Rule::ClientRetry) => self.retry(fx),
             Input::Message { .. } | Input::Timer(_) => {}
         }
     }
 
-    fn next_call(&mut self, fx: &mut Fx<'_>) {
+    fn start_next_request(&mut self, fx: &mut Fx<'_>) {
         if self.call.is_some() {
             return;
         }
         let Some((op, Command::Propose { instance, value })) = self.queue.pop_front() else { return };
-        self.call = Some(Call { op, instance, value, attempts: 0 });
-        self.ask(fx);
+        self.call = Some(PendingRequest { op, instance, value, attempts: 0 });
+        self.send_request(fx);
     }
 
-    /// The first time its own proposer, then one after the other.
-    fn ask(&mut self, fx: &mut Fx<'_>) -> Option<NodeId> {
+    /// Sends the request and returns its recipient: first the client's own proposer, then the others in
+    /// round-robin order.
+    fn send_request(&mut self, fx: &mut Fx<'_>) -> Option<NodeId> {
         let call = self.call.as_mut()?;
-        let turn = u64::from(fx.id().number() - 1) + u64::from(call.attempts);
-        let place = turn.checked_rem(u64::from(fx.setup().proposers))?;
-        let proposer = fx.setup().proposers().nth(usize::try_from(place).ok()?)?;
+        let offset = u64::from(fx.id().number() - 1) + u64::from(call.attempts);
+        let index = offset.checked_rem(u64::from(fx.params().proposers))?;
+        let proposer = fx.params().proposers().nth(usize::try_from(index).ok()?)?;
         call.attempts = call.attempts.saturating_add(1);
         fx.send(proposer, Message::Request { instance: call.instance, value: call.value });
-        fx.set_timer(Timer::Retry, fx.setup().client_retry_us);
+        fx.set_timer(Timer::Retry, fx.params().client_retry_us);
         Some(proposer)
     }
 
     fn retry(&mut self, fx: &mut Fx<'_>) {
-        let proposer = self.ask(fx);
-        if let (Some(Call { instance, .. }), Some(proposer)) = (self.call, proposer) {
+        let proposer = self.send_request(fx);
+        if let (Some(PendingRequest { instance, .. }), Some(proposer)) = (self.call, proposer) {
             fx.note(Note::ClientRetried { instance, proposer });
         }
     }
 
-    fn take_answer(&mut self, instance: u64, value: u32, fx: &mut Fx<'_>) {
+    fn on_response(&mut self, instance: u64, value: u32, fx: &mut Fx<'_>) {
         let Some(call) = self.call.filter(|call| call.instance == instance) else { return };
         self.call = None;
         fx.cancel_timer(Timer::Retry);
         fx.reply(call.op, Reply::Chosen { instance, value });
-        self.next_call(fx);
+        self.start_next_request(fx);
     }
 }

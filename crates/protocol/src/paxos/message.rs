@@ -1,71 +1,72 @@
-//! What the nodes of a Paxos world say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies of single-decree Paxos.
 
+use faultscope_core::Outcome;
 use serde::Serialize;
 
 use super::ballot::{Ballot, Vote};
-use crate::Outcome;
 
-/// A message; each is about one instance.
+/// A Paxos message, which belongs to exactly one instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Message {
-    /// Phase 1a: asks an acceptor for its promise.
+    /// Phase 1a: requests a promise from an acceptor.
     Prepare {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// The ballot that begins.
+        /// The new ballot.
         ballot: Ballot,
     },
-    /// Phase 1b: the acceptor will accept nothing below the ballot, and says what it has accepted so far.
+    /// Phase 1b: promises to reject lower ballots, and reports any accepted proposal.
     Promise {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
         /// The ballot of the request.
         ballot: Ballot,
-        /// The proposal of the highest ballot that it has accepted, if any.
+        /// The accepted proposal with the highest ballot, if any.
         accepted: Option<Vote>,
     },
     /// Phase 2a: asks an acceptor to accept a value.
     Accept {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// The ballot.
+        /// The ballot of the proposal.
         ballot: Ballot,
-        /// The value.
+        /// The proposed value.
         value: u32,
     },
     /// Phase 2b: the acceptor has accepted the value.
     Accepted {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// The ballot.
+        /// The ballot of the proposal.
         ballot: Ballot,
-        /// The value.
+        /// The accepted value.
         value: u32,
     },
-    /// The acceptor has promised a higher ballot. Paxos is right without it, and slower.
+    /// Rejects a request because a higher ballot was promised. This is an optimisation and not needed for
+    /// safety.
     Nack {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
         /// The ballot of the request.
         ballot: Ballot,
-        /// What it has promised.
+        /// The higher ballot that the acceptor promised.
         promised: Ballot,
     },
     /// A learner asks an acceptor what it has accepted.
     Query {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
     },
     /// A client asks a proposer to have its value chosen.
     Request {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
         /// The client's value.
         value: u32,
     },
-    /// The proposer answers which value was chosen.
+    /// Reports the chosen value to a client.
     Answer {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
         /// The chosen value; not necessarily the client's.
         value: u32,
@@ -73,7 +74,7 @@ pub enum Message {
 }
 
 impl Message {
-    /// The instance that it is about.
+    /// Returns the instance that the message belongs to.
     pub const fn instance(&self) -> u64 {
         match *self {
             Self::Prepare { instance, .. }
@@ -88,7 +89,7 @@ impl Message {
     }
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Prepare { .. } => "Prepare",
@@ -107,20 +108,20 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers, each for one instance.
+/// A Paxos timer. Server timers carry their instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A proposer waits no longer for a majority.
+    /// A proposer's deadline for responses from a majority.
     Phase(u64),
-    /// A proposer has waited long enough to try again.
+    /// The end of a proposer's backoff.
     Backoff(u64),
-    /// A learner asks for what it missed.
+    /// A learner's next query to the acceptors.
     Query(u64),
-    /// A client asks another proposer.
+    /// A client's deadline for retrying with another proposer.
     Retry,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Phase(_) => "phase timeout",
@@ -131,20 +132,20 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be asked of a client, or of a proposer directly.
+/// A command for a client, or directly for a proposer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// Have this value chosen in this instance.
+    /// Proposes a value for an instance.
     Propose {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// The value.
+        /// The value to propose.
         value: u32,
     },
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Propose { .. } => "propose",
@@ -152,22 +153,22 @@ impl crate::Command for Command {
     }
 }
 
-/// How a command ended.
+/// The response to a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// This value was chosen; not necessarily the one that was proposed.
+    /// A value was chosen, though not necessarily the proposed one.
     Chosen {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// The value.
+        /// The chosen value.
         value: u32,
     },
-    /// Acceptors and learners propose nothing.
+    /// The node is an acceptor or learner and cannot propose.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Chosen { .. } => Outcome::Ok,

@@ -1,15 +1,15 @@
-//! Paxos: acceptors of which a majority fixes a value for good, whoever proposes, whatever is lost.
+//! Single-decree Paxos: a majority of acceptors chooses one value despite competing proposers and lost
+//! messages.
 //!
-//! After Lamport, "Paxos Made Simple", 2001: the two phases of §2.2, learners as in §2.3, the need for one
-//! proposer at a time as in §2.4. Each *instance* is one decision of single-decree Paxos and knows nothing of the
-//! others; clients propose values for one instance after the other, so that a run has more than one decision to show.
+//! Follows Lamport, "Paxos Made Simple", 2001: the two phases (§2.2), learners (§2.3) and the need for a
+//! distinguished proposer (§2.4). Each *instance* is an independent decision. Clients propose values for
+//! successive instances, so that a run shows more than one decision. A value is *chosen* once a majority of
+//! acceptors has accepted it in the same ballot.
 //!
-//! [`multi`] is Multi-Paxos, with one first phase for a whole log of decisions.
+//! Paxos guarantees that only a proposed value is chosen, that at most one value is chosen, and that only a
+//! chosen value is learned. It does not guarantee termination while proposers keep preempting each other.
 //!
-//! What it promises: only a proposed value is chosen, only one value is chosen, nobody learns a value that is not
-//! chosen. What it does not promise: that proposers which keep overtaking each other ever end.
-//!
-//! A value is *chosen* when a majority of the acceptors has accepted it in one and the same ballot.
+//! [`multi`] implements Multi-Paxos, which runs phase 1 once for a whole log of decisions.
 
 mod acceptor;
 mod ballot;
@@ -22,33 +22,30 @@ mod proposer;
 #[cfg(test)]
 mod tests;
 
-use serde::Serialize;
-
-use crate::ordered::SharedMap;
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
 pub use acceptor::{Acceptor, Slot};
 pub use ballot::{Ballot, Tally, Vote};
-pub use client::{Call, Client};
+pub use client::{Client, PendingRequest};
+use faultscope_core::collections::PersistentMap;
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use learner::Learner;
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
-pub use proposer::{Asker, Attempt, Phase, Proposer};
+pub use proposer::{Attempt, Phase, Proposer, Requester};
+use serde::Serialize;
 
-/// The role of a seat that proposes.
+/// The role number of proposers.
 pub const PROPOSER: u8 = 1;
-/// The role of a seat that accepts.
+/// The role number of acceptors.
 pub const ACCEPTOR: u8 = 2;
-/// The role of a seat that learns.
+/// The role number of learners.
 pub const LEARNER: u8 = 3;
 
-/// Something about each instance. Copies share all that they have in common, so a write to the disk costs little.
-pub type ByInstance<T> = SharedMap<u64, T>;
+/// A map keyed by instance. Clones share structure, which keeps simulated disk writes cheap.
+pub type ByInstance<T> = PersistentMap<u64, T>;
 
 rules! {
-    /// The rules of Paxos, by the phases of the paper.
-    demand {
+    /// The rules of Paxos, in the order of the paper's phases.
+    switchable {
         Phase1a = "phase-1a",
         Phase1b = "phase-1b",
         Phase2aBound = "phase-2a-bound",
@@ -60,26 +57,26 @@ rules! {
         LearnerQuery = "learner-query",
         ClientRetry = "client-retry",
     }
-    name {
+    descriptive {
         Phase2aFree = "phase-2a-free",
         Silence = "silence",
     }
 }
 
-/// What a proposer does when it was overtaken, or heard too little, before it tries a higher ballot.
+/// The delay before a proposer retries with a higher ballot, after being preempted or timing out.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Backoff {
-    /// It waits for a random time.
+    /// A random delay.
     #[default]
     Random,
-    /// It waits for the same time as everybody: two that overtook each other do so again.
+    /// The same fixed delay for all proposers, so duelling proposers collide again.
     Symmetric,
-    /// It does not wait.
+    /// No delay.
     None,
 }
 
-/// How long to wait before the next try; none to try at once.
+/// Returns the delay before the next attempt, or `None` to retry immediately.
 fn backoff_us<P: Protocol>(backoff: Backoff, range_us: (u64, u64), fx: &mut Effects<'_, P>) -> Option<u64> {
     match backoff {
         Backoff::Random => Some(fx.delay_us("backoff", range_us.0..range_us.1)),
@@ -88,33 +85,33 @@ fn backoff_us<P: Protocol>(backoff: Backoff, range_us: (u64, u64), fx: &mut Effe
     }
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// How many proposers there are: the first servers.
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The number of proposers, which have the lowest server ids.
     pub proposers: u16,
-    /// How many acceptors there are: the servers after them.
+    /// The number of acceptors, whose ids follow the proposers'.
     pub acceptors: u16,
-    /// How many learners there are: the servers after those.
+    /// The number of learners, whose ids follow the acceptors'.
     pub learners: u16,
-    /// How long a proposer waits for the answers of a majority, in either phase.
+    /// The time a proposer waits for a majority in either phase.
     pub phase_timeout_us: u64,
-    /// What a proposer does before it tries again.
+    /// The proposers' backoff strategy.
     pub backoff: Backoff,
-    /// The range (half open) from which a random backoff is drawn.
+    /// The half-open range of the random backoff.
     pub backoff_us: (u64, u64),
-    /// How long a learner that has heard of a value waits before it asks the acceptors for what it missed.
+    /// The time a learner waits after the first acceptance before it queries the acceptors.
     pub query_us: u64,
-    /// How long a client waits before it asks another proposer.
+    /// The time a client waits before it retries with another proposer.
     pub client_retry_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
+            without: DisabledRules(0),
             proposers: 2,
             acceptors: 3,
             learners: 1,
@@ -127,65 +124,64 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// The proposers, in order.
+    /// Returns the proposers in id order.
     pub fn proposers(&self) -> impl Iterator<Item = NodeId> + use<> {
-        servers(0, self.proposers)
+        server_range(0, self.proposers)
     }
 
-    /// The acceptors, in order.
+    /// Returns the acceptors in id order.
     pub fn acceptors(&self) -> impl Iterator<Item = NodeId> + use<> {
-        servers(self.proposers, self.acceptors)
+        server_range(self.proposers, self.acceptors)
     }
 
-    /// The learners, in order.
+    /// Returns the learners in id order.
     pub fn learners(&self) -> impl Iterator<Item = NodeId> + use<> {
-        servers(self.proposers.saturating_add(self.acceptors), self.learners)
+        server_range(self.proposers.saturating_add(self.acceptors), self.learners)
     }
 
-    /// Whether so many acceptors are a majority.
+    /// Returns whether `count` acceptors form a majority.
     pub fn is_majority(&self, count: usize) -> bool {
         count * 2 > usize::from(self.acceptors)
     }
 }
 
-/// So many servers behind the first `before`.
-fn servers(before: u16, count: u16) -> impl Iterator<Item = NodeId> {
-    let numbers = before.saturating_add(1)..=before.saturating_add(count);
+/// Returns `count` consecutive server ids, skipping the first `offset`.
+fn server_range(offset: u16, count: u16) -> impl Iterator<Item = NodeId> {
+    let numbers = offset.saturating_add(1)..=offset.saturating_add(count);
     numbers.filter_map(NodeId::from_code).filter(|id| !id.is_client())
 }
 
-/// All that survives a crash; each role uses its own part.
+/// The durable state. Each role uses only its own field.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// A proposer's: the highest round that it has begun in each instance. No ballot is ever used for two values.
+    /// Proposer: the highest round started in each instance, so that no ballot is used for two values.
     pub rounds: ByInstance<u32>,
-    /// An acceptor's: what it promised and accepted.
+    /// Acceptor: the promise and accepted proposal of each instance.
     pub slots: ByInstance<Slot>,
-    /// A learner's: what it learned.
+    /// Learner: the chosen proposal of each instance.
     pub learned: ByInstance<Vote>,
 }
 
-/// One node of a Paxos world.
+/// The state machine of one Paxos node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Paxos {
-    /// A proposer.
+    /// A node that runs ballots.
     Proposer(Proposer),
-    /// An acceptor.
+    /// A node that votes on proposals.
     Acceptor(Acceptor),
-    /// A learner.
+    /// A node that finds out which values were chosen.
     Learner(Learner),
-    /// A client.
+    /// A node that submits values to proposers.
     Client(Client),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Paxos>;
 
 impl Protocol for Paxos {
@@ -194,11 +190,11 @@ impl Protocol for Paxos {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        match fx.seat().role {
+        match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::default()),
             PROPOSER => Self::Proposer(Proposer::boot(stable)),
             LEARNER => Self::Learner(Learner::boot(stable)),
@@ -216,7 +212,7 @@ impl Protocol for Paxos {
     }
 }
 
-/// Refuses a command that this role does not take.
-fn refuse_command(op: u64, fx: &mut Fx<'_>) {
+/// Rejects a command that the node's role does not support.
+fn reject_command(op: u64, fx: &mut Fx<'_>) {
     fx.reply(op, Reply::WrongRole);
 }

@@ -1,105 +1,105 @@
-//! What the nodes of a Paxos world remark, and the rules that they name.
+//! Trace events of single-decree Paxos, and the rules that each refers to.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::ballot::{Ballot, Vote};
-use crate::NodeId;
 
-/// What a node remarks.
+/// A trace event of a Paxos node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Note {
-    /// A proposer begins a ballot.
+    /// A proposer started phase 1.
     BeganBallot {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// The ballot.
+        /// The new ballot.
         ballot: Ballot,
     },
-    /// An acceptor promised to accept nothing below.
+    /// An acceptor promised to reject lower ballots.
     Promised {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// The ballot.
+        /// The promised ballot.
         ballot: Ballot,
-        /// What it had accepted before.
+        /// The proposal accepted earlier, if any.
         accepted: Option<Vote>,
     },
-    /// A majority has promised and none of it has accepted anything: the proposer proposes its own value.
+    /// No promise in the majority reported a value, so the proposer proposed its own.
     ProposedOwn {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// The ballot.
+        /// The proposer's ballot.
         ballot: Ballot,
-        /// The value.
+        /// The proposed value.
         value: u32,
     },
-    /// A majority has promised, and some of it has accepted something: the proposer goes on with that value.
+    /// A promise in the majority reported an accepted value, so the proposer adopted it.
     TookOver {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// The ballot.
+        /// The proposer's ballot.
         ballot: Ballot,
-        /// The value of the highest ballot among the promises, and that ballot.
+        /// The reported proposal with the highest ballot.
         vote: Vote,
     },
-    /// An acceptor accepted.
+    /// An acceptor accepted a proposal.
     Accepted {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// The ballot.
+        /// The ballot of the proposal.
         ballot: Ballot,
-        /// The value.
+        /// The accepted value.
         value: u32,
     },
-    /// An acceptor refused: it has promised a higher ballot.
+    /// An acceptor rejected a request because it has promised a higher ballot.
     Refused {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
         /// The ballot of the request.
         ballot: Ballot,
-        /// What it has promised.
+        /// The higher ballot that the acceptor promised.
         promised: Ballot,
     },
-    /// A proposer heard that its ballot was overtaken.
+    /// A proposer learned that it was preempted.
     Overtaken {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// Its ballot.
+        /// The preempted ballot.
         ballot: Ballot,
-        /// The higher one.
+        /// The higher ballot that preempted it.
         promised: Ballot,
     },
-    /// A proposer heard from too few acceptors in time.
+    /// A proposer timed out waiting for a majority.
     TimedOut {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// Its ballot.
+        /// The abandoned ballot.
         ballot: Ballot,
     },
-    /// A proposer or a learner counted a majority: the value is chosen.
+    /// A proposer or learner counted a majority and learned the chosen value.
     Learned {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// The ballot.
+        /// The ballot in which the value was chosen.
         ballot: Ballot,
-        /// The value.
+        /// The chosen value.
         value: u32,
     },
-    /// A learner has heard of values, of no majority, and asks.
+    /// A learner that has seen no majority yet queried the acceptors.
     Asked {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
     },
-    /// A client had no answer and asks another proposer.
+    /// A client timed out and retried with another proposer.
     ClientRetried {
-        /// The instance.
+        /// The consensus instance.
         instance: u64,
-        /// Whom it asks now.
+        /// The recipient of the retry.
         proposer: NodeId,
     },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::BeganBallot { .. } => "began ballot",

@@ -1,37 +1,38 @@
-//! Paxos on a table: the test carries every message by hand; then random runs with crashes, loss and repetition.
+//! Tests of single-decree Paxos: scripted scenarios, and random runs with crashes, loss and duplication.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultscope_core::{Message as _, Note as _};
+
 use super::*;
-use crate::table::{self, Chance, Deed, Network, Witness, n};
-use crate::{Message as _, Note as _};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, n};
 
-const ONE: u64 = 1;
+const INSTANCE: u64 = 1;
 
-/// Two proposers n1 and n2, acceptors n3 to n5, a learner n6.
-type Table = table::Table<Paxos, Ledger>;
-type Letter = table::Letter<Message>;
+/// A cluster of proposers n1 and n2, acceptors n3 to n5 and learner n6.
+type Cluster = test_cluster::TestCluster<Paxos, AgreementOracle>;
+type Envelope = test_cluster::Envelope<Message>;
 
 #[derive(Default)]
-struct Ledger {
+struct AgreementOracle {
     sent: usize,
-    /// Who has ever said that it accepted what, by ballot.
+    /// The acceptors that have ever sent `Accepted` for each proposal.
     accepted: BTreeMap<Vote, BTreeSet<NodeId>>,
     learned: BTreeSet<u32>,
-    /// Values that somebody learned while they were not chosen.
+    /// The values that a node learned while they were not chosen.
     learned_early: BTreeSet<u32>,
 }
 
-impl Witness<Paxos> for Ledger {
-    fn sent(&mut self, from: NodeId, _: NodeId, body: &Message) {
+impl TestOracle<Paxos> for AgreementOracle {
+    fn on_send(&mut self, from: NodeId, _: NodeId, body: &Message) {
         self.sent += 1;
         if let Message::Accepted { ballot, value, .. } = *body {
             self.accepted.entry(Vote { ballot, value }).or_default().insert(from);
         }
     }
 
-    fn noted(&mut self, _: NodeId, note: &Note) {
+    fn on_note(&mut self, _: NodeId, note: &Note) {
         if let Note::Learned { value, .. } = *note {
             self.learned.insert(value);
             if !self.chosen().contains(&value) {
@@ -41,21 +42,21 @@ impl Witness<Paxos> for Ledger {
     }
 }
 
-impl Ledger {
-    /// The values that two of the three acceptors have accepted in one ballot, whenever that was.
+impl AgreementOracle {
+    /// Returns the values that two of the three acceptors have ever accepted in the same ballot.
     fn chosen(&self) -> BTreeSet<u32> {
         let majorities = self.accepted.iter().filter(|(_, acceptors)| acceptors.len() >= 2);
         majorities.map(|(vote, _)| vote.value).collect()
     }
 }
 
-impl Table {
-    fn of(without: Without) -> Self {
-        Self::new(Setup { without, ..Setup::default() }, &[(2, PROPOSER), (3, ACCEPTOR), (1, LEARNER)], 0)
+impl Cluster {
+    fn with_disabled(without: DisabledRules) -> Self {
+        Self::new(Params { without, ..Params::default() }, &[(2, PROPOSER), (3, ACCEPTOR), (1, LEARNER)], 0)
     }
 
     fn propose(&mut self, proposer: u16, value: u32) -> u64 {
-        self.command(n(proposer), Command::Propose { instance: ONE, value })
+        self.command(n(proposer), Command::Propose { instance: INSTANCE, value })
     }
 
     fn proposer(&self, number: u16) -> &Proposer {
@@ -66,179 +67,198 @@ impl Table {
     }
 }
 
-const NONE: Without = Without(0);
+const NONE_DISABLED: DisabledRules = DisabledRules(0);
 
-const fn but(rule: Rule) -> Without {
-    Without(1 << rule as u64)
+const fn disable(rule: Rule) -> DisabledRules {
+    DisabledRules(1 << rule as u64)
 }
 
-fn b(round: u32, proposer: u16) -> Ballot {
+fn make_ballot(round: u32, proposer: u16) -> Ballot {
     Ballot { round, proposer: n(proposer) }
 }
 
 #[test]
-fn one_proposer_needs_four_messages_and_two_writes_an_acceptor() {
-    let mut table = Table::of(NONE);
-    let op = table.propose(1, 7);
-    table.carry_all(|letter| letter.to != n(6));
-    let to_learner = table.mail.len();
-    assert_eq!(to_learner, 3, "one Accepted of each acceptor");
-    assert_eq!(table.seen.sent - to_learner, 4 * 3);
-    assert_eq!((1..=6).map(|number| table.nodes[&n(number)].written).collect::<Vec<_>>(), [1, 0, 2, 2, 2, 0]);
-    assert_eq!(table.replies[&op], Reply::Chosen { instance: ONE, value: 7 });
-    table.settle();
-    assert!(table.has_noted(n(6), Note::Learned { instance: ONE, ballot: b(1, 1), value: 7 }));
-    assert!(table.timers().is_empty(), "nobody waits for anything: {:?}", table.timers());
+fn decision_takes_four_messages_and_two_writes_per_acceptor() {
+    let mut cluster = Cluster::with_disabled(NONE_DISABLED);
+    let op = cluster.propose(1, 7);
+    cluster.deliver_matching(|envelope| envelope.to != n(6));
+    let to_learner = cluster.in_flight.len();
+    assert_eq!(to_learner, 3, "each acceptor should send one Accepted");
+    assert_eq!(cluster.oracle.sent - to_learner, 4 * 3);
+    assert_eq!(
+        (1..=6).map(|number| cluster.nodes[&n(number)].write_count).collect::<Vec<_>>(),
+        [1, 0, 2, 2, 2, 0]
+    );
+    assert_eq!(cluster.replies[&op], Reply::Chosen { instance: INSTANCE, value: 7 });
+    cluster.settle();
+    assert!(
+        cluster.has_note(n(6), Note::Learned { instance: INSTANCE, ballot: make_ballot(1, 1), value: 7 })
+    );
+    assert!(cluster.timers().is_empty(), "no timer should remain: {:?}", cluster.timers());
 }
 
 #[test]
-fn a_minority_of_acceptors_decides_nothing() {
-    let mut table = Table::of(NONE);
-    table.propose(1, 7);
-    table.among(&[1, 3]);
-    assert_eq!(table.proposer(1).attempts[&ONE].phase, Phase::Preparing);
-    table.fire(n(1), Timer::Phase(ONE));
-    assert_eq!(table.proposer(1).attempts[&ONE].phase, Phase::Waiting);
-    table.fire(n(1), Timer::Backoff(ONE));
-    table.among(&[1, 4, 5]);
-    assert_eq!(table.proposer(1).learned.get(&ONE), Some(&Vote { ballot: b(2, 1), value: 7 }));
+fn minority_cannot_choose_value() {
+    let mut cluster = Cluster::with_disabled(NONE_DISABLED);
+    cluster.propose(1, 7);
+    cluster.deliver_among(&[1, 3]);
+    assert_eq!(cluster.proposer(1).attempts[&INSTANCE].phase, Phase::Preparing);
+    cluster.fire(n(1), Timer::Phase(INSTANCE));
+    assert_eq!(cluster.proposer(1).attempts[&INSTANCE].phase, Phase::Waiting);
+    cluster.fire(n(1), Timer::Backoff(INSTANCE));
+    cluster.deliver_among(&[1, 4, 5]);
+    assert_eq!(
+        cluster.proposer(1).learned.get(&INSTANCE),
+        Some(&Vote { ballot: make_ballot(2, 1), value: 7 })
+    );
 }
 
-/// The old Accept that comes after a higher Prepare (§2.2).
+/// A delayed `Accept` arrives after a higher `Prepare` (§2.2).
 #[test]
-fn a_promise_refuses_every_lower_ballot() {
-    let mut table = Table::of(NONE);
-    let op = table.propose(1, 7);
-    table.carry_all(|letter| ["Prepare", "Promise"].contains(&letter.body.name()));
-    table.propose(2, 8);
-    table.carry_all(|letter| letter.body.name() == "Prepare");
-    table.carry_all(|&Letter { from, body, .. }| from == n(1) && body.name() == "Accept");
+fn promise_rejects_lower_ballots() {
+    let mut cluster = Cluster::with_disabled(NONE_DISABLED);
+    let op = cluster.propose(1, 7);
+    cluster.deliver_matching(|envelope| ["Prepare", "Promise"].contains(&envelope.body.name()));
+    cluster.propose(2, 8);
+    cluster.deliver_matching(|envelope| envelope.body.name() == "Prepare");
+    cluster.deliver_matching(|&Envelope { from, body, .. }| from == n(1) && body.name() == "Accept");
     for acceptor in 3..=5 {
-        let refused = Note::Refused { instance: ONE, ballot: b(1, 1), promised: b(1, 2) };
-        assert!(table.has_noted(n(acceptor), refused));
+        let refused =
+            Note::Refused { instance: INSTANCE, ballot: make_ballot(1, 1), promised: make_ballot(1, 2) };
+        assert!(cluster.has_note(n(acceptor), refused));
     }
-    assert!(table.seen.accepted.is_empty());
-    table.settle();
-    assert_eq!(table.seen.chosen(), BTreeSet::from([8]));
-    table.fire(n(1), Timer::Backoff(ONE));
-    table.settle();
-    assert_eq!(table.replies[&op], Reply::Chosen { instance: ONE, value: 8 }, "its own came too late");
+    assert!(cluster.oracle.accepted.is_empty());
+    cluster.settle();
+    assert_eq!(cluster.oracle.chosen(), BTreeSet::from([8]));
+    cluster.fire(n(1), Timer::Backoff(INSTANCE));
+    cluster.settle();
+    assert_eq!(
+        cluster.replies[&op],
+        Reply::Chosen { instance: INSTANCE, value: 8 },
+        "n1 should report the value of n2"
+    );
 }
 
-/// What a majority may have accepted survives its proposer, even where one acceptor alone reports it.
+/// A value that may have been chosen outlives its proposer, even if only one acceptor reports it.
 #[test]
-fn the_next_proposer_takes_over_the_value_of_the_highest_ballot() {
-    let mut table = Table::of(NONE);
-    table.propose(1, 7);
-    table.carry_all(|letter| ["Prepare", "Promise"].contains(&letter.body.name()));
-    table.carry_all(|&Letter { to, body, .. }| to == n(3) && body.name() == "Accept");
-    table.mail.clear();
-    let op = table.propose(2, 8);
-    table.among(&[2, 3, 5]);
-    let vote = Vote { ballot: b(1, 1), value: 7 };
-    assert!(table.has_noted(n(2), Note::TookOver { instance: ONE, ballot: b(1, 2), vote }));
-    assert_eq!(table.seen.chosen(), BTreeSet::from([7]));
-    assert_eq!(table.replies[&op], Reply::Chosen { instance: ONE, value: 7 });
-}
-
-#[test]
-fn a_proposer_never_uses_a_ballot_again() {
-    let mut table = Table::of(NONE);
-    table.propose(1, 7);
-    table.mail.clear();
-    table.restart(n(1));
-    table.propose(1, 9);
-    assert_eq!(table.proposer(1).attempts[&ONE].ballot, b(2, 1));
+fn proposer_adopts_value_of_highest_ballot() {
+    let mut cluster = Cluster::with_disabled(NONE_DISABLED);
+    cluster.propose(1, 7);
+    cluster.deliver_matching(|envelope| ["Prepare", "Promise"].contains(&envelope.body.name()));
+    cluster.deliver_matching(|&Envelope { to, body, .. }| to == n(3) && body.name() == "Accept");
+    cluster.in_flight.clear();
+    let op = cluster.propose(2, 8);
+    cluster.deliver_among(&[2, 3, 5]);
+    let vote = Vote { ballot: make_ballot(1, 1), value: 7 };
+    assert!(cluster.has_note(n(2), Note::TookOver { instance: INSTANCE, ballot: make_ballot(1, 2), vote }));
+    assert_eq!(cluster.oracle.chosen(), BTreeSet::from([7]));
+    assert_eq!(cluster.replies[&op], Reply::Chosen { instance: INSTANCE, value: 7 });
 }
 
 #[test]
-fn a_learner_asks_for_what_it_missed() {
-    let mut table = Table::of(NONE);
-    table.propose(1, 7);
-    table.carry_all(|&Letter { from, to, .. }| to != n(6) || from == n(3));
-    table.mail.clear();
-    assert!(matches!(table.node(n(6)), Paxos::Learner(learner) if learner.learned.is_empty()));
-    table.fire(n(6), Timer::Query(ONE));
-    table.settle();
-    assert!(table.has_noted(n(6), Note::Learned { instance: ONE, ballot: b(1, 1), value: 7 }));
-    table.restart(n(6));
-    assert!(matches!(table.node(n(6)), Paxos::Learner(learner) if learner.learned.len() == 1));
+fn proposer_never_reuses_ballot_after_restart() {
+    let mut cluster = Cluster::with_disabled(NONE_DISABLED);
+    cluster.propose(1, 7);
+    cluster.in_flight.clear();
+    cluster.restart(n(1));
+    cluster.propose(1, 9);
+    assert_eq!(cluster.proposer(1).attempts[&INSTANCE].ballot, make_ballot(2, 1));
 }
 
-/// Two proposers that never wait overtake each other for as long as the messages come in this order; the same two
-/// end when one of them waits.
 #[test]
-fn proposers_that_never_wait_may_duel_for_ever() {
-    let mut table = Table::of(NONE);
-    table.setup = Arc::new(Setup { backoff: Backoff::None, ..Setup::default() });
-    table.propose(1, 7);
-    table.propose(2, 8);
+fn learner_queries_for_missed_acceptances() {
+    let mut cluster = Cluster::with_disabled(NONE_DISABLED);
+    cluster.propose(1, 7);
+    cluster.deliver_matching(|&Envelope { from, to, .. }| to != n(6) || from == n(3));
+    cluster.in_flight.clear();
+    assert!(matches!(cluster.node(n(6)), Paxos::Learner(learner) if learner.learned.is_empty()));
+    cluster.fire(n(6), Timer::Query(INSTANCE));
+    cluster.settle();
+    assert!(
+        cluster.has_note(n(6), Note::Learned { instance: INSTANCE, ballot: make_ballot(1, 1), value: 7 })
+    );
+    cluster.restart(n(6));
+    assert!(matches!(cluster.node(n(6)), Paxos::Learner(learner) if learner.learned.len() == 1));
+}
+
+/// Without backoff, this delivery order makes two proposers preempt each other indefinitely. Backoff ends the
+/// livelock.
+#[test]
+fn proposers_livelock_without_backoff() {
+    let mut cluster = Cluster::with_disabled(NONE_DISABLED);
+    cluster.params = Arc::new(Params { backoff: Backoff::None, ..Params::default() });
+    cluster.propose(1, 7);
+    cluster.propose(2, 8);
     for _ in 0..50 {
         for proposer in [1, 2] {
-            table.carry_all(|&Letter { from, to, body, .. }| {
+            cluster.deliver_matching(|&Envelope { from, to, body, .. }| {
                 let is_phase_1 = ["Prepare", "Promise"].contains(&body.name());
                 is_phase_1 && [from, to].contains(&n(proposer))
             });
         }
         for proposer in [1, 2] {
-            table.carry_all(|&Letter { from, to, body, .. }| {
+            cluster.deliver_matching(|&Envelope { from, to, body, .. }| {
                 from == n(proposer) && body.name() == "Accept" || to == n(proposer) && body.name() == "Nack"
             });
-            table.carry_all(|&Letter { from, to, body, .. }| {
+            cluster.deliver_matching(|&Envelope { from, to, body, .. }| {
                 let is_phase_1 = ["Prepare", "Promise"].contains(&body.name());
                 is_phase_1 && [from, to].contains(&n(proposer))
             });
         }
     }
-    assert!(table.seen.accepted.is_empty() && table.proposer(1).attempts[&ONE].tries > 50);
-    table.setup = Arc::new(Setup::default());
-    table.settle();
-    assert_eq!(table.seen.chosen().len(), 1, "whoever is overtaken now waits, and lets the other through");
+    assert!(cluster.oracle.accepted.is_empty() && cluster.proposer(1).attempts[&INSTANCE].tries > 50);
+    cluster.params = Arc::new(Params::default());
+    cluster.settle();
+    assert_eq!(cluster.oracle.chosen().len(), 1, "backoff should let one proposer finish");
 }
 
 #[test]
-fn a_forgetful_acceptor_lets_two_values_be_chosen() {
-    for (without, values) in [(but(Rule::StableStorage), BTreeSet::from([7, 8])), (NONE, BTreeSet::from([7]))]
+fn volatile_acceptor_violates_agreement() {
+    for (without, values) in
+        [(disable(Rule::StableStorage), BTreeSet::from([7, 8])), (NONE_DISABLED, BTreeSet::from([7]))]
     {
-        let mut table = Table::of(without);
-        table.propose(1, 7);
-        table.among(&[1, 3, 4]);
-        table.restart(n(4));
-        table.propose(2, 8);
-        table.among(&[2, 4, 5]);
-        assert_eq!(table.seen.chosen(), values, "{without:?}");
+        let mut cluster = Cluster::with_disabled(without);
+        cluster.propose(1, 7);
+        cluster.deliver_among(&[1, 3, 4]);
+        cluster.restart(n(4));
+        cluster.propose(2, 8);
+        cluster.deliver_among(&[2, 4, 5]);
+        assert_eq!(cluster.oracle.chosen(), values, "{without:?}");
     }
 }
 
 #[test]
-fn ignoring_what_was_accepted_lets_two_values_be_chosen() {
-    for (without, values) in [(but(Rule::Phase2aBound), BTreeSet::from([7, 8])), (NONE, BTreeSet::from([7]))]
+fn ignoring_accepted_values_violates_agreement() {
+    for (without, values) in
+        [(disable(Rule::Phase2aBound), BTreeSet::from([7, 8])), (NONE_DISABLED, BTreeSet::from([7]))]
     {
-        let mut table = Table::of(without);
-        table.propose(1, 7);
-        table.among(&[1, 3, 4]);
-        table.propose(2, 8);
-        table.among(&[2, 4, 5]);
-        assert_eq!(table.seen.chosen(), values, "{without:?}");
+        let mut cluster = Cluster::with_disabled(without);
+        cluster.propose(1, 7);
+        cluster.deliver_among(&[1, 3, 4]);
+        cluster.propose(2, 8);
+        cluster.deliver_among(&[2, 4, 5]);
+        assert_eq!(cluster.oracle.chosen(), values, "{without:?}");
     }
 }
 
-/// 7 is accepted by n3 in ballot 1 and by n4 in ballot 2 of the same proposer: by two of three, in no ballot by two.
+/// n3 accepts 7 in round 1 and n4 accepts it in round 2: a majority overall, but not in any single ballot.
 #[test]
-fn counting_across_ballots_learns_what_is_not_chosen() {
-    for (without, learned) in [(but(Rule::Chosen), BTreeSet::from([7])), (NONE, BTreeSet::new())] {
-        let mut table = Table::of(without);
-        table.propose(1, 7);
+fn counting_across_ballots_learns_unchosen_value() {
+    for (without, learned) in [(disable(Rule::Chosen), BTreeSet::from([7])), (NONE_DISABLED, BTreeSet::new())]
+    {
+        let mut cluster = Cluster::with_disabled(without);
+        cluster.propose(1, 7);
         for acceptor in [3, 4] {
-            table.carry_all(|letter| ["Prepare", "Promise"].contains(&letter.body.name()));
-            table.carry_all(|&Letter { to, body, .. }| to == n(acceptor) && body.name() == "Accept");
-            table.carry_all(|letter| letter.body.name() == "Accepted");
-            table.mail.clear();
-            table.fire(n(1), Timer::Phase(ONE));
-            table.fire(n(1), Timer::Backoff(ONE));
+            cluster.deliver_matching(|envelope| ["Prepare", "Promise"].contains(&envelope.body.name()));
+            cluster
+                .deliver_matching(|&Envelope { to, body, .. }| to == n(acceptor) && body.name() == "Accept");
+            cluster.deliver_matching(|envelope| envelope.body.name() == "Accepted");
+            cluster.in_flight.clear();
+            cluster.fire(n(1), Timer::Phase(INSTANCE));
+            cluster.fire(n(1), Timer::Backoff(INSTANCE));
         }
         assert_eq!(
-            (table.seen.chosen(), table.seen.learned.clone()),
+            (cluster.oracle.chosen(), cluster.oracle.learned.clone()),
             (BTreeSet::new(), learned),
             "{without:?}"
         );
@@ -247,9 +267,9 @@ fn counting_across_ballots_learns_what_is_not_chosen() {
 
 #[test]
 fn every_rule_has_a_note() {
-    let ballot = b(1, 1);
+    let ballot = make_ballot(1, 1);
     let vote = Vote { ballot, value: 1 };
-    let (instance, value, promised) = (ONE, 1, ballot);
+    let (instance, value, promised) = (INSTANCE, 1, ballot);
     let notes = [
         Note::BeganBallot { instance, ballot },
         Note::Promised { instance, ballot, accepted: None },
@@ -267,40 +287,47 @@ fn every_rule_has_a_note() {
     assert_eq!(named, Rule::ALL.iter().copied().collect());
 }
 
-/// Two proposers, any order, loss, repetition, crashes of anybody in the middle of a write, timers at any time.
-fn random_run(without: Without, seed: u64) -> Table {
-    let mut table = Table::of(without);
-    (table.chance, table.disk_us) = (Chance(seed), 1_000);
-    table.network = Network { latency_us: 1_000, late_us: 20_000, lost_percent: 15, doubled_percent: 5 };
-    let weather = [(80, Deed::Next), (12, Deed::Fire), (5, Deed::Ask), (3, Deed::Crash), (12, Deed::Restart)];
+/// Runs two proposers under reordering, loss, duplication, mid-write crashes and premature timeouts.
+fn random_run(without: DisabledRules, seed: u64) -> Cluster {
+    let mut cluster = Cluster::with_disabled(without);
+    (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
+    cluster.network =
+        Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 15, duplicate_percent: 5 };
+    let step_weights = [
+        (80, ChaosStep::NextEvent),
+        (12, ChaosStep::FireTimer),
+        (5, ChaosStep::SubmitCommand),
+        (3, ChaosStep::Crash),
+        (12, ChaosStep::Restart),
+    ];
     for step in 0..600 {
-        if table.storm(&weather) {
-            table.propose(1 + (step % 2) as u16, 10 + step);
+        if cluster.chaos_step(&step_weights) {
+            cluster.propose(1 + (step % 2) as u16, 10 + step);
         }
     }
-    table
+    cluster
 }
 
-fn is_broken(table: &Table) -> bool {
-    table.seen.chosen().len() > 1 || !table.seen.learned_early.is_empty()
+fn violates_safety(cluster: &Cluster) -> bool {
+    cluster.oracle.chosen().len() > 1 || !cluster.oracle.learned_early.is_empty()
 }
 
 #[test]
-fn random_runs_keep_agreement_and_break_the_naive() {
+fn random_faults_violate_safety_only_in_flawed_variants() {
     let runs = |without| (0..400).map(move |seed| random_run(without, seed));
-    assert!(!runs(NONE).any(|table| is_broken(&table)));
-    let decided = runs(NONE).filter(|table| !table.seen.chosen().is_empty()).count();
+    assert!(!runs(NONE_DISABLED).any(|cluster| violates_safety(&cluster)));
+    let decided = runs(NONE_DISABLED).filter(|cluster| !cluster.oracle.chosen().is_empty()).count();
     assert!(decided > 300, "{decided}");
-    let naive = [but(Rule::StableStorage), but(Rule::Phase2aBound), but(Rule::Chosen)];
+    let naive = [disable(Rule::StableStorage), disable(Rule::Phase2aBound), disable(Rule::Chosen)];
     for without in naive {
-        assert!(runs(without).any(|table| is_broken(&table)), "{without:?}");
+        assert!(runs(without).any(|cluster| violates_safety(&cluster)), "{without:?}");
     }
 }
 
-/// Whatever rule is left out, a machine stays total; what it breaks by that the lab shows.
+/// Checks only for panics. The lab covers the properties that each disabled rule violates.
 #[test]
-fn no_missing_rule_stops_a_machine() {
-    for place in 0..Rule::DEMANDS.len() {
-        (0..20).for_each(|seed| drop(random_run(Without(1 << place), seed)));
+fn disabling_a_rule_never_panics() {
+    for rule_index in 0..Rule::SWITCHABLE.len() {
+        (0..20).for_each(|seed| drop(random_run(DisabledRules(1 << rule_index), seed)));
     }
 }

@@ -1,90 +1,94 @@
-//! A consumer: a member of the group that polls, processes one record after the other, and commits how far it came.
+//! The consumer, a group member that polls for records, processes them in order and commits its offset.
 //!
-//! Offsets are committed after the records are processed (at least once), or before (at most once), or in one write with
-//! what the program makes of a record (exactly once, as Kafka's documentation advises).
+//! Offsets are committed after processing (at least once), before processing (at most once), or atomically
+//! with each record's result (exactly once, as Kafka's documentation advises).
 
 use std::collections::VecDeque;
 
+use faultscope_core::Input;
+use faultscope_core::collections::VecMap;
 use serde::Serialize;
 
 use super::log::Record;
 use super::message::{Command, Leaders, Message, Reply, Timer};
 use super::note::Note;
-use super::{Commits, Fx, Queue, Stable, TopicPartition, learn, next_broker};
-use crate::Input;
-use crate::ordered::Map;
+use super::{CommitMode, Fx, Queue, Stable, TopicPartition, merge_leaders, next_broker};
 
-/// What a consumer does.
+/// The phase of a consumer's poll loop.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
-    /// Its program has not polled.
+    /// No poll is pending.
     #[default]
     Idle,
-    /// It waits for records.
+    /// Waiting for records.
     Fetching,
-    /// Its program works on a record.
+    /// Processing a record.
     Working,
-    /// It waits until its offset is taken down.
+    /// Waiting for an offset commit to be acknowledged.
     Committing,
 }
 
-/// Records that were polled together.
+/// The records returned by one poll.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Batch {
-    /// Where they are from.
+    /// The source partition.
     pub partition: TopicPartition,
-    /// Those that are left to process, each with its offset.
+    /// The unprocessed records, with their offsets.
     pub records: VecDeque<(u64, Record)>,
-    /// The offset behind them.
+    /// The offset after the batch.
     pub end: u64,
-    /// The member epoch with which that was committed.
+    /// The member epoch sent with the last offset commit.
     pub epoch: u32,
-    /// How many are processed.
+    /// The number of records processed.
     pub done: u32,
 }
 
-/// What a consumer's program has made of the records, on its own disk.
+/// The durable state that the consuming application derives from the records.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Built {
-    /// How many records it has processed.
+pub struct AppState {
+    /// The number of records processed.
     pub count: u64,
-    /// The sum of their values.
+    /// The sum of the processed values.
     pub sum: u64,
-    /// The next offset of each partition, where it is written together with the result.
-    pub offsets: Map<TopicPartition, u64>,
+    /// The next offset of each partition, if offsets are stored atomically with the result.
+    pub offsets: VecMap<TopicPartition, u64>,
 }
 
 /// A consumer's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Consumer {
-    /// Who leads, as far as it knows.
+    /// The cached leader metadata.
     pub leaders: Leaders,
-    /// How often it has asked for metadata.
-    pub asked: u32,
-    /// Its member epoch; 0 while it is no member.
+    /// The number of metadata requests sent.
+    #[serde(rename = "asked")]
+    pub metadata_requests: u32,
+    /// The member epoch, or 0 if not in the group.
     pub epoch: u32,
-    /// The partitions that it owns, as far as it knows, each with the next offset that it will fetch.
-    pub owned: Map<TopicPartition, u64>,
-    /// Whether it lets go of its batch's partition once that is done.
-    pub lets_go: bool,
-    /// What it does.
+    /// The partitions that the consumer believes it owns, with their fetch positions.
+    pub owned: VecMap<TopicPartition, u64>,
+    /// Whether the current batch's partition was revoked and must be released after the batch.
+    #[serde(rename = "lets_go")]
+    pub is_revoking: bool,
+    /// The phase of the poll loop.
     pub phase: Phase,
-    /// What it works on.
+    /// The batch being processed.
     pub batch: Option<Batch>,
-    /// Polls that are not answered, oldest first.
+    /// The pending poll commands, oldest first.
     pub polls: VecDeque<u64>,
-    /// The result of its program.
-    pub built: Built,
+    /// The application state (durable).
+    #[serde(rename = "built")]
+    pub app_state: AppState,
 }
 
-/// The position of who wants nothing but what comes from now on.
+/// The sentinel fetch position for `auto.offset.reset=latest`.
 const LATEST: u64 = u64::MAX;
 
 impl Consumer {
     pub(super) fn boot(stable: Stable, fx: &Fx<'_>) -> Self {
-        let built = if let Stable::Consumer(built) = stable { built } else { Built::default() };
-        Self { leaders: fx.setup().first_leaders(), built, ..Self::default() }
+        let app_state =
+            if let Stable::Consumer(app_state) = stable { app_state } else { AppState::default() };
+        Self { leaders: fx.params().initial_leaders(), app_state, ..Self::default() }
     }
 
     pub(super) fn handle(&mut self, input: Input<Queue>, fx: &mut Fx<'_>) {
@@ -95,30 +99,30 @@ impl Consumer {
             }
             Input::Command { op, body: Command::Seek { offset } } => {
                 self.owned.values_mut().for_each(|position| *position = offset);
-                self.built = Built::default();
-                fx.persist_forced(Stable::Consumer(self.built.clone()));
+                self.app_state = AppState::default();
+                fx.persist_forced(Stable::Consumer(self.app_state.clone()));
                 fx.reply(op, Reply::Sought);
                 if self.phase == Phase::Fetching {
-                    self.fetch(fx);
+                    self.send_fetches(fx);
                 }
             }
             Input::Command { op, .. } => fx.reply(op, Reply::WrongRole),
-            Input::Message { body, .. } => self.hear(body, fx),
-            Input::Timer(Timer::GroupHeartbeat) => self.beat(false, fx),
-            Input::Timer(Timer::Poll) if self.phase == Phase::Fetching => self.on_silence(fx),
-            Input::Timer(Timer::PollInterval) => self.leave(fx),
+            Input::Message { body, .. } => self.on_message(body, fx),
+            Input::Timer(Timer::GroupHeartbeat) => self.send_heartbeat(false, fx),
+            Input::Timer(Timer::Poll) if self.phase == Phase::Fetching => self.on_poll_timeout(fx),
+            Input::Timer(Timer::PollInterval) => self.leave_group(fx),
             Input::Timer(Timer::Work) => self.on_processed(fx),
             Input::Timer(Timer::Request) => self.commit(fx),
             Input::Timer(_) => {}
         }
     }
 
-    fn hear(&mut self, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, body: Message, fx: &mut Fx<'_>) {
         match body {
             Message::MetadataResponse { leaders }
-                if learn(&mut self.leaders, &leaders) && self.phase == Phase::Fetching =>
+                if merge_leaders(&mut self.leaders, &leaders) && self.phase == Phase::Fetching =>
             {
-                self.fetch(fx);
+                self.send_fetches(fx);
             }
             Message::ConsumerGroupHeartbeatResponse { epoch, partitions } => {
                 self.on_assignment(epoch, &partitions, fx);
@@ -133,11 +137,15 @@ impl Consumer {
                 };
                 self.owned.insert(partition, end);
                 if records.is_empty() {
-                    return self.fetch(fx);
+                    return self.send_fetches(fx);
                 }
                 self.batch = Some(Batch { partition, records: records.into(), end, epoch: 0, done: 0 });
                 fx.cancel_timer(Timer::Poll);
-                if fx.setup().commits == Commits::Before { self.commit(fx) } else { self.work(fx) }
+                if fx.params().commits == CommitMode::Before {
+                    self.commit(fx)
+                } else {
+                    self.process_next(fx)
+                }
             }
             Message::OffsetCommitResponse { partition, offset, is_ok } => {
                 self.on_committed(partition, offset, is_ok, fx);
@@ -146,30 +154,29 @@ impl Consumer {
         }
     }
 
-    // -------------------------------------------------------------------------------------------------------------
-    // The group
+    // Group membership
 
-    fn beat(&self, is_leaving: bool, fx: &mut Fx<'_>) {
+    fn send_heartbeat(&self, is_leaving: bool, fx: &mut Fx<'_>) {
         let (epoch, owned) = (self.epoch, self.owned.keys().copied().collect());
-        fx.send(fx.setup().controller(), Message::ConsumerGroupHeartbeat { epoch, owned, is_leaving });
-        fx.set_timer(Timer::GroupHeartbeat, fx.setup().heartbeat_us);
+        fx.send(fx.params().controller(), Message::ConsumerGroupHeartbeat { epoch, owned, is_leaving });
+        fx.set_timer(Timer::GroupHeartbeat, fx.params().heartbeat_us);
     }
 
-    /// The program has not polled for too long: another member shall have its partitions.
-    fn leave(&mut self, fx: &mut Fx<'_>) {
+    /// Leaves the group after `max.poll.interval.ms` without a poll, freeing this member's partitions.
+    fn leave_group(&mut self, fx: &mut Fx<'_>) {
         if self.epoch > 0 {
-            self.beat(true, fx);
+            self.send_heartbeat(true, fx);
             fx.cancel_timer(Timer::GroupHeartbeat);
             fx.note(Note::LeftGroup { member: fx.id() });
-            (self.epoch, self.owned) = (0, Map::new());
+            (self.epoch, self.owned) = (0, VecMap::new());
         }
     }
 
     fn on_assignment(&mut self, epoch: u32, partitions: &[(TopicPartition, Option<u64>)], fx: &mut Fx<'_>) {
         if epoch == 0 && self.epoch > 0 {
-            // It was silent for too long, and others have its partitions.
-            (self.epoch, self.owned) = (0, Map::new());
-            return self.beat(false, fx);
+            // The session expired and the partitions were revoked, so rejoin.
+            (self.epoch, self.owned) = (0, VecMap::new());
+            return self.send_heartbeat(false, fx);
         }
         if epoch <= self.epoch || (self.epoch == 0 && self.polls.is_empty()) {
             return;
@@ -177,38 +184,37 @@ impl Consumer {
         self.epoch = epoch;
         let busy = self.batch.as_ref().map(|batch| batch.partition);
         let is_assigned = |partition: TopicPartition| partitions.iter().any(|(it, _)| *it == partition);
-        self.lets_go = busy.is_some_and(|it| self.owned.contains_key(&it) && !is_assigned(it));
+        self.is_revoking = busy.is_some_and(|it| self.owned.contains_key(&it) && !is_assigned(it));
         self.owned.retain(|partition, _| is_assigned(*partition) || busy == Some(*partition));
-        let first = if fx.setup().from_latest { LATEST } else { 0 };
+        let reset_offset = if fx.params().from_latest { LATEST } else { 0 };
         for &(partition, offset) in partitions {
             if !self.owned.contains_key(&partition) {
-                let own = self.built.offsets.get(&partition).copied();
-                self.owned.insert(partition, own.max(offset).unwrap_or(first));
+                let stored_offset = self.app_state.offsets.get(&partition).copied();
+                self.owned.insert(partition, stored_offset.max(offset).unwrap_or(reset_offset));
             }
         }
-        self.beat(false, fx);
+        self.send_heartbeat(false, fx);
         if self.phase == Phase::Fetching {
-            self.fetch(fx);
+            self.send_fetches(fx);
         }
     }
 
-    // -------------------------------------------------------------------------------------------------------------
-    // Records
+    // Polling and processing
 
     fn poll(&mut self, fx: &mut Fx<'_>) {
         if self.phase != Phase::Idle || self.polls.is_empty() {
             return;
         }
         self.phase = Phase::Fetching;
-        fx.set_timer(Timer::PollInterval, fx.setup().poll_interval_us);
-        fx.set_timer(Timer::Poll, fx.setup().fetch_us);
+        fx.set_timer(Timer::PollInterval, fx.params().poll_interval_us);
+        fx.set_timer(Timer::Poll, fx.params().fetch_us);
         if self.epoch == 0 {
-            self.beat(false, fx);
+            self.send_heartbeat(false, fx);
         }
-        self.fetch(fx);
+        self.send_fetches(fx);
     }
 
-    fn fetch(&self, fx: &mut Fx<'_>) {
+    fn send_fetches(&self, fx: &mut Fx<'_>) {
         for (&partition, &offset) in &self.owned {
             if let Some((Some(leader), epoch)) = self.leaders.get(usize::from(partition)) {
                 let body = Message::Fetch { partition, epoch: *epoch, offset, last_epoch: 0, incarnation: 0 };
@@ -217,35 +223,35 @@ impl Consumer {
         }
     }
 
-    /// No records. Who leads may have changed.
-    fn on_silence(&mut self, fx: &mut Fx<'_>) {
-        if let Some(broker) = next_broker(&mut self.asked, fx) {
+    /// Ends an empty poll and refreshes metadata, since the leader may have changed.
+    fn on_poll_timeout(&mut self, fx: &mut Fx<'_>) {
+        if let Some(broker) = next_broker(&mut self.metadata_requests, fx) {
             fx.send(broker, Message::Metadata);
         }
-        self.finish(fx);
+        self.finish_poll(fx);
     }
 
-    fn work(&mut self, fx: &mut Fx<'_>) {
+    fn process_next(&mut self, fx: &mut Fx<'_>) {
         self.phase = Phase::Working;
-        fx.set_timer(Timer::Work, fx.setup().work_us);
+        fx.set_timer(Timer::Work, fx.params().work_us);
     }
 
     fn on_processed(&mut self, fx: &mut Fx<'_>) {
         let Some(batch) = &mut self.batch else { return };
         if let Some((offset, record)) = batch.records.pop_front() {
             batch.done += 1;
-            self.built.count += 1;
-            self.built.sum += u64::from(record.value);
-            if fx.setup().commits == Commits::Together {
-                self.built.offsets.insert(batch.partition, offset + 1);
+            self.app_state.count += 1;
+            self.app_state.sum += u64::from(record.value);
+            if fx.params().commits == CommitMode::Together {
+                self.app_state.offsets.insert(batch.partition, offset + 1);
             }
-            fx.persist_forced(Stable::Consumer(self.built.clone()));
+            fx.persist_forced(Stable::Consumer(self.app_state.clone()));
             let (partition, client, value) = (batch.partition, record.client, record.value);
             fx.note(Note::Processed { partition, offset, client, value });
         }
         match batch.records.is_empty() {
-            false => self.work(fx),
-            true if fx.setup().commits == Commits::Before => self.finish(fx),
+            false => self.process_next(fx),
+            true if fx.params().commits == CommitMode::Before => self.finish_poll(fx),
             true => self.commit(fx),
         }
     }
@@ -255,8 +261,8 @@ impl Consumer {
         self.phase = Phase::Committing;
         batch.epoch = self.epoch;
         let (epoch, partition, offset) = (self.epoch, batch.partition, batch.end);
-        fx.send(fx.setup().controller(), Message::OffsetCommit { epoch, partition, offset });
-        fx.set_timer(Timer::Request, fx.setup().request_us);
+        fx.send(fx.params().controller(), Message::OffsetCommit { epoch, partition, offset });
+        fx.set_timer(Timer::Request, fx.params().request_us);
     }
 
     fn on_committed(&mut self, partition: TopicPartition, offset: u64, is_ok: bool, fx: &mut Fx<'_>) {
@@ -265,20 +271,24 @@ impl Consumer {
             return;
         }
         if !is_ok && batch.epoch != self.epoch && self.owned.contains_key(&partition) {
-            // It still owns the partition, by a newer assignment.
+            // The partition is still ours under a newer member epoch, so retry.
             return self.commit(fx);
         }
         fx.cancel_timer(Timer::Request);
-        if is_ok && fx.setup().commits == Commits::Before { self.work(fx) } else { self.finish(fx) }
+        if is_ok && fx.params().commits == CommitMode::Before {
+            self.process_next(fx)
+        } else {
+            self.finish_poll(fx)
+        }
     }
 
-    /// Answers the poll.
-    fn finish(&mut self, fx: &mut Fx<'_>) {
+    /// Replies to the current poll and starts the next one.
+    fn finish_poll(&mut self, fx: &mut Fx<'_>) {
         self.phase = Phase::Idle;
         let batch = self.batch.take();
-        if let Some(batch) = batch.as_ref().filter(|_| std::mem::take(&mut self.lets_go)) {
+        if let Some(batch) = batch.as_ref().filter(|_| std::mem::take(&mut self.is_revoking)) {
             self.owned.remove(&batch.partition);
-            self.beat(false, fx);
+            self.send_heartbeat(false, fx);
         }
         if let Some(op) = self.polls.pop_front() {
             fx.reply(op, Reply::Processed { count: batch.map_or(0, |batch| batch.done) });

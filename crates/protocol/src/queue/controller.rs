@@ -1,85 +1,85 @@
-//! The controller: which brokers live, who leads each partition, and who is in sync.
+//! The controller, which tracks broker liveness, partition leaders and in-sync replicas.
 
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::group::Group;
 use super::message::{Message, Timer};
-use super::note::{Note, Why};
+use super::note::{ElectionReason, Note};
 use super::transaction::Transaction;
-use super::{Fx, Queue, Reply, Rule, Setup, Stable, TopicPartition};
-use crate::ordered::{Map, Set};
-use crate::{Input, NodeId};
+use super::{Fx, Params, Queue, Reply, Rule, Stable, TopicPartition};
 
-/// What the controller decides about a partition.
+/// The controller's metadata for one partition.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Partition {
     /// The leader, if there is one.
     pub leader: Option<NodeId>,
-    /// How often that has changed: the leader epoch.
+    /// The leader epoch, incremented on every leadership change.
     pub epoch: u32,
     /// The in-sync replicas.
-    pub isr: Set<NodeId>,
-    /// Replicas that left the ISR and still have every committed record: the eligible leader replicas (KIP-966).
-    pub elr: Set<NodeId>,
-    /// Who led last.
+    pub isr: VecSet<NodeId>,
+    /// The eligible leader replicas (KIP-966), which left the ISR but still hold every committed record.
+    pub elr: VecSet<NodeId>,
+    /// The most recently removed leader.
     pub last_leader: Option<NodeId>,
 }
 
-/// A broker, as the controller knows it.
+/// The controller's record of a broker.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Registration {
-    /// How often it has started; 0 before it has registered.
+    /// The broker's boot count, or 0 before it registers.
     pub incarnation: u32,
-    /// Whether it was silent for too long: it may not lead, and is in sync nowhere.
+    /// Whether the broker's session expired, which excludes it from leadership and the ISR.
     pub is_fenced: bool,
 }
 
-/// The controller's state, which is also what its disk holds.
+/// The controller's state, all of which is durable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Controller {
-    /// How often the metadata has changed.
+    /// The metadata version, incremented on every change.
     pub version: u32,
-    /// The partitions.
+    /// The metadata of each partition.
     pub partitions: Vec<Partition>,
-    /// The brokers.
-    pub brokers: Map<NodeId, Registration>,
+    /// The registration of each broker.
+    pub brokers: VecMap<NodeId, Registration>,
     /// The consumer group.
     pub group: Group,
-    /// The producer id that was given last.
+    /// The most recently assigned producer ID.
     pub last_producer: u32,
     /// The transactions, by producer.
-    pub transactions: Map<NodeId, Transaction>,
+    pub transactions: VecMap<NodeId, Transaction>,
 }
 
 impl Controller {
     pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
         let controller = match stable {
             Stable::Controller(controller) => *controller,
-            _ => Self::new(fx.setup()),
+            _ => Self::new(fx.params()),
         };
         for (&broker, registration) in &controller.brokers {
             if !registration.is_fenced {
-                fx.set_timer(Timer::Session(broker), fx.setup().session_us);
+                fx.set_timer(Timer::Session(broker), fx.params().session_us);
             }
         }
-        controller.group.watch_all(fx);
-        controller.watch_transactions(fx);
+        controller.group.start_session_timers(fx);
+        controller.start_transaction_timers(fx);
         controller
     }
 
-    /// The topics were created while all brokers ran.
-    fn new(setup: &Setup) -> Self {
-        let partition = |number| Partition {
-            leader: setup.first_leader(number),
+    /// Creates the initial metadata, with every broker in sync.
+    fn new(params: &Params) -> Self {
+        let partition = |partition_id| Partition {
+            leader: params.initial_leader(partition_id),
             epoch: 1,
-            isr: setup.brokers().collect(),
-            elr: Set::new(),
+            isr: params.brokers().collect(),
+            elr: VecSet::new(),
             last_leader: None,
         };
         Self {
             version: 1,
-            partitions: setup.all_partitions().map(partition).collect(),
-            brokers: setup.brokers().map(|broker| (broker, Registration::default())).collect(),
+            partitions: params.all_partitions().map(partition).collect(),
+            brokers: params.brokers().map(|broker| (broker, Registration::default())).collect(),
             ..Self::default()
         }
     }
@@ -87,24 +87,24 @@ impl Controller {
     pub(super) fn handle(&mut self, input: Input<Queue>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { from, body: Message::BrokerRegistration { incarnation } } => {
-                self.register(from, incarnation, fx);
+                self.on_registration(from, incarnation, fx);
             }
             Input::Message { from, body: Message::BrokerHeartbeat { incarnation, version } } => {
-                self.hear(from, incarnation, version, fx);
+                self.on_broker_heartbeat(from, incarnation, version, fx);
             }
             Input::Message { from, body: Message::AlterPartition { partition, epoch, version, isr } } => {
-                self.alter(from, partition, (epoch, version), &isr, fx);
+                self.on_alter_partition(from, partition, (epoch, version), &isr, fx);
             }
             Input::Timer(Timer::Session(broker)) => {
                 if let Some(registration) = self.brokers.get_mut(&broker) {
                     registration.is_fenced = true;
                     fx.note(Note::Fenced { broker });
-                    self.remove(broker, false, fx);
+                    self.remove_from_isrs(broker, false, fx);
                 }
             }
-            Input::Message { from, body } => self.coordinate(from, body, fx),
-            Input::Timer(Timer::GroupSession(member)) => self.expel(member, fx),
-            Input::Timer(Timer::Transaction(client)) => self.time_out(client, fx),
+            Input::Message { from, body } => self.on_coordinator_message(from, body, fx),
+            Input::Timer(Timer::GroupSession(member)) => self.remove_member(member, fx),
+            Input::Timer(Timer::Transaction(client)) => self.on_transaction_timeout(client, fx),
             Input::Timer(Timer::Markers) => self.write_markers(fx),
             Input::Timer(_) => {}
             Input::Command { op, .. } => fx.reply(op, Reply::WrongRole),
@@ -115,54 +115,55 @@ impl Controller {
         fx.persist_forced(Stable::Controller(Box::new(self.clone())));
     }
 
-    fn tell(&self, broker: NodeId, fx: &mut Fx<'_>) {
-        let incarnation = self.brokers.get(&broker).map_or(0, |known| known.incarnation);
+    fn send_metadata(&self, broker: NodeId, fx: &mut Fx<'_>) {
+        let incarnation = self.brokers.get(&broker).map_or(0, |registration| registration.incarnation);
         let (version, partitions) = (self.version, self.partitions.clone());
         fx.send(broker, Message::PartitionChange { incarnation, version, partitions });
     }
 
-    /// A broker has started. Nobody knows what it has lost.
-    fn register(&mut self, broker: NodeId, incarnation: u32, fx: &mut Fx<'_>) {
-        let Some(known) = self.brokers.get_mut(&broker) else { return };
-        if incarnation <= known.incarnation {
-            return self.tell(broker, fx);
+    /// Registers a broker. A restarted one may have lost records, so it is removed from every ISR.
+    fn on_registration(&mut self, broker: NodeId, incarnation: u32, fx: &mut Fx<'_>) {
+        let Some(registration) = self.brokers.get_mut(&broker) else { return };
+        if incarnation <= registration.incarnation {
+            return self.send_metadata(broker, fx);
         }
-        let has_run = known.incarnation > 0;
-        let was_missed = known.is_fenced;
-        *known = Registration { incarnation, is_fenced: false };
-        fx.set_timer(Timer::Session(broker), fx.setup().session_us);
-        if has_run || was_missed {
+        let has_restarted = registration.incarnation > 0;
+        let was_fenced = registration.is_fenced;
+        *registration = Registration { incarnation, is_fenced: false };
+        fx.set_timer(Timer::Session(broker), fx.params().session_us);
+        if has_restarted || was_fenced {
             fx.note(Note::Registered { broker });
-            self.remove(broker, has_run, fx);
+            self.remove_from_isrs(broker, has_restarted, fx);
         } else {
             self.persist(fx);
-            self.tell(broker, fx);
+            self.send_metadata(broker, fx);
         }
     }
 
-    fn hear(&mut self, broker: NodeId, incarnation: u32, version: u32, fx: &mut Fx<'_>) {
-        let Some(known) = self.brokers.get_mut(&broker).filter(|known| known.incarnation == incarnation)
+    fn on_broker_heartbeat(&mut self, broker: NodeId, incarnation: u32, version: u32, fx: &mut Fx<'_>) {
+        let Some(registration) =
+            self.brokers.get_mut(&broker).filter(|registration| registration.incarnation == incarnation)
         else {
             return;
         };
-        fx.set_timer(Timer::Session(broker), fx.setup().session_us);
-        if std::mem::take(&mut known.is_fenced) {
-            self.elect(fx);
+        fx.set_timer(Timer::Session(broker), fx.params().session_us);
+        if std::mem::take(&mut registration.is_fenced) {
+            self.elect_leaders(fx);
         }
         if version < self.version {
-            self.tell(broker, fx);
+            self.send_metadata(broker, fx);
         }
     }
 
-    /// Takes a broker out of every ISR, and finds other leaders.
-    fn remove(&mut self, broker: NodeId, has_restarted: bool, fx: &mut Fx<'_>) {
-        let setup = fx.setup();
+    /// Removes a broker from every ISR and elects new leaders for its partitions.
+    fn remove_from_isrs(&mut self, broker: NodeId, has_restarted: bool, fx: &mut Fx<'_>) {
+        let params = fx.params();
         for partition in &mut self.partitions {
             let mut isr = partition.isr.clone();
             isr.remove(&broker);
-            partition.set_isr(isr, setup);
+            partition.set_isr(isr, params);
             if has_restarted {
-                // It may have lost what was not flushed.
+                // It may have lost unflushed records.
                 partition.elr.remove(&broker);
             }
             if partition.leader == Some(broker) {
@@ -171,97 +172,107 @@ impl Controller {
                 partition.epoch += 1;
             }
         }
-        self.elect(fx);
+        self.elect_leaders(fx);
     }
 
-    /// Finds a leader for each partition that has none, and tells all brokers what is new.
-    fn elect(&mut self, fx: &mut Fx<'_>) {
-        let setup = fx.setup();
-        let lives = |broker: &NodeId| self.brokers.get(broker).is_some_and(|known| !known.is_fenced);
-        let living: Vec<NodeId> = setup.brokers().filter(lives).collect();
-        for (number, partition) in setup.all_partitions().zip(&mut self.partitions) {
+    /// Elects a leader for each leaderless partition and broadcasts the metadata.
+    fn elect_leaders(&mut self, fx: &mut Fx<'_>) {
+        let params = fx.params();
+        let is_live =
+            |broker: &NodeId| self.brokers.get(broker).is_some_and(|registration| !registration.is_fenced);
+        let live_brokers: Vec<NodeId> = params.brokers().filter(is_live).collect();
+        for (partition_id, partition) in params.all_partitions().zip(&mut self.partitions) {
             if partition.leader.is_some() {
                 continue;
             }
-            let Some((leader, why)) = partition.candidate(&living, setup) else { continue };
+            let Some((leader, reason)) = partition.choose_leader(&live_brokers, params) else { continue };
             partition.leader = Some(leader);
             partition.epoch += 1;
-            if why != Why::InSync {
+            if reason != ElectionReason::InSync {
                 partition.elr.remove(&leader);
-                partition.isr = Set::from_iter([leader]);
+                partition.isr = VecSet::from_iter([leader]);
             }
-            fx.note(Note::Elected { partition: number, leader, epoch: partition.epoch, why });
+            fx.note(Note::Elected { partition: partition_id, leader, epoch: partition.epoch, why: reason });
         }
-        self.publish(fx);
+        self.publish_metadata(fx);
     }
 
-    fn publish(&mut self, fx: &mut Fx<'_>) {
+    fn publish_metadata(&mut self, fx: &mut Fx<'_>) {
         self.version += 1;
         self.persist(fx);
-        let living = self.brokers.iter().filter(|(_, known)| !known.is_fenced && known.incarnation > 0);
-        living.for_each(|(&broker, _)| self.tell(broker, fx));
+        let live_brokers = self
+            .brokers
+            .iter()
+            .filter(|(_, registration)| !registration.is_fenced && registration.incarnation > 0);
+        live_brokers.for_each(|(&broker, _)| self.send_metadata(broker, fx));
     }
 
-    /// A leader has seen who keeps up. It speaks for its own epoch, and of brokers as they are now (KIP-903).
-    fn alter(
+    /// Applies a leader's ISR proposal if its epoch and the incarnations of any added brokers are current
+    /// (KIP-903).
+    fn on_alter_partition(
         &mut self,
         from: NodeId,
-        number: TopicPartition,
-        known: (u32, u32),
+        partition_id: TopicPartition,
+        epoch_and_version: (u32, u32),
         isr: &[(NodeId, u32)],
         fx: &mut Fx<'_>,
     ) {
         let is_current = |(broker, incarnation): &(NodeId, u32)| {
             self.brokers.get(broker) == Some(&Registration { incarnation: *incarnation, is_fenced: false })
         };
-        let Some(partition) = self.partitions.get(usize::from(number)) else { return };
-        if partition.leader != Some(from) || (partition.epoch, self.version) != known {
-            return self.tell(from, fx);
+        let Some(partition) = self.partitions.get(usize::from(partition_id)) else { return };
+        if partition.leader != Some(from) || (partition.epoch, self.version) != epoch_and_version {
+            return self.send_metadata(from, fx);
         }
         if !isr.iter().all(|it| partition.isr.contains(&it.0) || is_current(it)) {
-            // The leader may ask again once it knows a newer version.
-            return self.publish(fx);
+            // A new metadata version lets the leader propose again.
+            return self.publish_metadata(fx);
         }
-        let Some(partition) = self.partitions.get_mut(usize::from(number)) else { return };
-        let new: Set<NodeId> = isr.iter().map(|(broker, _)| *broker).collect();
-        let has_shrunk = new.len() < partition.isr.len();
-        partition.set_isr(new, fx.setup());
+        let Some(partition) = self.partitions.get_mut(usize::from(partition_id)) else { return };
+        let new_isr: VecSet<NodeId> = isr.iter().map(|(broker, _)| *broker).collect();
+        let has_shrunk = new_isr.len() < partition.isr.len();
+        partition.set_isr(new_isr, fx.params());
         let isr: Vec<NodeId> = partition.isr.iter().copied().collect();
-        fx.note(Note::IsrChanged { partition: number, isr, has_shrunk });
-        self.publish(fx);
+        fx.note(Note::IsrChanged { partition: partition_id, isr, has_shrunk });
+        self.publish_metadata(fx);
     }
 }
 
 impl Partition {
-    /// Who left the ISR while it was large enough has every committed record, for nothing commits below
-    /// `min.insync.replicas` (KIP-966). Without that rule the last one stays in the ISR, whatever it has lost.
-    fn set_isr(&mut self, isr: Set<NodeId>, setup: &Setup) {
-        if !setup.keeps(Rule::EligibleLeader) {
+    /// Updates the ISR and the eligible leader replicas.
+    ///
+    /// Nothing commits below `min.insync.replicas`, so a replica whose departure leaves the ISR too small
+    /// still has every committed record (KIP-966). With that rule disabled, the last replica stays in the ISR
+    /// even if it has lost data.
+    fn set_isr(&mut self, isr: VecSet<NodeId>, params: &Params) {
+        if !params.is_enabled(Rule::EligibleLeader) {
             if !isr.is_empty() {
                 self.isr = isr;
             }
             return;
         }
-        let before = std::mem::replace(&mut self.isr, isr);
-        if self.isr.len() >= setup.min_isr() {
+        let old_isr = std::mem::replace(&mut self.isr, isr);
+        if self.isr.len() >= params.min_isr() {
             self.elr.clear();
         } else {
-            let left = before.iter().chain(self.elr.iter()).copied();
-            self.elr = left.filter(|broker| !self.isr.contains(broker)).collect();
+            let candidates = old_isr.iter().chain(self.elr.iter()).copied();
+            self.elr = candidates.filter(|broker| !self.isr.contains(broker)).collect();
         }
     }
 
-    /// Who may lead.
-    fn candidate(&self, living: &[NodeId], setup: &Setup) -> Option<(NodeId, Why)> {
-        let first = |may: &dyn Fn(&&NodeId) -> bool| living.iter().find(may).copied();
-        let nobody_is_left = self.isr.is_empty() && self.elr.is_empty();
+    /// Chooses the next leader among the live brokers.
+    fn choose_leader(&self, live_brokers: &[NodeId], params: &Params) -> Option<(NodeId, ElectionReason)> {
+        let first = |predicate: &dyn Fn(&&NodeId) -> bool| live_brokers.iter().find(predicate).copied();
+        let no_safe_candidate = self.isr.is_empty() && self.elr.is_empty();
         first(&|broker| self.isr.contains(*broker))
-            .map(|leader| (leader, Why::InSync))
-            .or_else(|| first(&|broker| self.elr.contains(*broker)).map(|leader| (leader, Why::Eligible)))
+            .map(|leader| (leader, ElectionReason::InSync))
             .or_else(|| {
-                let is_last = |broker: &&NodeId| nobody_is_left && self.last_leader == Some(**broker);
-                first(&is_last).map(|leader| (leader, Why::LedLast))
+                first(&|broker| self.elr.contains(*broker)).map(|leader| (leader, ElectionReason::Eligible))
             })
-            .or_else(|| first(&|_| setup.unclean).map(|leader| (leader, Why::Unclean)))
+            .or_else(|| {
+                let is_last = |broker: &&NodeId| no_safe_candidate && self.last_leader == Some(**broker);
+                first(&is_last).map(|leader| (leader, ElectionReason::LedLast))
+            })
+            .or_else(|| first(&|_| params.unclean).map(|leader| (leader, ElectionReason::Unclean)))
     }
 }

@@ -1,62 +1,62 @@
-//! The consumer group's coordinator: who owns which partition, and how far the group has come (KIP-848).
+//! The consumer group coordinator, which assigns partitions and stores committed offsets (KIP-848).
 //!
-//! A partition goes to its next owner only after the last one has let it go, or was silent for too long. Whoever was
-//! silent may go on all the same; its commits are refused by its old epoch.
+//! A partition is reassigned only after its owner releases it or its session expires. An expired member may
+//! keep processing, but its stale epoch fences its commits.
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, VecSet};
 use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::{Controller, Fx, Rule, Setup, TopicPartition};
-use crate::NodeId;
-use crate::ordered::{Map, Set};
+use super::{Controller, Fx, Params, Rule, TopicPartition};
 
 /// A member of the group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Member {
-    /// When its assignment last changed, in epochs of the group.
+    /// The group epoch at which the member's assignment last changed.
     pub epoch: u32,
-    /// The partitions that it shall own.
-    pub assigned: Set<TopicPartition>,
-    /// Those that it may still own, for all that the coordinator knows.
-    pub held: Set<TopicPartition>,
+    /// The partitions assigned to the member.
+    pub assigned: VecSet<TopicPartition>,
+    /// The assigned partitions, plus revoked ones that the member has not yet released.
+    pub held: VecSet<TopicPartition>,
 }
 
-/// The group.
+/// The coordinator's state for the consumer group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Group {
-    /// How often an assignment has changed.
+    /// The group epoch, incremented whenever an assignment changes.
     pub epoch: u32,
-    /// The members.
-    pub members: Map<NodeId, Member>,
-    /// The committed offsets: that of the next record to process.
-    pub offsets: Map<TopicPartition, u64>,
+    /// The current members, by node.
+    pub members: VecMap<NodeId, Member>,
+    /// The committed offset of each partition, which is the next record to process.
+    pub offsets: VecMap<TopicPartition, u64>,
 }
 
 impl Group {
-    pub(super) fn watch_all(&self, fx: &mut Fx<'_>) {
+    pub(super) fn start_session_timers(&self, fx: &mut Fx<'_>) {
         for &member in self.members.keys() {
-            fx.set_timer(Timer::GroupSession(member), fx.setup().session_us);
+            fx.set_timer(Timer::GroupSession(member), fx.params().session_us);
         }
     }
 
-    /// The partitions of its topics, dealt out in turn to all who subscribe to them, but for those that somebody else has
-    /// yet to let go.
-    fn share_of(&self, member: NodeId, setup: &Setup) -> Set<TopicPartition> {
-        let read = setup.all_partitions().filter(|partition| setup.subscribes(member, *partition));
-        let is_its = |(turn, partition): &(usize, TopicPartition)| {
-            let mut readers = self.members.keys().filter(|other| setup.subscribes(**other, *partition));
-            let count = readers.clone().count().max(1);
-            readers.nth(turn % count) == Some(&member)
+    /// Returns the member's round-robin share of its subscribed partitions, excluding those that another
+    /// member still holds.
+    fn assignment_for(&self, member: NodeId, params: &Params) -> VecSet<TopicPartition> {
+        let subscribed = params.all_partitions().filter(|partition| params.subscribes(member, *partition));
+        let is_assigned = |(index, partition): &(usize, TopicPartition)| {
+            let mut subscribers = self.members.keys().filter(|other| params.subscribes(**other, *partition));
+            let count = subscribers.clone().count().max(1);
+            subscribers.nth(index % count) == Some(&member)
                 && self.members.iter().all(|(other, it)| *other == member || !it.held.contains(partition))
         };
-        read.enumerate().filter(is_its).map(|(_, partition)| partition).collect()
+        subscribed.enumerate().filter(is_assigned).map(|(_, partition)| partition).collect()
     }
 }
 
 impl Controller {
-    /// A member lives. What it says it owns counts if it knows its newest assignment.
-    pub(super) fn hear_member(
+    /// Handles a member's heartbeat. `owned` is trusted only if the member's epoch is current.
+    pub(super) fn on_group_heartbeat(
         &mut self,
         from: NodeId,
         epoch: u32,
@@ -65,7 +65,7 @@ impl Controller {
         fx: &mut Fx<'_>,
     ) {
         if is_leaving {
-            return self.expel(from, fx);
+            return self.remove_member(from, fx);
         }
         if epoch == 0 {
             self.group.members.insert(from, Member::default());
@@ -74,18 +74,18 @@ impl Controller {
             return fx
                 .send(from, Message::ConsumerGroupHeartbeatResponse { epoch: 0, partitions: Vec::new() });
         };
-        fx.set_timer(Timer::GroupSession(from), fx.setup().session_us);
+        fx.set_timer(Timer::GroupSession(from), fx.params().session_us);
         if epoch == member.epoch {
-            // It can only let go: what an old message says it owned may belong to another by now.
+            // Only shrink the set: a delayed heartbeat may list partitions that have since been reassigned.
             member.held.retain(|it| member.assigned.contains(it) || owned.contains(it));
         }
-        let share = self.group.share_of(from, fx.setup());
+        let assignment = self.group.assignment_for(from, fx.params());
         let Some(member) = self.group.members.get_mut(&from) else { return };
-        if share != member.assigned || member.epoch == 0 {
+        if assignment != member.assigned || member.epoch == 0 {
             self.group.epoch += 1;
             member.epoch = self.group.epoch;
-            member.held = member.held.iter().chain(share.iter()).copied().collect();
-            member.assigned = share;
+            member.held = member.held.iter().chain(assignment.iter()).copied().collect();
+            member.assigned = assignment;
             let partitions = member.assigned.iter().copied().collect();
             fx.note(Note::Assigned { member: from, epoch: member.epoch, partitions });
             self.persist(fx);
@@ -96,8 +96,8 @@ impl Controller {
         fx.send(from, Message::ConsumerGroupHeartbeatResponse { epoch: member.epoch, partitions });
     }
 
-    /// A member has left, or was silent for too long: its partitions are free.
-    pub(super) fn expel(&mut self, member: NodeId, fx: &mut Fx<'_>) {
+    /// Removes a member that left or timed out, freeing its partitions.
+    pub(super) fn remove_member(&mut self, member: NodeId, fx: &mut Fx<'_>) {
         if self.group.members.remove(&member).is_some() {
             fx.cancel_timer(Timer::GroupSession(member));
             self.persist(fx);
@@ -115,7 +115,7 @@ impl Controller {
     ) {
         let member = self.group.members.get(&from);
         let is_owner = member.is_some_and(|it| it.epoch == epoch && it.held.contains(&partition));
-        let is_ok = is_owner || !fx.setup().keeps(Rule::MemberEpoch);
+        let is_ok = is_owner || !fx.params().is_enabled(Rule::MemberEpoch);
         if is_ok {
             self.group.offsets.insert(partition, offset);
             self.persist(fx);

@@ -1,34 +1,34 @@
-//! The log of a partition: records by offset, from 0.
+//! A partition's log of records, indexed by zero-based offset.
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::PersistentMap;
 use serde::Serialize;
 
-use crate::NodeId;
-use crate::ordered::SharedMap;
-
-/// Which record of which command: its name in the whole run, however often it is sent.
+/// A record identifier that is unique within a run and unchanged by retries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Stamp {
-    /// The command's number in the run.
+pub struct RecordId {
+    /// The operation ID of the command that produced the record.
     pub op: u64,
-    /// Its place among the records of the command.
-    pub place: u32,
+    /// The record's index within that command.
+    #[serde(rename = "place")]
+    pub index: u32,
 }
 
-/// What a record is.
+/// The type of a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Kind {
-    /// Data that counts at once.
+pub enum RecordKind {
+    /// Non-transactional data.
     Plain,
-    /// Data that counts if its transaction commits.
+    /// Data that takes effect only if its transaction commits.
     Transactional,
-    /// A marker: the producer's transaction has committed.
+    /// A marker that commits the producer's transaction.
     Commit,
-    /// A marker: the producer's transaction was aborted.
+    /// A marker that aborts the producer's transaction.
     Abort,
 }
 
-/// A record, with what the log keeps beside its value.
+/// A log record and its metadata.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Record {
     /// The epoch of the leader that appended it.
@@ -39,61 +39,62 @@ pub struct Record {
     pub producer: u32,
     /// The producer's epoch.
     pub producer_epoch: u32,
-    /// Its number in this partition for this producer and epoch, from 0; for a marker, the transaction's.
+    /// The zero-based sequence number per partition, producer and epoch. For a marker, the transaction
+    /// number.
     pub sequence: u32,
-    /// Its name in the run.
-    pub stamp: Stamp,
-    /// What it says.
+    /// The record's ID.
+    pub stamp: RecordId,
+    /// The payload.
     pub value: u32,
-    /// What it is.
-    pub kind: Kind,
+    /// The record type.
+    pub kind: RecordKind,
 }
 
 impl Record {
-    /// Whether it is data, and not a marker.
+    /// Returns whether the record is data rather than a transaction marker.
     pub const fn is_data(&self) -> bool {
-        matches!(self.kind, Kind::Plain | Kind::Transactional)
+        matches!(self.kind, RecordKind::Plain | RecordKind::Transactional)
     }
 }
 
-/// A log. Clones share their records.
+/// A partition's log. Clones share their records.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(transparent)]
 pub struct Log {
-    records: SharedMap<u64, Record>,
+    records: PersistentMap<u64, Record>,
 }
 
 impl Log {
-    /// The log end offset (LEO): that of the next record.
+    /// Returns the log end offset (LEO), which is the offset of the next record.
     pub fn end(&self) -> u64 {
         self.records.len() as u64
     }
 
-    /// The record at an offset.
+    /// Returns the record at `offset`.
     pub fn get(&self, offset: u64) -> Option<&Record> {
         self.records.get(&offset)
     }
 
-    /// The epoch of the last record; 0 where there is none.
+    /// Returns the epoch of the last record, or 0 if the log is empty.
     pub fn last_epoch(&self) -> u32 {
         self.records.last_key_value().map_or(0, |(_, record)| record.epoch)
     }
 
-    /// The marker that ended the transaction of the record at an offset, if there is one.
-    pub fn marker_of(&self, offset: u64, record: &Record) -> Option<&Record> {
-        let markers = self.from(offset).map(|(_, other)| other).filter(|other| !other.is_data());
-        let mut its = markers.filter(|other| other.producer == record.producer);
-        its.next().filter(|_| record.kind == Kind::Transactional)
+    /// Returns the marker that ended the transaction of the record at `offset`, if any.
+    pub fn transaction_marker(&self, offset: u64, record: &Record) -> Option<&Record> {
+        let markers = self.iter_from(offset).map(|(_, other)| other).filter(|other| !other.is_data());
+        let mut own_markers = markers.filter(|other| other.producer == record.producer);
+        own_markers.next().filter(|_| record.kind == RecordKind::Transactional)
     }
 
-    /// The records from an offset on, each with its own.
-    pub fn from(&self, offset: u64) -> impl DoubleEndedIterator<Item = (u64, &Record)> {
+    /// Iterates over the records starting at `offset`, with their offsets.
+    pub fn iter_from(&self, offset: u64) -> impl DoubleEndedIterator<Item = (u64, &Record)> {
         self.records.range(offset..).map(|(&offset, record)| (offset, record))
     }
 
-    /// The greatest epoch in the log that is no later than this one, and the offset at which it ends (KIP-101).
-    pub fn end_of(&self, epoch: u32) -> (u32, u64) {
-        // Epochs never decrease along a log.
+    /// Returns the highest epoch in the log that is at most `epoch`, and its end offset (KIP-101).
+    pub fn end_offset_for_epoch(&self, epoch: u32) -> (u32, u64) {
+        // Binary search works because epochs never decrease along a log.
         let (mut low, mut high) = (0, self.end());
         while low < high {
             let middle = low + (high - low) / 2;
@@ -106,14 +107,14 @@ impl Log {
         (last.map_or(0, |record| record.epoch), low)
     }
 
-    /// Adds a record at the end, and tells its offset.
+    /// Appends a record and returns its offset.
     pub fn push(&mut self, record: Record) -> u64 {
         let offset = self.end();
         self.records.insert(offset, record);
         offset
     }
 
-    /// Drops the records from an offset on.
+    /// Removes all records at or after offset `end`.
     pub fn truncate(&mut self, end: u64) {
         while self.end() > end {
             self.records.remove(&(self.end() - 1));

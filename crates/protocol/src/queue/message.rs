@@ -1,48 +1,48 @@
-//! What the nodes of a queue say to each other, by Kafka's names; their timers, and what is asked of them.
+//! Messages (named as in Kafka), timers, commands and replies of the replicated log.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
 use super::controller::Partition;
-use super::log::{Record, Stamp};
+use super::log::{Record, RecordId};
 use super::topic::TopicPartition;
-use crate::{NodeId, Outcome};
 
-/// Who leads each partition, as far as somebody knows, and since which epoch.
+/// The last known leader and leader epoch of each partition.
 pub type Leaders = Vec<(Option<NodeId>, u32)>;
 
-/// What became of a record that was produced.
+/// The result of a produce request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Produced {
-    /// It stands at this offset, on as many brokers as `acks` demands.
+pub enum ProduceResult {
+    /// The record is stored at this offset on as many replicas as `acks` requires.
     Stored(u64),
     /// Fewer replicas are in sync than `min.insync.replicas`.
     NotEnoughReplicas,
-    /// Records of the same producer are missing before it: they may be on their way.
+    /// Earlier records from this producer are missing. They may still be in flight.
     OutOfOrderSequence,
-    /// The same, and the producer was told that those records are stored.
+    /// Earlier records from this producer are missing even though they were acknowledged.
     UnknownProducerId,
     /// A newer epoch of the same producer is known.
     InvalidProducerEpoch,
-    /// The disk has failed for a moment.
+    /// A transient disk error.
     KafkaStorageError,
 }
 
-/// A message.
+/// A Kafka request or response.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[expect(missing_docs, reason = "fields are named after Kafka's")]
 pub enum Message {
-    /// A broker has started, for the so-manieth time.
+    /// Registers a newly started broker with the controller.
     BrokerRegistration { incarnation: u32 },
-    /// A broker lives, and knows the metadata up to a version.
+    /// Renews a broker's session and reports its metadata version.
     BrokerHeartbeat { incarnation: u32, version: u32 },
-    /// A leader asks for another set of in-sync replicas, each with its incarnation.
+    /// Proposes a new ISR, with each broker's incarnation.
     AlterPartition { partition: TopicPartition, epoch: u32, version: u32, isr: Vec<(NodeId, u32)> },
-    /// The controller tells a broker of this incarnation the state of all partitions.
+    /// Sends the metadata of all partitions to one incarnation of a broker.
     PartitionChange { incarnation: u32, version: u32, partitions: Vec<Partition> },
-    /// A follower or a consumer asks for the records from an offset on. A follower tells the epoch of its last record.
+    /// Requests records starting at `offset`. A follower includes the epoch of its last record.
     Fetch { partition: TopicPartition, epoch: u32, offset: u64, last_epoch: u32, incarnation: u32 },
-    /// What stands from `offset` up to `end`, each record with its offset; or where the logs part.
+    /// Returns the records in `offset..end` with their offsets, or the point at which the logs diverge.
     FetchResponse {
         partition: TopicPartition,
         epoch: u32,
@@ -52,41 +52,43 @@ pub enum Message {
         high_watermark: u64,
         diverging: Option<(u32, u64)>,
     },
-    /// A producer sends a record; whether all that it has sent before is acknowledged.
+    /// Appends a record. `is_first` is set if all the producer's earlier records for the partition are
+    /// acknowledged.
     Produce { partition: TopicPartition, record: Record, is_first: bool },
-    /// What became of it.
-    ProduceResponse { partition: TopicPartition, stamp: Stamp, epoch: u32, result: Produced },
-    /// A client asks who leads.
+    /// Acknowledges or rejects a record.
+    ProduceResponse { partition: TopicPartition, stamp: RecordId, epoch: u32, result: ProduceResult },
+    /// Requests the partition leaders.
     Metadata,
-    /// Who leads; also the answer of a broker to whoever takes it for the leader.
+    /// Returns the partition leaders. Also sent when a client mistakes the broker for a leader.
     MetadataResponse { leaders: Leaders },
-    /// A producer asks for an id and an epoch, which end what an earlier instance of it has left open.
+    /// Requests a producer ID and epoch, aborting any transaction that an earlier instance left open.
     InitProducerId,
-    /// Its id and epoch.
+    /// Returns the producer ID and epoch.
     InitProducerIdResponse { producer: u32, epoch: u32 },
-    /// A transaction will write to these partitions.
-    AddPartitionsToTxn { epoch: u32, attempt: Stamp, partitions: Vec<TopicPartition> },
-    /// They are taken down.
-    AddPartitionsToTxnResponse { attempt: Stamp },
-    /// A producer commits its transaction, or aborts it.
-    EndTxn { attempt: Stamp, is_commit: bool },
-    /// How the transaction ended, and the producer's epoch from now on.
-    EndTxnResponse { attempt: Stamp, is_commit: bool, epoch: u32 },
-    /// The coordinator lets a partition's leader write how a transaction ended.
+    /// Registers the partitions that a transaction will write to.
+    AddPartitionsToTxn { epoch: u32, attempt: RecordId, partitions: Vec<TopicPartition> },
+    /// Confirms that the partitions are registered.
+    AddPartitionsToTxnResponse { attempt: RecordId },
+    /// Requests a transaction's commit or abort.
+    EndTxn { attempt: RecordId, is_commit: bool },
+    /// Returns the transaction's outcome and the producer's next epoch.
+    EndTxnResponse { attempt: RecordId, is_commit: bool, epoch: u32 },
+    /// Instructs a partition leader to append a commit or abort marker.
     WriteTxnMarkers { partition: TopicPartition, marker: Record },
-    /// The marker stands on all in-sync replicas.
+    /// Confirms that all in-sync replicas have the marker.
     WriteTxnMarkersResponse { partition: TopicPartition, client: NodeId, sequence: u32 },
-    /// A member of the consumer group lives, and owns these partitions; with epoch 0 it joins.
+    /// Renews a member's session and lists the partitions it owns. Epoch 0 joins the group.
     ConsumerGroupHeartbeat { epoch: u32, owned: Vec<TopicPartition>, is_leaving: bool },
-    /// What a member shall own, each partition with its committed offset; with epoch 0 it is none any more.
+    /// Returns the member's assignment with committed offsets. Epoch 0 means that it has been removed from
+    /// the group.
     ConsumerGroupHeartbeatResponse { epoch: u32, partitions: Vec<(TopicPartition, Option<u64>)> },
-    /// A member has processed a partition up to an offset.
+    /// Commits a member's offset for a partition.
     OffsetCommit { epoch: u32, partition: TopicPartition, offset: u64 },
-    /// Whether that was taken down.
+    /// Accepts or rejects an offset commit.
     OffsetCommitResponse { partition: TopicPartition, offset: u64, is_ok: bool },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::BrokerRegistration { .. } => "BrokerRegistration",
@@ -119,38 +121,38 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A timer of a queue node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A broker tells the controller that it lives.
+    /// Sends a broker's next heartbeat.
     Heartbeat,
-    /// The controller has not heard of this broker for too long.
+    /// The session timeout of a broker.
     Session(NodeId),
-    /// A follower has waited long enough for an answer about this partition.
+    /// Retries a follower's fetch for a partition.
     Fetch(TopicPartition),
-    /// A follower has lagged behind in this partition for too long.
+    /// The deadline for a follower to catch up in a partition.
     Lag(TopicPartition, NodeId),
-    /// A client has waited long enough for an answer.
+    /// A client's request timeout.
     Request,
-    /// A producer gives up, and aborts its transaction.
+    /// A producer's delivery timeout, which aborts its transaction.
     Delivery,
-    /// A producer has left its transaction open for too long.
+    /// The coordinator's timeout for a producer's open transaction.
     Transaction(NodeId),
-    /// The coordinator asks again for markers that are not written.
+    /// Retries unacknowledged transaction markers.
     Markers,
-    /// A consumer tells its group that it lives.
+    /// Sends a consumer's next group heartbeat.
     GroupHeartbeat,
-    /// The group has not heard of this member for too long.
+    /// The session timeout of a group member.
     GroupSession(NodeId),
-    /// A consumer has waited long enough for records.
+    /// Ends a poll that has received no records.
     Poll,
-    /// A consumer's program has not asked for records for too long.
+    /// The deadline for the application's next poll.
     PollInterval,
-    /// A consumer's program is done with a record.
+    /// Completes the record that a consumer is processing.
     Work,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Heartbeat => "heartbeat",
@@ -170,34 +172,34 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be asked.
+/// A user command to a producer or consumer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// Of a producer: send so many records, numbered from a value on; in one transaction, where there are transactions.
+    /// Produces records with consecutive values, in one transaction if transactions are enabled.
     Send {
         /// The first value.
         value: u32,
-        /// How many.
+        /// The number of records.
         count: u32,
     },
-    /// Of a producer with transactions: the same, and abort in the end.
+    /// Produces records in a transaction, then aborts it.
     Abort {
         /// The first value.
         value: u32,
-        /// How many.
+        /// The number of records.
         count: u32,
     },
-    /// Of a consumer: take the next records, and process them.
+    /// Fetches and processes a consumer's next batch.
     Poll,
-    /// Of a consumer: forget what was read, and go on from this offset in every partition that it owns.
+    /// Resets a consumer's application state and repositions it in every partition that it owns.
     Seek {
-        /// The offset.
+        /// The next offset to fetch.
         offset: u64,
     },
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Send { .. } => "send",
@@ -208,28 +210,28 @@ impl crate::Command for Command {
     }
 }
 
-/// How a command ended.
+/// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// The records are stored, as far as `acks` asks for it.
+    /// The records are stored to the extent that `acks` requires.
     Stored,
-    /// The transaction has committed.
+    /// The transaction committed.
     Committed,
-    /// The transaction was aborted: none of its records counts.
+    /// The transaction aborted, so none of its records takes effect.
     Aborted,
-    /// So many records were processed.
+    /// The poll completed.
     Processed {
-        /// How many.
+        /// The number of records processed.
         count: u32,
     },
-    /// The consumer goes on from there.
+    /// The seek completed.
     Sought,
-    /// The node cannot do this.
+    /// The node does not support this command.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Stored | Self::Committed | Self::Processed { .. } | Self::Sought => Outcome::Ok,

@@ -1,18 +1,21 @@
-//! A replicated log with producers and consumer groups, after Apache Kafka 4.
+//! A replicated log with producers and consumer groups, modelled on Apache Kafka 4.
 //!
-//! A topic is divided into partitions; each is a log that one broker leads and the others copy. The *in-sync replicas* (ISR) are
-//! those that keep up; a record is *committed*, and may be read, once all of them have it: the *high watermark* stands
-//! behind it. So `acks=all` waits for whoever is in sync now, and that may be the leader alone.
+//! A topic is divided into partitions, each a log that one broker leads and the others replicate. The
+//! *in-sync replicas* (ISR) are those that keep up with the leader. A record is *committed*, and becomes
+//! readable, once all of them have it; the *high watermark* is the offset after the last such record.
+//! `acks=all` therefore waits for the current ISR, which may be the leader alone.
 //!
-//! A broker appends to the page cache and answers: a crash may lose what was not flushed. The log of a restarted broker
-//! may therefore end before what it had acknowledged, and it matters who may lead after that (KIP-966).
+//! A broker acknowledges after appending to the page cache, so a crash can lose unflushed records. A
+//! restarted broker may lack records that it acknowledged, which restricts the brokers that can safely lead
+//! (KIP-966).
 //!
-//! What is simpler here: one node with a forced disk is the controller, the group coordinator and the transaction
-//! coordinator. In Kafka the first is a Raft quorum, and the others keep their state in replicated topics. Which topics a
-//! consumer subscribes to is a setting, and a record's value says where it belongs; there both are the program's choice.
+//! Simplifications: a single node with synchronous writes acts as controller, group coordinator and
+//! transaction coordinator. In Kafka the first is a Raft quorum, and the others keep their state in
+//! replicated topics. Subscriptions are a setting, and a record's value determines its partition; in Kafka
+//! the application chooses both.
 //!
-//! Sources: Kafka's documentation, "Design"; KIP-101, KIP-360, KIP-848, KIP-890, KIP-903 and KIP-966;
-//! what librdkafka 2.16.0 did when it was measured.
+//! Sources: Kafka documentation, "Design"; KIP-101, KIP-360, KIP-848, KIP-890, KIP-903 and KIP-966;
+//! measurements of librdkafka 2.16.0.
 
 mod broker;
 mod consumer;
@@ -28,34 +31,31 @@ mod tests;
 mod topic;
 mod transaction;
 
-use serde::Serialize;
-
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
-pub use broker::{Broker, Follower, Replica, Sender};
-pub use consumer::{Batch, Built, Consumer, Phase};
+pub use broker::{Broker, Follower, ProducerState, Replica};
+pub use consumer::{AppState, Batch, Consumer, Phase};
 pub use controller::{Controller, Partition, Registration};
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use group::{Group, Member};
-pub use log::{Kind, Log, Record, Stamp};
-pub use message::{Command, Leaders, Message, Produced, Reply, Timer};
-pub use note::{Note, Why};
-pub use producer::{Job, Producer, Sending, Step};
+pub use log::{Log, Record, RecordId, RecordKind};
+pub use message::{Command, Leaders, Message, ProduceResult, Reply, Timer};
+pub use note::{ElectionReason, Note};
+pub use producer::{PendingRecord, PendingSend, Producer, SendPhase};
+use serde::Serialize;
 pub use topic::{TOPICS, TopicPartition};
-pub use transaction::{State, Transaction};
+pub use transaction::{Transaction, TransactionState};
 
-/// The role of the controller in [`crate::Seat::role`]: the first server.
+/// The role of the controller in [`faultscope_core::NodeConfig::role`]: the first server.
 pub const CONTROLLER: u8 = 1;
 /// The role of a broker.
 pub const BROKER: u8 = 2;
-/// The role of a client that produces.
+/// The role of a producer client.
 pub const PRODUCER: u8 = 3;
-/// The role of a client that consumes.
+/// The role of a consumer client.
 pub const CONSUMER: u8 = 4;
 
 rules! {
-    /// The rules of the queue.
-    demand {
+    /// The rules of replication, consumer groups and transactions.
+    switchable {
         HighWatermark = "high-watermark",
         MinIsr = "min-isr",
         IsrShrinks = "isr-shrinks",
@@ -66,7 +66,7 @@ rules! {
         EpochPerTransaction = "epoch-per-transaction",
         AtomicCommit = "atomic-commit",
     }
-    name {
+    descriptive {
         Elect = "elect",
         UncleanElection = "unclean-election",
         IsrGrows = "isr-grows",
@@ -78,33 +78,33 @@ rules! {
     }
 }
 
-/// On how many brokers a record must stand before its producer is told so.
+/// The replicas that must store a record before it is acknowledged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Acks {
-    /// On all that are in sync.
+    /// All in-sync replicas.
     #[default]
     All,
-    /// On the leader.
+    /// The leader only.
     One,
-    /// On none: it is sent, and that is all.
+    /// None: the producer does not wait for a response.
     Zero,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// How many brokers there are; each has a replica of every partition.
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The number of brokers. Each replicates every partition.
     pub brokers: u16,
-    /// How many topics there are.
+    /// The number of topics.
     pub topics: u8,
-    /// How many partitions these have, all together.
+    /// The total number of partitions across all topics.
     pub partitions: u8,
-    /// Whether each consumer subscribes to one topic, in turn, and not to all.
+    /// Whether each consumer subscribes to one topic, assigned round-robin, instead of all topics.
     pub one_topic_each: bool,
-    /// How many clients produce: the first ones. The others consume, in one group.
+    /// The number of producers, which are the first clients. The remaining clients form one consumer group.
     pub producers: u16,
     /// `acks`
     pub acks: Acks,
@@ -112,32 +112,35 @@ pub struct Setup {
     pub min_isr: u8,
     /// `unclean.leader.election.enable`
     pub unclean: bool,
-    /// `log.flush.interval.messages=1`: each record is on the disk before anybody hears of it.
+    /// `log.flush.interval.messages=1`: flush each record before acknowledging or serving it.
     pub flushes: bool,
     /// `enable.idempotence`
     pub idempotence: bool,
     /// `max.in.flight.requests.per.connection`
     pub in_flight: u8,
-    /// How many more records are made up for sending before their turn (`queue.buffering.backpressure.threshold` in librdkafka):
-    /// one that is refused goes behind them. 0 as in the Java client, which sends it again first.
-    pub ahead: u8,
-    /// The value of the record that a leader refuses once, with an error that passes; 0 for none.
-    pub refused: u32,
+    /// The number of extra requests prepared ahead of sending (`queue.buffering.backpressure.threshold` in
+    /// librdkafka). A rejected record is retried after them. With 0 it is retried first, as in the Java
+    /// client.
+    #[serde(rename = "ahead")]
+    pub prepared_requests: u8,
+    /// The record value that a leader rejects once with a retriable error; 0 for none.
+    #[serde(rename = "refused")]
+    pub rejected_value: u32,
     /// Whether producers have a `transactional.id`.
     pub transactions: bool,
     /// `isolation.level=read_committed`
     pub read_committed: bool,
     /// `auto.offset.reset=latest`
     pub from_latest: bool,
-    /// When consumers commit their offsets.
-    pub commits: Commits,
+    /// The point at which consumers commit offsets.
+    pub commits: CommitMode,
     /// `broker.heartbeat.interval.ms`, and the consumers' `heartbeat.interval.ms`
     pub heartbeat_us: u64,
     /// `broker.session.timeout.ms`, and the consumers' `session.timeout.ms`
     pub session_us: u64,
     /// `replica.lag.time.max.ms`
     pub lag_us: u64,
-    /// How long whoever fetches waits for an answer before it asks again.
+    /// The retry timeout for fetch requests.
     pub fetch_us: u64,
     /// `request.timeout.ms`
     pub request_us: u64,
@@ -147,14 +150,14 @@ pub struct Setup {
     pub transaction_us: u64,
     /// `max.poll.interval.ms`
     pub poll_interval_us: u64,
-    /// How long a consumer's program works on a record.
+    /// The time that a consumer spends processing one record.
     pub work_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
+            without: DisabledRules(0),
             brokers: 3,
             topics: 1,
             partitions: 1,
@@ -166,12 +169,12 @@ impl Default for Setup {
             flushes: false,
             idempotence: true,
             in_flight: 5,
-            ahead: 0,
-            refused: 0,
+            prepared_requests: 0,
+            rejected_value: 0,
             transactions: false,
             read_committed: false,
             from_latest: false,
-            commits: Commits::After,
+            commits: CommitMode::After,
             heartbeat_us: 60_000,
             session_us: 250_000,
             lag_us: 200_000,
@@ -185,113 +188,112 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// The node that is the controller and all coordinators.
+    /// Returns the node that acts as controller and as both coordinators.
     pub fn controller(&self) -> NodeId {
         NodeId::server(1)
     }
 
-    /// The brokers, in order: those behind the controller.
+    /// Returns the brokers in order, starting at n2.
     pub fn brokers(&self) -> impl DoubleEndedIterator<Item = NodeId> + use<> {
         (2..self.brokers.saturating_add(2)).map(NodeId::server)
     }
 
-    /// Whether a node is a producer.
+    /// Returns whether `id` is a producer.
     pub const fn is_producer(&self, id: NodeId) -> bool {
         id.is_client() && id.number() <= self.producers
     }
 
-    /// The partitions of all topics.
+    /// Returns the partitions of all topics.
     pub fn all_partitions(&self) -> impl Iterator<Item = TopicPartition> + use<> {
         let topics = self.topics;
-        (0..self.partitions).map(move |place| TopicPartition::new(place, topics))
+        (0..self.partitions).map(move |index| TopicPartition::new(index, topics))
     }
 
-    /// Where a record with this value belongs.
+    /// Returns the partition for a record with the given value.
     pub fn partition_of(&self, value: u32) -> TopicPartition {
         TopicPartition::new((value % u32::from(self.partitions.max(1))) as u8, self.topics)
     }
 
-    /// The topic to which a consumer subscribes; none where it is all of them.
-    pub fn topic_of(&self, consumer: NodeId) -> Option<u8> {
-        let place = consumer.number().saturating_sub(self.producers + 1);
-        self.one_topic_each.then(|| (place % u16::from(self.topics)) as u8)
+    /// Returns the topic that `consumer` subscribes to, or `None` if it subscribes to all.
+    pub fn subscribed_topic(&self, consumer: NodeId) -> Option<u8> {
+        let index = consumer.number().saturating_sub(self.producers + 1);
+        self.one_topic_each.then(|| (index % u16::from(self.topics)) as u8)
     }
 
-    /// Whether a consumer subscribes to the topic of a partition.
+    /// Returns whether `consumer` subscribes to the topic of `partition`.
     pub fn subscribes(&self, consumer: NodeId, partition: TopicPartition) -> bool {
-        self.topic_of(consumer).is_none_or(|topic| topic == partition.topic())
+        self.subscribed_topic(consumer).is_none_or(|topic| topic == partition.topic())
     }
 
-    /// Who leads a partition when the run begins.
-    pub fn first_leader(&self, partition: TopicPartition) -> Option<NodeId> {
+    /// Returns the leader of `partition` at the start of a run.
+    pub fn initial_leader(&self, partition: TopicPartition) -> Option<NodeId> {
         self.brokers().nth(usize::from(partition) % usize::from(self.brokers.max(1)))
     }
 
-    /// How many replicas must be in sync for `acks=all`.
+    /// Returns the minimum ISR size for `acks=all`, capped at the number of brokers.
     pub fn min_isr(&self) -> usize {
         usize::from(u16::from(self.min_isr).min(self.brokers))
     }
 
-    /// What clients take for true before they hear anything.
-    fn first_leaders(&self) -> Leaders {
-        self.all_partitions().map(|partition| (self.first_leader(partition), 1)).collect()
+    /// Returns the metadata that clients start with.
+    fn initial_leaders(&self) -> Leaders {
+        self.all_partitions().map(|partition| (self.initial_leader(partition), 1)).collect()
     }
 }
 
-/// When a consumer commits its offset.
+/// The point at which a consumer commits its offset.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Commits {
-    /// After it has processed the records: at least once.
+pub enum CommitMode {
+    /// After processing: at-least-once delivery.
     #[default]
     After,
-    /// Before that: at most once.
+    /// Before processing: at-most-once delivery.
     Before,
-    /// In one write with the result of each record: exactly once.
+    /// Atomically with each record's result: exactly-once processing.
     Together,
 }
 
-/// All that survives a crash, by role. Producers keep nothing.
+/// The durable state of a node, by role. Producers have none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Stable {
-    /// A disk that was never written, or that was lost.
+    /// An unwritten or wiped disk.
     #[default]
     Blank,
-    /// The controller's: all it knows.
+    /// The controller's entire state.
     Controller(Box<Controller>),
-    /// A broker's.
+    /// A broker's incarnation and logs.
     Broker {
-        /// How often it has started.
+        /// The boot count.
         incarnation: u32,
-        /// The log of each partition, and its high watermark when it was written.
+        /// Each partition's log, with its high watermark at the time of writing.
         logs: Vec<(Log, u64)>,
     },
-    /// A consumer's.
-    Consumer(Built),
+    /// A consumer's application state.
+    Consumer(AppState),
 }
 
-/// One node of the world.
+/// The state machine of one node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Queue {
-    /// The controller.
+    /// The controller and both coordinators.
     Controller(Box<Controller>),
-    /// A broker.
+    /// A broker, which replicates every partition.
     Broker(Broker),
-    /// A producer.
+    /// A client that appends records.
     Producer(Producer),
-    /// A consumer.
+    /// A member of the consumer group.
     Consumer(Consumer),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Queue>;
 
 impl Protocol for Queue {
@@ -300,12 +302,12 @@ impl Protocol for Queue {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        match fx.seat().role {
-            _ if fx.setup().is_producer(fx.id()) => Self::Producer(Producer::boot(fx)),
+        match fx.node_config().role {
+            _ if fx.params().is_producer(fx.id()) => Self::Producer(Producer::boot(fx)),
             _ if fx.id().is_client() => Self::Consumer(Consumer::boot(stable, fx)),
             BROKER => Self::Broker(Broker::boot(stable, fx)),
             _ => Self::Controller(Box::new(Controller::boot(stable, fx))),
@@ -322,19 +324,19 @@ impl Protocol for Queue {
     }
 }
 
-/// Takes in who leads: a newer epoch is right. Returns whether there was news.
-fn learn(known: &mut Leaders, told: &[(Option<NodeId>, u32)]) -> bool {
-    let mut is_news = false;
-    for (known, told) in known.iter_mut().zip(told).filter(|(known, told)| told.1 > known.1) {
-        *known = *told;
-        is_news = true;
+/// Merges leader metadata, preferring higher epochs. Returns whether anything changed.
+fn merge_leaders(known: &mut Leaders, received: &[(Option<NodeId>, u32)]) -> bool {
+    let mut changed = false;
+    for (known, received) in known.iter_mut().zip(received).filter(|(known, received)| received.1 > known.1) {
+        *known = *received;
+        changed = true;
     }
-    is_news
+    changed
 }
 
-/// The broker that a client asks for the metadata, one after the other.
-fn next_broker(asked: &mut u32, fx: &Fx<'_>) -> Option<NodeId> {
-    *asked = asked.wrapping_add(1);
-    let setup = fx.setup();
-    setup.brokers().nth(*asked as usize % usize::from(setup.brokers.max(1)))
+/// Returns the next broker to query for metadata, in round-robin order.
+fn next_broker(request_count: &mut u32, fx: &Fx<'_>) -> Option<NodeId> {
+    *request_count = request_count.wrapping_add(1);
+    let params = fx.params();
+    params.brokers().nth(*request_count as usize % usize::from(params.brokers.max(1)))
 }

@@ -1,71 +1,71 @@
-//! What the nodes of a queue remark, and the rules that they name.
+//! Events that nodes report, and the rules that each one illustrates.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::TopicPartition;
-use crate::NodeId;
 
-/// Why a broker may lead.
+/// The reason a broker qualified as leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Why {
-    /// It is in sync.
+pub enum ElectionReason {
+    /// The broker is in the ISR.
     InSync,
-    /// It is an eligible leader replica.
+    /// The broker is an eligible leader replica.
     Eligible,
-    /// It led last, and nobody else is known to have everything.
+    /// The broker was the last leader, and no replica is known to hold every committed record.
     LedLast,
-    /// It runs.
+    /// The broker is merely alive, and may lack committed records.
     Unclean,
 }
 
-/// What a node remarks.
+/// A protocol event reported by a node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "fields are named after what the messages call them")]
+#[expect(missing_docs, reason = "the fields match those of the messages")]
 pub enum Note {
-    /// The controller made a broker the leader.
-    Elected { partition: TopicPartition, leader: NodeId, epoch: u32, why: Why },
-    /// The controller takes a silent broker for dead.
+    /// The controller elected a leader.
+    Elected { partition: TopicPartition, leader: NodeId, epoch: u32, why: ElectionReason },
+    /// The controller fenced a broker whose session expired.
     Fenced { broker: NodeId },
-    /// A broker is back, and may have lost what it had not flushed.
+    /// A broker rejoined, possibly without its unflushed records.
     Registered { broker: NodeId },
-    /// The in-sync replicas are others now.
+    /// The ISR shrank or grew.
     IsrChanged { partition: TopicPartition, isr: Vec<NodeId>, has_shrunk: bool },
-    /// A broker leads.
+    /// A broker learned that it leads a partition.
     BecameLeader { partition: TopicPartition, epoch: u32 },
-    /// A follower drops what its leader does not have.
+    /// A follower truncated records that its leader lacks.
     Truncated { partition: TopicPartition, offset: u64, count: u64 },
-    /// A leader sees that all in-sync replicas have the records before this offset.
+    /// A leader advanced the high watermark.
     Committed { partition: TopicPartition, high_watermark: u64 },
-    /// A leader has a record already.
+    /// A leader detected a duplicate record.
     Duplicate { client: NodeId, value: u32, offset: u64 },
-    /// A leader refuses a record: too few replicas are in sync.
+    /// A leader rejected a record because the ISR is too small.
     NotEnoughReplicas { client: NodeId, value: u32, in_sync: u64 },
-    /// A leader refuses a record of an old producer epoch.
+    /// A leader rejected a record with a stale producer epoch.
     Stale { client: NodeId, value: u32 },
-    /// A producer sends again what nobody has answered.
+    /// A producer resent unacknowledged records.
     Retried { client: NodeId, count: u64 },
-    /// A producer takes records for stored that it has just sent (`acks=0`).
+    /// A producer treated records as stored on sending them (`acks=0`).
     SentOff { client: NodeId, count: u64 },
-    /// The coordinator has taken down how a transaction ends.
+    /// The coordinator decided a transaction's outcome.
     Decided { client: NodeId, is_commit: bool },
-    /// A producer takes an unanswered commit for a failure.
+    /// A producer treated a timed-out commit as a failure.
     GaveUp { client: NodeId },
-    /// A member of the group has another assignment.
+    /// A member's assignment changed.
     Assigned { member: NodeId, epoch: u32, partitions: Vec<TopicPartition> },
-    /// A member is none any more.
+    /// The coordinator removed a member from the group.
     Expelled { member: NodeId },
-    /// A consumer's program has not polled for too long.
+    /// A consumer left the group after exceeding the poll interval.
     LeftGroup { member: NodeId },
-    /// The group has come so far in a partition.
+    /// The coordinator accepted an offset commit.
     OffsetCommitted { member: NodeId, partition: TopicPartition, offset: u64 },
-    /// A commit of somebody who does not own the partition.
+    /// The coordinator rejected an offset commit from a stale or non-owning member.
     CommitRefused { member: NodeId, partition: TopicPartition, offset: u64 },
-    /// A consumer's program has processed a record.
+    /// A consumer processed a record.
     Processed { partition: TopicPartition, offset: u64, client: NodeId, value: u32 },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Elected { .. } => "elected",
@@ -95,8 +95,8 @@ impl crate::Note for Note {
 
     fn rules(&self) -> &'static [&'static str] {
         match self {
-            Self::Elected { why: Why::InSync, .. } => &["elect"],
-            Self::Elected { why: Why::Eligible, .. } => &["eligible-leader"],
+            Self::Elected { why: ElectionReason::InSync, .. } => &["elect"],
+            Self::Elected { why: ElectionReason::Eligible, .. } => &["eligible-leader"],
             Self::Elected { .. } => &["unclean-election"],
             Self::Fenced { .. } => &["fence"],
             Self::Registered { .. } => &["restart"],

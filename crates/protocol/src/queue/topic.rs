@@ -1,54 +1,56 @@
-//! Topics, and the partitions that they are divided into.
+//! Topic names and partition identifiers.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
 use serde::{Serialize, Serializer};
 
-/// The topics, in order. A run has the first ones.
+/// The topic names. A run uses a prefix of this list.
 pub const TOPICS: [&str; 3] = ["orders", "payments", "shipments"];
 
-/// A partition of a topic, written as `orders-0`. The partitions of a run stand in one row and belong to its topics in turn.
+/// A partition of a topic, displayed as `orders-0`. Partitions are indexed across the whole run and assigned
+/// to topics round-robin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TopicPartition {
-    place: u8,
+    index: u8,
     topics: u8,
 }
 
 impl TopicPartition {
-    /// The partition at this place in the row of all, which belong to so many topics.
-    pub const fn new(place: u8, topics: u8) -> Self {
-        Self { place, topics }
+    /// Returns the partition with the given global index in a run with `topics` topics.
+    pub const fn new(index: u8, topics: u8) -> Self {
+        Self { index, topics }
     }
 
-    /// The place of its topic among the topics.
+    /// Returns the index of the partition's topic.
     pub const fn topic(self) -> u8 {
-        self.place % self.topics
+        self.index % self.topics
     }
 }
 
-/// By its place, which tells it from all others of its run. So runs from before there were topics keep their fingerprints.
+/// Hashes only the index, which is unique within a run. Stored run fingerprints depend on this matching the
+/// hash of a bare `u8`.
 impl Hash for TopicPartition {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        self.place.hash(hasher);
+        self.index.hash(hasher);
     }
 
-    fn hash_slice<H: Hasher>(all: &[Self], hasher: &mut H) {
-        let places: Vec<u8> = all.iter().map(|partition| partition.place).collect();
-        u8::hash_slice(&places, hasher);
+    fn hash_slice<H: Hasher>(partitions: &[Self], hasher: &mut H) {
+        let indices: Vec<u8> = partitions.iter().map(|partition| partition.index).collect();
+        u8::hash_slice(&indices, hasher);
     }
 }
 
 impl From<TopicPartition> for usize {
     fn from(partition: TopicPartition) -> Self {
-        Self::from(partition.place)
+        Self::from(partition.index)
     }
 }
 
-/// Where there is one topic, its name goes without saying.
+/// Omits the topic name if there is only one topic.
 impl fmt::Display for TopicPartition {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let number = self.place / self.topics;
+        let number = self.index / self.topics;
         match TOPICS.get(usize::from(self.topic())) {
             Some(topic) if self.topics > 1 => write!(formatter, "{topic}-{number}"),
             _ => write!(formatter, "{number}"),
@@ -58,6 +60,6 @@ impl fmt::Display for TopicPartition {
 
 impl Serialize for TopicPartition {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        if self.topics > 1 { serializer.collect_str(self) } else { serializer.serialize_u8(self.place) }
+        if self.topics > 1 { serializer.collect_str(self) } else { serializer.serialize_u8(self.index) }
     }
 }

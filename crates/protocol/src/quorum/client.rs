@@ -1,172 +1,178 @@
-//! A client: it coordinates its own commands, one after the other.
+//! The client, which coordinates its own operations one at a time.
 //!
-//! Each command begins with a question to the key's replicas, whose answers a read returns and a write must cover.
+//! Every operation starts by querying the key's replicas. A read returns the merged responses, and a write
+//! supersedes them.
 
 use std::collections::VecDeque;
 
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{Input, NodeId, Outcome, Reply as _};
 use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
-use super::version::{Record, Records, Version, Writer, covers, items, merge};
-use super::{Fx, Quorum, Rule, Stable, Versions};
-use crate::ordered::{Map, Set};
-use crate::{Input, NodeId, Outcome, Reply as _};
+use super::version::{Record, Records, Version, Writer, dominates, items, merge};
+use super::{Fx, Quorum, Rule, Stable, Versioning};
 
-/// How far a command is.
+/// The phase of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
-    /// It waits for R answers.
-    Asking,
-    /// It waits until W servers have stored something.
+    /// Waiting for R responses.
+    #[serde(rename = "asking")]
+    Querying,
+    /// Waiting for W acknowledgements.
     Storing,
 }
 
-/// The command that a client works on.
+/// A client operation in progress.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Call {
-    /// The command's number in the run; messages bear it.
+pub struct Operation {
+    /// The operation ID, which tags its messages.
     pub op: u64,
-    /// The command.
+    /// The command being executed.
     pub command: Command,
-    /// How far it is.
+    /// The current phase.
     pub phase: Phase,
-    /// What servers have answered.
-    pub answers: Map<NodeId, Records>,
-    /// What it returns, or has stored.
+    /// The query responses, by server.
+    #[serde(rename = "answers")]
+    pub responses: VecMap<NodeId, Records>,
+    /// The records being written or written back.
     pub records: Records,
-    /// The servers that have stored it.
-    pub stored: Set<NodeId>,
+    /// The servers that have acknowledged the write.
+    pub stored: VecSet<NodeId>,
 }
 
-/// What a client has read.
+/// A completed read, retained for read repair.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct PastRead {
-    /// The command.
+    /// The operation ID.
     pub op: u64,
-    /// What it returned.
+    /// The records returned.
     pub records: Records,
 }
 
-/// How many reads a client remembers: replicas that answer late are compared with them.
-const READS_KEPT: usize = 6;
+/// The number of reads retained, so that replicas that respond late can still be repaired.
+const MAX_PAST_READS: usize = 6;
 
 /// A client's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
-    /// How often it has started.
-    pub life: u32,
-    /// The command that it works on.
-    pub call: Option<Call>,
-    /// Commands that wait for their turn, oldest first.
+    /// The boot count (durable).
+    #[serde(rename = "life")]
+    pub incarnation: u32,
+    /// The operation in progress.
+    pub call: Option<Operation>,
+    /// The queued commands, oldest first.
     pub queue: VecDeque<(u64, Command)>,
-    /// What it wrote last in this life, by key: what it writes next covers that, too, though no replica may have it.
-    pub written: Map<u8, Records>,
-    /// What it read last, oldest first.
+    /// This incarnation's last write to each key. The next write must supersede it even if no replica stored
+    /// it.
+    pub written: VecMap<u8, Records>,
+    /// The most recent reads, oldest first.
     pub reads: VecDeque<PastRead>,
-    /// How its last command ended, until it works on the next one.
+    /// The last command and its outcome, until the next one starts.
     pub last: Option<(Command, Outcome)>,
 }
 
 impl Client {
     pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
-        let life = stable.life.saturating_add(1);
-        fx.persist_forced(Stable { life, ..Stable::default() });
-        let (queue, written, reads) = (VecDeque::new(), Map::new(), VecDeque::new());
-        Self { life, call: None, queue, written, reads, last: None }
+        let incarnation = stable.incarnation.saturating_add(1);
+        fx.persist_forced(Stable { incarnation, ..Stable::default() });
+        let (queue, written, reads) = (VecDeque::new(), VecMap::new(), VecDeque::new());
+        Self { incarnation, call: None, queue, written, reads, last: None }
     }
 
     pub(super) fn handle(&mut self, input: Input<Quorum>, fx: &mut Fx<'_>) {
         match input {
             Input::Command { op, body } => {
                 self.queue.push_back((op, body));
-                self.next_call(fx);
+                self.start_next(fx);
             }
             Input::Message { from, body: Message::Found { op, key, records } } => match &mut self.call {
-                Some(call) if call.op == op && call.phase == Phase::Asking => {
-                    call.answers.insert(from, records);
-                    self.end_asking(false, fx);
+                Some(call) if call.op == op && call.phase == Phase::Querying => {
+                    call.responses.insert(from, records);
+                    self.try_finish_query(false, fx);
                 }
-                _ => self.repair(from, op, key, &records, fx),
+                _ => self.read_repair(from, op, key, &records, fx),
             },
             Input::Message { from, body: Message::Stored { op } } => {
                 if let Some(call) = self.call.as_mut().filter(|call| call.op == op) {
                     call.stored.insert(from);
-                    self.end_storing(fx);
+                    self.try_finish_store(fx);
                 }
             }
-            Input::Timer(Timer::Patience) => self.ask_again(fx),
-            Input::Timer(Timer::Timeout) => self.give_up(fx),
+            Input::Timer(Timer::Patience) => self.retry(fx),
+            Input::Timer(Timer::Timeout) => self.on_timeout(fx),
             Input::Message { .. } | Input::Timer(_) => {}
         }
     }
 
-    fn next_call(&mut self, fx: &mut Fx<'_>) {
+    fn start_next(&mut self, fx: &mut Fx<'_>) {
         if self.call.is_some() {
             return;
         }
         let Some((op, command)) = self.queue.pop_front() else { return };
-        let call = Call {
+        let call = Operation {
             op,
             command,
-            phase: Phase::Asking,
-            answers: Map::new(),
+            phase: Phase::Querying,
+            responses: VecMap::new(),
             records: Records::new(),
-            stored: Set::new(),
+            stored: VecSet::new(),
         };
-        fx.set_timer(Timer::Timeout, fx.setup().timeout_us);
-        call.ask_replicas(fx);
+        fx.set_timer(Timer::Timeout, fx.params().timeout_us);
+        call.send_to_replicas(fx);
         (self.call, self.last) = (Some(call), None);
     }
 
-    /// Goes on once R servers have answered. Who passes on one answer prefers that of the key's first replica, and waits
-    /// for it, but not for ever.
-    fn end_asking(&mut self, is_late: bool, fx: &mut Fx<'_>) {
-        let Some(call) = self.call.as_mut().filter(|call| call.phase == Phase::Asking) else { return };
-        let (setup, key) = (fx.setup(), call.command.key());
-        let mut replicas = setup.replicas_of(key, &fx.seat().servers);
-        let passes_on = call.command == (Command::Read { key }) && !setup.keeps(Rule::NewestVersion);
-        let first = replicas.find(|replica| !is_late || call.answers.contains_key(replica));
-        let has_first = first.is_some_and(|first| call.answers.contains_key(&first));
-        if call.answers.len() < usize::from(setup.read_quorum) || passes_on && !has_first {
+    /// Ends the query phase once R servers have responded. A read that does not compare versions also waits
+    /// for the key's first replica, until the retry timer fires.
+    fn try_finish_query(&mut self, timed_out: bool, fx: &mut Fx<'_>) {
+        let Some(call) = self.call.as_mut().filter(|call| call.phase == Phase::Querying) else { return };
+        let (params, key) = (fx.params(), call.command.key());
+        let mut replicas = params.replicas_of(key, &fx.node_config().servers);
+        let ignores_versions =
+            call.command == (Command::Read { key }) && !params.is_enabled(Rule::NewestVersion);
+        let first = replicas.find(|replica| !timed_out || call.responses.contains_key(replica));
+        let has_first = first.is_some_and(|first| call.responses.contains_key(&first));
+        if call.responses.len() < usize::from(params.read_quorum) || ignores_versions && !has_first {
             return;
         }
         let mut newest = Records::new();
-        for records in call.answers.values() {
+        for records in call.responses.values() {
             merge(&mut newest, records);
         }
-        match (call.command, first.filter(|_| passes_on)) {
+        match (call.command, first.filter(|_| ignores_versions)) {
             (Command::Read { key }, Some(replica)) => {
                 fx.note(Note::PassedOn { key, replica });
-                let records = call.answers.remove(&replica).unwrap_or_default();
-                self.end(Reply::Value { key, records }, fx);
+                let records = call.responses.remove(&replica).unwrap_or_default();
+                self.complete(Reply::Value { key, records }, fx);
             }
-            (Command::Read { key }, None) => self.end_read(key, newest, fx),
+            (Command::Read { key }, None) => self.finish_read(key, newest, fx),
             _ => self.begin_write(newest, fx),
         }
     }
 
-    fn end_read(&mut self, key: u8, newest: Records, fx: &mut Fx<'_>) {
+    fn finish_read(&mut self, key: u8, newest: Records, fx: &mut Fx<'_>) {
         let Some(call) = &mut self.call else { return };
         fx.note(Note::Read { key, items: items(&newest), siblings: newest.len() as u8 });
-        let know = call.answers.values().filter(|records| covers(records, &newest)).count();
-        if fx.setup().keeps(Rule::WriteBack) && know < usize::from(fx.setup().write_quorum) {
+        let up_to_date = call.responses.values().filter(|records| dominates(records, &newest)).count();
+        if fx.params().is_enabled(Rule::WriteBack) && up_to_date < usize::from(fx.params().write_quorum) {
             fx.note(Note::WroteBack { key });
             return call.begin_storing(newest, fx);
         }
-        let (op, answers) = (call.op, std::mem::take(&mut call.answers));
-        self.end(Reply::Value { key, records: newest }, fx);
-        answers.iter().for_each(|(&replica, records)| self.repair(replica, op, key, records, fx));
+        let (op, responses) = (call.op, std::mem::take(&mut call.responses));
+        self.complete(Reply::Value { key, records: newest }, fx);
+        responses.iter().for_each(|(&replica, records)| self.read_repair(replica, op, key, records, fx));
     }
 
-    /// Gives a replica what it lacks of a read.
-    fn repair(&self, replica: NodeId, op: u64, key: u8, records: &Records, fx: &mut Fx<'_>) {
+    /// Sends a read's result to a replica whose response was stale.
+    fn read_repair(&self, replica: NodeId, op: u64, key: u8, records: &Records, fx: &mut Fx<'_>) {
         let Some(read) = self.reads.iter().find(|read| read.op == op) else { return };
-        let setup = fx.setup();
-        let repairs = setup.keeps(Rule::ReadRepair) && setup.keeps(Rule::NewestVersion);
-        let is_own = setup.replicas_of(key, &fx.seat().servers).any(|it| it == replica);
-        if repairs && is_own && !covers(records, &read.records) {
+        let params = fx.params();
+        let repairs = params.is_enabled(Rule::ReadRepair) && params.is_enabled(Rule::NewestVersion);
+        let is_home_replica = params.replicas_of(key, &fx.node_config().servers).any(|it| it == replica);
+        if repairs && is_home_replica && !dominates(records, &read.records) {
             fx.send(replica, Message::Repair { key, records: read.records.clone() });
             fx.note(Note::Repaired { key, replica });
         }
@@ -182,114 +188,120 @@ impl Client {
             Command::Add { value, .. } => {
                 let mut items = before.clone();
                 items.extend((!before.contains(&value)).then_some(value));
-                crate::ordered::sort(&mut items);
+                faultscope_core::collections::sort(&mut items);
                 items
             }
             Command::Read { .. } | Command::Delete { .. } => Vec::new(),
         };
         let replaces = before.into_iter().filter(|item| !items.contains(item)).collect();
         fx.note(Note::Writes { key, items: items.clone(), replaces });
-        let version = next_version(&seen, Writer { client: fx.id(), life: self.life }, fx);
+        let version = next_version(&seen, Writer { client: fx.id(), incarnation: self.incarnation }, fx);
         let records = vec![Record { version, items }];
         self.written.insert(key, records.clone());
         call.begin_storing(records, fx);
     }
 
-    /// Ends the command once W servers have stored.
-    fn end_storing(&mut self, fx: &mut Fx<'_>) {
-        let enough = usize::from(fx.setup().write_quorum);
-        let Some(call) = self.call.as_mut().filter(|call| call.stored.len() >= enough) else { return };
+    /// Completes the operation once W servers have acknowledged.
+    fn try_finish_store(&mut self, fx: &mut Fx<'_>) {
+        let quorum = usize::from(fx.params().write_quorum);
+        let Some(call) = self.call.as_mut().filter(|call| call.stored.len() >= quorum) else { return };
         let (key, records) = (call.command.key(), std::mem::take(&mut call.records));
         let reply = match call.command {
             Command::Read { .. } => Reply::Value { key, records },
             _ => Reply::Written { key, items: items(&records) },
         };
-        self.end(reply, fx);
+        self.complete(reply, fx);
     }
 
-    fn give_up(&mut self, fx: &mut Fx<'_>) {
+    fn on_timeout(&mut self, fx: &mut Fx<'_>) {
         let Some(call) = &self.call else { return };
         let key = call.command.key();
         let is_writing = call.phase == Phase::Storing && call.command != Command::Read { key };
         fx.note(Note::GaveUp { key });
-        self.end(if is_writing { Reply::Unknown } else { Reply::Unavailable }, fx);
+        self.complete(if is_writing { Reply::Unknown } else { Reply::Unavailable }, fx);
     }
 
-    fn end(&mut self, reply: Reply, fx: &mut Fx<'_>) {
+    fn complete(&mut self, reply: Reply, fx: &mut Fx<'_>) {
         if let Some(call) = self.call.take() {
             if let Reply::Value { records, .. } = &reply {
                 self.reads.push_back(PastRead { op: call.op, records: records.clone() });
-                self.reads.drain(..self.reads.len().saturating_sub(READS_KEPT));
+                self.reads.drain(..self.reads.len().saturating_sub(MAX_PAST_READS));
             }
             self.last = Some((call.command, reply.outcome()));
             fx.cancel_timer(Timer::Patience);
             fx.cancel_timer(Timer::Timeout);
             fx.reply(call.op, reply);
         }
-        self.next_call(fx);
+        self.start_next(fx);
     }
 
-    fn ask_again(&mut self, fx: &mut Fx<'_>) {
-        self.end_asking(true, fx);
-        let Some(call) = self.call.as_ref().filter(|_| fx.setup().keeps(Rule::AskAgain)) else { return };
+    fn retry(&mut self, fx: &mut Fx<'_>) {
+        self.try_finish_query(true, fx);
+        let Some(call) = self.call.as_ref().filter(|_| fx.params().is_enabled(Rule::AskAgain)) else {
+            return;
+        };
         fx.note(Note::AskedAgain { key: call.command.key() });
-        call.ask_replicas(fx);
-        if !fx.setup().keeps(Rule::OwnReplicas) {
-            call.ask_stand_ins(fx);
+        call.send_to_replicas(fx);
+        if !fx.params().is_enabled(Rule::OwnReplicas) {
+            call.send_to_fallbacks(fx);
         }
     }
 }
 
-impl Call {
+impl Operation {
     fn begin_storing(&mut self, records: Records, fx: &mut Fx<'_>) {
         self.phase = Phase::Storing;
         self.records = records;
-        self.ask_replicas(fx);
+        self.send_to_replicas(fx);
     }
 
-    fn is_silent(&self, server: NodeId) -> bool {
+    fn is_awaiting(&self, server: NodeId) -> bool {
         match self.phase {
-            Phase::Asking => !self.answers.contains_key(&server),
+            Phase::Querying => !self.responses.contains_key(&server),
             Phase::Storing => !self.stored.contains(&server),
         }
     }
 
-    /// Asks the replicas that have not answered, and waits.
-    fn ask_replicas(&self, fx: &mut Fx<'_>) {
-        let replicas = fx.setup().replicas_of(self.command.key(), &fx.seat().servers);
-        replicas.filter(|&replica| self.is_silent(replica)).for_each(|replica| self.ask(replica, None, fx));
-        fx.set_timer(Timer::Patience, fx.setup().patience_us);
+    /// Sends the current request to the replicas that have not responded, and starts the retry timer.
+    fn send_to_replicas(&self, fx: &mut Fx<'_>) {
+        let replicas = fx.params().replicas_of(self.command.key(), &fx.node_config().servers);
+        replicas
+            .filter(|&replica| self.is_awaiting(replica))
+            .for_each(|replica| self.send_request(replica, None, fx));
+        fx.set_timer(Timer::Patience, fx.params().retry_us);
     }
 
-    /// Asks one of the other servers for each silent replica.
-    fn ask_stand_ins(&self, fx: &mut Fx<'_>) {
-        let (setup, key) = (fx.setup(), self.command.key());
-        let silent = setup.replicas_of(key, &fx.seat().servers).filter(|&replica| self.is_silent(replica));
-        let others = setup.preference(key, &fx.seat().servers).skip(usize::from(setup.replicas));
-        for (silent, stand_in) in silent.zip(others) {
-            self.ask(stand_in, Some(silent), fx);
+    /// Sends the current request to one fallback server per unresponsive replica.
+    fn send_to_fallbacks(&self, fx: &mut Fx<'_>) {
+        let (params, key) = (fx.params(), self.command.key());
+        let silent =
+            params.replicas_of(key, &fx.node_config().servers).filter(|&replica| self.is_awaiting(replica));
+        let fallbacks =
+            params.preference_list(key, &fx.node_config().servers).skip(usize::from(params.replicas));
+        for (silent, stand_in) in silent.zip(fallbacks) {
+            self.send_request(stand_in, Some(silent), fx);
             fx.note(Note::AskedStandIn { key, silent, stand_in });
         }
     }
 
-    fn ask(&self, server: NodeId, hint: Option<NodeId>, fx: &mut Fx<'_>) {
+    fn send_request(&self, server: NodeId, hint: Option<NodeId>, fx: &mut Fx<'_>) {
         let (op, key) = (self.op, self.command.key());
         let message = match self.phase {
-            Phase::Asking => Message::Get { op, key },
+            Phase::Querying => Message::Get { op, key },
             Phase::Storing => Message::Put { op, key, records: self.records.clone(), hint },
         };
         fx.send(server, message);
     }
 }
 
-/// A version that covers all that was seen.
+/// Returns the version for a new write. Except with wall clocks, it dominates every version in `seen`.
 fn next_version(seen: &Records, writer: Writer, fx: &mut Fx<'_>) -> Version {
     let highest = seen.iter().map(|record| record.version.number()).max().unwrap_or(0);
-    match fx.setup().versions {
-        Versions::Number => Version::Number(highest.saturating_add(1), writer),
-        Versions::Clock => Version::Number(fx.now_us(), writer),
-        Versions::Vector => {
-            let mut clock: Map<Writer, u64> = Map::new();
+    match fx.params().versions {
+        Versioning::Number => Version::Number(highest.saturating_add(1), writer),
+        Versioning::Clock => Version::Number(fx.now_us(), writer),
+        Versioning::Vector => {
+            let mut clock: VecMap<Writer, u64> = VecMap::new();
             for record in seen {
                 let Version::Vector(entries) = &record.version else { continue };
                 for &(writer, count) in entries {

@@ -1,36 +1,36 @@
-//! What the nodes of a quorum world say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies of the quorum protocol.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
-use super::replica::Branch;
+use super::replica::Subtree;
 use super::version::Records;
-use crate::{NodeId, Outcome};
 
-/// A message. `op` is the client's command, `key` the key that it is about, and `records` what the sender has of it.
+/// A quorum message. `op` is the client's operation ID, and `records` holds the sender's versions of `key`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "said above, or with the message")]
+#[expect(missing_docs, reason = "the fields are described on the enum or variant")]
 pub enum Message {
-    /// A client asks a replica for what it has.
+    /// Requests a server's versions of a key.
     Get { op: u64, key: u8 },
-    /// The replica answers.
+    /// Returns a server's versions of a key.
     Found { op: u64, key: u8, records: Records },
-    /// A client asks a server to store something; a stand-in is to keep it for the silent replica that `hint` names.
+    /// Stores records. A fallback server holds them for the replica named by `hint`.
     Put { op: u64, key: u8, records: Records, hint: Option<NodeId> },
-    /// The server has stored it.
+    /// Acknowledges a `Put`.
     Stored { op: u64 },
-    /// Read repair: a client gives a replica what others have and it lacks.
+    /// Read repair: sends newer records to a stale replica.
     Repair { key: u8, records: Records },
-    /// A stand-in hands over what it has kept for this replica.
+    /// Delivers hinted writes to their intended replica.
     Handoff { key: u8, records: Records },
-    /// The replica has it now.
+    /// Acknowledges a `Handoff`.
     Taken { key: u8, records: Records },
-    /// Anti-entropy: a replica tells another the hash of all that the two share in a branch of its tree.
-    Hash { branch: Branch, hash: u32 },
-    /// Two replicas differ in this key: one gives the other what it has.
+    /// Anti-entropy: sends the hash of a Merkle subtree over the keys that both replicas hold.
+    Hash { branch: Subtree, hash: u32 },
+    /// Anti-entropy: sends the records of a key on which two replicas differ.
     Sync { key: u8, records: Records },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Get { .. } => "Get",
@@ -50,20 +50,20 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A timer of a client or replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A client asks again, or asks stand-ins.
+    /// Retries a client's request, contacting fallback servers if allowed.
     Patience,
-    /// A client gives up.
+    /// Fails a client's operation.
     Timeout,
-    /// A stand-in tries to hand over.
+    /// Attempts a hinted handoff.
     Handoff,
-    /// A replica compares itself with another.
+    /// Starts an anti-entropy round.
     AntiEntropy,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Patience => "patience",
@@ -74,23 +74,23 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be asked of a client.
+/// A user command to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-#[expect(missing_docs, reason = "a key, and an item of its value")]
+#[expect(missing_docs, reason = "the fields are self-explanatory")]
 pub enum Command {
-    /// What does the key hold?
+    /// Reads a key.
     Read { key: u8 },
-    /// It shall hold this item alone.
+    /// Replaces the key's value with a single item.
     Write { key: u8, value: u32 },
-    /// It shall hold this item beside the others: a cart.
+    /// Adds an item to the key's value, as in a shopping cart.
     Add { key: u8, value: u32 },
-    /// It shall hold nothing.
+    /// Deletes the key's value.
     Delete { key: u8 },
 }
 
 impl Command {
-    /// The key that it is about.
+    /// Returns the key that the command accesses.
     pub const fn key(self) -> u8 {
         match self {
             Self::Read { key } | Self::Write { key, .. } | Self::Add { key, .. } | Self::Delete { key } => {
@@ -100,7 +100,7 @@ impl Command {
     }
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Read { .. } => "read",
@@ -111,24 +111,24 @@ impl crate::Command for Command {
     }
 }
 
-/// How a command ended.
+/// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[expect(missing_docs, reason = "a key, and its value")]
+#[expect(missing_docs, reason = "the fields are self-explanatory")]
 pub enum Reply {
-    /// The key holds this.
+    /// The records read.
     Value { key: u8, records: Records },
-    /// W servers have stored it.
+    /// W servers acknowledged the write.
     Written { key: u8, items: Vec<u32> },
-    /// Too few servers have answered, and nothing was written.
+    /// Too few servers responded, and nothing was written.
     Unavailable,
-    /// Too few servers have said that they stored it. It may be read later, or never.
+    /// Too few servers acknowledged the write. It may or may not become visible.
     Unknown,
-    /// Servers take no commands.
+    /// The command was sent to a server.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Value { .. } | Self::Written { .. } => Outcome::Ok,

@@ -1,12 +1,12 @@
-//! Quorums in Dynamo's way: N replicas of each key, W of which must store a write and R of which must answer a read.
+//! Dynamo-style quorums: each key has N replicas, of which W must store a write and R must answer a read.
 //!
-//! After DeCandia et al., "Dynamo", SOSP 2007 (§4.3 to §4.7), with clients that coordinate their own commands (§6.4); the
-//! write-back of reads is that of Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in Message-Passing Systems", 1995.
-//! A write asks first what is there, since its version must cover what it replaces.
+//! Follows DeCandia et al., "Dynamo", SOSP 2007 (§4.3 to §4.7), with client-driven coordination (§6.4). Read
+//! write-back follows Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in Message-Passing Systems", 1995.
+//! A write first queries the replicas, because its version must dominate the versions that it replaces.
 //!
-//! What it promises where R + W > N: a read that begins after a write has ended sees that write or a later one. With
-//! write-back it is linearizable. With stand-ins for silent replicas it promises neither; with vector clocks it loses no
-//! write that nobody has replaced.
+//! If R + W > N, a read that starts after a write completes returns that write or a later one. With
+//! write-back, operations are linearizable. Sloppy quorums, which use fallback servers for unresponsive
+//! replicas, give neither guarantee. With vector clocks, no write is lost unless another supersedes it.
 
 mod client;
 mod message;
@@ -16,24 +16,21 @@ mod replica;
 mod tests;
 mod version;
 
-use serde::Serialize;
-
-use crate::ordered::Map;
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
-pub use client::{Call, Client, PastRead, Phase};
+pub use client::{Client, Operation, PastRead, Phase};
+use faultscope_core::collections::VecMap;
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
-pub use replica::{Branch, Replica};
-pub use version::{Record, Records, Version, Writer, covers, items, merge};
+pub use replica::{Replica, Subtree};
+use serde::Serialize;
+pub use version::{Record, Records, Version, Writer, dominates, items, merge};
 
-/// The most keys: so many leaves has the hash tree of a replica. Keys are counted from 1.
-pub const KEYS_MAX: u8 = 8;
+/// The maximum number of keys, and the number of leaves in a replica's Merkle tree. Keys are numbered from 1.
+pub const MAX_KEYS: u8 = 8;
 
 rules! {
-    /// The rules of quorums, in the order in which a command meets them.
-    demand {
+    /// The quorum rules, in the order in which they apply to an operation.
+    switchable {
         NewestVersion = "newest-version",
         WriteBack = "write-back",
         OwnReplicas = "own-replicas",
@@ -44,60 +41,61 @@ rules! {
         HintedHandoff = "hinted-handoff",
         AntiEntropy = "anti-entropy",
     }
-    name {
+    descriptive {
         Quorum = "quorum",
         Siblings = "siblings",
     }
 }
 
-/// How the version of a write is made.
+/// The scheme for versioning writes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Versions {
-    /// One more than the highest that was seen; of equal ones that of the higher client wins.
+pub enum Versioning {
+    /// One more than the highest version seen. The higher client ID breaks ties.
     #[default]
     Number,
-    /// What the client's own wall clock shows.
+    /// The client's wall-clock time.
     Clock,
-    /// How many writes of each client it covers: two that do not cover each other both stay.
+    /// A vector clock. Concurrent versions are kept as siblings.
     Vector,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// How versions are made.
-    pub versions: Versions,
-    /// How many replicas each key has: N.
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The versioning scheme.
+    pub versions: Versioning,
+    /// The number of replicas per key (N).
     pub replicas: u8,
-    /// How many of them must answer a read: R.
+    /// The number of responses that a read needs (R).
     pub read_quorum: u8,
-    /// How many of them must store a write: W.
+    /// The number of acknowledgements that a write needs (W).
     pub write_quorum: u8,
-    /// How many keys the clients use by themselves.
+    /// The number of keys in the generated workload.
     pub keys: u8,
-    /// How long a client waits before it asks again, or asks stand-ins.
-    pub patience_us: u64,
-    /// How long a client waits before it gives up.
+    /// The delay before a client retries or contacts fallback servers.
+    #[serde(rename = "patience_us")]
+    pub retry_us: u64,
+    /// The timeout of a whole operation.
     pub timeout_us: u64,
-    /// How long a stand-in waits between two tries to hand over what it keeps for others.
+    /// The interval between hinted handoff attempts.
     pub handoff_us: u64,
-    /// How long a replica waits between two comparisons with another.
+    /// The interval between a replica's anti-entropy rounds.
     pub anti_entropy_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
-            versions: Versions::Number,
+            without: DisabledRules(0),
+            versions: Versioning::Number,
             replicas: 3,
             read_quorum: 2,
             write_quorum: 2,
             keys: 1,
-            patience_us: 50_000,
+            retry_us: 50_000,
             timeout_us: 400_000,
             handoff_us: 300_000,
             anti_entropy_us: 1_000_000,
@@ -105,47 +103,51 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// The servers in the order in which they are asked for a key: first its N replicas, then their stand-ins. A stand-in
-    /// for Dynamo's ring: the keys begin N places apart.
-    pub fn preference<'a>(&self, key: u8, servers: &'a [NodeId]) -> impl Iterator<Item = NodeId> + use<'a> {
+    /// Returns the preference list of `key`: its N replicas, then the fallback servers. In place of Dynamo's
+    /// ring, the lists of consecutive keys start N servers apart.
+    pub fn preference_list<'a>(
+        &self,
+        key: u8,
+        servers: &'a [NodeId],
+    ) -> impl Iterator<Item = NodeId> + use<'a> {
         let first = usize::from(key.saturating_sub(1)) * usize::from(self.replicas);
         servers.iter().copied().cycle().skip(first % servers.len().max(1)).take(servers.len())
     }
 
-    /// The N replicas of a key.
+    /// Returns the N replicas of `key`.
     pub fn replicas_of<'a>(&self, key: u8, servers: &'a [NodeId]) -> impl Iterator<Item = NodeId> + use<'a> {
-        self.preference(key, servers).take(usize::from(self.replicas))
+        self.preference_list(key, servers).take(usize::from(self.replicas))
     }
 }
 
-/// All that survives a crash; servers and clients use their own part.
+/// The durable state of a node. Servers and clients use only their own fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// A client's: how often it has started. No two of its lives write the same version.
-    pub life: u32,
-    /// A server's: what it holds as a replica, by key.
-    pub store: Map<u8, Records>,
-    /// A server's: what it keeps for a silent replica, by that and by key.
-    pub hints: Map<(NodeId, u8), Records>,
+    /// The client's boot count, which keeps versions unique across restarts.
+    #[serde(rename = "life")]
+    pub incarnation: u32,
+    /// The server's records, by key.
+    pub store: VecMap<u8, Records>,
+    /// The server's hinted writes, by intended replica and key.
+    pub hints: VecMap<(NodeId, u8), Records>,
 }
 
-/// One node of a quorum world.
+/// The state machine of one node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Quorum {
-    /// A server.
+    /// A storage server.
     Replica(Replica),
-    /// A client, which coordinates its own commands.
+    /// A client, which coordinates its own operations.
     Client(Client),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Quorum>;
 
 impl Protocol for Quorum {
@@ -154,7 +156,7 @@ impl Protocol for Quorum {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {

@@ -1,45 +1,45 @@
-//! What the nodes of a quorum world remark, and the rules that they name.
+//! Events that nodes report, and the rules that each one illustrates.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
-use super::replica::Branch;
-use crate::NodeId;
+use super::replica::Subtree;
 
-/// What a node remarks.
+/// A protocol event reported by a node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "each note says what its fields are")]
+#[expect(missing_docs, reason = "the fields are described on each variant")]
 pub enum Note {
-    /// A client has heard from R servers, and knows what it reads.
+    /// A client merged R responses into a read result.
     Read { key: u8, items: Vec<u32>, siblings: u8 },
-    /// A client passes on what one replica says, whatever the others have.
+    /// A client returned one replica's response without comparing versions.
     PassedOn { key: u8, replica: NodeId },
-    /// A client has heard from R servers, and asks all replicas to store a new value.
+    /// A client received R responses and is sending a new value to all replicas.
     Writes { key: u8, items: Vec<u32>, replaces: Vec<u32> },
-    /// Too few replicas have the newest value that a client has read: it gives it to all before it answers.
+    /// A client is writing back the value it read, because too few replicas have it.
     WroteBack { key: u8 },
-    /// A client has seen that a replica lacks something, and gives it to it.
+    /// A client sent a read repair to a stale replica.
     Repaired { key: u8, replica: NodeId },
-    /// A client has waited long enough, and asks the silent replicas again.
+    /// A client retried the unresponsive replicas.
     AskedAgain { key: u8 },
-    /// A client asks a stand-in in place of a silent replica.
+    /// A client contacted a fallback server in place of an unresponsive replica.
     AskedStandIn { key: u8, silent: NodeId, stand_in: NodeId },
-    /// A client gives up: too few servers have answered.
+    /// An operation timed out without a quorum.
     GaveUp { key: u8 },
-    /// A stand-in keeps something for a silent replica.
+    /// A fallback server stored a hinted write.
     KeptHint { key: u8, owner: NodeId },
-    /// A replica has what a stand-in kept for it, which forgets it.
+    /// A fallback server discarded a hint after its owner acknowledged the handoff.
     HandedOver { key: u8, owner: NodeId },
-    /// A replica has deleted a key, and has forgotten even that.
+    /// A replica deleted a key without keeping a tombstone.
     Forgot { key: u8 },
-    /// Two replicas have the same in a branch: nothing below it is compared.
-    SameBranch { branch: Branch, with: NodeId },
-    /// They differ in it: its halves are compared, or the one key that is left is exchanged.
-    OtherBranch { branch: Branch, with: NodeId },
-    /// A replica has got something new from another.
+    /// Two replicas' hashes of a subtree matched, so it is skipped.
+    SameBranch { branch: Subtree, with: NodeId },
+    /// The hashes differed, so the subtree's children are compared or its single key is exchanged.
+    OtherBranch { branch: Subtree, with: NodeId },
+    /// A replica received new records through anti-entropy.
     Synced { key: u8, with: NodeId },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Read { .. } => "read",

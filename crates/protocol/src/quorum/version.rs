@@ -1,32 +1,31 @@
-//! Versions, and what they decide: which of two records covers the other, and which ones stay side by side.
+//! Record versions and how they merge.
 
 use std::fmt;
 
+use faultscope_core::NodeId;
 use serde::{Serialize, Serializer};
 
-use crate::NodeId;
-
-/// Who writes: a client between two crashes.
+/// The identity of a writer: one incarnation of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Writer {
-    /// The client.
+    /// The client's node.
     pub client: NodeId,
-    /// How often it has started.
-    pub life: u32,
+    /// The client's boot count.
+    pub incarnation: u32,
 }
 
 /// The version of a record.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Version {
-    /// A number, or the time of a clock; of equal ones the higher writer wins.
+    /// A counter or wall-clock timestamp. The higher writer breaks ties.
     Number(u64, Writer),
-    /// A vector clock: how many writes of each writer it covers, in the order of writers.
+    /// A vector clock: the number of writes seen from each writer, sorted by writer.
     Vector(Vec<(Writer, u64)>),
 }
 
 impl Version {
-    /// Whether whoever wrote this version knew the other one, or is that writer.
-    pub fn covers(&self, other: &Self) -> bool {
+    /// Returns whether this version equals or supersedes `other`.
+    pub fn dominates(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Vector(own), Self::Vector(other)) => {
                 let count =
@@ -37,7 +36,7 @@ impl Version {
         }
     }
 
-    /// The greatest number in it.
+    /// Returns the counter or timestamp, or the sum of a vector clock's entries.
     pub fn number(&self) -> u64 {
         match self {
             Self::Number(number, _) => *number,
@@ -48,9 +47,9 @@ impl Version {
 
 impl fmt::Display for Writer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.life {
+        match self.incarnation {
             0 | 1 => write!(f, "{}", self.client),
-            life => write!(f, "{}-{life}", self.client),
+            incarnation => write!(f, "{}-{incarnation}", self.client),
         }
     }
 }
@@ -74,44 +73,44 @@ impl Serialize for Version {
     }
 }
 
-/// What one write has left.
+/// A versioned value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Record {
-    /// Its version.
+    /// The version assigned by the writer.
     pub version: Version,
-    /// The value: one item, or several in a cart. None is a tombstone: the key was deleted.
+    /// The value: one item, or several for a cart. An empty list is a tombstone.
     pub items: Vec<u32>,
 }
 
-/// What is known of a key: one record, or several siblings that do not cover each other; none where it was never written.
+/// The versions of a key: one record, several concurrent siblings, or none if it was never written.
 pub type Records = Vec<Record>;
 
-/// Adds what is new to what is known, and drops what is covered. Returns whether that changed anything.
+/// Merges `new` into `known`, dropping superseded records. Returns whether `known` changed.
 pub fn merge(known: &mut Records, new: &Records) -> bool {
     let mut has_changed = false;
     for record in new {
-        if known.iter().any(|it| it.version.covers(&record.version)) {
+        if known.iter().any(|it| it.version.dominates(&record.version)) {
             continue;
         }
-        known.retain(|it| !record.version.covers(&it.version));
-        let place = known.partition_point(|it| it.version < record.version);
-        known.insert(place, record.clone());
+        known.retain(|it| !record.version.dominates(&it.version));
+        let index = known.partition_point(|it| it.version < record.version);
+        known.insert(index, record.clone());
         has_changed = true;
     }
     has_changed
 }
 
-/// Whether the first know of every write of which the others know.
-pub fn covers(first: &Records, others: &Records) -> bool {
-    others.iter().all(|other| first.iter().any(|it| it.version.covers(&other.version)))
+/// Returns whether every record in `others` is equal to or superseded by one in `first`.
+pub fn dominates(first: &Records, others: &Records) -> bool {
+    others.iter().all(|other| first.iter().any(|it| it.version.dominates(&other.version)))
 }
 
-/// All items of some siblings, in order, each once.
+/// Returns the sorted union of the siblings' items.
 pub fn items(records: &Records) -> Vec<u32> {
     let mut items: Vec<u32> = Vec::new();
     for &item in records.iter().flat_map(|record| &record.items) {
-        if let Err(place) = items.binary_search(&item) {
-            items.insert(place, item);
+        if let Err(index) = items.binary_search(&item) {
+            items.insert(index, item);
         }
     }
     items

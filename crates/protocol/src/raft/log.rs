@@ -1,16 +1,17 @@
-//! The replicated log: entries from index 1, shared between clones. What a snapshot stands for is no longer in it.
+//! The replicated log. Indexes start at 1, clones share structure, and entries covered by a snapshot are
+//! discarded.
 
 use std::fmt;
 use std::sync::Arc;
 
+use faultscope_core::NodeId;
 use rpds::VectorSync;
 use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 
 use super::membership::Members;
-use crate::NodeId;
 
-/// The name of a key in traces and on screen: `x`, `y`, `z`, and `k3` and so on from there.
+/// Returns a key's display name: `x`, `y`, `z`, then `k3` and so on.
 pub fn key_name(key: u8) -> String {
     match key {
         0..=2 => char::from(b'x' + key).to_string(),
@@ -22,52 +23,53 @@ pub(super) fn key_by_name<S: Serializer>(key: &u8, serializer: S) -> Result<S::O
     serializer.serialize_str(&key_name(*key))
 }
 
-/// What an entry asks the state machine to do.
+/// The state machine operation in a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Op {
-    /// Nothing.
+    /// Does nothing.
     Noop,
-    /// Set a key.
+    /// Sets a key.
     Write {
-        /// Whose command it is: a client, or the server itself where a person asked it directly.
+        /// The issuing client, or the server itself for a command that the user submitted directly.
         client: NodeId,
-        /// Its number in the client's session, from 1.
+        /// The 1-based serial number within the client's session.
         serial: u64,
-        /// The key.
+        /// The key index, serialised by name.
         #[serde(serialize_with = "key_by_name")]
         key: u8,
-        /// The value.
+        /// The new value.
         value: u32,
     },
-    /// Read a key, at the entry's place in the log.
+    /// Reads a key as of this entry's position in the log.
     Read {
-        /// Whose command it is.
+        /// The issuer of the command.
         client: NodeId,
-        /// Its number in the client's session, from 1.
+        /// The 1-based serial number within the client's session.
         serial: u64,
-        /// The key.
+        /// The key index, serialised by name.
         #[serde(serialize_with = "key_by_name")]
         key: u8,
     },
-    /// The cluster consists of these servers: the latest of these entries in a log applies, committed or not.
+    /// Sets the cluster configuration. The latest such entry in a log applies, whether or not it is
+    /// committed.
     Config {
-        /// Whose command it is.
+        /// The issuer of the command.
         client: NodeId,
-        /// Its number in the client's session, from 1.
+        /// The 1-based serial number within the client's session.
         serial: u64,
-        /// The servers.
+        /// The servers of the new configuration.
         members: Members,
-        /// The servers of the configuration before it, while both must agree (joint consensus); else none.
+        /// The servers of the old configuration during joint consensus, otherwise empty.
         outgoing: Members,
     },
 }
 
-// A log holds many of them.
+// Logs hold many entries, so keep them small.
 const _: () = assert!(size_of::<Entry>() == 24);
 
 impl Op {
-    /// The session that it belongs to: client and serial.
+    /// Returns the client and serial number, or `None` for a no-op.
     pub fn session(&self) -> Option<(NodeId, u64)> {
         match *self {
             Self::Noop => None,
@@ -78,87 +80,89 @@ impl Op {
     }
 }
 
-/// An entry of the log.
+/// A log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Entry {
-    /// The term in which a leader received it.
+    /// The term in which the leader received the entry.
     pub term: u64,
-    /// What it asks for.
+    /// The operation to apply.
     pub op: Op,
 }
 
-/// Entries per shared chunk: appending to a log that was just cloned copies half of this on average.
-const CHUNK: usize = 32;
+/// The number of entries per shared chunk. The first append after a clone copies half a chunk on average.
+const CHUNK_LEN: usize = 32;
 
-/// A log. A clone costs two reference counts, however long it is: each write to a disk and each snapshot of a world
-/// holds one.
+/// A Raft log. Cloning only increments two reference counts, which matters because every disk write and world
+/// snapshot holds a copy.
 ///
-/// Which entries share a chunk depends on their indexes alone, so equal logs are equal values.
+/// Chunk boundaries depend only on indexes, so logs with the same entries compare equal.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Log {
-    /// The index and the term of the last entry that a snapshot stands for; 0 where there is none.
+    /// The index and term of the last entry covered by the snapshot, or zeros without one.
     snapshot: (u64, u64),
-    /// Chunks of exactly [`CHUNK`] entries.
-    full: VectorSync<Arc<[Entry]>>,
-    /// The entries after them, fewer than [`CHUNK`].
+    /// Chunks of exactly [`CHUNK_LEN`] entries.
+    full_chunks: VectorSync<Arc<[Entry]>>,
+    /// The remaining entries, fewer than [`CHUNK_LEN`].
     tail: Arc<Vec<Entry>>,
 }
 
 impl Log {
-    /// A log that has nothing but what a snapshot stands for, up to `index` of `term`.
-    pub fn behind_snapshot(index: u64, term: u64) -> Self {
+    /// Creates an empty log that follows a snapshot ending at `index` and `term`.
+    pub fn after_snapshot(index: u64, term: u64) -> Self {
         Self { snapshot: (index, term), ..Self::default() }
     }
 
-    /// The index of the last entry that a snapshot stands for; 0 where there is none.
+    /// Returns the index of the last entry covered by the snapshot, or 0 without one.
     pub fn snapshot_index(&self) -> u64 {
         self.snapshot.0
     }
 
-    /// Its term; 0 where there is none.
+    /// Returns the term of the last entry covered by the snapshot, or 0 without one.
     pub fn snapshot_term(&self) -> u64 {
         self.snapshot.1
     }
 
-    /// The index of the last entry, that of a snapshot included; 0 where there never was one.
+    /// Returns the index of the last entry, even if it is compacted, or 0 if there is none.
     pub fn last_index(&self) -> u64 {
         self.snapshot.0 + self.len() as u64
     }
 
-    /// The term of the last entry, that of a snapshot included; 0 where there never was one.
+    /// Returns the term of the last entry, even if it is compacted, or 0 if there is none.
     pub fn last_term(&self) -> u64 {
         self.get(self.last_index()).map_or(self.snapshot.1, |entry| entry.term)
     }
 
-    /// The entry at `index`, from 1; none where a snapshot took its place.
+    /// Returns the entry at the 1-based `index`, or `None` if it is compacted or out of range.
     pub fn get(&self, index: u64) -> Option<&Entry> {
-        let place = usize::try_from(index.checked_sub(self.snapshot.0 + 1)?).ok()?;
-        match place.checked_sub(self.full.len() * CHUNK) {
-            Some(place) => self.tail.get(place),
-            None => self.full.get(place / CHUNK)?.get(place % CHUNK),
+        let offset = usize::try_from(index.checked_sub(self.snapshot.0 + 1)?).ok()?;
+        match offset.checked_sub(self.full_chunks.len() * CHUNK_LEN) {
+            Some(offset) => self.tail.get(offset),
+            None => self.full_chunks.get(offset / CHUNK_LEN)?.get(offset % CHUNK_LEN),
         }
     }
 
-    /// The term of the entry at `index`: 0 at index 0, none beyond the end and before the last of a snapshot.
+    /// Returns the term at `index`, which is 0 at index 0. Returns `None` past the end or before the
+    /// snapshot's last entry.
     pub fn term_at(&self, index: u64) -> Option<u64> {
         if index == self.snapshot.0 { Some(self.snapshot.1) } else { self.get(index).map(|entry| entry.term) }
     }
 
-    /// All entries that are left, oldest first.
+    /// Iterates over the uncompacted entries, oldest first.
     pub fn iter(&self) -> impl Iterator<Item = &Entry> {
-        self.full.iter().flat_map(|chunk| chunk.iter()).chain(self.tail.iter())
+        self.full_chunks.iter().flat_map(|chunk| chunk.iter()).chain(self.tail.iter())
     }
 
-    /// Up to `most` entries from `index` on.
-    pub fn from(&self, index: u64, most: u32) -> Vec<Entry> {
-        let end = self.last_index().min(index.saturating_add(u64::from(most)).saturating_sub(1));
+    /// Returns up to `max_entries` entries starting at `index`.
+    pub fn entries_from(&self, index: u64, max_entries: u32) -> Vec<Entry> {
+        let end = self.last_index().min(index.saturating_add(u64::from(max_entries)).saturating_sub(1));
         (index..=end).filter_map(|index| self.get(index)).copied().collect()
     }
 
-    /// The index of the first entry of `term` or a later one; one beyond the end if there is none.
+    /// Returns the index of the first entry whose term is at least `term`, or one past the end if there is
+    /// none.
     ///
-    /// Terms never decrease along a log, so this is a binary search.
-    pub fn first_from_term(&self, term: u64) -> u64 {
+    /// Uses binary search, since terms never decrease along a log.
+    pub fn first_index_from_term(&self, term: u64) -> u64 {
         let (mut low, mut high) = (self.snapshot.0 + 1, self.last_index() + 1);
         while low < high {
             let middle = low + (high - low) / 2;
@@ -171,28 +175,28 @@ impl Log {
         low
     }
 
-    /// Adds an entry at the end.
+    /// Appends an entry.
     pub fn push(&mut self, entry: Entry) {
         match Arc::get_mut(&mut self.tail) {
             Some(tail) => tail.push(entry),
             None => {
-                // One allocation of the final size, where `make_mut` would clone and then grow.
-                let mut tail = Vec::with_capacity(CHUNK);
+                // Allocate once at full capacity; `make_mut` would clone and then reallocate.
+                let mut tail = Vec::with_capacity(CHUNK_LEN);
                 tail.extend_from_slice(&self.tail);
                 tail.push(entry);
                 self.tail = Arc::new(tail);
             }
         }
-        if self.tail.len() >= CHUNK {
-            self.full.push_back_mut(Arc::from(self.tail.as_slice()));
+        if self.tail.len() >= CHUNK_LEN {
+            self.full_chunks.push_back_mut(Arc::from(self.tail.as_slice()));
             self.tail = Arc::default();
         }
     }
 
-    /// Lets a snapshot take the place of the entries up to `index`, which is in the log.
+    /// Discards the entries up to and including `index`. Does nothing if `index` is not in the log.
     pub fn compact_to(&mut self, index: u64) {
         let Some(term) = self.term_at(index) else { return };
-        let mut rest = Self::behind_snapshot(index, term);
+        let mut rest = Self::after_snapshot(index, term);
         for index in index + 1..=self.last_index() {
             if let Some(entry) = self.get(index) {
                 rest.push(*entry);
@@ -201,27 +205,27 @@ impl Log {
         *self = rest;
     }
 
-    /// Drops the entry at `index` and all that follow it; what a snapshot stands for stays.
+    /// Removes the entry at `index` and all later ones. The compacted prefix is unaffected.
     pub fn truncate_from(&mut self, index: u64) {
         let keep = match usize::try_from(index.saturating_sub(self.snapshot.0 + 1)) {
             Ok(keep) if keep < self.len() => keep,
             _ => return,
         };
-        let rest = self.full.get(keep / CHUNK).map_or(self.tail.as_slice(), |chunk| chunk);
-        self.tail = Arc::new(rest.iter().take(keep % CHUNK).copied().collect());
-        while self.full.len() > keep / CHUNK {
-            self.full.drop_last_mut();
+        let rest = self.full_chunks.get(keep / CHUNK_LEN).map_or(self.tail.as_slice(), |chunk| chunk);
+        self.tail = Arc::new(rest.iter().take(keep % CHUNK_LEN).copied().collect());
+        while self.full_chunks.len() > keep / CHUNK_LEN {
+            self.full_chunks.drop_last_mut();
         }
     }
 
     fn len(&self) -> usize {
-        self.full.len() * CHUNK + self.tail.len()
+        self.full_chunks.len() * CHUNK_LEN + self.tail.len()
     }
 }
 
 impl Default for Log {
     fn default() -> Self {
-        Self { snapshot: (0, 0), full: VectorSync::new_sync(), tail: Arc::default() }
+        Self { snapshot: (0, 0), full_chunks: VectorSync::new_sync(), tail: Arc::default() }
     }
 }
 

@@ -1,66 +1,69 @@
-//! Which servers the cluster consists of, and how that changes (dissertation ch. 4).
+//! Cluster membership changes (dissertation ch. 4).
 //!
-//! A configuration is an entry of the log, and the latest one in a server's log applies there at once, committed or
-//! not. Between two configurations that differ by one server any two majorities meet, so such a change needs nothing
-//! more; a larger one goes through an entry in which both must agree (joint consensus, §4.3). A newcomer is filled
-//! first, without a vote (§4.2.1), and a leader changes nothing before it has committed an entry of its own term:
-//! without that rule two changes in two terms could leave two majorities that do not meet (Ongaro, raft-dev, 2015).
+//! A configuration is a log entry, and each server uses the latest one in its log, committed or not.
+//! Majorities of two configurations that differ by one server always intersect, so a single-server change
+//! needs only one entry. Larger changes go through joint consensus, which requires a majority of both
+//! configurations (§4.3).
+//!
+//! A new server first catches up as a non-voter (§4.2.1). A leader makes no change until it has committed an
+//! entry from its own term; otherwise changes in two terms could produce disjoint majorities (Ongaro,
+//! raft-dev, 2015).
 
+use faultscope_core::NodeId;
 use serde::{Serialize, Serializer};
 
 use super::log::Op;
 use super::message::{Message, Reply, Timer, Value};
 use super::note::Note;
 use super::server::{Role, Server};
-use super::{Changes, Fx, Rule};
-use crate::NodeId;
+use super::{Fx, MembershipMode, Rule};
 
-/// A set of servers, of `n1` to `n16`; others are never in it.
+/// A bit set of the servers `n1` to `n16`. Other ids are ignored.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Members(u16);
 
 impl Members {
-    /// The greatest number that a server may have.
-    pub const NUMBER_MAX: u16 = 16;
+    /// The highest server number that the set can hold.
+    pub const MAX_SERVER_NUMBER: u16 = 16;
 
-    /// Whether the server is in it.
+    /// Returns `true` if the set contains `server`.
     pub const fn contains(self, server: NodeId) -> bool {
         self.0 & Self::bit(server) != 0
     }
 
-    /// Whether nobody is in it.
+    /// Returns `true` if the set has no servers.
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// How many are in it.
+    /// Returns the number of servers.
     pub const fn len(self) -> u32 {
         self.0.count_ones()
     }
 
-    /// The servers, by number.
+    /// Iterates over the servers in id order.
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
-        let mut left = self.0;
+        let mut remaining = self.0;
         std::iter::from_fn(move || {
-            let place = left.trailing_zeros() as u16;
-            left &= left.checked_sub(1)?;
-            Some(NodeId::server(place + 1))
+            let bit = remaining.trailing_zeros() as u16;
+            remaining &= remaining.checked_sub(1)?;
+            Some(NodeId::server(bit + 1))
         })
     }
 
-    /// The set with the server.
+    /// Returns the set with `server` added.
     #[must_use]
     pub const fn with(self, server: NodeId) -> Self {
         Self(self.0 | Self::bit(server))
     }
 
-    /// The set without the server.
+    /// Returns the set with `server` removed.
     #[must_use]
     pub const fn without(self, server: NodeId) -> Self {
         Self(self.0 & !Self::bit(server))
     }
 
-    /// Who is in one of the two.
+    /// Returns the servers in either set.
     #[must_use]
     pub const fn union(self, other: Self) -> Self {
         Self(self.0 | other.0)
@@ -68,7 +71,7 @@ impl Members {
 
     const fn bit(server: NodeId) -> u16 {
         let number = server.number();
-        if server.is_client() || number > Self::NUMBER_MAX { 0 } else { 1 << (number - 1) }
+        if server.is_client() || number > Self::MAX_SERVER_NUMBER { 0 } else { 1 << (number - 1) }
     }
 }
 
@@ -90,86 +93,89 @@ impl Serialize for Members {
     }
 }
 
-/// A configuration: who votes, and the entry that says so.
+/// A cluster configuration and the index of the entry that introduced it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Config {
-    /// The servers.
+    /// The voting servers.
     pub members: Members,
-    /// The servers of the configuration before it, while both must agree; else none.
+    /// The servers of the old configuration during joint consensus, otherwise empty.
     pub outgoing: Members,
-    /// The index of its entry; 0 where it is that of the beginning.
+    /// The log index of the configuration entry, or 0 for the initial configuration.
     pub index: u64,
 }
 
 impl Config {
-    /// The configuration of the beginning; nobody's for a server that joined later.
-    pub(super) fn first(fx: &Fx<'_>) -> Self {
-        let servers = &fx.seat().servers;
+    /// Returns the initial configuration, which is empty for a server that joined later.
+    pub(super) fn initial(fx: &Fx<'_>) -> Self {
+        let servers = &fx.node_config().servers;
         if !servers.contains(&fx.id()) {
             return Self::default();
         }
         Self { members: servers.iter().copied().collect(), ..Self::default() }
     }
 
-    /// Everybody who has a say.
+    /// Returns all voting servers, including outgoing ones.
     pub fn voters(&self) -> Members {
         self.members.union(self.outgoing)
     }
 
-    /// Whether those who agree are a majority; in joint consensus, of the old and of the new servers.
+    /// Returns whether the servers matching `agrees` form a majority. Joint consensus requires one of both
+    /// the old and new servers.
     pub fn is_majority(&self, agrees: impl Fn(NodeId) -> bool) -> bool {
-        let has = |members: Members| {
+        let has_majority = |members: Members| {
             members.iter().filter(|&server| agrees(server)).count() * 2 > members.len() as usize
         };
-        has(self.members) && (self.outgoing.is_empty() || has(self.outgoing))
+        has_majority(self.members) && (self.outgoing.is_empty() || has_majority(self.outgoing))
     }
 }
 
-/// A change that a leader was asked for and has not appended yet.
+/// A requested membership change that the leader has not appended yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Change {
-    /// Who asked: a client, or the server itself where a person asked it directly.
+pub struct MembershipChange {
+    /// The requester, or the server itself for a command that the user submitted directly.
     pub client: NodeId,
-    /// The number in the client's session, or that of the direct command.
+    /// The session serial number, or the operation id of a direct command.
     pub serial: u64,
-    /// Who is to be added.
+    /// The server to add.
     pub add: Option<NodeId>,
-    /// Who is to be removed.
+    /// The server to remove.
     pub remove: Option<NodeId>,
 }
 
 impl Server {
-    /// Whether it may stand for election: it has a say, or may still be needed by a configuration without it that is
-    /// not committed (§4.2.2).
-    pub(super) fn may_stand(&self, id: NodeId) -> bool {
+    /// Returns whether the server may start an election: it is a voter, or its removal is not committed yet
+    /// (§4.2.2).
+    pub(super) fn can_campaign(&self, id: NodeId) -> bool {
         self.config.voters().contains(id)
             || (!self.config.members.is_empty() && self.config.index > self.commit_index)
     }
 
-    /// Takes over the configuration of an entry that was just appended or stored at the end of the log.
+    /// Adopts the configuration in the entry just added to the log, if it contains one.
     pub(super) fn adopt_config(&mut self, op: &Op, fx: &mut Fx<'_>) {
         if let Op::Config { members, outgoing, .. } = *op
-            && fx.setup().keeps(Rule::Config)
+            && fx.params().is_enabled(Rule::Config)
         {
             self.config = Config { members, outgoing, index: self.log.last_index() };
             self.note(Note::ConfigAdopted { index: self.config.index }, fx);
         }
     }
 
-    /// Takes over the latest committed configuration, where none applies before.
+    /// Adopts the latest committed configuration, in the flawed mode where configurations do not apply on
+    /// append.
     pub(super) fn adopt_committed_config(&mut self, fx: &mut Fx<'_>) {
-        if fx.setup().keeps(Rule::Config) || !fx.setup().changes_members() {
+        if fx.params().is_enabled(Rule::Config) || !fx.params().allows_membership_changes() {
             return;
         }
         let committed = self.config_at(self.commit_index, fx);
         if committed != self.config {
             self.config = committed;
-            self.follow_config(fx);
+            self.sync_replication_targets(fx);
             self.note(Note::ConfigAdopted { index: committed.index }, fx);
         }
     }
 
-    /// The configuration up to `index`: that of the latest entry, else that of the snapshot, else the first.
+    /// Returns the configuration in effect at `index`, taken from the log, the snapshot or the initial
+    /// cluster, in that order.
     pub(super) fn config_at(&self, index: u64, fx: &Fx<'_>) -> Config {
         let mut indexes = (self.log.snapshot_index() + 1..=index).rev();
         let found = indexes.find_map(|index| match self.log.get(index)?.op {
@@ -177,61 +183,63 @@ impl Server {
             _ => None,
         });
         let snapshot = || self.snapshot.as_ref().map(|snapshot| snapshot.config);
-        found.or_else(snapshot).unwrap_or_else(|| Config::first(fx))
+        found.or_else(snapshot).unwrap_or_else(|| Config::initial(fx))
     }
 
-    /// A client, or a person, asks for a change.
-    pub(super) fn take_change(&mut self, change: Change, fx: &mut Fx<'_>) {
+    /// Starts a membership change, replacing any pending one.
+    pub(super) fn begin_change(&mut self, change: MembershipChange, fx: &mut Fx<'_>) {
         let voters = self.config.voters();
         self.next_index.retain(|&server, _| voters.contains(server));
         self.match_index.retain(|&server, _| voters.contains(server));
-        self.drop_change(fx);
+        self.cancel_change(fx);
         self.change = Some(change);
-        if let Some(newcomer) = change.add.filter(|&server| !voters.contains(server)) {
-            self.match_index.insert(newcomer, 0);
-            self.next_index.insert(newcomer, self.log.last_index() + 1);
-            self.note(Note::CatchingUp { server: newcomer }, fx);
-            self.replicate_to(newcomer, fx);
+        if let Some(new_server) = change.add.filter(|&server| !voters.contains(server)) {
+            self.match_index.insert(new_server, 0);
+            self.next_index.insert(new_server, self.log.last_index() + 1);
+            self.note(Note::CatchingUp { server: new_server }, fx);
+            self.replicate_to(new_server, fx);
         }
         self.advance_change(fx);
     }
 
-    /// As newcomer: asks all servers that it knows to be added, and again until it is. Only a leader heeds that.
-    pub(super) fn ask_to_enter(&mut self, fx: &mut Fx<'_>) {
+    /// Asks all known servers to add this one, and schedules a retry. Only the leader acts on the request.
+    pub(super) fn request_join(&mut self, fx: &mut Fx<'_>) {
         let Some(serial) = self.entering else { return };
-        for server in fx.seat().peers() {
+        for server in fx.node_config().peers() {
             self.send(server, Message::AddServer { serial, server: fx.id() }, fx);
         }
-        fx.set_timer(Timer::Retry, fx.setup().client_retry_us);
+        fx.set_timer(Timer::Retry, fx.params().client_retry_us);
     }
 
-    /// As newcomer: the command is done once a configuration with it is committed, as far as it knows.
-    pub(super) fn answer_entered(&mut self, fx: &mut Fx<'_>) {
-        let is_in = self.is_config_settled() && self.config.members.contains(fx.id());
-        if let Some(op) = self.entering.take_if(|_| is_in) {
-            self.save(fx);
+    /// Completes the pending join command once a configuration that includes this server is known to be
+    /// committed.
+    pub(super) fn complete_join(&mut self, fx: &mut Fx<'_>) {
+        let is_member = self.is_config_settled() && self.config.members.contains(fx.id());
+        if let Some(op) = self.entering.take_if(|_| is_member) {
+            self.persist_if_dirty(fx);
             fx.cancel_timer(Timer::Retry);
             fx.reply(op, Reply::Done(Value::Members(self.config.members)));
         }
     }
 
-    /// Forgets a change that is in no log yet: who asked for it asks again, a person is told.
-    pub(super) fn drop_change(&mut self, fx: &mut Fx<'_>) {
+    /// Discards the pending change. A client will retry, and a direct command is rejected.
+    pub(super) fn cancel_change(&mut self, fx: &mut Fx<'_>) {
         if let Some(change) = self.change.take().filter(|change| change.client == fx.id()) {
             fx.reply(change.serial, Reply::NotLeader { leader_hint: None });
         }
     }
 
-    /// Appends the configuration that was asked for, as soon as the rules allow it.
+    /// Appends the pending change if its preconditions hold.
     pub(super) fn advance_change(&mut self, fx: &mut Fx<'_>) {
-        let Some(change) = self.change.filter(|change| self.may_change(change, fx)) else { return };
+        let Some(change) = self.change.filter(|change| self.can_append_change(change, fx)) else { return };
         self.change = None;
         let old = self.config.members;
         let added = change.add.map_or(old, |server| old.with(server));
         let new = change.remove.map_or(added, |server| added.without(server));
-        // A cluster of nobody could never be asked again: such a removal changes nothing, and the answer says so.
+        // An empty cluster could never recover, so removing the last server has no effect. The response shows
+        // the unchanged members.
         let members = if new.is_empty() { old } else { new };
-        let is_joint = fx.setup().changes == Changes::Joint && members != old;
+        let is_joint = fx.params().changes == MembershipMode::Joint && members != old;
         let outgoing = if is_joint { old } else { Members::default() };
         let index = self.append_config(change.client, change.serial, members, outgoing, fx);
         if change.client == fx.id() {
@@ -239,18 +247,18 @@ impl Server {
         }
     }
 
-    fn may_change(&self, change: &Change, fx: &Fx<'_>) -> bool {
-        let is_filled = |server: NodeId| {
-            !fx.setup().keeps(Rule::CatchUp)
+    fn can_append_change(&self, change: &MembershipChange, fx: &Fx<'_>) -> bool {
+        let is_caught_up = |server: NodeId| {
+            !fx.params().is_enabled(Rule::CatchUp)
                 || self.config.voters().contains(server)
                 || self.match_index.get(&server).is_some_and(|&index| index > 0 && index >= self.commit_index)
         };
-        let has_own_entry = self.log.term_at(self.commit_index) == Some(self.current_term)
-            || !fx.setup().keeps(Rule::ConfigOwnTerm);
-        has_own_entry && self.is_config_settled() && change.add.is_none_or(is_filled)
+        let has_committed_in_term = self.log.term_at(self.commit_index) == Some(self.current_term)
+            || !fx.params().is_enabled(Rule::ConfigOwnTerm);
+        has_committed_in_term && self.is_config_settled() && change.add.is_none_or(is_caught_up)
     }
 
-    /// Whether the latest configuration is committed and not a joint one.
+    /// Returns whether the latest configuration is committed and not joint.
     pub(super) fn is_config_settled(&self) -> bool {
         self.config.index <= self.commit_index && self.config.outgoing.is_empty()
     }
@@ -264,13 +272,13 @@ impl Server {
         fx: &mut Fx<'_>,
     ) -> u64 {
         let index = self.append(Op::Config { client, serial, members, outgoing }, fx);
-        self.follow_config(fx);
+        self.sync_replication_targets(fx);
         self.replicate(fx);
         index
     }
 
-    /// As leader: keeps count of who has a say now, and of nobody else.
-    fn follow_config(&mut self, fx: &Fx<'_>) {
+    /// Updates a leader's replication state to track exactly the current voters.
+    fn sync_replication_targets(&mut self, fx: &Fx<'_>) {
         if self.role != Role::Leader {
             return;
         }
@@ -284,9 +292,9 @@ impl Server {
         }
     }
 
-    /// As leader, after the commit index has moved: a joint configuration is followed by the new one alone; and who is
-    /// not in the configuration that is committed now does not lead any more.
-    pub(super) fn settle_config(&mut self, fx: &mut Fx<'_>) {
+    /// Continues a change after the leader's commit index advances. A committed joint configuration is
+    /// followed by the new one, and a leader whose removal is committed steps down.
+    pub(super) fn advance_config(&mut self, fx: &mut Fx<'_>) {
         if self.role != Role::Leader || self.config.index > self.commit_index {
             return;
         }
@@ -297,7 +305,7 @@ impl Server {
             self.append_config(client, serial, members, Members::default(), fx);
         } else if !self.config.members.contains(fx.id()) {
             self.leader_id = None;
-            self.follow(fx);
+            self.become_follower(fx);
         } else {
             self.advance_change(fx);
         }

@@ -1,31 +1,31 @@
-//! What the nodes of a Raft world say to each other, wait for, and are asked.
+//! Messages, timers, commands and replies of Raft.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
 use super::log::{Entry, Op};
 use super::membership::Members;
 use super::snapshot::Snapshot;
-use crate::{NodeId, Outcome};
 
-/// The messages: the two remote procedure calls of Figure 2, each as a request and its result, and the client's.
+/// A Raft message: the requests and responses of the two RPCs in Figure 2, of clients, and of the extensions.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Message {
     /// Invoked by candidates to gather votes (§5.2).
     RequestVote {
         /// The candidate's term.
         term: u64,
-        /// The candidate.
+        /// The candidate requesting the vote.
         candidate_id: NodeId,
-        /// The index of its last log entry (§5.4).
+        /// The index of the candidate's last log entry (§5.4).
         last_log_index: u64,
-        /// The term of its last log entry (§5.4).
+        /// The term of the candidate's last log entry (§5.4).
         last_log_term: u64,
     },
     /// The result of RequestVote.
     RequestVoteReply {
         /// The receiver's current term, for the candidate to update itself.
         term: u64,
-        /// Whether the candidate got the vote.
+        /// Whether the candidate received the vote.
         vote_granted: bool,
     },
     /// Invoked by the leader to replicate entries (§5.3), and as heartbeat (§5.2).
@@ -34,11 +34,11 @@ pub enum Message {
         term: u64,
         /// The leader, so that followers can redirect clients.
         leader_id: NodeId,
-        /// The index of the entry right before the new ones.
+        /// The index of the entry immediately preceding the new ones.
         prev_log_index: u64,
-        /// Its term.
+        /// The term of the entry at `prev_log_index`.
         prev_log_term: u64,
-        /// Entries to store; none for a heartbeat.
+        /// The entries to store, empty for a heartbeat.
         entries: Vec<Entry>,
         /// The leader's commit index.
         leader_commit: u64,
@@ -47,109 +47,109 @@ pub enum Message {
     AppendEntriesReply {
         /// The receiver's current term, for the leader to update itself.
         term: u64,
-        /// Whether the receiver had the entry before the new ones.
+        /// Whether the receiver had an entry matching `prev_log_index` and `prev_log_term`.
         success: bool,
         /// On success, the last index known to match the leader's log.
         match_index: u64,
-        /// On failure, where the leader may try next: the optimisation at the end of §5.3.
+        /// On failure, the next index that the leader should try (the optimisation at the end of §5.3).
         retry_index: u64,
     },
     /// A client's command (§8).
     ClientRequest {
-        /// Its number in the client's session.
+        /// The serial number within the client's session.
         serial: u64,
-        /// What is asked for.
+        /// The requested operation.
         op: Op,
     },
-    /// The leader's answer, once the command is applied; or another server's hint.
+    /// The result of an applied command, or a redirect from a server that is not the leader.
     ClientReply {
-        /// The number of the command.
+        /// The serial number of the request.
         serial: u64,
-        /// The result; none from a server that does not lead.
+        /// The result, or `None` if the server is not the leader.
         value: Option<Value>,
-        /// Who leads, as far as the server knows.
+        /// The leader, if the server knows it.
         leader_hint: Option<NodeId>,
     },
-    /// Whether a candidate of this term would get the vote (dissertation §9.6).
+    /// Asks whether the receiver would grant its vote in the given term (dissertation §9.6).
     PreVote {
-        /// The term in which the server would stand.
+        /// The term in which the sender would campaign.
         term: u64,
-        /// The server that asks.
+        /// The prospective candidate.
         candidate_id: NodeId,
-        /// The index of its last log entry.
+        /// The index of the sender's last log entry.
         last_log_index: u64,
-        /// The term of its last log entry.
+        /// The term of the sender's last log entry.
         last_log_term: u64,
     },
-    /// The result of PreVote. It promises nothing.
+    /// The result of PreVote, which is not binding.
     PreVoteReply {
-        /// The receiver's current term, for the server that asks to update itself.
+        /// The receiver's current term, for the requester to update itself.
         term: u64,
-        /// The term that was asked about.
+        /// The term in the request.
         asked_term: u64,
-        /// Whether the candidate would get the vote.
+        /// Whether the candidate would receive the vote.
         vote_granted: bool,
     },
-    /// Asks followers to acknowledge that the leader still leads (§8; dissertation §6.4).
+    /// Asks followers to confirm the sender's leadership (§8; dissertation §6.4).
     Heartbeat {
         /// The leader's term.
         term: u64,
-        /// The leader.
+        /// The leader's id.
         leader_id: NodeId,
         /// The number of this round in the leader's term.
         round: u64,
-        /// The leader's commit index, as far as the receiver's log is known to match.
+        /// The leader's commit index, capped at the receiver's match index.
         leader_commit: u64,
     },
     /// The result of Heartbeat.
     HeartbeatReply {
         /// The receiver's current term, for the leader to update itself.
         term: u64,
-        /// The round that it answers.
+        /// The acknowledged round.
         round: u64,
     },
-    /// Invoked by the leader to send what its log no longer has (§7).
+    /// Invoked by the leader when a follower needs compacted entries (§7).
     InstallSnapshot {
         /// The leader's term.
         term: u64,
-        /// The leader.
+        /// The leader's id.
         leader_id: NodeId,
-        /// All of it, in one message.
+        /// The complete snapshot, which is not split into chunks.
         snapshot: Snapshot,
     },
     /// The result of InstallSnapshot.
     InstallSnapshotReply {
         /// The receiver's current term, for the leader to update itself.
         term: u64,
-        /// Up to where the receiver's log now matches; 0 where the snapshot was refused.
+        /// The last index known to match the leader's log, or 0 if the snapshot was rejected.
         match_index: u64,
     },
-    /// A client, or the newcomer itself, asks for one more server (dissertation §4.1).
+    /// Requests the addition of a server. Sent by a client or by the new server itself (dissertation §4.1).
     AddServer {
-        /// The command's number in the client's session.
+        /// The serial number within the client's session.
         serial: u64,
-        /// The server.
+        /// The server to add.
         server: NodeId,
     },
-    /// A client asks for one server less (dissertation §4.1).
+    /// Requests the removal of a server (dissertation §4.1).
     RemoveServer {
-        /// The command's number in the client's session.
+        /// The serial number within the client's session.
         serial: u64,
-        /// The server.
+        /// The server to remove.
         server: NodeId,
     },
-    /// A client asks for one server in place of another: two changes in one (dissertation §4.3).
+    /// Requests an addition and a removal in one change (dissertation §4.3).
     ReplaceServer {
-        /// The command's number in the client's session.
+        /// The serial number within the client's session.
         serial: u64,
-        /// Who is to go.
+        /// The server to remove.
         old: NodeId,
-        /// Who is to come.
+        /// The server to add.
         new: NodeId,
     },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::RequestVote { .. } => "RequestVote",
@@ -183,32 +183,32 @@ impl crate::Message for Message {
     }
 }
 
-/// What the state machine answers.
+/// The result of applying a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Value {
     /// A write was applied.
     Written,
-    /// A read found this; none where the key was never written.
+    /// The value read, or `None` if the key was never written.
     Read(Option<u32>),
-    /// The cluster consists of these servers now.
+    /// The cluster's members after a membership change.
     Members(Members),
 }
 
-/// The timers.
+/// A Raft timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A follower or candidate waits no longer (§5.2).
+    /// The election timeout (§5.2).
     Election,
-    /// A leader says that it is there (§5.2).
+    /// The leader's next heartbeat (§5.2).
     Heartbeat,
-    /// A client, or a newcomer, asks again (§8).
+    /// The next retry of a client or a joining server (§8).
     Retry,
-    /// The shortest election timeout is over since a leader was heard from (dissertation §4.2.3).
+    /// The minimum election timeout since the last leader contact (dissertation §4.2.3).
     LeaderMemory,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Election => "election timeout",
@@ -219,46 +219,46 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be asked of a client, or of a server directly.
+/// A command for a client, or directly for a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// Set a key.
+    /// Sets a key.
     Write {
-        /// The key.
+        /// The key index, serialised by name.
         #[serde(serialize_with = "super::log::key_by_name")]
         key: u8,
-        /// The value.
+        /// The new value.
         value: u32,
     },
-    /// Read a key.
+    /// Reads a key.
     Read {
-        /// The key.
+        /// The key index, serialised by name.
         #[serde(serialize_with = "super::log::key_by_name")]
         key: u8,
     },
-    /// Add a server.
+    /// Adds a server to the cluster.
     Add {
-        /// Which.
+        /// The server to add.
         server: NodeId,
     },
-    /// Remove a server.
+    /// Removes a server from the cluster.
     Remove {
-        /// Which.
+        /// The server to remove.
         server: NodeId,
     },
-    /// Put one server in the place of another.
+    /// Replaces one server with another.
     Replace {
-        /// Who is to go.
+        /// The server to remove.
         old: NodeId,
-        /// Who is to come.
+        /// The server to add.
         new: NodeId,
     },
-    /// A server that joined later asks to be added.
+    /// Makes a newly started server request its own addition.
     Enter,
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Write { .. } => "write",
@@ -271,24 +271,24 @@ impl crate::Command for Command {
     }
 }
 
-/// How a command ended.
+/// The response to a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// The state machine applied it.
+    /// The command was applied, with this result.
     Done(Value),
-    /// The server that was asked directly does not lead; it did nothing.
+    /// The server rejected a direct command because it is not the leader.
     NotLeader {
-        /// Who leads, as far as it knows.
+        /// The leader, if the server knows it.
         leader_hint: Option<NodeId>,
     },
-    /// The entry was overwritten at the server that took it; another may still bring it through.
+    /// The entry was overwritten on the server that appended it. Another server may still commit it.
     Overwritten,
-    /// A leader's snapshot took the place of its entry: nobody can tell whether it was carried out.
+    /// A leader's snapshot replaced the entry, so the outcome is unknown.
     Covered,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Done(_) => Outcome::Ok,

@@ -1,16 +1,17 @@
-//! Raft: a leader for each term, and one log that all servers come to share.
+//! The Raft consensus algorithm: leader election and log replication.
 //!
-//! After Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)", 2014:
-//! the rules of Figure 2, §5.1 to §5.4, and the client sessions of §8 (dissertation ch. 6). Field names are the
-//! paper's, in snake case. Log indexes begin at 1.
+//! Follows Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)",
+//! 2014: the rules of Figure 2, §5.1 to §5.4, and the client sessions of §8 (dissertation ch. 6). Field names
+//! are the paper's, in snake case. Log indexes start at 1.
 //!
-//! What it promises (Figure 3): Election Safety, Leader Append-Only, Log Matching, Leader Completeness, State
-//! Machine Safety; clients see each command take effect once. What it does not promise: that there is only one
-//! server at a time that believes it leads (only one a term), nor progress without a majority that talks in time.
+//! Raft guarantees Election Safety, Leader Append-Only, Log Matching, Leader Completeness and State Machine
+//! Safety (Figure 3), and each client command takes effect once. Servers in different terms may consider
+//! themselves leader at the same time, and progress requires timely communication among a majority.
 //!
-//! Beside it stand what the dissertation adds: PreVote (`prevote`), leaders that step down (`quorum`), reads that do not
-//! go through the log (`reads`), log compaction (`snapshot`), changes of the cluster (`membership`). The [`Setup`] says
-//! which of it is followed, and which [`Rule`] is not.
+//! Submodules implement the dissertation's extensions: PreVote (`prevote`), CheckQuorum (`quorum`), reads
+//! that bypass the log (`reads`), log compaction (`snapshot`) and membership changes (`membership`).
+//! [`Params`] selects the extensions and can disable individual [`Rule`]s.
+//!
 //! A cluster has at most 16 servers, `n1` to `n16`.
 
 mod client;
@@ -28,23 +29,21 @@ mod tests;
 
 use std::sync::Arc;
 
-use serde::Serialize;
-
-use crate::rules::rules;
-use crate::{Effects, Input, Protocol, Without};
-
-pub use client::{Call, Client};
+pub use client::{Client, PendingRequest};
+use faultscope_core::{DisabledRules, Effects, Input, Protocol, rules};
 pub use log::{Entry, Log, Op, key_name};
-pub use membership::{Change, Config, Members};
+pub use membership::{Config, Members, MembershipChange};
 pub use message::{Command, Message, Reply, Timer, Value};
 pub use note::{Note, Refusal};
-pub use reads::{Reads, Waiting, lease_us};
+pub use reads::{PendingRead, ReadState, lease_us};
+use serde::Serialize;
 pub use server::{Role, Server};
 pub use snapshot::Snapshot;
 
 rules! {
-    /// The rules of Raft: Figure 2 of the extended paper by its own numbers, and what the dissertation adds.
-    demand {
+    /// The rules of Raft, numbered as in Figure 2 of the extended paper, followed by the dissertation's
+    /// extensions.
+    switchable {
         Followers2 = "followers-2",
         RandomTimeout = "random-timeout",
         Candidates1 = "candidates-1",
@@ -69,93 +68,94 @@ rules! {
         ConfigOwnTerm = "config-own-term",
         CheckQuorum = "check-quorum",
     }
-    name {
+    descriptive {
         Snapshot = "snapshot",
         OwnTerm = "own-term",
     }
 }
 
-/// How reads are answered.
+/// The strategy for serving reads.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum ReadsBy {
-    /// They go through the log, as writes do.
+pub enum ReadMode {
+    /// Reads go through the log, like writes.
     #[default]
     Log,
-    /// They wait for a round of heartbeats (dissertation §6.4).
+    /// Reads wait for a round of heartbeats (dissertation §6.4).
     ReadIndex,
-    /// They are answered at once while a lease lasts (dissertation §6.4.1).
+    /// Reads are served locally while the leader holds a lease (dissertation §6.4.1).
     Lease,
 }
 
-/// How the cluster changes.
+/// The mechanism for membership changes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Changes {
-    /// Never.
+pub enum MembershipMode {
+    /// Membership is fixed.
     #[default]
     Never,
-    /// By one server at a time (dissertation ch. 4).
+    /// Single-server changes (dissertation ch. 4).
     Single,
-    /// By joint consensus (dissertation §4.3).
+    /// Joint consensus (dissertation §4.3).
     Joint,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// Whether a server asks before it stands for election whether it could win (dissertation §9.6).
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// Whether a server runs a PreVote round before it starts an election (dissertation §9.6).
     pub pre_vote: bool,
-    /// Whether a leader that hears no majority steps down (dissertation §6.2), and who hears a leader helps nobody
-    /// against it (§4.2.3).
+    /// Whether a leader steps down without responses from a majority (dissertation §6.2), and servers with a
+    /// recent leader reject vote requests (§4.2.3).
     pub check_quorum: bool,
-    /// How reads are answered.
-    pub reads: ReadsBy,
-    /// How the cluster changes.
-    pub changes: Changes,
-    /// The range (half open) from which each election timeout is drawn, anew at every reset.
+    /// The strategy for serving reads.
+    pub reads: ReadMode,
+    /// The mechanism for membership changes.
+    pub changes: MembershipMode,
+    /// The half-open range of the election timeout, which is resampled at every reset.
     pub election_timeout_us: (u64, u64),
-    /// Whether a newer term starts a follower's election timeout anew, as in etcd, and not a granted vote alone.
+    /// Whether seeing a higher term resets a follower's election timer even without a granted vote, as in
+    /// etcd.
     pub restarts_by_term: bool,
-    /// How often a leader sends AppendEntries to each follower.
+    /// The interval at which a leader sends AppendEntries to each follower.
     pub heartbeat_us: u64,
-    /// How long a client waits for an answer before it tries another server.
+    /// The time a client waits before it retries with another server.
     pub client_retry_us: u64,
-    /// The most entries in one AppendEntries.
+    /// The maximum number of entries per AppendEntries.
     pub max_entries: u32,
-    /// Whether a new leader appends an entry without a command, to commit what stands before it (§8).
+    /// Whether a new leader appends a no-op to commit entries from earlier terms (§8).
     pub leader_noop: bool,
-    /// Whether the servers begin with logs of different lengths, as a leader of term 1 that brought each of them
-    /// something else would have left them: the last server has one entry, each before it one more. Else empty.
+    /// Whether servers start with partially replicated logs from term 1 instead of empty ones. The last
+    /// server has one entry, and each server before it has one more.
     ///
-    /// A disk that was lost comes back with this log too.
+    /// A server whose disk is wiped also restarts with this log.
     pub unequal_logs: bool,
-    /// How many applied entries a snapshot takes the place of; 0 for never.
+    /// The number of applied entries that triggers a snapshot, or 0 to disable compaction.
     pub snapshot_after: u32,
-    /// How far from true time a clock may run, in millionths: leases are shortened by it.
+    /// The assumed maximum clock drift in parts per million. Leases are shortened accordingly.
     pub drift_bound_ppm: u32,
-    /// Which of a client's commands are changes of the cluster, for the load: every so many; 0 for none.
+    /// The workload issues one membership change per this many commands, or none if 0.
     pub change_every: u64,
-    /// How many servers these changes go around.
+    /// The number of servers that the workload's membership changes cycle through.
     pub change_among: u16,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self::PAPER
     }
 }
 
-impl Setup {
-    /// The paper's algorithm, with its timeouts.
+impl Params {
+    /// The basic algorithm with the paper's timeouts.
     pub const PAPER: Self = Self {
-        without: Without(0),
+        without: DisabledRules(0),
         pre_vote: false,
         check_quorum: false,
-        reads: ReadsBy::Log,
-        changes: Changes::Never,
+        reads: ReadMode::Log,
+        changes: MembershipMode::Never,
         election_timeout_us: (150_000, 300_000),
         restarts_by_term: false,
         heartbeat_us: 50_000,
@@ -169,79 +169,79 @@ impl Setup {
         change_among: 0,
     };
 
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// Whether a server asks before it stands for election.
-    const fn asks_first(&self) -> bool {
-        self.pre_vote && self.keeps(Rule::PreVote)
+    const fn uses_pre_vote(&self) -> bool {
+        self.pre_vote && self.is_enabled(Rule::PreVote)
     }
 
-    /// Whether a leader steps down that hears no majority.
+    /// Returns whether a leader steps down when it loses contact with a majority.
     pub const fn checks_quorum(&self) -> bool {
-        self.check_quorum && self.keeps(Rule::CheckQuorum)
+        self.check_quorum && self.is_enabled(Rule::CheckQuorum)
     }
 
     const fn has_leases(&self) -> bool {
-        matches!(self.reads, ReadsBy::Lease)
+        matches!(self.reads, ReadMode::Lease)
     }
 
-    /// Whether who hears a leader refuses even a real vote, and the candidate's term with it.
-    const fn defends_leader(&self) -> bool {
+    /// Returns whether a server with a recent leader rejects RequestVote without adopting its term.
+    const fn has_sticky_leader(&self) -> bool {
         self.check_quorum || self.has_leases()
     }
 
-    /// Whether servers remember for the shortest election timeout that they heard from a leader.
+    /// Returns whether servers remember leader contact for the minimum election timeout.
     pub const fn remembers_leader(&self) -> bool {
-        (self.pre_vote || self.defends_leader()) && self.keeps(Rule::LeaderMemory)
+        (self.pre_vote || self.has_sticky_leader()) && self.is_enabled(Rule::LeaderMemory)
     }
 
-    /// Whether clients may change the cluster.
-    pub const fn changes_members(&self) -> bool {
-        !matches!(self.changes, Changes::Never)
+    /// Returns whether membership changes are supported.
+    pub const fn allows_membership_changes(&self) -> bool {
+        !matches!(self.changes, MembershipMode::Never)
     }
 
-    /// Whether a new leader appends an entry without a command, because it must commit one of its own term soon.
-    const fn needs_own_entry(&self) -> bool {
-        let reads = !matches!(self.reads, ReadsBy::Log) && self.keeps(Rule::Read);
-        self.leader_noop || reads || (self.changes_members() && self.keeps(Rule::ConfigOwnTerm))
+    /// Returns whether a new leader must append a no-op to commit an entry from its own term promptly.
+    const fn needs_leader_noop(&self) -> bool {
+        let reads = !matches!(self.reads, ReadMode::Log) && self.is_enabled(Rule::Read);
+        self.leader_noop
+            || reads
+            || (self.allows_membership_changes() && self.is_enabled(Rule::ConfigOwnTerm))
     }
 
-    /// Whether every server waits equally long before it stands for election: then all stand at once.
-    pub const fn has_one_timeout(&self) -> bool {
-        !self.keeps(Rule::RandomTimeout) || self.election_timeout_us.0 >= self.election_timeout_us.1
+    /// Returns whether all servers have the same election timeout and therefore time out together.
+    pub const fn has_fixed_timeout(&self) -> bool {
+        !self.is_enabled(Rule::RandomTimeout) || self.election_timeout_us.0 >= self.election_timeout_us.1
     }
 }
 
-/// All that survives a crash (Figure 2, "Persistent state"); a client keeps its next serial number.
+/// The durable state: a server's "Persistent state" of Figure 2, or a client's serial number.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
     /// The latest term the server has seen.
     pub current_term: u64,
-    /// The candidate that got its vote in the current term.
-    pub voted_for: Option<crate::NodeId>,
-    /// The log.
+    /// The candidate that received this server's vote in the current term.
+    pub voted_for: Option<faultscope_core::NodeId>,
+    /// The log entries after the snapshot.
     pub log: Log,
-    /// What the log's beginning has come to, if a snapshot took its place (§7).
+    /// The snapshot that replaces the compacted log prefix, if any (§7).
     pub snapshot: Option<Arc<Snapshot>>,
-    /// The greatest serial number that a client has used.
+    /// Client: the highest serial number used.
     pub last_serial: u64,
 }
 
-/// One node of a Raft world.
+/// The state machine of one Raft node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-#[expect(clippy::large_enum_variant, reason = "a world has few nodes, and servers are most of them")]
+#[expect(clippy::large_enum_variant, reason = "a world has few nodes, and most are servers")]
 pub enum Raft {
-    /// A server.
+    /// A node that replicates the log.
     Server(Server),
-    /// A client.
+    /// A node that submits commands.
     Client(Client),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Raft>;
 
 impl Protocol for Raft {
@@ -250,7 +250,7 @@ impl Protocol for Raft {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
@@ -270,12 +270,12 @@ impl Protocol for Raft {
 }
 
 impl Raft {
-    /// The server's state, if this node is one.
+    /// Returns the server state, or `None` for a client.
     pub fn as_server(&self) -> Option<&Server> {
         if let Self::Server(server) = self { Some(server) } else { None }
     }
 
-    /// The client's state, if this node is one.
+    /// Returns the client state, or `None` for a server.
     pub fn as_client(&self) -> Option<&Client> {
         if let Self::Client(client) = self { Some(client) } else { None }
     }

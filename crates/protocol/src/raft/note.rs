@@ -1,145 +1,145 @@
-//! What the nodes of a Raft world remark, and the rules that they name.
+//! Trace events of Raft, and the rules that each refers to.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
-use crate::NodeId;
-
-/// Why a vote was refused.
+/// The reason for denying a vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Refusal {
-    /// The candidate's term is over.
+    /// The candidate's term is out of date.
     StaleTerm,
-    /// The vote of this term went to another candidate.
+    /// The server has already voted for another candidate in this term.
     VotedForAnother,
-    /// The candidate's log is behind.
+    /// The candidate's log is less up to date than the server's.
     LogBehind,
-    /// A leader was heard from within the shortest election timeout.
+    /// The server had contact with a leader within the minimum election timeout.
     HearsLeader,
 }
 
-/// What a node remarks.
+/// A trace event of a Raft node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Note {
-    /// The election timeout ran out: it asks for votes in a new term.
+    /// The server timed out and started an election.
     BecameCandidate {
         /// The new term.
         term: u64,
     },
-    /// It granted its vote.
+    /// The server granted its vote.
     Voted {
-        /// The term.
+        /// The term of the vote.
         term: u64,
-        /// To whom.
+        /// The recipient of the vote.
         candidate: NodeId,
     },
-    /// It refused its vote.
+    /// The server denied its vote.
     Refused {
         /// The term of the request.
         term: u64,
-        /// To whom.
+        /// The rejected candidate.
         candidate: NodeId,
-        /// Why.
+        /// The reason for the denial.
         refusal: Refusal,
     },
-    /// A majority voted for it.
+    /// The server won an election.
     BecameLeader {
-        /// The term.
+        /// The term that the server leads.
         term: u64,
-        /// How many votes it had.
+        /// The number of votes received.
         votes: u32,
     },
-    /// It heard of a newer term, or of a leader of its term, and follows.
+    /// The server reverted to follower, for example on seeing a higher term or the current leader.
     SteppedDown {
-        /// The term in which it follows.
+        /// The server's term after stepping down.
         term: u64,
     },
-    /// It refused entries: its log has nothing that matches the entry before them.
+    /// The server rejected AppendEntries because the consistency check failed.
     LogMismatch {
-        /// The index at which nothing matched.
+        /// The index of the missing or conflicting entry.
         index: u64,
     },
-    /// It dropped entries that conflict with the leader's.
+    /// The server removed entries that conflict with the leader's.
     Truncated {
-        /// The first index that it dropped.
+        /// The first removed index.
         index: u64,
     },
-    /// It appended a client's command as leader.
+    /// The leader appended an entry to its log.
     Appended {
-        /// Its index.
+        /// The index of the entry.
         index: u64,
-        /// Its term.
+        /// The term of the entry.
         term: u64,
     },
-    /// As leader, it knows that everything up to here is committed.
+    /// The leader advanced its commit index.
     Committed {
-        /// The index.
+        /// The new commit index.
         index: u64,
     },
-    /// As follower, it learned that everything up to here is committed.
+    /// A follower learned a higher commit index from the leader.
     LearnedCommit {
-        /// The index.
+        /// The new commit index.
         index: u64,
     },
-    /// A client had no answer and asks again.
+    /// A client timed out and retried.
     ClientRetried {
-        /// The number of the command in its session.
+        /// The serial number of the command.
         serial: u64,
-        /// Whom it asks now.
+        /// The recipient of the retry.
         server: NodeId,
     },
-    /// The election timeout ran out: it asks who would vote for it in the next term.
+    /// The server timed out and started a PreVote round.
     AskedFirst {
-        /// The next term.
+        /// The term in which the server would campaign.
         term: u64,
     },
-    /// It would grant its vote.
+    /// The server granted a pre-vote.
     WouldVote {
-        /// The term that was asked about.
+        /// The term of the request.
         term: u64,
-        /// To whom.
+        /// The recipient of the pre-vote.
         candidate: NodeId,
     },
-    /// As leader, it answers a read from its state machine.
+    /// The leader served a read directly from its state machine.
     ReadFromState {
-        /// Up to where it has applied.
+        /// The last applied index.
         index: u64,
     },
-    /// A snapshot took the place of the entries up to here.
+    /// The server compacted its log into a snapshot.
     TookSnapshot {
-        /// The index.
+        /// The last index covered by the snapshot.
         index: u64,
     },
-    /// The leader's snapshot took the place of its log up to here.
+    /// The server installed the leader's snapshot.
     InstalledSnapshot {
-        /// The index.
+        /// The last index covered by the snapshot.
         index: u64,
     },
-    /// The configuration of this entry applies from now on.
+    /// The server adopted a new configuration.
     ConfigAdopted {
-        /// The index.
+        /// The index of the configuration entry.
         index: u64,
     },
-    /// As leader, it fills a newcomer before it gets a vote.
+    /// The leader started catching up a new server before making it a voter.
     CatchingUp {
-        /// The newcomer.
+        /// The new server.
         server: NodeId,
     },
-    /// As leader, it had no answer from a majority for an election timeout, and steps down.
+    /// The leader stepped down because no majority responded within an election timeout.
     HeardNoMajority {
-        /// The term that it led.
+        /// The term that the server led.
         term: u64,
     },
-    /// As leader, it knows that a majority holds the entries up to here, and may not commit them: they are of an old term.
+    /// The leader cannot commit entries that are replicated on a majority, because they are from an earlier
+    /// term.
     AwaitsOwnTerm {
-        /// The index.
+        /// The highest index replicated on a majority.
         index: u64,
-        /// The leader's term: an entry of it would commit them.
+        /// The leader's term. Committing an entry from it also commits the earlier ones.
         term: u64,
     },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::BecameCandidate { .. } => "became candidate",
@@ -197,7 +197,7 @@ impl crate::Note for Note {
         matches!(self, Self::BecameLeader { .. } | Self::Committed { .. })
     }
 
-    fn is_aside(&self) -> bool {
+    fn is_unhashed(&self) -> bool {
         matches!(self, Self::AwaitsOwnTerm { .. })
     }
 }

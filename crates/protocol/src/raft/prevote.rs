@@ -1,20 +1,21 @@
-//! PreVote: before it raises its term a server asks whether it could win (dissertation §9.6).
+//! PreVote: a server checks that it could win before it increments its term (dissertation §9.6).
 //!
-//! A server that was cut off comes back with the term that it left with, and deposes nobody.
+//! A partitioned server therefore rejoins with its old term and does not disrupt the leader.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecSet;
 
 use super::Fx;
 use super::message::{Message, Timer};
 use super::note::{Note, Refusal};
 use super::server::{Role, Server};
-use crate::NodeId;
-use crate::ordered::Set;
 
 impl Server {
-    /// The election timeout ran out: asks, and changes neither term nor vote.
-    pub(super) fn ask_first(&mut self, fx: &mut Fx<'_>) {
+    /// Requests pre-votes for the next term, without changing the current term or vote.
+    pub(super) fn start_pre_vote(&mut self, fx: &mut Fx<'_>) {
         self.role = Role::PreCandidate;
         self.leader_id = None;
-        self.votes_granted = Set::from([fx.id()]);
+        self.votes_granted = VecSet::from([fx.id()]);
         self.reset_election_timer(fx);
         let term = self.current_term + 1;
         self.note(Note::AskedFirst { term }, fx);
@@ -27,23 +28,23 @@ impl Server {
             };
             self.send(peer, request, fx);
         }
-        self.stand_if_wanted(fx);
+        self.campaign_if_pre_vote_won(fx);
     }
 
-    /// Answers whether it would vote. Nothing is promised by that, so nothing is written.
-    pub(super) fn answer_pre_vote(
+    /// Responds to a PreVote request. The response is not binding, so nothing is persisted.
+    pub(super) fn on_pre_vote(
         &mut self,
         from: NodeId,
         term: u64,
         candidate: NodeId,
-        log: (u64, u64),
+        last_log: (u64, u64),
         fx: &mut Fx<'_>,
     ) {
         let refusal = if term <= self.current_term {
             Some(Refusal::StaleTerm)
-        } else if self.hears_leader() {
+        } else if self.has_recent_leader() {
             Some(Refusal::HearsLeader)
-        } else if self.is_behind(log, fx) {
+        } else if self.is_less_up_to_date(last_log, fx) {
             Some(Refusal::LogBehind)
         } else {
             None
@@ -63,31 +64,31 @@ impl Server {
         self.send(from, reply, fx);
     }
 
-    /// A majority that would vote for it: now it stands.
-    pub(super) fn count_pre_vote(&mut self, from: NodeId, term: u64, vote_granted: bool, fx: &mut Fx<'_>) {
+    /// Counts a pre-vote, and starts an election on reaching a majority.
+    pub(super) fn on_pre_vote_reply(&mut self, from: NodeId, term: u64, vote_granted: bool, fx: &mut Fx<'_>) {
         if self.role == Role::PreCandidate && term == self.current_term + 1 && vote_granted {
             self.votes_granted.insert(from);
-            self.stand_if_wanted(fx);
+            self.campaign_if_pre_vote_won(fx);
         }
     }
 
-    fn stand_if_wanted(&mut self, fx: &mut Fx<'_>) {
+    fn campaign_if_pre_vote_won(&mut self, fx: &mut Fx<'_>) {
         if self.config.is_majority(|server| self.votes_granted.contains(&server)) {
-            self.stand(fx);
+            self.become_candidate(fx);
         }
     }
 
-    /// Whether it leads, or has heard from a leader within the shortest election timeout. After a pause it may say so for
-    /// too long: then a candidate has to ask once more, and no lease is broken.
-    pub(super) fn hears_leader(&self) -> bool {
+    /// Returns whether this server is the leader or had contact with one within the minimum election timeout.
+    /// After a pause this may stay true for too long, which delays an election but cannot violate a lease.
+    pub(super) fn has_recent_leader(&self) -> bool {
         self.role == Role::Leader || self.heard_leader
     }
 
-    /// Remembers for the shortest election timeout that there is a leader, where the variant goes by that.
+    /// Records leader contact for the minimum election timeout, if the variant needs it.
     pub(super) fn remember_leader(&mut self, fx: &mut Fx<'_>) {
-        if fx.setup().remembers_leader() {
+        if fx.params().remembers_leader() {
             self.heard_leader = true;
-            fx.set_timer(Timer::LeaderMemory, fx.setup().election_timeout_us.0);
+            fx.set_timer(Timer::LeaderMemory, fx.params().election_timeout_us.0);
         }
     }
 }

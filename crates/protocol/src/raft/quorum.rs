@@ -1,30 +1,32 @@
-//! CheckQuorum: a leader that hears no majority steps down, so that clients turn to another (dissertation §6.2).
+//! CheckQuorum: a leader that loses contact with a majority steps down, so that clients can move on
+//! (dissertation §6.2).
 //!
-//! Its election timeout runs as everybody's does, and begins anew whenever a majority has answered it since the last
-//! time. Without this rule a leader that can send but not hear keeps all others from an election, and serves nobody.
+//! The leader keeps its election timer running and resets it each time a majority has responded. Without this
+//! rule, a leader that can send but not receive suppresses elections while serving no requests.
+
+use faultscope_core::NodeId;
 
 use super::Fx;
 use super::message::Timer;
 use super::note::Note;
 use super::server::Server;
-use crate::NodeId;
 
 impl Server {
-    /// As leader: a majority has answered, or it was just elected by one.
+    /// Starts a new check period, after an election win or responses from a majority.
     pub(super) fn restart_quorum_check(&mut self, fx: &mut Fx<'_>) {
         self.heard_from.clear();
         self.reset_election_timer(fx);
     }
 
-    /// As leader: a server has answered in its term.
-    pub(super) fn hear_follower(&mut self, from: NodeId, fx: &mut Fx<'_>) {
-        if !fx.setup().checks_quorum() {
+    /// Records a follower's response in the leader's current term.
+    pub(super) fn record_follower_contact(&mut self, from: NodeId, fx: &mut Fx<'_>) {
+        if !fx.params().checks_quorum() {
             return;
         }
         if fx.is_overdue(&Timer::Election) {
-            // It woke late: this answer cannot make up for the silence before.
+            // The leader resumed after the deadline, so this response is too late to count.
             fx.cancel_timer(Timer::Election);
-            return self.lose_quorum(fx);
+            return self.on_quorum_timeout(fx);
         }
         self.heard_from.insert(from);
         if self.config.is_majority(|server| server == fx.id() || self.heard_from.contains(&server)) {
@@ -32,16 +34,16 @@ impl Server {
         }
     }
 
-    /// As leader: no majority has answered for an election timeout. Who is alone needs none.
-    pub(super) fn lose_quorum(&mut self, fx: &mut Fx<'_>) {
-        if !fx.setup().checks_quorum() {
+    /// Steps down because no majority responded in time, unless this server is a majority on its own.
+    pub(super) fn on_quorum_timeout(&mut self, fx: &mut Fx<'_>) {
+        if !fx.params().checks_quorum() {
             return;
         }
-        if self.is_alone(fx.id()) {
+        if self.is_sole_voter(fx.id()) {
             return self.restart_quorum_check(fx);
         }
         self.note(Note::HeardNoMajority { term: self.current_term }, fx);
         self.leader_id = None;
-        self.follow(fx);
+        self.become_follower(fx);
     }
 }

@@ -1,78 +1,85 @@
-//! Reads that do not go through the log (§8; dissertation §6.4).
+//! Linearizable reads that bypass the log (§8; dissertation §6.4).
 //!
-//! A leader may answer from its state machine once three things are sure: that it has applied all that was committed
-//! before the read (its first entry of its own term tells), and that it still led when the read arrived. ReadIndex
-//! makes sure of the latter by a round of heartbeats; a lease trusts clocks to say that nobody else can have been
-//! elected since the last round began.
+//! A leader may serve a read from its state machine if it has applied everything committed before the read,
+//! which requires committing an entry from its own term, and if it was still leader when the read arrived.
+//! ReadIndex confirms leadership with a round of heartbeats. A lease instead relies on clocks to rule out
+//! another election since the last round began.
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
 use serde::Serialize;
 
 use super::message::{Message, Reply, Value};
 use super::note::Note;
 use super::server::{Role, Server};
-use super::{Fx, ReadsBy, Rule};
-use crate::NodeId;
-use crate::ordered::Map;
+use super::{Fx, ReadMode, Rule};
 
-/// A read that waits for its answer.
+/// A read that the leader cannot serve yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Waiting {
-    /// Who asked: a client, or the server itself where a person asked it directly.
+pub struct PendingRead {
+    /// The issuing client, or the server itself for a command that the user submitted directly.
     pub client: NodeId,
-    /// The number in the client's session, or that of the direct command.
+    /// The session serial number, or the operation id of a direct command.
     pub serial: u64,
-    /// The key.
+    /// The key to read.
     pub key: u8,
-    /// What must be applied first.
+    /// The log index that must be applied first.
     pub read_index: u64,
     /// The round of heartbeats that must be acknowledged first.
     pub round: u64,
 }
 
-/// What a leader keeps for reads.
+/// The leader's state for ReadIndex and lease reads.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Reads {
-    /// The index of its first entry of its term.
+pub struct ReadState {
+    /// The index of the first entry of the leader's term.
     pub first_own_index: u64,
     /// The latest round of heartbeats.
     pub round: u64,
     /// The latest round that each follower acknowledged.
-    pub acknowledged: Map<NodeId, u64>,
-    /// When the rounds began that a lease may still come of, on the leader's own wall clock, in microseconds.
-    pub began_us: Map<u64, u64>,
-    /// Until when the lease lasts, on the leader's own wall clock, in microseconds.
+    pub acknowledged: VecMap<NodeId, u64>,
+    /// The start time of each round that could still extend the lease, in microseconds on the leader's wall
+    /// clock.
+    pub began_us: VecMap<u64, u64>,
+    /// The expiry of the lease, in microseconds on the leader's wall clock.
     pub lease_until_us: u64,
-    /// The reads that wait, oldest first.
-    pub waiting: Vec<Waiting>,
+    /// The pending reads, oldest first.
+    pub waiting: Vec<PendingRead>,
 }
 
-/// How long a lease lasts from the beginning of its round, in microseconds of the leader's clock: never longer than the
-/// shortest election timeout on the fastest clock, though the leader's own be the slowest.
+/// Returns the lease duration from the start of a round, in microseconds on the leader's clock. Even on the
+/// slowest clock, the lease ends no later than the minimum election timeout on the fastest.
 pub fn lease_us(election_timeout_us: u64, drift_bound_ppm: u32) -> u64 {
-    let (whole, drift) = (1_000_000_u64, u64::from(drift_bound_ppm));
-    election_timeout_us.saturating_mul(whole.saturating_sub(drift)) / (whole + drift)
+    let (million, drift) = (1_000_000_u64, u64::from(drift_bound_ppm));
+    election_timeout_us.saturating_mul(million.saturating_sub(drift)) / (million + drift)
 }
 
 impl Server {
-    /// Answers a read as the variant does it; false where reads go through the log.
-    pub(super) fn read(&mut self, client: NodeId, serial: u64, key: u8, fx: &mut Fx<'_>) -> bool {
-        let is_due = match fx.setup().reads {
-            ReadsBy::Log => return false,
-            _ if !fx.setup().keeps(Rule::Read) => true,
-            ReadsBy::ReadIndex => false,
-            ReadsBy::Lease => self.has_lease(fx) && self.last_applied >= self.reads.first_own_index,
+    /// Serves or queues a read. Returns `false` if reads must go through the log.
+    pub(super) fn try_read_without_log(
+        &mut self,
+        client: NodeId,
+        serial: u64,
+        key: u8,
+        fx: &mut Fx<'_>,
+    ) -> bool {
+        let can_serve_now = match fx.params().reads {
+            ReadMode::Log => return false,
+            _ if !fx.params().is_enabled(Rule::Read) => true,
+            ReadMode::ReadIndex => false,
+            ReadMode::Lease => self.has_lease(fx) && self.last_applied >= self.reads.first_own_index,
         };
-        if is_due {
-            self.answer_read(client, serial, key, fx);
+        if can_serve_now {
+            self.serve_read(client, serial, key, fx);
             return true;
         }
         let read_index = self.commit_index.max(self.reads.first_own_index);
-        let repeated = |other: &Waiting| (other.client, other.serial) == (client, serial);
-        if !self.reads.waiting.iter().any(repeated) {
+        let is_duplicate = |other: &PendingRead| (other.client, other.serial) == (client, serial);
+        if !self.reads.waiting.iter().any(is_duplicate) {
             let round = self.reads.round + 1;
-            self.reads.waiting.push(Waiting { client, serial, key, read_index, round });
+            self.reads.waiting.push(PendingRead { client, serial, key, read_index, round });
         }
-        self.begin_round(fx);
+        self.start_heartbeat_round(fx);
         true
     }
 
@@ -81,30 +88,30 @@ impl Server {
     }
 
     /// Sends a round of heartbeats.
-    pub(super) fn begin_round(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn start_heartbeat_round(&mut self, fx: &mut Fx<'_>) {
         self.reads.round += 1;
         let round = self.reads.round;
-        if fx.setup().has_leases() {
+        if fx.params().has_leases() {
             let now_us = fx.now_us();
-            let lease_us = lease_us(fx.setup().election_timeout_us.0, fx.setup().drift_bound_ppm);
+            let lease_us = lease_us(fx.params().election_timeout_us.0, fx.params().drift_bound_ppm);
             self.reads.began_us.retain(|_, began_us| began_us.saturating_add(lease_us) > now_us);
             self.reads.began_us.insert(round, now_us);
         }
         for peer in self.peers(fx.id()) {
-            let known = self.match_index.get(&peer).copied().unwrap_or(0);
+            let matched = self.match_index.get(&peer).copied().unwrap_or(0);
             let heartbeat = Message::Heartbeat {
                 term: self.current_term,
                 leader_id: fx.id(),
                 round,
-                leader_commit: self.commit_index.min(known),
+                leader_commit: self.commit_index.min(matched),
             };
             self.send(peer, heartbeat, fx);
         }
-        self.count_round(fx);
+        self.process_confirmed_round(fx);
     }
 
-    /// A heartbeat, as follower.
-    pub(super) fn answer_heartbeat(
+    /// Acknowledges a heartbeat and adopts its commit index, if the leader is current.
+    pub(super) fn on_heartbeat(
         &mut self,
         from: NodeId,
         term: u64,
@@ -112,76 +119,76 @@ impl Server {
         leader_commit: u64,
         fx: &mut Fx<'_>,
     ) {
-        if !self.refuses_leader(term) {
-            self.hear(from, fx);
+        if !self.rejects_leader(term) {
+            self.on_leader_contact(from, fx);
             self.learn_commit(leader_commit.min(self.log.last_index()), fx);
         }
         self.send(from, Message::HeartbeatReply { term: self.current_term, round }, fx);
     }
 
-    /// A heartbeat was acknowledged.
-    pub(super) fn note_heartbeat(&mut self, from: NodeId, term: u64, round: u64, fx: &mut Fx<'_>) {
+    pub(super) fn on_heartbeat_reply(&mut self, from: NodeId, term: u64, round: u64, fx: &mut Fx<'_>) {
         if self.role == Role::Leader && term == self.current_term {
-            let known = self.reads.acknowledged.entry(from).or_insert(0);
-            *known = round.max(*known);
-            self.count_round(fx);
+            let latest = self.reads.acknowledged.entry(from).or_insert(0);
+            *latest = round.max(*latest);
+            self.process_confirmed_round(fx);
         }
     }
 
-    /// What follows from the rounds that a majority has acknowledged.
-    fn count_round(&mut self, fx: &mut Fx<'_>) {
+    /// Extends the lease and serves pending reads, based on the latest round that a majority has
+    /// acknowledged.
+    fn process_confirmed_round(&mut self, fx: &mut Fx<'_>) {
         let confirmed = self.confirmed_round(fx.id());
-        if fx.setup().has_leases() {
-            let lease_us = lease_us(fx.setup().election_timeout_us.0, fx.setup().drift_bound_ppm);
+        if fx.params().has_leases() {
+            let lease_us = lease_us(fx.params().election_timeout_us.0, fx.params().drift_bound_ppm);
             if let Some((_, &began_us)) = self.reads.began_us.range(..=confirmed).next_back() {
                 self.reads.lease_until_us = self.reads.lease_until_us.max(began_us.saturating_add(lease_us));
             }
             self.reads.began_us.retain(|&round, _| round > confirmed);
         }
-        self.answer_waiting(confirmed, fx);
+        self.serve_confirmed_reads(confirmed, fx);
     }
 
     fn confirmed_round(&self, id: NodeId) -> u64 {
         let acknowledged = |server: NodeId| match self.reads.acknowledged.get(&server) {
             _ if server == id => self.reads.round,
-            known => known.copied().unwrap_or(0),
+            latest => latest.copied().unwrap_or(0),
         };
         let rounds = self.config.voters().iter().map(acknowledged);
         let is_confirmed = |&round: &u64| self.config.is_majority(|server| acknowledged(server) >= round);
         rounds.filter(is_confirmed).max().unwrap_or(0)
     }
 
-    /// Answers the reads whose time has come; called too when more was applied.
-    pub(super) fn answer_due_reads(&mut self, fx: &mut Fx<'_>) {
+    /// Serves the pending reads that are ready. Called after entries are applied.
+    pub(super) fn serve_ready_reads(&mut self, fx: &mut Fx<'_>) {
         if !self.reads.waiting.is_empty() {
-            self.answer_waiting(self.confirmed_round(fx.id()), fx);
+            self.serve_confirmed_reads(self.confirmed_round(fx.id()), fx);
         }
     }
 
-    fn answer_waiting(&mut self, confirmed: u64, fx: &mut Fx<'_>) {
+    fn serve_confirmed_reads(&mut self, confirmed: u64, fx: &mut Fx<'_>) {
         let applied = self.last_applied;
-        let (due, rest) = std::mem::take(&mut self.reads.waiting)
+        let (ready, rest) = std::mem::take(&mut self.reads.waiting)
             .into_iter()
             .partition(|read| read.round <= confirmed && read.read_index <= applied);
         self.reads.waiting = rest;
-        let due: Vec<Waiting> = due;
-        for read in due {
-            self.answer_read(read.client, read.serial, read.key, fx);
+        let ready: Vec<PendingRead> = ready;
+        for read in ready {
+            self.serve_read(read.client, read.serial, read.key, fx);
         }
     }
 
-    fn answer_read(&mut self, client: NodeId, serial: u64, key: u8, fx: &mut Fx<'_>) {
+    fn serve_read(&mut self, client: NodeId, serial: u64, key: u8, fx: &mut Fx<'_>) {
         let value = Value::Read(self.values.get(&key).copied());
         self.note(Note::ReadFromState { index: self.last_applied }, fx);
         if client.is_client() {
-            self.reply_client(client, serial, Some(value), fx);
+            self.send_client_reply(client, serial, Some(value), fx);
         } else {
             fx.reply(serial, Reply::Done(value));
         }
     }
 
-    /// Who leads no more answers none of the reads that wait: clients ask again, a person is told.
-    pub(super) fn drop_reads(&mut self, fx: &mut Fx<'_>) {
+    /// Discards pending reads on losing leadership. Clients will retry, and direct commands are rejected.
+    pub(super) fn cancel_reads(&mut self, fx: &mut Fx<'_>) {
         let reads = std::mem::take(&mut self.reads);
         for read in reads.waiting.iter().filter(|read| !read.client.is_client()) {
             fx.reply(read.serial, Reply::NotLeader { leader_hint: None });

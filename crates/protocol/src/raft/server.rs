@@ -1,30 +1,30 @@
-//! A Raft server: the rules of Figure 2, one function for each input.
+//! The Raft server: the rules of Figure 2, with one handler per input.
 
-use crate::ordered::{Map, Set, sort};
 use std::sync::Arc;
 
+use faultscope_core::collections::{VecMap, VecSet, sort};
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::log::{Entry, Log, Op};
-use super::membership::{Change, Config, Members};
+use super::membership::{Config, Members, MembershipChange};
 use super::message::{Command, Message, Reply, Timer, Value};
 use super::note::{Note, Refusal};
-use super::reads::Reads;
+use super::reads::ReadState;
 use super::snapshot::Snapshot;
-use super::{Fx, Raft, ReadsBy, Rule, Stable};
-use crate::{Input, NodeId};
+use super::{Fx, Raft, ReadMode, Rule, Stable};
 
-/// What a server is at the moment (§5.1).
+/// The role of a server (§5.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
-    /// It answers requests.
+    /// Responds to leaders and candidates.
     Follower,
-    /// It asks for votes.
+    /// Requests votes.
     Candidate,
-    /// It handles all commands of its term.
+    /// Handles all client commands in its term.
     Leader,
-    /// It asks whether it would be elected (dissertation §9.6).
+    /// Requests pre-votes (dissertation §9.6).
     #[serde(rename = "pre-candidate")]
     PreCandidate,
 }
@@ -32,11 +32,11 @@ pub enum Role {
 /// A server's state (Figure 2, "State").
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Server {
-    /// What it is.
+    /// The current role.
     pub role: Role,
-    /// The latest term it has seen (persistent).
+    /// The latest term seen (persistent).
     pub current_term: u64,
-    /// The candidate that got its vote in this term (persistent).
+    /// The candidate that received this server's vote in the current term (persistent).
     pub voted_for: Option<NodeId>,
     /// The log (persistent).
     pub log: Log,
@@ -44,47 +44,50 @@ pub struct Server {
     pub commit_index: u64,
     /// The highest index applied to the state machine.
     pub last_applied: u64,
-    /// The leader of this term, as far as it knows.
+    /// The leader of the current term, if known.
     pub leader_id: Option<NodeId>,
-    /// As candidate: who voted for it, itself included.
-    pub votes_granted: Set<NodeId>,
-    /// As leader: up to where a majority held entries of an old term when it last had to wait for one of its own.
+    /// Candidate: the servers that granted their vote, including this one.
+    pub votes_granted: VecSet<NodeId>,
+    /// Leader: the highest index found on a majority that could not be committed because it is from an
+    /// earlier term.
     pub held_index: u64,
-    /// As leader: who has answered since a majority did, where it steps down if none does.
-    pub heard_from: Set<NodeId>,
-    /// As leader: the next index to send to each follower.
-    pub next_index: Map<NodeId, u64>,
-    /// As leader: the highest index known to be replicated on each follower.
-    pub match_index: Map<NodeId, u64>,
-    /// The state machine: keys and values.
-    pub values: Map<u8, u32>,
+    /// Leader: the servers that have responded in the current CheckQuorum period.
+    pub heard_from: VecSet<NodeId>,
+    /// Leader: the next index to send to each follower.
+    pub next_index: VecMap<NodeId, u64>,
+    /// Leader: the highest index known to be replicated on each follower.
+    pub match_index: VecMap<NodeId, u64>,
+    /// The key-value state machine.
+    pub values: VecMap<u8, u32>,
     /// The latest command applied for each client, and its result (§8).
-    pub sessions: Map<NodeId, (u64, Value)>,
-    /// Commands that a person gave it directly, by the index of their first entry.
-    pub direct: Map<u64, u64>,
-    /// The configuration that applies: the latest in the log.
+    pub sessions: VecMap<NodeId, (u64, Value)>,
+    /// The operation ids of commands that the user submitted directly, by the index of their first entry.
+    pub direct: VecMap<u64, u64>,
+    /// The active configuration, which is the latest in the log.
     pub config: Config,
-    /// What the log's beginning has come to, if a snapshot took its place (persistent).
+    /// The snapshot that replaces the compacted log prefix, if any (persistent).
     pub snapshot: Option<Arc<Snapshot>>,
-    /// The index of the last snapshot that came from a leader, and how far it knew itself what is committed before.
+    /// The last index of the latest snapshot received from a leader, and the commit index before it was
+    /// installed.
     pub installed: Option<(u64, u64)>,
-    /// Whether it heard from a leader within the shortest election timeout, where the variant goes by that.
+    /// Whether there was leader contact within the minimum election timeout. Only tracked by variants that
+    /// need it.
     pub heard_leader: bool,
-    /// As leader: what reads wait for, where they do not go through the log.
-    pub reads: Reads,
-    /// As leader: the change of the cluster that it was asked for.
-    pub change: Option<Change>,
-    /// The command by which it asks to be added, until it is.
+    /// Leader: the state of reads that bypass the log.
+    pub reads: ReadState,
+    /// Leader: the membership change waiting to be appended.
+    pub change: Option<MembershipChange>,
+    /// The operation id of this server's pending join command.
     pub entering: Option<u64>,
-    /// Whether persistent state changed since it was last handed to the disk; never so between two inputs.
+    /// Whether persistent state has changed since the last write. Always `false` between inputs.
     #[serde(skip)]
-    pub(super) is_unsaved: bool,
+    pub(super) is_dirty: bool,
 }
 
 impl Server {
     pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        let is_first = fx.setup().unequal_logs && stable == Stable::default();
-        let stable = if is_first { starting_state(fx) } else { stable };
+        let needs_initial_log = fx.params().unequal_logs && stable == Stable::default();
+        let stable = if needs_initial_log { unequal_initial_state(fx) } else { stable };
         let snapshot = stable.snapshot.as_deref().cloned().unwrap_or_default();
         let mut server = Self {
             role: Role::Follower,
@@ -94,68 +97,68 @@ impl Server {
             last_applied: stable.log.snapshot_index(),
             log: stable.log,
             leader_id: None,
-            votes_granted: Set::new(),
+            votes_granted: VecSet::new(),
             held_index: 0,
-            heard_from: Set::new(),
-            next_index: Map::new(),
-            match_index: Map::new(),
+            heard_from: VecSet::new(),
+            next_index: VecMap::new(),
+            match_index: VecMap::new(),
             values: snapshot.values,
             sessions: snapshot.sessions,
-            direct: Map::new(),
+            direct: VecMap::new(),
             config: Config::default(),
             snapshot: stable.snapshot,
             installed: None,
             heard_leader: false,
-            reads: Reads::default(),
+            reads: ReadState::default(),
             change: None,
             entering: None,
-            is_unsaved: is_first,
+            is_dirty: needs_initial_log,
         };
         server.config = server.config_at(server.log.last_index(), fx);
-        server.save(fx);
-        // A server that joined later is no member of the cluster: it starts no election.
-        if server.may_stand(fx.id()) {
+        server.persist_if_dirty(fx);
+        // A server that joined later is not a member yet and must not start elections.
+        if server.can_campaign(fx.id()) {
             server.reset_election_timer(fx);
         }
-        if fx.setup().has_leases() {
-            // It may have heard from a leader right before it crashed: that leader's lease must not be broken.
+        if fx.params().has_leases() {
+            // The server may have acknowledged a leader just before crashing, and must honour that lease.
             server.remember_leader(fx);
         }
         server
     }
 
     pub(super) fn handle(&mut self, input: Input<Raft>, fx: &mut Fx<'_>) {
-        self.compact(fx);
+        self.compact_if_needed(fx);
         match input {
-            Input::Message { from, body } => self.handle_message(from, body, fx),
-            Input::Timer(Timer::Election) => self.start_election(fx),
+            Input::Message { from, body } => self.on_message(from, body, fx),
+            Input::Timer(Timer::Election) => self.on_election_timeout(fx),
             Input::Timer(Timer::Heartbeat) => self.send_heartbeats(fx),
             Input::Timer(Timer::LeaderMemory) => self.heard_leader = false,
-            Input::Timer(Timer::Retry) => self.ask_to_enter(fx),
-            Input::Command { op, body } => self.handle_command(op, body, fx),
+            Input::Timer(Timer::Retry) => self.request_join(fx),
+            Input::Command { op, body } => self.on_command(op, body, fx),
         }
-        self.save(fx);
+        self.persist_if_dirty(fx);
     }
 
-    /// Whether a server needs no other one. What it has in memory must still be durable before it counts, so it
-    /// sends itself the reply: that waits behind the write, as the others' replies do in a larger cluster.
-    pub(super) fn is_alone(&self, id: NodeId) -> bool {
+    /// Returns whether this server is a majority on its own. Its state must still be durable before it
+    /// counts, so it sends the response to itself, which waits for the write as a peer's response would.
+    pub(super) fn is_sole_voter(&self, id: NodeId) -> bool {
         self.config.is_majority(|server| server == id)
     }
 
-    /// The others that have a say.
+    /// Returns the voters other than `id`.
     pub(super) fn peers(&self, id: NodeId) -> impl Iterator<Item = NodeId> + use<> {
         self.config.voters().without(id).iter()
     }
 
-    fn handle_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
             Message::RequestVote { term, candidate_id, last_log_index, last_log_term } => {
-                self.answer_vote(from, term, candidate_id, (last_log_term, last_log_index), fx);
+                self.on_request_vote(from, term, candidate_id, (last_log_term, last_log_index), fx);
             }
             Message::RequestVoteReply { term, vote_granted } => {
-                self.meet_term(term, fx);
-                self.count_vote(from, term, vote_granted, fx);
+                self.observe_term(term, fx);
+                self.on_vote_reply(from, term, vote_granted, fx);
             }
             Message::AppendEntries {
                 term,
@@ -165,95 +168,101 @@ impl Server {
                 entries,
                 leader_commit,
             } => {
-                self.meet_term(term, fx);
-                let before = (prev_log_index, prev_log_term);
-                self.append_entries(from, term, leader_id, before, entries, leader_commit, fx);
+                self.observe_term(term, fx);
+                let prev_log = (prev_log_index, prev_log_term);
+                self.on_append_entries(from, term, leader_id, prev_log, entries, leader_commit, fx);
             }
             Message::AppendEntriesReply { term, success, match_index, retry_index } => {
-                self.meet_term(term, fx);
+                self.observe_term(term, fx);
                 if self.role == Role::Leader && term == self.current_term {
-                    self.hear_follower(from, fx);
+                    self.record_follower_contact(from, fx);
                     if success && from == fx.id() {
-                        self.note_own_write(match_index, fx);
+                        self.on_own_write_durable(match_index, fx);
                     } else if success {
-                        self.note_match(from, match_index, fx);
+                        self.on_append_accepted(from, match_index, fx);
                     } else {
-                        self.back_up(from, retry_index, fx);
+                        self.on_append_rejected(from, retry_index, fx);
                     }
                 }
             }
-            Message::ClientRequest { serial, op } => self.answer_client(from, serial, op, fx),
+            Message::ClientRequest { serial, op } => self.on_client_request(from, serial, op, fx),
             Message::ClientReply { .. } => {}
-            extension => self.handle_extension(from, extension, fx),
+            extension => self.on_extension_message(from, extension, fx),
         }
     }
 
-    /// What the paper's Figure 2 does not have.
-    fn handle_extension(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    /// Handles the messages that are not in Figure 2.
+    fn on_extension_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
             Message::PreVote { term, candidate_id, last_log_index, last_log_term } => {
-                self.answer_pre_vote(from, term, candidate_id, (last_log_term, last_log_index), fx);
+                self.on_pre_vote(from, term, candidate_id, (last_log_term, last_log_index), fx);
             }
             Message::PreVoteReply { term, asked_term, vote_granted } => {
-                self.meet_term(term, fx);
-                self.count_pre_vote(from, asked_term, vote_granted, fx);
+                self.observe_term(term, fx);
+                self.on_pre_vote_reply(from, asked_term, vote_granted, fx);
             }
             Message::Heartbeat { term, leader_id: _, round, leader_commit } => {
-                self.meet_term(term, fx);
-                self.answer_heartbeat(from, term, round, leader_commit, fx);
+                self.observe_term(term, fx);
+                self.on_heartbeat(from, term, round, leader_commit, fx);
             }
             Message::HeartbeatReply { term, round } => {
-                self.meet_term(term, fx);
-                self.note_heartbeat(from, term, round, fx);
+                self.observe_term(term, fx);
+                self.on_heartbeat_reply(from, term, round, fx);
             }
             Message::InstallSnapshot { term, leader_id, snapshot } => {
-                self.meet_term(term, fx);
-                self.install_snapshot(from, term, leader_id, snapshot, fx);
+                self.observe_term(term, fx);
+                self.on_install_snapshot(from, term, leader_id, snapshot, fx);
             }
             Message::InstallSnapshotReply { term, match_index } => {
-                self.meet_term(term, fx);
+                self.observe_term(term, fx);
                 if self.role == Role::Leader && term == self.current_term {
-                    self.hear_follower(from, fx);
-                    self.note_match(from, match_index, fx);
+                    self.record_follower_contact(from, fx);
+                    self.on_append_accepted(from, match_index, fx);
                 }
             }
             Message::AddServer { serial, server } => {
-                self.answer_change(Change { client: from, serial, add: Some(server), remove: None }, fx);
+                self.on_change_request(
+                    MembershipChange { client: from, serial, add: Some(server), remove: None },
+                    fx,
+                );
             }
             Message::RemoveServer { serial, server } => {
-                self.answer_change(Change { client: from, serial, add: None, remove: Some(server) }, fx);
+                self.on_change_request(
+                    MembershipChange { client: from, serial, add: None, remove: Some(server) },
+                    fx,
+                );
             }
             Message::ReplaceServer { serial, old, new } => {
-                let change = Change { client: from, serial, add: Some(new), remove: Some(old) };
-                self.answer_change(change, fx);
+                let change = MembershipChange { client: from, serial, add: Some(new), remove: Some(old) };
+                self.on_change_request(change, fx);
             }
             _ => {}
         }
     }
 
-    /// Rules for all servers: a newer term is adopted, and its server follows (§5.1).
-    pub(super) fn meet_term(&mut self, term: u64, fx: &mut Fx<'_>) {
-        if term > self.current_term && fx.setup().keeps(Rule::Servers2) {
+    /// Adopts `term` and reverts to follower if it is higher than the current term (§5.1).
+    pub(super) fn observe_term(&mut self, term: u64, fx: &mut Fx<'_>) {
+        if term > self.current_term && fx.params().is_enabled(Rule::Servers2) {
             self.current_term = term;
             self.voted_for = None;
-            self.is_unsaved = true;
+            self.is_dirty = true;
             self.leader_id = None;
-            if fx.setup().restarts_by_term && self.role != Role::Leader && self.may_stand(fx.id()) {
+            if fx.params().restarts_by_term && self.role != Role::Leader && self.can_campaign(fx.id()) {
                 self.reset_election_timer(fx);
             }
-            self.follow(fx);
+            self.become_follower(fx);
         }
     }
 
-    pub(super) fn follow(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn become_follower(&mut self, fx: &mut Fx<'_>) {
         if self.role == Role::Follower {
             return;
         }
         if self.role == Role::Leader {
             fx.cancel_timer(Timer::Heartbeat);
             self.reset_election_timer(fx);
-            self.drop_change(fx);
-            self.drop_reads(fx);
+            self.cancel_change(fx);
+            self.cancel_reads(fx);
         }
         self.role = Role::Follower;
         self.votes_granted.clear();
@@ -263,43 +272,44 @@ impl Server {
         self.note(Note::SteppedDown { term: self.current_term }, fx);
     }
 
-    /// Drawn anew at every reset: upon AppendEntries of the current leader, a granted vote, a new election.
+    /// Samples a new election timeout. Called on AppendEntries from the current leader, on granting a vote
+    /// and on starting an election.
     pub(super) fn reset_election_timer(&self, fx: &mut Fx<'_>) {
-        let (low_us, high_us) = fx.setup().election_timeout_us;
-        let is_drawn = fx.setup().keeps(Rule::RandomTimeout);
-        let after_us = if is_drawn { fx.delay_us("election timeout", low_us..high_us) } else { low_us };
+        let (low_us, high_us) = fx.params().election_timeout_us;
+        let is_randomized = fx.params().is_enabled(Rule::RandomTimeout);
+        let after_us = if is_randomized { fx.delay_us("election timeout", low_us..high_us) } else { low_us };
         fx.set_timer(Timer::Election, after_us);
     }
 
     // Elections (§5.2, §5.4.1).
 
-    /// Rules for followers and candidates: the election timeout ran out.
-    fn start_election(&mut self, fx: &mut Fx<'_>) {
+    /// Starts a PreVote round or an election. On a leader, the timer is the CheckQuorum deadline.
+    fn on_election_timeout(&mut self, fx: &mut Fx<'_>) {
         if self.role == Role::Leader {
-            return self.lose_quorum(fx);
+            return self.on_quorum_timeout(fx);
         }
-        if !self.may_stand(fx.id()) {
+        if !self.can_campaign(fx.id()) {
             return;
         }
-        if !fx.setup().keeps(Rule::Followers2) {
+        if !fx.params().is_enabled(Rule::Followers2) {
             return self.reset_election_timer(fx);
         }
         self.heard_leader = false;
-        if fx.setup().asks_first() {
-            self.ask_first(fx);
+        if fx.params().uses_pre_vote() {
+            self.start_pre_vote(fx);
         } else {
-            self.stand(fx);
+            self.become_candidate(fx);
         }
     }
 
-    /// Begins an election in a new term.
-    pub(super) fn stand(&mut self, fx: &mut Fx<'_>) {
+    /// Starts an election in a new term.
+    pub(super) fn become_candidate(&mut self, fx: &mut Fx<'_>) {
         self.role = Role::Candidate;
-        self.current_term += u64::from(fx.setup().keeps(Rule::Candidates1));
+        self.current_term += u64::from(fx.params().is_enabled(Rule::Candidates1));
         self.voted_for = Some(fx.id());
-        self.is_unsaved = true;
+        self.is_dirty = true;
         self.leader_id = None;
-        self.votes_granted = Set::from([fx.id()]);
+        self.votes_granted = VecSet::from([fx.id()]);
         self.reset_election_timer(fx);
         self.note(Note::BecameCandidate { term: self.current_term }, fx);
         for peer in self.peers(fx.id()) {
@@ -311,74 +321,90 @@ impl Server {
             };
             self.send(peer, request, fx);
         }
-        if self.is_alone(fx.id()) {
-            self.reply_vote(fx.id(), true, fx);
+        if self.is_sole_voter(fx.id()) {
+            self.send_vote_reply(fx.id(), true, fx);
         }
     }
 
-    fn answer_vote(&mut self, from: NodeId, term: u64, candidate: NodeId, log: (u64, u64), fx: &mut Fx<'_>) {
-        if fx.setup().defends_leader() && self.hears_leader() {
-            // A leader's lease counts on it: neither the vote nor even the term (dissertation §4.2.3).
+    fn on_request_vote(
+        &mut self,
+        from: NodeId,
+        term: u64,
+        candidate: NodeId,
+        last_log: (u64, u64),
+        fx: &mut Fx<'_>,
+    ) {
+        if fx.params().has_sticky_leader() && self.has_recent_leader() {
+            // The leader's lease depends on neither granting the vote nor adopting the term (dissertation
+            // §4.2.3).
             self.note(Note::Refused { term, candidate, refusal: Refusal::HearsLeader }, fx);
-            return self.reply_vote(from, false, fx);
+            return self.send_vote_reply(from, false, fx);
         }
-        self.meet_term(term, fx);
-        match self.refusal(term, candidate, log, fx) {
+        self.observe_term(term, fx);
+        match self.vote_refusal(term, candidate, last_log, fx) {
             None => {
-                self.follow(fx);
+                self.become_follower(fx);
                 if self.voted_for.is_none() {
                     self.voted_for = Some(candidate);
-                    self.is_unsaved = true;
+                    self.is_dirty = true;
                 }
                 self.reset_election_timer(fx);
                 self.note(Note::Voted { term, candidate }, fx);
-                self.reply_vote(from, true, fx);
+                self.send_vote_reply(from, true, fx);
             }
             Some(refusal) => {
                 self.note(Note::Refused { term, candidate, refusal }, fx);
-                self.reply_vote(from, false, fx);
+                self.send_vote_reply(from, false, fx);
             }
         }
     }
 
-    fn refusal(&self, term: u64, candidate: NodeId, log: (u64, u64), fx: &Fx<'_>) -> Option<Refusal> {
-        let has_voted = self.voted_for.is_some_and(|voted| voted != candidate) || self.stands_or_leads();
-        if term < self.current_term && fx.setup().keeps(Rule::RequestVote1) {
+    fn vote_refusal(
+        &self,
+        term: u64,
+        candidate: NodeId,
+        last_log: (u64, u64),
+        fx: &Fx<'_>,
+    ) -> Option<Refusal> {
+        let has_voted =
+            self.voted_for.is_some_and(|voted| voted != candidate) || self.is_candidate_or_leader();
+        if term < self.current_term && fx.params().is_enabled(Rule::RequestVote1) {
             Some(Refusal::StaleTerm)
-        } else if has_voted && fx.setup().keeps(Rule::RequestVote2) {
+        } else if has_voted && fx.params().is_enabled(Rule::RequestVote2) {
             Some(Refusal::VotedForAnother)
-        } else if self.is_behind(log, fx) {
+        } else if self.is_less_up_to_date(last_log, fx) {
             Some(Refusal::LogBehind)
         } else {
             None
         }
     }
 
-    /// Whether a log that ends with this term and index is less up to date than its own (§5.4.1).
-    pub(super) fn is_behind(&self, log: (u64, u64), fx: &Fx<'_>) -> bool {
-        log < (self.log.last_term(), self.log.last_index()) && fx.setup().keeps(Rule::UpToDate)
+    /// Returns whether a log ending at the given `(term, index)` is less up to date than this server's
+    /// (§5.4.1).
+    pub(super) fn is_less_up_to_date(&self, last_log: (u64, u64), fx: &Fx<'_>) -> bool {
+        last_log < (self.log.last_term(), self.log.last_index()) && fx.params().is_enabled(Rule::UpToDate)
     }
 
-    /// Whether it has given its vote to itself in this term.
-    fn stands_or_leads(&self) -> bool {
+    /// Returns whether the role implies that the server voted for itself in this term.
+    fn is_candidate_or_leader(&self) -> bool {
         matches!(self.role, Role::Candidate | Role::Leader)
     }
 
-    fn reply_vote(&mut self, to: NodeId, vote_granted: bool, fx: &mut Fx<'_>) {
+    fn send_vote_reply(&mut self, to: NodeId, vote_granted: bool, fx: &mut Fx<'_>) {
         self.send(to, Message::RequestVoteReply { term: self.current_term, vote_granted }, fx);
     }
 
-    fn count_vote(&mut self, from: NodeId, term: u64, vote_granted: bool, fx: &mut Fx<'_>) {
-        let counts = vote_granted && self.config.voters().contains(from);
-        if self.role == Role::Candidate && term == self.current_term && counts {
+    fn on_vote_reply(&mut self, from: NodeId, term: u64, vote_granted: bool, fx: &mut Fx<'_>) {
+        let is_valid_vote = vote_granted && self.config.voters().contains(from);
+        if self.role == Role::Candidate && term == self.current_term && is_valid_vote {
             self.votes_granted.insert(from);
-            self.lead_if_elected(fx);
+            self.become_leader_if_elected(fx);
         }
     }
 
-    fn lead_if_elected(&mut self, fx: &mut Fx<'_>) {
+    fn become_leader_if_elected(&mut self, fx: &mut Fx<'_>) {
         let is_elected = self.config.is_majority(|server| self.votes_granted.contains(&server));
-        if !is_elected && fx.setup().keeps(Rule::Candidates2) {
+        if !is_elected && fx.params().is_enabled(Rule::Candidates2) {
             return;
         }
         self.role = Role::Leader;
@@ -386,16 +412,16 @@ impl Server {
         let next = self.log.last_index() + 1;
         self.next_index = self.peers(fx.id()).map(|peer| (peer, next)).collect();
         self.match_index = self.peers(fx.id()).map(|peer| (peer, 0)).collect();
-        self.reads = Reads { first_own_index: next, ..Reads::default() };
+        self.reads = ReadState { first_own_index: next, ..ReadState::default() };
         self.held_index = 0;
-        if fx.setup().checks_quorum() {
+        if fx.params().checks_quorum() {
             self.restart_quorum_check(fx);
         } else {
             fx.cancel_timer(Timer::Election);
         }
         let votes = u32::try_from(self.votes_granted.len()).unwrap_or(u32::MAX);
         self.note(Note::BecameLeader { term: self.current_term, votes }, fx);
-        if fx.setup().needs_own_entry() {
+        if fx.params().needs_leader_noop() {
             self.append(Op::Noop, fx);
         }
         self.send_heartbeats(fx);
@@ -407,23 +433,23 @@ impl Server {
         if self.role != Role::Leader {
             return;
         }
-        fx.set_timer(Timer::Heartbeat, fx.setup().heartbeat_us);
-        match fx.setup().reads {
-            ReadsBy::Lease => {
-                // Who has everything needs no more than the round's own heartbeat.
+        fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
+        match fx.params().reads {
+            ReadMode::Lease => {
+                // Up-to-date followers need only the round's heartbeat.
                 let last_index = self.log.last_index();
-                let lacks = |known: Option<&u64>| known.is_some_and(|&index| index < last_index);
-                let behind: Vec<NodeId> =
-                    self.peers(fx.id()).filter(|peer| lacks(self.match_index.get(peer))).collect();
-                for peer in behind {
+                let is_lagging = |matched: Option<&u64>| matched.is_some_and(|&index| index < last_index);
+                let lagging: Vec<NodeId> =
+                    self.peers(fx.id()).filter(|peer| is_lagging(self.match_index.get(peer))).collect();
+                for peer in lagging {
                     self.replicate_to(peer, fx);
                 }
-                self.begin_round(fx);
+                self.start_heartbeat_round(fx);
             }
             reads => {
                 self.replicate(fx);
-                if reads == ReadsBy::ReadIndex && !self.reads.waiting.is_empty() {
-                    self.begin_round(fx);
+                if reads == ReadMode::ReadIndex && !self.reads.waiting.is_empty() {
+                    self.start_heartbeat_round(fx);
                 }
             }
         }
@@ -433,26 +459,26 @@ impl Server {
         for peer in self.peers(fx.id()) {
             self.replicate_to(peer, fx);
         }
-        let newcomer = self.change.and_then(|change| change.add);
-        if let Some(newcomer) = newcomer.filter(|&server| !self.config.voters().contains(server)) {
-            self.replicate_to(newcomer, fx);
+        let new_server = self.change.and_then(|change| change.add);
+        if let Some(new_server) = new_server.filter(|&server| !self.config.voters().contains(server)) {
+            self.replicate_to(new_server, fx);
         }
         let last_index = self.log.last_index();
-        if self.is_alone(fx.id()) && last_index > self.commit_index {
-            self.reply_append(fx.id(), true, last_index, 0, fx);
+        if self.is_sole_voter(fx.id()) && last_index > self.commit_index {
+            self.send_append_reply(fx.id(), true, last_index, 0, fx);
         }
     }
 
-    /// Sends what `peer` lacks, as far as is known; nothing but a heartbeat if it lacks nothing.
+    /// Sends `peer` the entries from its next index on, or an empty heartbeat if there are none.
     ///
-    /// The next index moves on at once: if the message is lost, the next one does not match, and is answered with
-    /// where to try.
+    /// The next index advances optimistically. If the message is lost, the following one fails the
+    /// consistency check, and the response gives the index to retry from.
     pub(super) fn replicate_to(&mut self, peer: NodeId, fx: &mut Fx<'_>) {
         let next = self.next_index.get(&peer).copied().unwrap_or(1);
         if next <= self.log.snapshot_index() {
             return self.send_snapshot(peer, fx);
         }
-        let entries = self.log.from(next, fx.setup().max_entries);
+        let entries = self.log.entries_from(next, fx.params().max_entries);
         if !entries.is_empty() {
             self.next_index.insert(peer, next + entries.len() as u64);
         }
@@ -470,15 +496,15 @@ impl Server {
     pub(super) fn append(&mut self, op: Op, fx: &mut Fx<'_>) -> u64 {
         let term = self.current_term;
         self.log.push(Entry { term, op });
-        self.is_unsaved = true;
+        self.is_dirty = true;
         self.adopt_config(&op, fx);
         let index = self.log.last_index();
         self.note(Note::Appended { index, term }, fx);
         index
     }
 
-    #[expect(clippy::too_many_arguments, reason = "the arguments of the paper's AppendEntries")]
-    fn append_entries(
+    #[expect(clippy::too_many_arguments, reason = "mirrors the arguments of AppendEntries in the paper")]
+    fn on_append_entries(
         &mut self,
         from: NodeId,
         term: u64,
@@ -488,88 +514,88 @@ impl Server {
         leader_commit: u64,
         fx: &mut Fx<'_>,
     ) {
-        if self.refuses_leader(term) {
-            return self.reply_append(from, false, 0, self.log.last_index() + 1, fx);
+        if self.rejects_leader(term) {
+            return self.send_append_reply(from, false, 0, self.log.last_index() + 1, fx);
         }
-        self.hear(leader, fx);
+        self.on_leader_contact(leader, fx);
         let is_in_snapshot = prev_index < self.log.snapshot_index();
         let is_match = is_in_snapshot || self.log.term_at(prev_index) == Some(prev_term);
-        if !is_match && fx.setup().keeps(Rule::AppendEntries2) {
+        if !is_match && fx.params().is_enabled(Rule::AppendEntries2) {
             self.note(Note::LogMismatch { index: prev_index }, fx);
-            return self.reply_append(from, false, 0, self.retry_index(prev_index), fx);
+            return self.send_append_reply(from, false, 0, self.retry_index(prev_index), fx);
         }
         let last_new = prev_index + entries.len() as u64;
-        self.store(prev_index, entries, fx);
+        self.store_entries(prev_index, entries, fx);
         self.learn_commit(leader_commit.min(last_new).min(self.log.last_index()), fx);
-        self.reply_append(from, true, last_new, 0, fx);
+        self.send_append_reply(from, true, last_new, 0, fx);
     }
 
-    /// Whether what a server of this term says as leader counts for nothing.
-    pub(super) fn refuses_leader(&self, term: u64) -> bool {
+    /// Returns whether a request from a leader of `term` must be rejected.
+    pub(super) fn rejects_leader(&self, term: u64) -> bool {
         term < self.current_term || self.role == Role::Leader
     }
 
-    /// The leader of the current term was heard from.
-    pub(super) fn hear(&mut self, leader: NodeId, fx: &mut Fx<'_>) {
-        self.follow(fx);
+    /// Follows the leader of the current term and resets the election timer.
+    pub(super) fn on_leader_contact(&mut self, leader: NodeId, fx: &mut Fx<'_>) {
+        self.become_follower(fx);
         self.leader_id = Some(leader);
         self.reset_election_timer(fx);
         self.remember_leader(fx);
     }
 
-    /// As follower, everything up to `index` is committed, and in the log.
+    /// Advances a follower's commit index to `index`, which must be in its log.
     pub(super) fn learn_commit(&mut self, index: u64, fx: &mut Fx<'_>) {
-        if index > self.commit_index && fx.setup().keeps(Rule::AppendEntries5) {
+        if index > self.commit_index && fx.params().is_enabled(Rule::AppendEntries5) {
             self.commit_index = index;
             self.note(Note::LearnedCommit { index }, fx);
             self.adopt_committed_config(fx);
-            self.apply(fx);
-            self.answer_entered(fx);
+            self.apply_committed(fx);
+            self.complete_join(fx);
         }
     }
 
-    /// Where a leader may try next after a mismatch at `index`: behind the end of a log that is too short, else at
-    /// the first entry of the term that conflicts (end of §5.3).
+    /// Returns the index that the leader should try after a mismatch at `index`: one past the end of a short
+    /// log, or the first entry of the conflicting term (end of §5.3).
     fn retry_index(&self, index: u64) -> u64 {
         match self.log.term_at(index) {
-            Some(conflict) => self.log.first_from_term(conflict).min(index),
+            Some(conflict) => self.log.first_index_from_term(conflict).min(index),
             None => self.log.last_index() + 1,
         }
     }
 
-    /// Stores the entries that follow `prev_index`. What is there already stays: only a conflict drops entries, so
-    /// that an old message cannot take away what a newer one brought.
-    fn store(&mut self, prev_index: u64, entries: Vec<Entry>, fx: &mut Fx<'_>) {
-        for (place, entry) in entries.into_iter().enumerate() {
-            let index = prev_index + 1 + place as u64;
+    /// Stores the entries that follow `prev_index`. The log is truncated only on a conflict, so a delayed
+    /// message cannot remove newer entries.
+    fn store_entries(&mut self, prev_index: u64, entries: Vec<Entry>, fx: &mut Fx<'_>) {
+        for (offset, entry) in entries.into_iter().enumerate() {
+            let index = prev_index + 1 + offset as u64;
             match self.log.term_at(index) {
-                // What a snapshot stands for is committed: it is the same in every log.
+                // Compacted entries are committed and therefore identical in every log.
                 _ if index <= self.log.snapshot_index() => continue,
                 Some(term) if term == entry.term => continue,
-                Some(_) if !fx.setup().keeps(Rule::AppendEntries3) => continue,
-                Some(_) => self.drop_from(index, fx),
+                Some(_) if !fx.params().is_enabled(Rule::AppendEntries3) => continue,
+                Some(_) => self.truncate_log(index, fx),
                 None => {}
             }
             self.log.push(entry);
-            self.is_unsaved = true;
+            self.is_dirty = true;
             self.adopt_config(&entry.op, fx);
         }
     }
 
-    fn drop_from(&mut self, index: u64, fx: &mut Fx<'_>) {
+    fn truncate_log(&mut self, index: u64, fx: &mut Fx<'_>) {
         self.log.truncate_from(index);
-        self.is_unsaved = true;
+        self.is_dirty = true;
         if self.config.index >= index {
             self.config = self.config_at(self.log.last_index(), fx);
         }
         self.note(Note::Truncated { index }, fx);
         for (_, op) in self.direct.split_off(&index) {
-            self.save(fx);
+            self.persist_if_dirty(fx);
             fx.reply(op, Reply::Overwritten);
         }
     }
 
-    fn reply_append(
+    fn send_append_reply(
         &mut self,
         to: NodeId,
         success: bool,
@@ -581,10 +607,10 @@ impl Server {
         self.send(to, Message::AppendEntriesReply { term, success, match_index, retry_index }, fx);
     }
 
-    fn note_match(&mut self, from: NodeId, match_index: u64, fx: &mut Fx<'_>) {
-        let Some(known) = self.match_index.get_mut(&from) else { return };
-        if match_index > *known {
-            *known = match_index;
+    fn on_append_accepted(&mut self, from: NodeId, match_index: u64, fx: &mut Fx<'_>) {
+        let Some(matched) = self.match_index.get_mut(&from) else { return };
+        if match_index > *matched {
+            *matched = match_index;
             let next = self.next_index.entry(from).or_insert(1);
             *next = (*next).max(match_index + 1);
             self.advance_commit(fx);
@@ -597,42 +623,46 @@ impl Server {
         }
     }
 
-    /// Goes back even behind the match index, so that a server that lost its disk is filled again. Each refusal
-    /// names an earlier index, so this ends; a late one costs one needless message.
-    fn back_up(&mut self, from: NodeId, retry_index: u64, fx: &mut Fx<'_>) {
+    /// Moves the follower's next index back, even below its match index, so that a server that lost its disk
+    /// catches up again. This terminates because each rejection gives an earlier index. A delayed rejection
+    /// costs one redundant message.
+    fn on_append_rejected(&mut self, from: NodeId, retry_index: u64, fx: &mut Fx<'_>) {
         let Some(next) = self.next_index.get_mut(&from) else { return };
-        let wanted = retry_index.max(1);
-        if wanted < *next {
-            *next = wanted;
+        let target = retry_index.max(1);
+        if target < *next {
+            *next = target;
             self.replicate_to(from, fx);
         }
     }
 
     // Commitment (§5.3, §5.4.2).
 
-    /// Rules for leaders: an index that a majority holds is committed, if its entry is of the leader's own term.
+    /// Commits the highest index replicated on a majority, if its entry is from the current term.
     fn advance_commit(&mut self, fx: &mut Fx<'_>) {
         let Config { members, outgoing, .. } = self.config;
-        let held = self.held_by_majority(members, fx.id());
-        let agreed =
-            if outgoing.is_empty() { held } else { held.min(self.held_by_majority(outgoing, fx.id())) };
-        self.commit_to(agreed, fx);
+        let replicated = self.majority_match_index(members, fx.id());
+        let quorum_index = if outgoing.is_empty() {
+            replicated
+        } else {
+            replicated.min(self.majority_match_index(outgoing, fx.id()))
+        };
+        self.commit_to(quorum_index, fx);
     }
 
-    /// The highest index that a majority of these servers holds.
-    fn held_by_majority(&self, members: Members, id: NodeId) -> u64 {
+    /// Returns the highest index replicated on a majority of `members`.
+    fn majority_match_index(&self, members: Members, id: NodeId) -> u64 {
         let others = self.match_index.iter().filter(|(server, _)| members.contains(**server));
         let own = members.contains(id).then(|| self.log.last_index());
-        let mut held: Vec<u64> = others.map(|(_, &index)| index).chain(own).collect();
-        sort(&mut held);
-        // So many hold at least this: with five servers the third from the top, with four the third as well.
-        let majority = held.len() / 2 + 1;
-        held.len().checked_sub(majority).map_or(0, |place| held[place])
+        let mut replicated: Vec<u64> = others.map(|(_, &index)| index).chain(own).collect();
+        sort(&mut replicated);
+        // For example, the third-highest index with either four or five servers.
+        let majority = replicated.len() / 2 + 1;
+        replicated.len().checked_sub(majority).map_or(0, |position| replicated[position])
     }
 
-    /// Its own write is durable: that is a majority where it is alone.
-    fn note_own_write(&mut self, index: u64, fx: &mut Fx<'_>) {
-        if self.is_alone(fx.id()) {
+    /// Commits up to `index` if this server is a majority on its own.
+    fn on_own_write_durable(&mut self, index: u64, fx: &mut Fx<'_>) {
+        if self.is_sole_voter(fx.id()) {
             self.commit_to(index, fx);
         }
     }
@@ -642,62 +672,63 @@ impl Server {
             return;
         }
         let is_own_term = self.log.term_at(index) == Some(self.current_term);
-        if !is_own_term && fx.setup().keeps(Rule::Leaders4) {
-            return self.await_own_term(index, fx);
+        if !is_own_term && fx.params().is_enabled(Rule::Leaders4) {
+            return self.note_blocked_commit(index, fx);
         }
         self.commit_index = index;
         self.note(Note::Committed { index }, fx);
         self.adopt_committed_config(fx);
-        self.apply(fx);
-        self.answer_entered(fx);
-        self.answer_due_reads(fx);
-        self.settle_config(fx);
+        self.apply_committed(fx);
+        self.complete_join(fx);
+        self.serve_ready_reads(fx);
+        self.advance_config(fx);
     }
 
-    /// As leader: a majority holds everything up to `index`, but that entry is of an old term. Said once.
-    fn await_own_term(&mut self, index: u64, fx: &mut Fx<'_>) {
+    /// Notes, once per index, that an entry on a majority cannot be committed because it is from an earlier
+    /// term.
+    fn note_blocked_commit(&mut self, index: u64, fx: &mut Fx<'_>) {
         if index > self.held_index {
             self.held_index = index;
             fx.note(Note::AwaitsOwnTerm { index, term: self.current_term });
         }
     }
 
-    /// As leader: up to where a majority holds entries that are not committed, because they are of an old term and no
-    /// entry of its own has followed them to a majority (§5.4.2).
-    pub fn awaits_own_term(&self) -> Option<u64> {
+    /// Returns the highest index that is replicated on a majority but cannot be committed until an entry from
+    /// the leader's term is (§5.4.2). Returns `None` if there is none or the server is not the leader.
+    pub fn blocked_commit_index(&self) -> Option<u64> {
         (self.role == Role::Leader && self.held_index > self.commit_index).then_some(self.held_index)
     }
 
-    /// Applies what is committed, in order; the leader answers the clients.
-    fn apply(&mut self, fx: &mut Fx<'_>) {
+    /// Applies committed entries in order. The leader also responds to clients.
+    fn apply_committed(&mut self, fx: &mut Fx<'_>) {
         while self.last_applied < self.commit_index {
             let index = self.last_applied + 1;
             let Some(op) = self.log.get(index).map(|entry| entry.op) else { return };
             self.last_applied = index;
             let Some((client, serial, value)) = self.execute(&op) else { continue };
             if client == fx.id() {
-                self.answer_direct(serial, value, fx);
+                self.reply_to_direct_command(serial, value, fx);
             } else if self.role == Role::Leader && client.is_client() {
-                self.reply_client(client, serial, Some(value), fx);
+                self.send_client_reply(client, serial, Some(value), fx);
             }
         }
     }
 
-    /// Answers a command that a person gave it directly, if it still knows it: after a crash nobody waits for it. A
-    /// change by joint consensus has two entries; the second ends it, whichever leader appended that.
-    fn answer_direct(&mut self, serial: u64, value: Value, fx: &mut Fx<'_>) {
+    /// Responds to a direct command, unless it was submitted before a crash. A joint consensus change
+    /// completes with its second entry, whichever leader appended it.
+    fn reply_to_direct_command(&mut self, serial: u64, value: Value, fx: &mut Fx<'_>) {
         let entry = self.direct.iter().find(|&(_, &op)| op == serial).map(|(&index, _)| index);
         if let Some(op) = entry.and_then(|index| self.direct.remove(&index)) {
             fx.reply(op, Reply::Done(value));
         }
     }
 
-    /// Executes a command once: a serial that was executed before has the result of then (§8).
+    /// Executes a command at most once. A duplicate serial number returns the cached result (§8).
     fn execute(&mut self, op: &Op) -> Option<(NodeId, u64, Value)> {
         let (client, serial) = op.session()?;
-        if let Some(&(done, value)) = self.sessions.get(&client)
+        if let Some(&(last_serial, value)) = self.sessions.get(&client)
             && client.is_client()
-            && serial <= done
+            && serial <= last_serial
         {
             return Some((client, serial, value));
         }
@@ -718,59 +749,65 @@ impl Server {
 
     // Clients (§8).
 
-    fn answer_client(&mut self, from: NodeId, serial: u64, op: Op, fx: &mut Fx<'_>) {
+    fn on_client_request(&mut self, from: NodeId, serial: u64, op: Op, fx: &mut Fx<'_>) {
         if self.role != Role::Leader {
-            return self.reply_client(from, serial, None, fx);
+            return self.send_client_reply(from, serial, None, fx);
         }
-        let is_read = if let Op::Read { key, .. } = op { self.read(from, serial, key, fx) } else { false };
-        if !is_read && self.is_new(from, serial, fx) {
+        let is_read = if let Op::Read { key, .. } = op {
+            self.try_read_without_log(from, serial, key, fx)
+        } else {
+            false
+        };
+        if !is_read && self.admit_request(from, serial, fx) {
             self.append(op, fx);
-            if !fx.setup().keeps(Rule::Leaders2) {
-                self.answer_early(from, serial, op, fx);
+            if !fx.params().is_enabled(Rule::Leaders2) {
+                self.reply_before_commit(from, serial, op, fx);
             }
             self.replicate(fx);
         }
     }
 
-    /// Answers what it has not applied yet, as if it had.
-    fn answer_early(&mut self, client: NodeId, serial: u64, op: Op, fx: &mut Fx<'_>) {
+    /// Responds before the command is committed, which is deliberately flawed.
+    fn reply_before_commit(&mut self, client: NodeId, serial: u64, op: Op, fx: &mut Fx<'_>) {
         let value = match op {
             Op::Read { key, .. } => Value::Read(self.values.get(&key).copied()),
             _ => Value::Written,
         };
-        self.reply_client(client, serial, Some(value), fx);
+        self.send_client_reply(client, serial, Some(value), fx);
     }
 
-    fn answer_change(&mut self, change: Change, fx: &mut Fx<'_>) {
-        let Change { client, serial, .. } = change;
+    fn on_change_request(&mut self, change: MembershipChange, fx: &mut Fx<'_>) {
+        let MembershipChange { client, serial, .. } = change;
         if self.role != Role::Leader {
-            return self.reply_client(client, serial, None, fx);
+            return self.send_client_reply(client, serial, None, fx);
         }
-        let waits = self.change.is_some_and(|known| (known.client, known.serial) == (client, serial));
-        // Newcomers have no session: who is in already is asked for no more.
-        let is_in = !client.is_client() && self.config.voters().contains(client);
-        if !waits && !is_in && self.is_new(client, serial, fx) {
-            self.take_change(change, fx);
+        let is_pending =
+            self.change.is_some_and(|pending| (pending.client, pending.serial) == (client, serial));
+        // Joining servers have no session, so deduplicate their requests by membership.
+        let is_member = !client.is_client() && self.config.voters().contains(client);
+        if !is_pending && !is_member && self.admit_request(client, serial, fx) {
+            self.begin_change(change, fx);
         }
     }
 
-    /// Whether a client's command was neither executed nor is under way. If it was executed, the client gets the
-    /// answer of then.
-    fn is_new(&mut self, client: NodeId, serial: u64, fx: &mut Fx<'_>) -> bool {
+    /// Returns whether a command is neither executed nor in progress. Resends the cached result for a
+    /// duplicate of the latest executed command.
+    fn admit_request(&mut self, client: NodeId, serial: u64, fx: &mut Fx<'_>) -> bool {
         match self.sessions.get(&client) {
-            Some(&(done, value)) if serial == done => {
-                self.reply_client(client, serial, Some(value), fx);
+            Some(&(last_serial, value)) if serial == last_serial => {
+                self.send_client_reply(client, serial, Some(value), fx);
                 false
             }
-            Some(&(done, _)) if serial < done => false,
-            _ => !self.is_under_way(client, serial),
+            Some(&(last_serial, _)) if serial < last_serial => false,
+            _ => !self.is_in_progress(client, serial),
         }
     }
 
-    /// Whether the command stands in the log already, of this term and not applied yet: a repeated request, whose
-    /// answer will come. An entry of an older term does not count: nothing commits it before an entry of this term
-    /// (§5.4.2), and the repeated request may be the only one to bring such an entry. Applying it twice does nothing.
-    fn is_under_way(&self, client: NodeId, serial: u64) -> bool {
+    /// Returns whether the log has an unapplied entry for this command from the current term.
+    ///
+    /// Entries from earlier terms do not count: they commit only with an entry from this term (§5.4.2), and
+    /// the retry may be the only source of one. The duplicate has no effect when applied.
+    fn is_in_progress(&self, client: NodeId, serial: u64) -> bool {
         let unapplied = self.last_applied + 1..=self.log.last_index();
         unapplied
             .rev()
@@ -779,16 +816,22 @@ impl Server {
             .any(|entry| entry.op.session() == Some((client, serial)))
     }
 
-    pub(super) fn reply_client(&mut self, to: NodeId, serial: u64, value: Option<Value>, fx: &mut Fx<'_>) {
+    pub(super) fn send_client_reply(
+        &mut self,
+        to: NodeId,
+        serial: u64,
+        value: Option<Value>,
+        fx: &mut Fx<'_>,
+    ) {
         self.send(to, Message::ClientReply { serial, value, leader_hint: self.leader_id }, fx);
     }
 
-    /// A command that a person gives the server directly, outside any session.
-    fn handle_command(&mut self, op: u64, body: Command, fx: &mut Fx<'_>) {
+    /// Handles a command that the user submitted directly, outside any session.
+    fn on_command(&mut self, op: u64, body: Command, fx: &mut Fx<'_>) {
         if body == Command::Enter {
             self.entering = Some(op);
-            self.answer_entered(fx);
-            return self.ask_to_enter(fx);
+            self.complete_join(fx);
+            return self.request_join(fx);
         }
         if self.role != Role::Leader {
             return fx.reply(op, Reply::NotLeader { leader_hint: self.leader_id });
@@ -803,13 +846,13 @@ impl Server {
                 return self.append_direct(op, Op::Write { client, serial: op, key, value }, fx);
             }
             Command::Read { key } => {
-                if !self.read(client, op, key, fx) {
+                if !self.try_read_without_log(client, op, key, fx) {
                     self.append_direct(op, Op::Read { client, serial: op, key }, fx);
                 }
                 return;
             }
         };
-        self.take_change(Change { client, serial: op, add, remove }, fx);
+        self.begin_change(MembershipChange { client, serial: op, add, remove }, fx);
     }
 
     fn append_direct(&mut self, op: u64, entry: Op, fx: &mut Fx<'_>) {
@@ -818,16 +861,16 @@ impl Server {
         self.replicate(fx);
     }
 
-    // Persistent state goes to the disk before anything is said that depends on it.
+    // Persistence. State is written before any message or note that depends on it.
 
-    pub(super) fn save(&mut self, fx: &mut Fx<'_>) {
-        if !std::mem::take(&mut self.is_unsaved) {
+    pub(super) fn persist_if_dirty(&mut self, fx: &mut Fx<'_>) {
+        if !std::mem::take(&mut self.is_dirty) {
             return;
         }
-        let keeps_vote = fx.setup().keeps(Rule::PersistentVote);
+        let persists_vote = fx.params().is_enabled(Rule::PersistentVote);
         fx.persist_forced(Stable {
             current_term: self.current_term,
-            voted_for: self.voted_for.filter(|_| keeps_vote),
+            voted_for: self.voted_for.filter(|_| persists_vote),
             log: self.log.clone(),
             snapshot: self.snapshot.clone(),
             last_serial: 0,
@@ -835,24 +878,27 @@ impl Server {
     }
 
     pub(super) fn send(&mut self, to: NodeId, message: Message, fx: &mut Fx<'_>) {
-        self.save(fx);
+        self.persist_if_dirty(fx);
         fx.send(to, message);
     }
 
     pub(super) fn note(&mut self, note: Note, fx: &mut Fx<'_>) {
-        self.save(fx);
+        self.persist_if_dirty(fx);
         fx.note(note);
     }
 }
 
-/// What a leader of term 1 left behind that brought `n1` the most entries, and each server after it one less.
-fn starting_state(fx: &Fx<'_>) -> Stable {
-    let servers = &fx.seat().servers;
-    let Some(place) = servers.iter().position(|&server| server == fx.id()) else { return Stable::default() };
+/// Returns the initial state for unequal logs: `n1` has the most entries from term 1, and each later server
+/// has one fewer.
+fn unequal_initial_state(fx: &Fx<'_>) -> Stable {
+    let servers = &fx.node_config().servers;
+    let Some(position) = servers.iter().position(|&server| server == fx.id()) else {
+        return Stable::default();
+    };
     Stable {
         current_term: 1,
         voted_for: servers.first().copied(),
-        log: (place..servers.len()).map(|_| Entry { term: 1, op: Op::Noop }).collect(),
+        log: (position..servers.len()).map(|_| Entry { term: 1, op: Op::Noop }).collect(),
         ..Stable::default()
     }
 }

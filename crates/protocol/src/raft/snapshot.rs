@@ -1,10 +1,13 @@
-//! Log compaction: a snapshot takes the place of the entries that it stands for (§7).
+//! Log compaction (§7).
 //!
-//! Each server takes its own, of what it has applied. A leader that no longer has the entries that a follower lacks
-//! sends its snapshot instead. It travels in one message: the paper's offset, data and done are left out.
+//! Each server snapshots its applied state independently. A leader sends its snapshot to any follower that
+//! needs compacted entries. The snapshot is sent in one message, so the paper's offset, data and done fields
+//! are omitted.
 
 use std::sync::Arc;
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
 use serde::Serialize;
 
 use super::membership::Config;
@@ -12,30 +15,28 @@ use super::message::{Message, Reply, Value};
 use super::note::Note;
 use super::server::Server;
 use super::{Fx, Log, Op, Rule};
-use crate::NodeId;
-use crate::ordered::Map;
 
-/// What a log's entries up to an index have come to.
+/// The state that results from applying a log prefix.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Snapshot {
-    /// The index of the last entry that it stands for.
+    /// The index of the last entry that the snapshot covers.
     pub last_included_index: u64,
-    /// Its term.
+    /// The term of the entry at `last_included_index`.
     pub last_included_term: u64,
-    /// The state machine.
-    pub values: Map<u8, u32>,
+    /// The key-value state machine.
+    pub values: VecMap<u8, u32>,
     /// The clients' sessions.
-    pub sessions: Map<NodeId, (u64, Value)>,
-    /// The configuration.
+    pub sessions: VecMap<NodeId, (u64, Value)>,
+    /// The configuration as of `last_included_index`.
     pub config: Config,
 }
 
 impl Server {
-    /// Takes a snapshot where enough was applied since the last one. This is no part of any rule: it happens before
-    /// the next input, so that what is applied can be seen in the log for one step.
-    pub(super) fn compact(&mut self, fx: &mut Fx<'_>) {
-        let after = u64::from(fx.setup().snapshot_after);
-        if after == 0 || self.last_applied < self.log.snapshot_index() + after {
+    /// Takes a snapshot if enough entries have been applied since the last one. Runs before the next input,
+    /// so that applied entries stay visible in the log for one step.
+    pub(super) fn compact_if_needed(&mut self, fx: &mut Fx<'_>) {
+        let threshold = u64::from(fx.params().snapshot_after);
+        if threshold == 0 || self.last_applied < self.log.snapshot_index() + threshold {
             return;
         }
         let index = self.last_applied;
@@ -47,14 +48,14 @@ impl Server {
             config: self.config_at(index, fx),
         }));
         self.log.compact_to(index);
-        self.is_unsaved = true;
+        self.is_dirty = true;
         self.note(Note::TookSnapshot { index }, fx);
     }
 
-    /// Sends the snapshot in place of entries that the log no longer has.
+    /// Sends the snapshot to a follower that needs compacted entries.
     pub(super) fn send_snapshot(&mut self, peer: NodeId, fx: &mut Fx<'_>) {
         let Some(snapshot) = self.snapshot.as_deref().cloned() else { return };
-        if !fx.setup().keeps(Rule::InstallSnapshot) {
+        if !fx.params().is_enabled(Rule::InstallSnapshot) {
             return;
         }
         self.next_index.insert(peer, snapshot.last_included_index + 1);
@@ -62,8 +63,8 @@ impl Server {
         self.send(peer, Message::InstallSnapshot { term, leader_id, snapshot }, fx);
     }
 
-    /// InstallSnapshot, as follower. What the log has behind the snapshot stays, if it agrees with its last entry.
-    pub(super) fn install_snapshot(
+    /// Installs a leader's snapshot. Later log entries are kept if the log matches the snapshot's last entry.
+    pub(super) fn on_install_snapshot(
         &mut self,
         from: NodeId,
         term: u64,
@@ -72,17 +73,17 @@ impl Server {
         fx: &mut Fx<'_>,
     ) {
         let index = snapshot.last_included_index;
-        if self.refuses_leader(term) {
-            return self.reply_snapshot(from, 0, fx);
+        if self.rejects_leader(term) {
+            return self.send_snapshot_reply(from, 0, fx);
         }
-        self.hear(leader, fx);
+        self.on_leader_contact(leader, fx);
         if index > self.commit_index {
-            let last = Some(snapshot.last_included_term);
-            let before = self.log.clone();
-            if self.log.term_at(index) == last {
+            let last_term = Some(snapshot.last_included_term);
+            let old_log = self.log.clone();
+            if self.log.term_at(index) == last_term {
                 self.log.compact_to(index);
             } else {
-                self.log = Log::behind_snapshot(index, snapshot.last_included_term);
+                self.log = Log::after_snapshot(index, snapshot.last_included_term);
             }
             self.values.clone_from(&snapshot.values);
             self.sessions.clone_from(&snapshot.sessions);
@@ -90,38 +91,38 @@ impl Server {
             self.installed = Some((index, self.commit_index));
             (self.commit_index, self.last_applied) = (index, index);
             self.config = self.config_at(self.log.last_index(), fx);
-            self.is_unsaved = true;
+            self.is_dirty = true;
             self.note(Note::InstalledSnapshot { index }, fx);
-            self.answer_covered(&before, fx);
-            self.answer_entered(fx);
+            self.resolve_direct_commands(&old_log, fx);
+            self.complete_join(fx);
         }
-        self.reply_snapshot(from, index, fx);
+        self.send_snapshot_reply(from, index, fx);
     }
 
-    /// Answers what a person asked it directly and a leader's snapshot now stands for, as far as can be told: the
-    /// snapshot has no session of a server. `before` is its log before the snapshot came.
-    fn answer_covered(&mut self, before: &Log, fx: &mut Fx<'_>) {
+    /// Responds to the direct commands affected by an installed snapshot. They have no session, so their
+    /// outcome is inferred, where possible, from the earlier log `old_log`.
+    fn resolve_direct_commands(&mut self, old_log: &Log, fx: &mut Fx<'_>) {
         let (index, config) = (self.log.snapshot_index(), self.config);
-        let was_same = before.term_at(index) == Some(self.log.snapshot_term());
-        for (place, op) in std::mem::take(&mut self.direct) {
-            let answer = match before.get(place).map(|entry| entry.op) {
-                _ if place > index && was_same => None,
-                _ if place > index => Some(Reply::Overwritten),
+        let log_matched = old_log.term_at(index) == Some(self.log.snapshot_term());
+        for (entry_index, op) in std::mem::take(&mut self.direct) {
+            let reply = match old_log.get(entry_index).map(|entry| entry.op) {
+                _ if entry_index > index && log_matched => None,
+                _ if entry_index > index => Some(Reply::Overwritten),
                 Some(Op::Config { members, .. }) if members == config.members => {
-                    // A joint configuration is not the end of a change.
+                    // The change is not complete while the configuration is joint.
                     config.outgoing.is_empty().then_some(Reply::Done(Value::Members(members)))
                 }
-                Some(Op::Write { .. }) if was_same => Some(Reply::Done(Value::Written)),
+                Some(Op::Write { .. }) if log_matched => Some(Reply::Done(Value::Written)),
                 _ => Some(Reply::Covered),
             };
-            match answer {
-                Some(answer) => fx.reply(op, answer),
-                None => drop(self.direct.insert(place, op)),
+            match reply {
+                Some(reply) => fx.reply(op, reply),
+                None => drop(self.direct.insert(entry_index, op)),
             }
         }
     }
 
-    fn reply_snapshot(&mut self, to: NodeId, match_index: u64, fx: &mut Fx<'_>) {
+    fn send_snapshot_reply(&mut self, to: NodeId, match_index: u64, fx: &mut Fx<'_>) {
         let term = self.current_term;
         self.send(to, Message::InstallSnapshotReply { term, match_index }, fx);
     }

@@ -1,64 +1,65 @@
-//! What a branch has, what changes it, and what it saves of it.
+//! A branch's application state, the events that change it, and its checkpoints.
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
 use serde::Serialize;
 
-use super::OPENING;
+use super::OPENING_BALANCE;
 use super::message::Order;
-use crate::NodeId;
-use crate::ordered::Map;
 
-/// How much money ever went between a branch and another one. Each message tells the whole sum, so a later one makes good
-/// for one that was lost, and one that comes twice does no harm.
+/// The cumulative amounts exchanged with one other branch.
+///
+/// Messages carry the running total, so a later message makes up for a lost one and duplicates are harmless.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Link {
-    /// What this branch has sent.
+pub struct TransferTotals {
+    /// The total sent to the peer.
     pub sent: u32,
-    /// What it has received.
+    /// The total received from the peer.
     pub received: u32,
 }
 
-/// The last order of a client that a branch has handled.
+/// The last order that a branch processed for a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Served {
-    /// The client's number for it.
+pub struct ProcessedOrder {
+    /// The client's order number.
     pub number: u32,
-    /// Whether there was enough money for it.
+    /// Whether the order succeeded, which requires sufficient funds.
     pub is_done: bool,
 }
 
-/// All that a rollback takes back.
+/// The application state that a rollback reverts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Account {
-    /// The money in the branch.
+    /// The current balance.
     pub balance: u32,
-    /// What it has ever paid out in cash.
+    /// The total cash withdrawn by clients.
     pub paid_out: u32,
-    /// What went between it and the other branches.
-    pub links: Map<NodeId, Link>,
-    /// The last order of each client.
-    pub served: Map<NodeId, Served>,
+    /// The totals exchanged with each other branch.
+    pub links: VecMap<NodeId, TransferTotals>,
+    /// The last processed order of each client.
+    pub served: VecMap<NodeId, ProcessedOrder>,
 }
 
-/// What changes an account, and nothing else does: the same events in the same order give the same account.
+/// A change to an account. Applying the same events in the same order yields the same account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "said with each event")]
+#[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Event {
     /// A client's order.
     Order { client: NodeId, number: u32, order: Order },
-    /// Money from another branch.
+    /// A transfer received from another branch.
     Money { from: NodeId, amount: u32 },
 }
 
 impl Account {
-    pub(super) fn opened(peers: impl Iterator<Item = NodeId>) -> Self {
+    pub(super) fn new(peers: impl Iterator<Item = NodeId>) -> Self {
         Self {
-            balance: OPENING,
-            links: peers.map(|peer| (peer, Link::default())).collect(),
+            balance: OPENING_BALANCE,
+            links: peers.map(|peer| (peer, TransferTotals::default())).collect(),
             ..Self::default()
         }
     }
 
-    /// Takes an event in.
+    /// Applies an event to the account.
     pub fn apply(&mut self, event: Event) {
         match event {
             Event::Money { from, amount } => {
@@ -66,14 +67,14 @@ impl Account {
                 self.balance += amount;
             }
             Event::Order { client, number, order } => {
-                let is_done = self.carry_out(order);
-                self.served.insert(client, Served { number, is_done });
+                let is_done = self.execute(order);
+                self.served.insert(client, ProcessedOrder { number, is_done });
             }
         }
     }
 
-    fn carry_out(&mut self, order: Order) -> bool {
-        let Some(rest) = self.balance.checked_sub(order.amount()) else { return false };
+    fn execute(&mut self, order: Order) -> bool {
+        let Some(remaining) = self.balance.checked_sub(order.amount()) else { return false };
         match order {
             Order::Transfer { to, amount, .. } => match self.links.get_mut(&to) {
                 Some(link) => link.sent += amount,
@@ -81,29 +82,29 @@ impl Account {
             },
             Order::Withdraw { amount, .. } => self.paid_out += amount,
         }
-        self.balance = rest;
+        self.balance = remaining;
         true
     }
 
-    /// What went between it and another branch.
-    pub fn link(&self, peer: NodeId) -> Link {
+    /// Returns the totals exchanged with `peer`.
+    pub fn link(&self, peer: NodeId) -> TransferTotals {
         self.links.get(&peer).copied().unwrap_or_default()
     }
 }
 
-/// What a branch has saved at one moment.
+/// A saved state of one branch.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Checkpoint {
-    /// Its number, from 1; where all save together, all have the same.
+    /// The sequence number, starting at 1. All parts of a coordinated checkpoint share it.
     pub number: u32,
-    /// What the branch had.
+    /// The account when the checkpoint was taken.
     pub account: Account,
-    /// What was on its way to it just then, by sender: recorded with markers alone.
-    pub channels: Map<NodeId, u32>,
+    /// The amounts in flight to this branch, by sender. Only the marker protocol records them.
+    pub channels: VecMap<NodeId, u32>,
 }
 
 impl Checkpoint {
-    /// The account with which a branch goes on from here: what was on its way has arrived.
+    /// Returns the account to resume from, with the recorded in-flight transfers applied.
     pub fn restored(&self) -> Account {
         let mut account = self.account.clone();
         for (&from, &amount) in &self.channels {

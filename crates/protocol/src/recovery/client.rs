@@ -1,21 +1,21 @@
-//! A client at a cash machine. It gives one order after the other, and repeats each until it is answered.
+//! A client at a cash machine, which issues one order at a time and retries it until answered.
 
 use std::collections::VecDeque;
 
+use faultscope_core::Input;
 use serde::Serialize;
 
 use super::message::{Message, Order, Reply, Timer};
 use super::{Bank, Fx, Stable};
-use crate::Input;
 
 /// A client's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
-    /// How many orders it has given; the last one has this number.
+    /// The number of orders issued, which is also the number of the latest.
     pub orders: u32,
-    /// The cash that it was paid.
+    /// The total cash withdrawn.
     pub cash: u32,
-    /// Orders that are not answered, oldest first: the first one is with its branch.
+    /// Unanswered orders with their operation ids, oldest first. Only the first is in flight.
     pub queue: VecDeque<(u64, Order)>,
 }
 
@@ -26,13 +26,13 @@ impl Client {
 
     pub(super) fn handle(&mut self, input: Input<Bank>, fx: &mut Fx<'_>) {
         match input {
-            Input::Command { op, body } if !fx.seat().servers.contains(&body.branch()) => {
+            Input::Command { op, body } if !fx.node_config().servers.contains(&body.branch()) => {
                 fx.reply(op, Reply::Refused);
             }
             Input::Command { op, body } => {
                 self.queue.push_back((op, body));
                 if self.queue.len() == 1 {
-                    self.begin(fx);
+                    self.start_next_order(fx);
                 }
             }
             Input::Message { from, body: Message::Answer { number, is_done } } if number == self.orders => {
@@ -45,19 +45,19 @@ impl Client {
                     self.persist(fx);
                 }
                 fx.reply(op, if is_done { Reply::Done { branch: from, number } } else { Reply::Refused });
-                self.begin(fx);
+                self.start_next_order(fx);
             }
-            Input::Timer(Timer::Retry) => self.ask(fx),
+            Input::Timer(Timer::Retry) => self.send_order(fx),
             Input::Message { .. } | Input::Timer(_) => {}
         }
     }
 
-    /// No two orders of a client ever have the same number, so a branch knows one that comes again.
-    fn begin(&mut self, fx: &mut Fx<'_>) {
+    /// Starts the next order under a fresh, persisted number, so that branches can detect duplicates.
+    fn start_next_order(&mut self, fx: &mut Fx<'_>) {
         if !self.queue.is_empty() {
             self.orders += 1;
             self.persist(fx);
-            self.ask(fx);
+            self.send_order(fx);
         }
     }
 
@@ -65,12 +65,15 @@ impl Client {
         fx.persist_forced(Stable { orders: self.orders, cash: self.cash, ..Stable::default() });
     }
 
-    /// Answers may wait for the next checkpoint, so it waits for longer than that.
-    fn ask(&self, fx: &mut Fx<'_>) {
+    /// Sends the current order. The retry timeout allows for the response to wait for the next checkpoint.
+    fn send_order(&self, fx: &mut Fx<'_>) {
         if let Some(&(_, order)) = self.queue.front() {
             fx.send(order.branch(), Message::Order { number: self.orders, order });
-            let setup = fx.setup();
-            fx.set_timer(Timer::Retry, setup.interval_us.saturating_add(setup.patience_us.saturating_mul(2)));
+            let params = fx.params();
+            fx.set_timer(
+                Timer::Retry,
+                params.interval_us.saturating_add(params.timeout_us.saturating_mul(2)),
+            );
         }
     }
 }

@@ -1,36 +1,38 @@
-//! What the nodes of a bank say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies of the rollback recovery protocol.
 
+use faultscope_core::collections::VecMap;
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
-use crate::ordered::Map;
-use crate::{NodeId, Outcome};
-
-/// What a client asks of a branch.
+/// A client's request to a branch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-#[expect(missing_docs, reason = "the branch that is asked, and said with each order")]
+#[expect(
+    missing_docs,
+    reason = "`from` is the branch that executes the order; the variant docs cover the rest"
+)]
 pub enum Order {
-    /// Money for another branch.
+    /// Transfers money to another branch.
     Transfer { from: NodeId, to: NodeId, amount: u32 },
-    /// Cash.
+    /// Withdraws cash.
     Withdraw { from: NodeId, amount: u32 },
 }
 
 impl Order {
-    /// The branch that is to carry it out.
+    /// Returns the branch that executes the order.
     pub const fn branch(self) -> NodeId {
         let (Self::Transfer { from, .. } | Self::Withdraw { from, .. }) = self;
         from
     }
 
-    /// How much money it is about.
+    /// Returns the amount to transfer or withdraw.
     pub const fn amount(self) -> u32 {
         let (Self::Transfer { amount, .. } | Self::Withdraw { amount, .. }) = self;
         amount
     }
 }
 
-impl crate::Command for Order {
+impl faultscope_core::Command for Order {
     fn name(&self) -> &'static str {
         match self {
             Self::Transfer { .. } => "transfer",
@@ -39,44 +41,48 @@ impl crate::Command for Order {
     }
 }
 
-/// What a branch reports of its checkpoint.
+/// A branch's summary of its checkpoint.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct State {
-    /// How often each branch has gone back, as far as this one knew: checkpoints of which one knew less do not fit.
-    pub lives: Map<NodeId, u32>,
-    /// The money in the branch.
+pub struct CheckpointReport {
+    /// The incarnation of each branch as known to the reporter. Reports that disagree do not form a
+    /// consistent cut.
+    #[serde(rename = "lives")]
+    pub incarnations: VecMap<NodeId, u32>,
+    /// The balance in the checkpoint.
     pub balance: u32,
-    /// What it has sent and not received, taken over all branches: the money on its way.
-    pub moving: i32,
+    /// This branch's contribution to the money in flight. Only the sum over all branches is meaningful.
+    #[serde(rename = "moving")]
+    pub in_flight: i32,
 }
 
-/// A message. `life` is how often its sender has gone back; `total` what was ever sent that way.
+/// A message between clients and branches. `life` is the sender's incarnation, and `total` the cumulative
+/// amount on the channel.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "said above, or with the message")]
+#[expect(missing_docs, reason = "the enum and variant docs cover the fields")]
 pub enum Message {
-    /// A client's order, with the client's number for it.
+    /// A client's order and its order number.
     Order { number: u32, order: Order },
-    /// The branch has carried it out, or has too little money; no rollback can take that back.
+    /// A branch's response: executed, or refused for insufficient funds. No rollback can invalidate it.
     Answer { number: u32, is_done: bool },
-    /// Money for another branch, sent behind the checkpoint of the number `behind`.
+    /// A transfer to another branch, sent after checkpoint number `behind`.
     Money { life: u32, behind: u32, amount: u32, total: u32 },
-    /// It has arrived; `of` is the sender's life that the receiver knows.
+    /// An acknowledgement of transfers. `of` is the incarnation of the branch being acknowledged.
     Received { life: u32, of: u32, total: u32 },
-    /// Save what you have, and send nothing before you hear more.
+    /// A request to take a tentative checkpoint and defer messages until it is decided.
     TakeCheckpoint { number: u32 },
-    /// What was sent before this belongs to the checkpoint, what comes behind it does not.
+    /// A marker that separates the messages sent before a checkpoint from those sent after it.
     Marker { life: u32, number: u32, total: u32 },
-    /// The checkpoint is on the disk.
-    Taken { number: u32, state: State },
-    /// All have it: nobody will go back behind it.
+    /// A report that the checkpoint is durable.
+    Taken { number: u32, state: CheckpointReport },
+    /// The decision to commit a checkpoint. No branch will roll back past it.
     MakePermanent { number: u32 },
-    /// Not all have it: forget it.
+    /// The decision to abort a checkpoint.
     Discard { number: u32 },
-    /// The sender went back: so much it has ever sent you now, and received from you.
+    /// An announcement of a rollback, with the sender's restored totals for the receiver.
     RolledBack { life: u32, sent: u32, received: u32 },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Order { .. } => "Order",
@@ -97,18 +103,18 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A timer of a branch or a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// It is time for a checkpoint.
+    /// The next checkpoint is due.
     Checkpoint,
-    /// Something was not confirmed: it is said again.
+    /// Unacknowledged messages are retransmitted.
     Retry,
-    /// A checkpoint that not all have taken is given up.
+    /// The coordinator aborts an incomplete checkpoint.
     GiveUp,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Checkpoint => "checkpoint",
@@ -118,20 +124,20 @@ impl crate::Timer for Timer {
     }
 }
 
-/// How an order ended.
+/// The result of an order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[expect(missing_docs, reason = "said with each reply")]
+#[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Reply {
-    /// The branch has carried it out; `number` is the client's number for it.
+    /// The branch executed the order with this number.
     Done { branch: NodeId, number: u32 },
-    /// The branch had too little money.
+    /// The branch had insufficient funds, or the order named an unknown branch.
     Refused,
-    /// Branches take no commands.
+    /// Branches do not accept commands.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Done { .. } => Outcome::Ok,

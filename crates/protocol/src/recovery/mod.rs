@@ -1,16 +1,18 @@
-//! Checkpoints and rollback: branches of a bank send each other money, and a crash takes back what they had not saved.
+//! Checkpointing and rollback recovery, modelled as bank branches that transfer money and lose unsaved state
+//! in a crash.
 //!
-//! Three ways to save, by [`Method`]: all together in two phases (Koo and Toueg, "Checkpointing and Rollback-Recovery for
-//! Distributed Systems", 1987), with markers while work goes on (Chandy and Lamport, "Distributed Snapshots", 1985), or
-//! each message in a log before it is handled (pessimistic logging: Elnozahy et al., "A Survey of Rollback-Recovery
-//! Protocols", 2002, §4). Without the rule `together` each branch saves when it likes, and rollbacks fall like dominoes
-//! (Randell, "System Structure for Software Fault Tolerance", 1975).
+//! [`CheckpointMethod`] selects one of three protocols: two-phase coordinated checkpointing (Koo and Toueg,
+//! "Checkpointing and Rollback-Recovery for Distributed Systems", 1987), non-blocking snapshots with markers
+//! (Chandy and Lamport, "Distributed Snapshots", 1985), or pessimistic message logging (Elnozahy et al., "A
+//! Survey of Rollback-Recovery Protocols", 2002, §4). Without the rule `together`, branches checkpoint
+//! independently and suffer the domino effect (Randell, "System Structure for Software Fault Tolerance",
+//! 1975).
 //!
-//! What it promises, as long as disks keep what they have confirmed: a permanent checkpoint is never undone, whoever has
-//! received money that was never sent goes back too, and no client is told what a rollback could take back.
+//! Provided that durable writes survive, a permanent checkpoint is never undone, a branch that has received
+//! an orphan message also rolls back, and no client receives a response that a rollback could invalidate.
 //!
-//! What the papers have and this machine does not: everybody can begin a checkpoint (here the first branch does), and only
-//! those take part whom it concerns (here all do).
+//! Unlike in the papers, only the first branch initiates checkpoints, and all branches take part whether or
+//! not they are affected.
 
 mod account;
 mod branch;
@@ -20,23 +22,20 @@ mod note;
 #[cfg(test)]
 mod tests;
 
+pub use account::{Account, Checkpoint, Event, ProcessedOrder, TransferTotals};
+pub use branch::{Branch, BranchStorage, CheckpointRound, Recording};
+pub use client::Client;
+use faultscope_core::{DisabledRules, Effects, Input, Protocol, rules};
+pub use message::{CheckpointReport, Message, Order, Reply, Timer};
+pub use note::Note;
 use serde::Serialize;
 
-use crate::rules::rules;
-use crate::{Effects, Input, Protocol, Without};
-
-pub use account::{Account, Checkpoint, Event, Link, Served};
-pub use branch::{Branch, Recording, Round, Saved};
-pub use client::Client;
-pub use message::{Message, Order, Reply, State, Timer};
-pub use note::Note;
-
-/// What each branch has at the beginning.
-pub const OPENING: u32 = 100;
+/// The initial balance of each branch.
+pub const OPENING_BALANCE: u32 = 100;
 
 rules! {
-    /// The rules of checkpoints and rollback: first how one saves, then how one goes back.
-    demand {
+    /// The rules of checkpointing, followed by those of rollback.
+    switchable {
         Together = "together",
         Silence = "silence",
         MarkerFirst = "marker-first",
@@ -46,87 +45,87 @@ rules! {
         UndoOrphans = "undo-orphans",
         DropUndone = "drop-undone",
     }
-    name {
+    descriptive {
         Permanent = "permanent",
         Restart = "restart",
         Replay = "replay",
     }
 }
 
-/// How the branches save what they have.
+/// The checkpointing protocol.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Method {
-    /// All at once, in two phases; nobody sends anything in between.
+pub enum CheckpointMethod {
+    /// Coordinated in two phases, between which no application messages are sent.
     #[default]
     TwoPhase,
-    /// All at once, with markers between what was sent before and after; work goes on.
+    /// Coordinated by markers that separate earlier from later messages, without blocking.
     Markers,
-    /// Each for itself, and every message in a log.
+    /// Independent checkpoints, plus a log of every message.
     Log,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// How checkpoints are taken.
-    pub method: Method,
-    /// How many branches the clients' own orders are spread over.
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The checkpointing protocol.
+    pub method: CheckpointMethod,
+    /// The number of branches over which the client workload is spread.
     pub branches: u16,
-    /// The time between two checkpoints.
+    /// The interval between checkpoints.
     pub interval_us: u64,
-    /// How long one waits before one says something again, or gives a checkpoint up.
-    pub patience_us: u64,
+    /// The timeout for retransmitting a message or aborting a checkpoint.
+    #[serde(rename = "patience_us")]
+    pub timeout_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
-            method: Method::TwoPhase,
+            without: DisabledRules(0),
+            method: CheckpointMethod::TwoPhase,
             branches: 3,
             interval_us: 100_000,
-            patience_us: 50_000,
+            timeout_us: 50_000,
         }
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// Whether all branches save together; else each does so for itself.
-    pub fn is_together(&self) -> bool {
-        self.method != Method::Log && self.keeps(Rule::Together)
+    /// Returns whether checkpoints are coordinated rather than independent.
+    pub fn is_coordinated(&self) -> bool {
+        self.method != CheckpointMethod::Log && self.is_enabled(Rule::Together)
     }
 }
 
-/// All that survives a crash; branches and clients use their own part.
+/// Durable state. Branches and clients use only their own fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// A branch's.
-    pub saved: Saved,
-    /// A client's: how many orders it has given.
+    /// Branch: checkpoints, log and rollback metadata.
+    pub saved: BranchStorage,
+    /// Client: the number of orders issued.
     pub orders: u32,
-    /// A client's: the cash that it was paid.
+    /// Client: the total cash withdrawn.
     pub cash: u32,
 }
 
-/// One node of a bank.
+/// The state machine of a node, by role.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Bank {
-    /// A branch, which has money.
+    /// A branch, which holds an account.
     Branch(Box<Branch>),
-    /// A client at a cash machine: the world outside, which nobody can roll back.
+    /// A client at a cash machine. It represents the outside world, which cannot be rolled back.
     Client(Client),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Bank>;
 
 impl Protocol for Bank {
@@ -135,7 +134,7 @@ impl Protocol for Bank {
     type Command = Order;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {

@@ -1,38 +1,37 @@
-//! What the nodes of a bank remark, and the rules that they name.
+//! Trace notes of the rollback recovery protocol and the rules that they cite.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
-use crate::NodeId;
-
-/// What a branch remarks.
+/// An event reported by a branch.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "each note says what its fields are")]
+#[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Note {
-    /// It has saved what it has, for itself.
+    /// The branch took an independent checkpoint.
     Saved { number: u32 },
-    /// It has saved what it has, and sends nothing until all have.
+    /// The branch took a tentative checkpoint and defers messages until it is decided.
     Tentative { number: u32 },
-    /// It has recorded what it has, and sends markers.
+    /// The branch recorded its state and sent markers.
     Recorded { number: u32 },
-    /// Money arrives that was on its way when it recorded its state: it belongs to the checkpoint.
+    /// A transfer that was in flight during the snapshot was recorded as channel state.
     Caught { from: NodeId, amount: u32 },
-    /// All have a checkpoint: so much money is in it, and so much was on its way.
+    /// A checkpoint was committed, with this total balance and amount in flight.
     Permanent { number: u32, balance: u32, moving: i32 },
-    /// Not all have it in time, or what they have does not fit.
+    /// A checkpoint was aborted because it timed out or was inconsistent.
     Discarded { number: u32 },
-    /// What a client is told now no rollback can take back.
+    /// A response was released because no rollback can invalidate it.
     Released { client: NodeId },
-    /// It goes on from this checkpoint; so many later ones are gone.
+    /// The branch rolled back to this checkpoint, discarding `gone` later ones.
     WentBack { number: u32, gone: u32 },
-    /// It has received money that is no longer sent.
+    /// The branch holds money whose sending was rolled back.
     Orphan { from: NodeId, amount: u32 },
-    /// It ignores a message that its sender has taken back.
+    /// The branch ignored a message from an earlier incarnation.
     Ignored { from: NodeId },
-    /// It has done once more what its log says.
+    /// The branch replayed this many logged events.
     Replayed { events: u32 },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Saved { .. } => "saved",

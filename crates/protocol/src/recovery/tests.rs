@@ -1,43 +1,44 @@
-//! The bank on a table: first by hand, then in storms after which every coin must be somewhere.
+//! Unit tests with manual message delivery, and random runs that must conserve money.
 
 use std::collections::BTreeSet;
 
+use faultscope_core::{NodeId, Note as _};
+
 use super::*;
-use crate::table::{self, Chance, Deed, Network, Witness, c, n};
-use crate::{NodeId, Note as _};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, n};
 
-/// Three branches and two clients.
-type Table = table::Table<Bank, Answers>;
+/// A cluster of three branches and two clients.
+type Cluster = test_cluster::TestCluster<Bank, CompletedOrders>;
 
-/// How many orders were done.
+/// An oracle that counts executed orders.
 #[derive(Default)]
-struct Answers(u32);
+struct CompletedOrders(u32);
 
-impl Witness<Bank> for Answers {
-    fn replied(&mut self, _: NodeId, _: &Order, reply: &Reply) {
+impl TestOracle<Bank> for CompletedOrders {
+    fn on_reply(&mut self, _: NodeId, _: &Order, reply: &Reply) {
         self.0 += u32::from(matches!(reply, Reply::Done { .. }));
     }
 }
 
-const NONE: Without = Without(0);
+const NONE_DISABLED: DisabledRules = DisabledRules(0);
 
-const fn but(rule: Rule) -> Without {
-    Without(1 << rule as u64)
+const fn disable(rule: Rule) -> DisabledRules {
+    DisabledRules(1 << rule as u64)
 }
 
 const fn transfer(from: u16, to: u16, amount: u32) -> Order {
     Order::Transfer { from: NodeId::server(from), to: NodeId::server(to), amount }
 }
 
-impl Table {
-    fn of(method: Method, without: Without) -> Self {
-        Self::new(Setup { without, method, ..Setup::default() }, &[(3, 0)], 2)
+impl Cluster {
+    fn with_method(method: CheckpointMethod, without: DisabledRules) -> Self {
+        Self::new(Params { without, method, ..Params::default() }, &[(3, 0)], 2)
     }
 
     fn branch(&self, number: u16) -> &Branch {
         match self.node(n(number)) {
             Bank::Branch(branch) => branch,
-            Bank::Client(_) => panic!("n{number} is a branch"),
+            Bank::Client(_) => panic!("n{number} is not a branch"),
         }
     }
 
@@ -45,148 +46,155 @@ impl Table {
         [1, 2, 3].map(|number| self.branch(number).account.balance)
     }
 
-    /// The money of the bank: in the branches, on its way, and paid out.
-    fn sum(&self) -> u32 {
+    /// Returns the sum of all balances, in-flight transfers and withdrawals.
+    fn total_money(&self) -> u32 {
         let accounts = [1, 2, 3].map(|number| (n(number), &self.branch(number).account));
-        let own = accounts.iter().map(|(_, account)| account.balance + account.paid_out).sum::<u32>();
-        let moving = accounts.iter().flat_map(|(from, sender)| {
+        let settled = accounts.iter().map(|(_, account)| account.balance + account.paid_out).sum::<u32>();
+        let in_flight = accounts.iter().flat_map(|(from, sender)| {
             accounts.iter().map(move |(to, receiver)| {
                 sender.link(*to).sent.saturating_sub(receiver.link(*from).received)
             })
         });
-        own + moving.sum::<u32>()
+        settled + in_flight.sum::<u32>()
     }
 }
 
 #[test]
-fn all_save_together_and_only_then_is_a_client_answered() {
-    let mut table = Table::of(Method::TwoPhase, NONE);
-    let op = table.command(c(1), transfer(1, 2, 20));
-    table.settle();
-    assert_eq!((table.balances(), table.replies.get(&op)), ([80, 120, 100], None));
-    table.fire(n(1), Timer::Checkpoint);
-    table.carry_all(|letter| matches!(letter.body, Message::TakeCheckpoint { .. }));
-    // In between nobody sends anything.
-    table.command(c(2), transfer(2, 3, 30));
-    table.carry_all(|letter| matches!(letter.body, Message::Order { .. }));
-    assert!(!table.mail.iter().any(|letter| matches!(letter.body, Message::Money { .. })));
-    assert_eq!(table.branch(2).held.len(), 1);
-    table.settle();
-    assert_eq!(table.replies[&op], Reply::Done { branch: n(1), number: 1 });
-    assert_eq!((table.balances(), table.branch(3).saved.line), ([80, 90, 130], 2));
-    assert!(table.has_noted(n(1), Note::Permanent { number: 2, balance: 300, moving: 0 }));
+fn response_waits_for_coordinated_checkpoint() {
+    let mut cluster = Cluster::with_method(CheckpointMethod::TwoPhase, NONE_DISABLED);
+    let op = cluster.command(c(1), transfer(1, 2, 20));
+    cluster.settle();
+    assert_eq!((cluster.balances(), cluster.replies.get(&op)), ([80, 120, 100], None));
+    cluster.fire(n(1), Timer::Checkpoint);
+    cluster.deliver_matching(|envelope| matches!(envelope.body, Message::TakeCheckpoint { .. }));
+    // Transfers are deferred between the two phases.
+    cluster.command(c(2), transfer(2, 3, 30));
+    cluster.deliver_matching(|envelope| matches!(envelope.body, Message::Order { .. }));
+    assert!(!cluster.in_flight.iter().any(|envelope| matches!(envelope.body, Message::Money { .. })));
+    assert_eq!(cluster.branch(2).deferred.len(), 1);
+    cluster.settle();
+    assert_eq!(cluster.replies[&op], Reply::Done { branch: n(1), number: 1 });
+    assert_eq!((cluster.balances(), cluster.branch(3).saved.recovery_line), ([80, 90, 130], 2));
+    assert!(cluster.has_note(n(1), Note::Permanent { number: 2, balance: 300, moving: 0 }));
 }
 
-/// However often it is time for one: each is decided or given up before the next begins.
+/// Each round is committed or aborted before the next begins, however short the interval.
 #[test]
-fn checkpoints_that_take_longer_than_their_interval_do_not_pile_up() {
-    for method in [Method::TwoPhase, Method::Markers] {
-        let setup = Setup { method, interval_us: 1_000, ..Setup::default() };
-        let mut table = Table::new(setup, &[(3, 0)], 2);
-        (table.disk_us, table.network.latency_us) = (1_000, 5_000);
-        let op = table.command(c(1), transfer(1, 2, 20));
-        table.pass(1_000_000);
-        assert!(table.replies.contains_key(&op), "{method:?}");
-        // Without n3 none can be decided.
-        table.crash(n(3));
-        table.pass(1_000_000);
-        table.restart(n(3));
-        let kept = [1, 2, 3].map(|number| table.branch(number).saved.checkpoints.len());
+fn slow_checkpoints_do_not_accumulate() {
+    for method in [CheckpointMethod::TwoPhase, CheckpointMethod::Markers] {
+        let params = Params { method, interval_us: 1_000, ..Params::default() };
+        let mut cluster = Cluster::new(params, &[(3, 0)], 2);
+        (cluster.disk_us, cluster.network.latency_us) = (1_000, 5_000);
+        let op = cluster.command(c(1), transfer(1, 2, 20));
+        cluster.advance_by(1_000_000);
+        assert!(cluster.replies.contains_key(&op), "{method:?}");
+        // No round can commit without n3.
+        cluster.crash(n(3));
+        cluster.advance_by(1_000_000);
+        cluster.restart(n(3));
+        let kept = [1, 2, 3].map(|number| cluster.branch(number).saved.checkpoints.len());
         assert!(kept.iter().all(|&kept| kept <= 3), "{method:?}: {kept:?}");
-        let op = table.command(c(1), transfer(1, 2, 20));
-        table.pass(1_000_000);
-        assert!(table.replies.contains_key(&op), "{method:?}");
+        let op = cluster.command(c(1), transfer(1, 2, 20));
+        cluster.advance_by(1_000_000);
+        assert!(cluster.replies.contains_key(&op), "{method:?}");
     }
 }
 
 #[test]
-fn who_has_money_that_was_never_sent_goes_back_too() {
+fn orphan_message_forces_receiver_to_roll_back() {
     for (without, balances) in [
-        (NONE, [100, 100, 100]),
-        (but(Rule::UndoOrphans), [100, 120, 100]),
-        (but(Rule::Together), [100, 100, 100]),
+        (NONE_DISABLED, [100, 100, 100]),
+        (disable(Rule::UndoOrphans), [100, 120, 100]),
+        (disable(Rule::Together), [100, 100, 100]),
     ] {
-        let mut table = Table::of(Method::TwoPhase, without);
-        table.command(c(1), transfer(1, 2, 20));
-        table.settle();
-        table.restart(n(1));
-        table.settle();
-        assert_eq!(table.balances(), balances, "{without:?}");
-        assert_eq!(table.branch(3).saved.life, 0, "nothing of n1's has reached n3");
+        let mut cluster = Cluster::with_method(CheckpointMethod::TwoPhase, without);
+        cluster.command(c(1), transfer(1, 2, 20));
+        cluster.settle();
+        cluster.restart(n(1));
+        cluster.settle();
+        assert_eq!(cluster.balances(), balances, "{without:?}");
+        assert_eq!(
+            cluster.branch(3).saved.incarnation,
+            0,
+            "n3 does not depend on n1 and should not roll back"
+        );
     }
 }
 
-/// Each saves between what it receives and what it sends next: no two checkpoints fit, but for the first ones.
+/// Each branch checkpoints between a receive and its next send, so only the initial checkpoints are
+/// consistent.
 #[test]
-fn independent_checkpoints_fall_like_dominoes() {
-    let mut table = Table::of(Method::TwoPhase, but(Rule::Together));
+fn independent_checkpoints_cause_domino_effect() {
+    let mut cluster = Cluster::with_method(CheckpointMethod::TwoPhase, disable(Rule::Together));
     for (from, to) in [(2, 1), (1, 2), (2, 1), (1, 2)] {
-        table.command(c(from), transfer(from, to, 10));
-        table.settle();
-        table.fire(n(to), Timer::Checkpoint);
-        table.settle();
+        cluster.command(c(from), transfer(from, to, 10));
+        cluster.settle();
+        cluster.fire(n(to), Timer::Checkpoint);
+        cluster.settle();
     }
-    assert_eq!(table.branch(1).saved.checkpoints.len() + table.branch(2).saved.checkpoints.len(), 6);
-    table.restart(n(1));
-    table.settle();
-    assert_eq!([1, 2].map(|number| table.branch(number).saved.line), [1, 1]);
-    assert_eq!(table.balances(), [100, 100, 100]);
+    assert_eq!(cluster.branch(1).saved.checkpoints.len() + cluster.branch(2).saved.checkpoints.len(), 6);
+    cluster.restart(n(1));
+    cluster.settle();
+    assert_eq!([1, 2].map(|number| cluster.branch(number).saved.recovery_line), [1, 1]);
+    assert_eq!(cluster.balances(), [100, 100, 100]);
 }
 
 #[test]
-fn markers_catch_what_is_on_its_way() {
-    for (without, moving) in [(NONE, 20), (but(Rule::ChannelState), 0)] {
-        let mut table = Table::of(Method::Markers, without);
-        table.command(c(1), transfer(2, 3, 20));
-        table.carry_all(|letter| matches!(letter.body, Message::Order { .. }));
-        table.fire(n(1), Timer::Checkpoint);
-        // n3 hears n1's marker before the money from n2, and n2's marker after it.
-        table.carry_all(|letter| letter.from == n(1));
-        table.settle();
-        assert!(table.has_noted(n(1), Note::Permanent { number: 2, balance: 280, moving }), "{without:?}");
-        assert_eq!(table.balances(), [100, 80, 120]);
-        // What was recorded has arrived; what was not, n2 sends again.
-        table.restart(n(3));
-        assert_eq!(table.branch(3).account.balance, 100 + moving as u32);
-        table.settle();
-        assert_eq!(table.balances(), [100, 80, 120]);
-    }
-}
-
-#[test]
-fn money_that_overtakes_a_marker_waits() {
-    for (without, arrives) in [(NONE, false), (but(Rule::MarkerFirst), true)] {
-        let mut table = Table::of(Method::Markers, without);
-        table.fire(n(1), Timer::Checkpoint);
-        table.command(c(1), transfer(1, 2, 20));
-        table.carry_all(|letter| matches!(letter.body, Message::Order { .. } | Message::Money { .. }));
-        assert_eq!(table.branch(2).account.balance == 120, arrives, "{without:?}");
-        table.settle();
-        table.fire(n(1), Timer::Retry);
-        table.settle();
-        assert_eq!(table.balances(), [80, 120, 100]);
+fn snapshot_records_in_flight_transfers() {
+    for (without, moving) in [(NONE_DISABLED, 20), (disable(Rule::ChannelState), 0)] {
+        let mut cluster = Cluster::with_method(CheckpointMethod::Markers, without);
+        cluster.command(c(1), transfer(2, 3, 20));
+        cluster.deliver_matching(|envelope| matches!(envelope.body, Message::Order { .. }));
+        cluster.fire(n(1), Timer::Checkpoint);
+        // n3 receives n1's marker, then the transfer from n2, then n2's marker.
+        cluster.deliver_matching(|envelope| envelope.from == n(1));
+        cluster.settle();
+        assert!(cluster.has_note(n(1), Note::Permanent { number: 2, balance: 280, moving }), "{without:?}");
+        assert_eq!(cluster.balances(), [100, 80, 120]);
+        // Recorded channel state is restored; anything else is retransmitted by n2.
+        cluster.restart(n(3));
+        assert_eq!(cluster.branch(3).account.balance, 100 + moving as u32);
+        cluster.settle();
+        assert_eq!(cluster.balances(), [100, 80, 120]);
     }
 }
 
 #[test]
-fn a_log_gives_back_all_that_was_and_nobody_else_notices() {
-    for (without, balances) in [(NONE, [80, 120, 100]), (but(Rule::LogFirst), [100, 120, 100])] {
-        let mut table = Table::of(Method::Log, without);
-        table.settle();
-        table.disk_us = 1;
-        let op = table.command(c(1), transfer(1, 2, 20));
-        if without == NONE {
-            table.settle();
+fn transfer_overtaking_marker_waits_for_retransmission() {
+    for (without, arrives) in [(NONE_DISABLED, false), (disable(Rule::MarkerFirst), true)] {
+        let mut cluster = Cluster::with_method(CheckpointMethod::Markers, without);
+        cluster.fire(n(1), Timer::Checkpoint);
+        cluster.command(c(1), transfer(1, 2, 20));
+        cluster.deliver_matching(|envelope| {
+            matches!(envelope.body, Message::Order { .. } | Message::Money { .. })
+        });
+        assert_eq!(cluster.branch(2).account.balance == 120, arrives, "{without:?}");
+        cluster.settle();
+        cluster.fire(n(1), Timer::Retry);
+        cluster.settle();
+        assert_eq!(cluster.balances(), [80, 120, 100]);
+    }
+}
+
+#[test]
+fn log_replay_recovers_without_rollback() {
+    for (without, balances) in [(NONE_DISABLED, [80, 120, 100]), (disable(Rule::LogFirst), [100, 120, 100])] {
+        let mut cluster = Cluster::with_method(CheckpointMethod::Log, without);
+        cluster.settle();
+        cluster.disk_us = 1;
+        let op = cluster.command(c(1), transfer(1, 2, 20));
+        if without == NONE_DISABLED {
+            cluster.settle();
         } else {
-            // Everything goes its way before any log is written.
-            table.finish_write(c(1));
-            while !table.mail.is_empty() {
-                table.carry(0);
+            // Deliver every message before any log write completes.
+            cluster.finish_write(c(1));
+            while !cluster.in_flight.is_empty() {
+                cluster.deliver_at(0);
             }
         }
-        assert!(table.replies.contains_key(&op));
-        table.restart(n(1));
-        assert_eq!((table.balances(), table.branch(1).saved.life), (balances, 0));
+        assert!(cluster.replies.contains_key(&op));
+        cluster.restart(n(1));
+        assert_eq!((cluster.balances(), cluster.branch(1).saved.incarnation), (balances, 0));
     }
 }
 
@@ -210,79 +218,86 @@ fn every_rule_has_a_note() {
     assert_eq!(named, Rule::ALL.iter().copied().collect());
 }
 
-/// Two clients move money and take cash, whatever happens meanwhile; then everything is repaired.
-fn random_run(setup: Setup, seed: u64) -> Table {
-    let mut table = Table::new(setup, &[(3, 0)], 2);
-    (table.chance, table.disk_us) = (Chance(seed), 1_000);
-    table.network = Network { latency_us: 5_000, late_us: 60_000, lost_percent: 10, doubled_percent: 5 };
-    let weather = [
-        (200, Deed::Next),
-        (1, Deed::Fire),
-        (12, Deed::Ask),
-        (1, Deed::CrashServer),
-        (1, Deed::Cut),
-        (1, Deed::Pause),
-        (6, Deed::Restart),
+/// Runs transfers and withdrawals from two clients under random faults, then heals all faults.
+fn random_run(params: Params, seed: u64) -> Cluster {
+    let mut cluster = Cluster::new(params, &[(3, 0)], 2);
+    (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
+    cluster.network =
+        Network { latency_us: 5_000, tail_latency_us: 60_000, loss_percent: 10, duplicate_percent: 5 };
+    let step_weights = [
+        (200, ChaosStep::NextEvent),
+        (1, ChaosStep::FireTimer),
+        (12, ChaosStep::SubmitCommand),
+        (1, ChaosStep::CrashServer),
+        (1, ChaosStep::Partition),
+        (1, ChaosStep::Pause),
+        (6, ChaosStep::Restart),
     ];
     for _ in 0..4_000 {
-        if !table.storm(&weather) {
+        if !cluster.chaos_step(&step_weights) {
             continue;
         }
-        let client = c(1 + table.chance.below(2) as u16);
-        if !matches!(table.node(client), Bank::Client(client) if client.queue.is_empty()) {
+        let client = c(1 + cluster.rng.below(2) as u16);
+        if !matches!(cluster.node(client), Bank::Client(client) if client.queue.is_empty()) {
             continue;
         }
-        let from = 1 + table.chance.below(3) as u16;
-        let to = 1 + (from + table.chance.below(2) as u16) % 3;
+        let from = 1 + cluster.rng.below(3) as u16;
+        let to = 1 + (from + cluster.rng.below(2) as u16) % 3;
         let cash = Order::Withdraw { from: n(from), amount: 1 };
-        let order = if table.chance.one_in(8) { cash } else { transfer(from, to, 10) };
-        table.command(client, order);
+        let order = if cluster.rng.one_in(8) { cash } else { transfer(from, to, 10) };
+        cluster.command(client, order);
     }
-    table.calm();
-    table.pass(3_000_000);
-    table
+    cluster.clear_faults();
+    cluster.advance_by(3_000_000);
+    cluster
 }
 
-/// Whether all money is there, has arrived, and the clients have just the cash that the branches have paid out.
-fn adds_up(table: &Table) -> bool {
-    let paid_out: u32 = [1, 2, 3].map(|number| table.branch(number).account.paid_out).iter().sum();
-    let cash = [1, 2].map(|number| match table.node(c(number)) {
+/// Returns whether money is conserved, none is in flight, and the clients' cash equals the branches'
+/// withdrawals.
+fn is_money_conserved(cluster: &Cluster) -> bool {
+    let paid_out: u32 = [1, 2, 3].map(|number| cluster.branch(number).account.paid_out).iter().sum();
+    let cash = [1, 2].map(|number| match cluster.node(c(number)) {
         Bank::Client(client) => client.cash,
         Bank::Branch(_) => 0,
     });
-    let has_arrived = table.balances().iter().sum::<u32>() + paid_out == 3 * OPENING;
-    has_arrived && table.sum() == 3 * OPENING && cash.iter().sum::<u32>() == paid_out
+    let has_arrived = cluster.balances().iter().sum::<u32>() + paid_out == 3 * OPENING_BALANCE;
+    has_arrived && cluster.total_money() == 3 * OPENING_BALANCE && cash.iter().sum::<u32>() == paid_out
 }
 
 #[test]
-fn after_any_storm_every_coin_is_somewhere() {
-    let runs = |method: Method, without: Without| {
-        (0..40).map(move |seed| random_run(Setup { method, without, ..Setup::default() }, seed))
+fn money_is_conserved_under_random_faults() {
+    let runs = |method: CheckpointMethod, without: DisabledRules| {
+        (0..40).map(move |seed| random_run(Params { method, without, ..Params::default() }, seed))
     };
-    for method in [Method::TwoPhase, Method::Markers, Method::Log] {
+    for method in [CheckpointMethod::TwoPhase, CheckpointMethod::Markers, CheckpointMethod::Log] {
         let mut answered = 0;
-        for (seed, table) in runs(method, NONE).enumerate() {
-            assert!(adds_up(&table), "{method:?} {seed}: {:?}, {}", table.balances(), table.sum());
-            answered += table.seen.0;
+        for (seed, cluster) in runs(method, NONE_DISABLED).enumerate() {
+            assert!(
+                is_money_conserved(&cluster),
+                "{method:?} {seed}: {:?}, {}",
+                cluster.balances(),
+                cluster.total_money()
+            );
+            answered += cluster.oracle.0;
         }
         assert!(answered > 1_000, "{method:?}: {answered}");
     }
     for (method, rule) in [
-        (Method::TwoPhase, Rule::Together),
-        (Method::TwoPhase, Rule::OutputCommit),
-        (Method::Log, Rule::LogFirst),
+        (CheckpointMethod::TwoPhase, Rule::Together),
+        (CheckpointMethod::TwoPhase, Rule::OutputCommit),
+        (CheckpointMethod::Log, Rule::LogFirst),
     ] {
-        assert!(runs(method, but(rule)).any(|table| !adds_up(&table)), "{rule:?}");
+        assert!(runs(method, disable(rule)).any(|cluster| !is_money_conserved(&cluster)), "{rule:?}");
     }
 }
 
-/// Whatever rule is left out, a machine stays total; what it breaks by that the lab shows.
+/// The resulting violations are covered by the lab's tests.
 #[test]
-fn no_missing_rule_stops_a_machine() {
-    for place in 0..Rule::DEMANDS.len() {
-        for method in [Method::TwoPhase, Method::Markers, Method::Log] {
-            let setup = Setup { without: Without(1 << place), method, ..Setup::default() };
-            (0..5).for_each(|seed| drop(random_run(setup.clone(), seed)));
+fn disabling_a_rule_never_panics() {
+    for index in 0..Rule::SWITCHABLE.len() {
+        for method in [CheckpointMethod::TwoPhase, CheckpointMethod::Markers, CheckpointMethod::Log] {
+            let params = Params { without: DisabledRules(1 << index), method, ..Params::default() };
+            (0..5).for_each(|seed| drop(random_run(params.clone(), seed)));
         }
     }
 }

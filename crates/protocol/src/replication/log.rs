@@ -1,18 +1,17 @@
-//! The log: what each record says, where it stands, and what its end tells of two copies.
+//! The replicated log, its records and log positions.
 
 use std::fmt;
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::PersistentMap;
 use serde::{Serialize, Serializer};
 
-use crate::NodeId;
-use crate::ordered::SharedMap;
-
-/// A client's write, by its name: `a3` is the third of c1, `b1` the first of c2.
+/// The ID of a client write: `a3` is c1's third write, and `b1` is c2's first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Write {
-    /// Whose it is.
+    /// The writing client.
     pub client: NodeId,
-    /// Which of this client's, from 1.
+    /// The client's sequence number, starting at 1.
     pub serial: u32,
 }
 
@@ -32,77 +31,78 @@ impl Serialize for Write {
 /// A record of the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Record {
-    /// The epoch in which a primary took it.
+    /// The epoch in which a primary appended the record.
     pub epoch: u32,
-    /// The write; none where a primary says that its epoch begins.
+    /// The write, or `None` for the record that opens an epoch.
     pub write: Option<Write>,
 }
 
-/// Where a record stands. Of two copies, the one whose last record has the higher position is the newer one.
+/// A position in the log. Of two logs, the one with the greater last position is more up to date.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Position {
-    /// Its epoch; 0 before the first record.
+    /// The record's epoch; 0 before the first record.
     pub epoch: u32,
-    /// Its place in the log, from 1: the log sequence number.
+    /// The log sequence number (LSN), starting at 1.
     pub lsn: u64,
 }
 
-/// Records by their places. Copies share all that they have in common.
+/// Records by LSN. Clones share storage.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(transparent)]
-pub struct Log(SharedMap<u64, Record>);
+pub struct Log(PersistentMap<u64, Record>);
 
 impl Log {
-    /// The place of the last record; 0 where there is none.
+    /// Returns the last LSN, or 0 if the log is empty.
     pub fn end(&self) -> u64 {
         self.0.last_key_value().map_or(0, |(&lsn, _)| lsn)
     }
 
-    /// The record at a place.
+    /// Returns the record at `lsn`.
     pub fn get(&self, lsn: u64) -> Option<Record> {
         self.0.get(&lsn).copied()
     }
 
-    /// The position at a place; the beginning where no record stands there.
-    pub fn at(&self, lsn: u64) -> Position {
+    /// Returns the position of the record at `lsn`, or the zero position if there is none.
+    pub fn position_at(&self, lsn: u64) -> Position {
         self.get(lsn).map_or(Position::default(), |record| Position { epoch: record.epoch, lsn })
     }
 
-    /// The position of the last record.
+    /// Returns the position of the last record.
     pub fn last(&self) -> Position {
-        self.at(self.end())
+        self.position_at(self.end())
     }
 
-    /// Every record with its place, in order.
+    /// Iterates over the records in order, with their LSNs.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (u64, Record)> {
         self.0.iter().map(|(&lsn, &record)| (lsn, record))
     }
 
-    /// At most so many records behind a place.
-    pub fn after(&self, lsn: u64, most: usize) -> Vec<Record> {
-        self.0.range(lsn + 1..).take(most).map(|(_, &record)| record).collect()
+    /// Returns up to `limit` records after `lsn`.
+    pub fn records_after(&self, lsn: u64, limit: usize) -> Vec<Record> {
+        self.0.range(lsn + 1..).take(limit).map(|(_, &record)| record).collect()
     }
 
-    /// Whether a write is in it; the newest records are looked at first.
-    pub fn has(&self, write: Write) -> bool {
+    /// Returns whether the log contains `write`, searching from the end.
+    pub fn contains(&self, write: Write) -> bool {
         self.0.values().rev().any(|record| record.write == Some(write))
     }
 
-    pub(crate) fn put(&mut self, lsn: u64, record: Record) {
+    pub(crate) fn insert(&mut self, lsn: u64, record: Record) {
         self.0.insert(lsn, record);
     }
 
-    /// Drops all that stands behind a place.
-    pub(crate) fn cut(&mut self, lsn: u64) {
+    /// Removes all records after `lsn`.
+    pub(crate) fn truncate(&mut self, lsn: u64) {
         while self.end() > lsn {
             self.0.remove(&self.end());
         }
     }
 
-    /// The last place, up to a position's, whose record is not of a later epoch: two copies may agree up to there.
-    pub(crate) fn common(&self, other: Position) -> u64 {
+    /// Returns the highest LSN up to `other` whose epoch is not later than that of `other`. Two logs can
+    /// agree only up to there.
+    pub(crate) fn last_possible_match(&self, other: Position) -> u64 {
         let mut lsn = other.lsn.min(self.end());
-        while lsn > 0 && self.at(lsn).epoch > other.epoch {
+        while lsn > 0 && self.position_at(lsn).epoch > other.epoch {
             lsn -= 1;
         }
         lsn

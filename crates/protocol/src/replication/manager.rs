@@ -1,63 +1,67 @@
-//! The failover manager: it watches the primary, asks the others how far they are, and promotes one of them.
+//! The failover manager, which monitors the primary, collects log positions and promotes a replacement.
 
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::log::Position;
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
 use super::{Fx, Replication, Rule, Stable};
-use crate::{Input, NodeId};
 
 /// The manager's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Manager {
-    /// The latest epoch that it has begun (persistent).
+    /// The latest epoch started (durable).
     pub epoch: u32,
-    /// Who leads it (persistent); none while it asks.
+    /// The primary of that epoch (durable), or `None` during a failover.
     pub primary: Option<NodeId>,
-    /// Whether the primary has said so itself.
+    /// Whether the primary has acknowledged its promotion.
     pub is_confirmed: bool,
-    /// Who led before.
-    pub old: Option<NodeId>,
-    /// Whether it is well and hands over: then it is not promoted again.
+    /// The previous primary.
+    #[serde(rename = "old")]
+    pub old_primary: Option<NodeId>,
+    /// Whether this is a planned handover, which excludes the previous primary as a candidate.
     pub is_handover: bool,
-    /// Who has answered how far it is, in the order of the answers.
-    pub answers: Vec<(NodeId, Position)>,
+    /// The reported log positions, in order of arrival.
+    #[serde(rename = "answers")]
+    pub positions: Vec<(NodeId, Position)>,
 }
 
 impl Manager {
     pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
         let is_new = stable.epoch == 0;
-        let primary = if is_new { fx.setup().servers().next() } else { stable.primary };
+        let primary = if is_new { fx.params().servers().next() } else { stable.primary };
         let mut manager = Self {
             epoch: stable.epoch.max(1),
             primary,
             is_confirmed: is_new,
-            old: None,
+            old_primary: None,
             is_handover: false,
-            answers: Vec::new(),
+            positions: Vec::new(),
         };
         if primary.is_none() {
-            manager.begin(false, fx);
+            manager.start_failover(false, fx);
         }
-        fx.set_timer(Timer::Ping, fx.setup().ping_us);
-        fx.set_timer(Timer::Detect, fx.setup().detect_us);
+        fx.set_timer(Timer::Ping, fx.params().ping_us);
+        fx.set_timer(Timer::Detect, fx.params().detect_us);
         manager
     }
 
     pub(super) fn handle(&mut self, input: Input<Replication>, fx: &mut Fx<'_>) {
         match input {
-            Input::Message { from, body: Message::Pong { epoch } } => self.hear_primary(from, epoch, fx),
-            Input::Message { from, body: Message::At { epoch, last } } => self.count(from, epoch, last, fx),
+            Input::Message { from, body: Message::Pong { epoch } } => self.on_pong(from, epoch, fx),
+            Input::Message { from, body: Message::At { epoch, last } } => {
+                self.on_position(from, epoch, last, fx)
+            }
             Input::Timer(Timer::Ping) => self.ping(fx),
-            Input::Timer(Timer::Detect) => self.suspect(fx),
+            Input::Timer(Timer::Detect) => self.on_detection_timeout(fx),
             Input::Timer(Timer::Demote) => {
-                self.tell_others(None, fx);
-                fx.set_timer(Timer::Demote, fx.setup().demote_us);
+                self.announce_primary(None, fx);
+                fx.set_timer(Timer::Demote, fx.params().demote_us);
             }
             Input::Command { op, body: Command::Handover } => {
                 if self.primary.is_some() {
-                    self.begin(true, fx);
+                    self.start_failover(true, fx);
                 }
                 fx.reply(op, Reply::Begun);
             }
@@ -66,87 +70,90 @@ impl Manager {
         }
     }
 
-    /// It asks the primary for a sign of life, or, while there is none, whoever has not answered yet.
+    /// Pings the primary, or repeats an unanswered promotion or position request.
     fn ping(&mut self, fx: &mut Fx<'_>) {
         let epoch = self.epoch;
         match self.primary {
             Some(primary) if self.is_confirmed => fx.send(primary, Message::Ping { epoch }),
             Some(primary) => fx.send(primary, Message::Promote { epoch }),
-            None => self.ask(fx),
+            None => self.request_positions(fx),
         }
-        fx.set_timer(Timer::Ping, fx.setup().ping_us);
+        fx.set_timer(Timer::Ping, fx.params().ping_us);
     }
 
-    fn hear_primary(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+    fn on_pong(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
         if self.primary == Some(from) && self.epoch == epoch {
             self.is_confirmed = true;
-            fx.set_timer(Timer::Detect, fx.setup().detect_us);
+            fx.set_timer(Timer::Detect, fx.params().detect_us);
         }
     }
 
-    fn suspect(&mut self, fx: &mut Fx<'_>) {
+    fn on_detection_timeout(&mut self, fx: &mut Fx<'_>) {
         if let Some(primary) = self.primary {
             fx.note(Note::Suspected { primary });
-            self.begin(false, fx);
+            self.start_failover(false, fx);
         }
-        fx.set_timer(Timer::Detect, fx.setup().detect_us);
+        fx.set_timer(Timer::Detect, fx.params().detect_us);
     }
 
-    /// A new epoch is on its disk before anybody hears of it: none is ever led by two.
-    fn begin(&mut self, is_handover: bool, fx: &mut Fx<'_>) {
-        self.epoch += u32::from(fx.setup().keeps(Rule::Fence));
-        self.old = self.primary.take();
+    /// Starts a failover. The new epoch is persisted before it is announced, so no epoch gets two primaries.
+    fn start_failover(&mut self, is_handover: bool, fx: &mut Fx<'_>) {
+        self.epoch += u32::from(fx.params().is_enabled(Rule::Fence));
+        self.old_primary = self.primary.take();
         (self.is_confirmed, self.is_handover) = (false, is_handover);
-        self.answers.clear();
-        self.save(fx);
-        self.ask(fx);
+        self.positions.clear();
+        self.persist(fx);
+        self.request_positions(fx);
     }
 
-    fn save(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut Fx<'_>) {
         fx.persist_forced(Stable { epoch: self.epoch, primary: self.primary, ..Stable::default() });
     }
 
-    fn ask(&self, fx: &mut Fx<'_>) {
-        let has_answered = |server: NodeId| self.answers.iter().any(|(known, _)| *known == server);
-        for server in fx.setup().servers().filter(|&server| !has_answered(server)) {
+    fn request_positions(&self, fx: &mut Fx<'_>) {
+        let has_answered = |server: NodeId| self.positions.iter().any(|(responder, _)| *responder == server);
+        for server in fx.params().servers().filter(|&server| !has_answered(server)) {
             fx.send(server, Message::Ask { epoch: self.epoch });
         }
     }
 
-    /// Once enough have answered, the one with the newest log leads; of equal ones the first in order.
-    fn count(&mut self, from: NodeId, epoch: u32, last: Position, fx: &mut Fx<'_>) {
-        let is_known = self.answers.iter().any(|(known, _)| *known == from);
-        let is_leaving = self.is_handover && self.old == Some(from);
-        if self.primary.is_some() || epoch != self.epoch || is_known || is_leaving {
+    /// Records a log position. Once there are enough, promotes the most up-to-date server, breaking ties by
+    /// lowest ID.
+    fn on_position(&mut self, from: NodeId, epoch: u32, last: Position, fx: &mut Fx<'_>) {
+        let is_duplicate = self.positions.iter().any(|(responder, _)| *responder == from);
+        let is_leaving = self.is_handover && self.old_primary == Some(from);
+        if self.primary.is_some() || epoch != self.epoch || is_duplicate || is_leaving {
             return;
         }
-        self.answers.push((from, last));
-        let asked = self.answers.len();
-        if asked < usize::from(fx.setup().ask.min(fx.setup().standbys).max(1)) {
+        self.positions.push((from, last));
+        let responses = self.positions.len();
+        if responses < usize::from(fx.params().ask.min(fx.params().standbys).max(1)) {
             return;
         }
-        let newest = self.answers.iter().copied().reduce(|best, other| {
+        let newest = self.positions.iter().copied().reduce(|best, other| {
             let is_newer = (other.1, best.0) > (best.1, other.0);
-            if is_newer && fx.setup().keeps(Rule::Newest) { other } else { best }
+            if is_newer && fx.params().is_enabled(Rule::Newest) { other } else { best }
         });
         let Some((primary, _)) = newest else { return };
         self.primary = Some(primary);
-        self.save(fx);
-        fx.note(Note::Chose { primary, epoch, asked: asked as u64 });
+        self.persist(fx);
+        fx.note(Note::Chose { primary, epoch, asked: responses as u64 });
         fx.send(primary, Message::Promote { epoch });
-        fx.set_timer(Timer::Detect, fx.setup().detect_us);
-        if fx.setup().keeps(Rule::Fence) {
-            self.tell_others(None, fx);
+        fx.set_timer(Timer::Detect, fx.params().detect_us);
+        if fx.params().is_enabled(Rule::Fence) {
+            self.announce_primary(None, fx);
         } else {
-            // As Redis Sentinel does: it leaves the old primary alone for a while.
-            self.tell_others(self.old, fx);
-            fx.set_timer(Timer::Demote, fx.setup().demote_us);
+            // Like Redis Sentinel, leave the old primary alone for a while.
+            self.announce_primary(self.old_primary, fx);
+            fx.set_timer(Timer::Demote, fx.params().demote_us);
         }
     }
 
-    fn tell_others(&self, but: Option<NodeId>, fx: &mut Fx<'_>) {
+    fn announce_primary(&self, except: Option<NodeId>, fx: &mut Fx<'_>) {
         let (epoch, primary) = (self.epoch, self.primary);
-        for server in fx.setup().servers().filter(|&server| Some(server) != primary && Some(server) != but) {
+        for server in
+            fx.params().servers().filter(|&server| Some(server) != primary && Some(server) != except)
+        {
             fx.send(server, Message::Follow { epoch, primary });
         }
     }

@@ -1,115 +1,115 @@
-//! What the nodes say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies of primary-standby replication.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
 use super::log::{Position, Record, Write};
-use crate::{NodeId, Outcome};
 
-/// A message.
+/// A message between servers, clients and the manager.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Message {
-    /// A client writes.
+    /// Submits a client's write.
     Write {
-        /// The write.
+        /// The write's ID.
         write: Write,
     },
     /// The primary acknowledges a write.
     Written {
-        /// The write.
+        /// The write's ID.
         write: Write,
-        /// Whether it stopped waiting for its standbys because the client gave up.
+        /// Whether the client cancelled the wait, so that the write may exist only on the primary.
         is_local: bool,
     },
-    /// A client waits no longer for the standbys.
+    /// Asks the primary to stop waiting for standbys to confirm a write.
     Cancel {
-        /// The write that it waits for.
+        /// The pending write.
         write: Write,
     },
-    /// A client asks for its own last write, as this server knows it.
+    /// Requests the client's latest write as applied on this server.
     Read {
-        /// The number of the command, which pairs it with its answer.
+        /// The operation ID, echoed in the response.
         op: u64,
     },
-    /// The server's answer to that.
+    /// Responds to a `Read`.
     Row {
-        /// The number of the command.
+        /// The operation ID.
         op: u64,
-        /// The write; none where it knows of none.
+        /// The client's latest applied write, if any.
         write: Option<Write>,
     },
-    /// The primary sends records, and says on which one they follow.
+    /// Sends log records to a standby.
     Replicate {
-        /// The epoch.
+        /// The primary's epoch.
         epoch: u32,
-        /// The position before the first of them.
+        /// The position immediately before the records.
         prev: Position,
-        /// The records.
+        /// The records to append.
         records: Vec<Record>,
     },
-    /// A standby says how far it is.
+    /// Reports a standby's progress.
     Ack {
-        /// The epoch.
+        /// The standby's epoch.
         epoch: u32,
-        /// Up to here it has received what the primary sent.
+        /// The last LSN received.
         written: u64,
-        /// Up to here that is on its disk.
+        /// The last LSN flushed to disk.
         flushed: u64,
-        /// Up to here it has applied that: reads see it.
+        /// The last LSN visible to reads.
         applied: u64,
     },
-    /// The records do not follow on what the standby has: up to here the two may agree.
+    /// Rejects records that do not extend the standby's log.
     Missing {
-        /// The epoch.
+        /// The standby's epoch.
         epoch: u32,
-        /// The standby's last position that may be the primary's too.
+        /// The standby's last position that may match the primary's log.
         last: Position,
     },
-    /// A standby asks the primary for all that it has.
+    /// Requests a full snapshot from the primary.
     Pull,
-    /// All that the primary has.
+    /// Returns a full snapshot.
     Copy {
-        /// The epoch.
+        /// The primary's epoch.
         epoch: u32,
-        /// Every record.
+        /// The primary's entire log.
         records: Vec<Record>,
     },
-    /// The manager asks the primary whether it is alive.
+    /// Checks that the primary is alive.
     Ping {
-        /// The epoch.
+        /// The manager's epoch.
         epoch: u32,
     },
-    /// It is.
+    /// Responds to a `Ping` or `Promote`.
     Pong {
-        /// The epoch.
+        /// The primary's epoch.
         epoch: u32,
     },
-    /// The manager begins an epoch: who hears of it takes no more records from earlier ones, and says how far it is.
+    /// Starts an epoch. The recipient fences earlier epochs and reports its log position.
     Ask {
         /// The new epoch.
         epoch: u32,
     },
-    /// How far a server is.
+    /// Reports a server's log position to the manager.
     At {
-        /// The epoch.
+        /// The epoch being started.
         epoch: u32,
-        /// The position of its last record.
+        /// The position of the server's last record.
         last: Position,
     },
-    /// The manager makes a standby the primary.
+    /// Promotes a standby to primary.
     Promote {
-        /// The epoch that it leads.
+        /// The epoch to lead.
         epoch: u32,
     },
-    /// Somebody says who is the primary.
+    /// Announces the current primary.
     Follow {
-        /// The epoch.
+        /// The sender's epoch.
         epoch: u32,
-        /// The primary; none while it is being chosen.
+        /// The primary, or `None` during a failover.
         primary: Option<NodeId>,
     },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Write { .. } => "Write",
@@ -145,28 +145,28 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A timer of a server, client or manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A standby applies its next record.
+    /// Applies a standby's next record.
     Apply,
-    /// The primary sends again what nobody has confirmed.
+    /// Retransmits unconfirmed records.
     Resend,
-    /// A semi-synchronous primary has waited long enough.
+    /// The semi-synchronous timeout.
     Degrade,
-    /// A standby asks for a copy.
+    /// Requests the next snapshot.
     Pull,
-    /// The manager asks whether the primary is alive.
+    /// Sends the manager's next ping.
     Ping,
-    /// The manager has heard nothing of the primary for too long.
+    /// The manager's failure detection timeout.
     Detect,
-    /// The manager puts right whoever still takes itself for the primary.
+    /// Demotes any server that still acts as a former primary.
     Demote,
-    /// A client asks again.
+    /// Retries a client's request.
     Retry,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Apply => "apply",
@@ -181,24 +181,24 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be asked: of a client, or of the manager.
+/// A user command to a client or the manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// A client writes: the name follows from the client and how often it wrote.
+    /// Issues the client's next write.
     Write,
-    /// A client asks this server for its own last write.
+    /// Reads the client's latest write from a given server.
     Read {
-        /// The server.
+        /// The server to read from.
         at: NodeId,
     },
-    /// A client waits no longer for the standbys.
+    /// Stops waiting for standbys to confirm the client's pending write.
     Cancel,
-    /// The manager hands over to a standby, though the primary is well.
+    /// Makes the manager switch from a healthy primary to a standby.
     Handover,
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Write => "write",
@@ -209,34 +209,34 @@ impl crate::Command for Command {
     }
 }
 
-/// How a command ended.
+/// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// The write is acknowledged.
+    /// The write was acknowledged.
     Written {
-        /// The write.
+        /// The write's ID.
         write: Write,
     },
-    /// The write is on the primary, and nobody knows where else.
+    /// The write is on the primary, but may not be replicated.
     DoneHere {
-        /// The write.
+        /// The write's ID.
         write: Write,
     },
-    /// The client's last write, as that server knows it.
+    /// The read completed.
     Found {
-        /// The server.
+        /// The server that responded.
         at: NodeId,
-        /// The write; none where it knows of none.
+        /// The client's latest write on that server, if any.
         write: Option<Write>,
     },
-    /// The request was passed on.
+    /// The cancellation or handover was initiated.
     Begun,
-    /// This node does not do that.
+    /// The node does not support this command.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Written { .. } | Self::Found { .. } | Self::Begun => Outcome::Ok,

@@ -1,13 +1,15 @@
-//! Primary and standbys: one server takes the writes, the others copy its log, and one of them takes over.
+//! Primary-standby replication: one server accepts writes, the others replicate its log, and one takes over
+//! on failure.
 //!
-//! Positions are those of PostgreSQL's `pg_stat_replication`: what the primary has *sent*, and what a standby has
-//! *written*, *flushed* and *applied*. How many standbys must confirm a write before its client hears of it is a setting,
-//! `wait_for`: 0 is asynchronous, one is semi-synchronous, all is synchronous. A *manager*, a server of its own, notices
-//! that the primary is silent, asks `ask` servers how far they are, and promotes the newest for a new *epoch*.
+//! Log positions follow PostgreSQL's `pg_stat_replication`: *sent* by the primary, and *written*, *flushed*
+//! and *applied* by a standby. `wait_for` sets how many standbys must confirm a write before it is
+//! acknowledged: 0 is asynchronous, one is semi-synchronous and all is synchronous. A separate failover
+//! *manager* detects an unresponsive primary, collects the log positions of `ask` servers and promotes the
+//! most up-to-date one in a new *epoch*.
 //!
-//! What it promises: if `wait_for + ask` is more than the number of standbys, whoever is promoted has every acknowledged
-//! write, for one of those asked has confirmed it. What it does not promise: that anybody is answered while too few
-//! standbys run; nor that another manager takes over from one that is down.
+//! If `wait_for + ask` exceeds the number of standbys, the two sets intersect and the promoted server has
+//! every acknowledged write. Writes block while too few standbys are up, and the manager itself has no
+//! failover.
 
 mod client;
 mod log;
@@ -18,26 +20,23 @@ mod server;
 #[cfg(test)]
 mod tests;
 
-use serde::Serialize;
-
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
-pub use client::{Acknowledged, Call, Client};
+pub use client::{AckedWrite, Client, Operation};
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use log::{Log, Position, Record, Write};
 pub use manager::Manager;
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
-pub use server::{Leading, Progress, Row, Server};
+use serde::Serialize;
+pub use server::{PrimaryState, Progress, Row, Server};
 
-/// The role of a seat that keeps data.
+/// The role of a data server.
 pub const SERVER: u8 = 1;
-/// The role of the seat that watches the primary and replaces it.
+/// The role of the failover manager, which monitors and replaces the primary.
 pub const MANAGER: u8 = 2;
 
 rules! {
     /// The rules of replication and failover.
-    demand {
+    switchable {
         FlushFirst = "flush-first",
         KeepWaiting = "keep-waiting",
         InOrder = "in-order",
@@ -47,8 +46,8 @@ rules! {
         PullAgain = "pull-again",
         ClientRetry = "client-retry",
     }
-    name {
-        Confirm = "confirm",
+    descriptive {
+        ConfirmLevel = "confirm",
         OwnEpoch = "own-epoch",
         Rewind = "rewind",
         Detect = "detect",
@@ -56,77 +55,80 @@ rules! {
     }
 }
 
-/// What a standby must have done with a write before it counts.
+/// The point at which a standby confirms a write.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Confirm {
-    /// It is on the standby's disk.
+pub enum ConfirmLevel {
+    /// The write is on the standby's disk.
     #[default]
     Flushed,
-    /// The standby has received it.
+    /// The standby has received the write.
     Written,
-    /// Reads on the standby see it.
+    /// The write is visible to reads on the standby.
     Applied,
 }
 
-/// How records get to the standbys.
+/// The method of transferring records to standbys.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Copying {
-    /// The primary sends each record as soon as it has it.
+pub enum ReplicationMode {
+    /// The primary streams each record as it is appended.
     #[default]
     Stream,
-    /// Each standby asks for everything, again and again.
+    /// Each standby periodically pulls a full snapshot.
     Pull,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// How many standbys there are beside the primary: n1 is the first primary, the manager stands behind them.
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The number of standbys. n1 is the initial primary, and the manager is numbered after the standbys.
     pub standbys: u16,
-    /// How many standbys must confirm a write; all of them where there are fewer.
+    /// The number of standbys that must confirm a write, capped at the number that can.
     pub wait_for: u16,
-    /// How many of the standbys can confirm a write: the first ones in order. The others copy, and nobody waits for them.
-    pub named: u16,
-    /// What counts as confirmed.
-    pub confirm: Confirm,
-    /// How many servers must tell the manager how far they are before it promotes one.
+    /// The number of standbys, lowest IDs first, whose confirmations count. The rest replicate
+    /// asynchronously.
+    #[serde(rename = "named")]
+    pub sync_candidates: u16,
+    /// The point at which a standby confirms a write.
+    pub confirm: ConfirmLevel,
+    /// The number of servers that must report their log position before a promotion.
     pub ask: u16,
-    /// How records get to the standbys.
-    pub copying: Copying,
-    /// How long a standby takes to apply a record.
+    /// The method of transferring records to standbys.
+    #[serde(rename = "copying")]
+    pub mode: ReplicationMode,
+    /// The time that a standby takes to apply a record.
     pub apply_us: u64,
-    /// One record in so many takes ten times as long, for the standby is busy with something else; 0 for none.
+    /// The inverse probability that a busy standby takes ten times as long to apply a record; 0 for never.
     pub busy_one_in: u32,
-    /// How long a semi-synchronous primary waits for its standbys.
+    /// The time that a semi-synchronous primary waits before falling back to asynchronous replication.
     pub degrade_us: u64,
-    /// How long the primary waits before it sends again.
+    /// The primary's retransmission timeout.
     pub resend_us: u64,
-    /// How often a standby asks for a copy.
+    /// The interval between a standby's snapshot requests.
     pub pull_us: u64,
-    /// How often the manager asks whether the primary is alive.
+    /// The interval between the manager's pings.
     pub ping_us: u64,
-    /// After how much silence the manager replaces the primary.
+    /// The time without a response after which the manager starts a failover.
     pub detect_us: u64,
-    /// After how long an old primary that was not fenced is told that it is one no more.
+    /// The delay before an unfenced former primary is demoted.
     pub demote_us: u64,
-    /// How long a client waits before it asks another server.
+    /// The time that a client waits before trying another server.
     pub client_retry_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
+            without: DisabledRules(0),
             standbys: 2,
             wait_for: 1,
-            named: u16::MAX,
-            confirm: Confirm::Flushed,
+            sync_candidates: u16::MAX,
+            confirm: ConfirmLevel::Flushed,
             ask: 2,
-            copying: Copying::Stream,
+            mode: ReplicationMode::Stream,
             apply_us: 2_000,
             busy_one_in: 0,
             degrade_us: 1_000_000,
@@ -140,44 +142,43 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// The servers that keep data, in order.
+    /// Returns the data servers in ID order.
     pub fn servers(&self) -> impl DoubleEndedIterator<Item = NodeId> + use<> {
         (1..=self.standbys.saturating_add(1)).filter_map(NodeId::from_code).filter(|id| !id.is_client())
     }
 }
 
-/// All that survives a crash; each role uses its own part.
+/// The durable state of a node. Each role uses only its own fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// The latest epoch that it knows of; 0 on an empty disk.
+    /// The highest epoch seen; 0 on an empty disk.
     pub epoch: u32,
-    /// The primary of that epoch, as far as it knows.
+    /// The primary of that epoch, if known.
     pub primary: Option<NodeId>,
     /// A server's log.
     pub log: Log,
-    /// A client's: how often it wrote. No name is used twice.
+    /// The client's write counter, which keeps write IDs unique across restarts.
     pub serial: u32,
 }
 
-/// One node of a replicated world.
+/// The state machine of one node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Replication {
-    /// A server that keeps data: the primary, or a standby.
+    /// A data server: the primary or a standby.
     Server(Server),
     /// The failover manager.
     Manager(Manager),
-    /// A client.
+    /// A client that writes and reads its own row.
     Client(Client),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Replication>;
 
 impl Protocol for Replication {
@@ -186,11 +187,11 @@ impl Protocol for Replication {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        match fx.seat().role {
+        match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::boot(&stable)),
             MANAGER => Self::Manager(Manager::boot(&stable, fx)),
             _ => Self::Server(Server::boot(stable, fx)),

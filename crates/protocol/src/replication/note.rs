@@ -1,93 +1,93 @@
-//! What the nodes remark, and the rules that they name.
+//! Events that nodes report, and the rules that each one illustrates.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::log::{Position, Write};
-use crate::NodeId;
 
-/// What a node remarks.
+/// A protocol event reported by a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Note {
-    /// A primary acknowledged a write that so many standbys have confirmed.
+    /// A primary acknowledged a write.
     Acknowledged {
-        /// The write.
+        /// The write's ID.
         write: Write,
-        /// How many.
+        /// The number of standbys that had confirmed it.
         standbys: u64,
     },
-    /// A primary stopped waiting for its standbys: from now on it acknowledges alone.
+    /// A primary fell back to asynchronous replication.
     Degraded {
-        /// How many writes waited.
+        /// The number of writes that were waiting.
         waiting: u64,
     },
-    /// Enough standbys have caught up: it waits for them again.
+    /// Enough standbys caught up for the primary to resume waiting for them.
     Recovered,
-    /// A client gave up waiting; the write stays.
+    /// A client cancelled its wait. The write remains in the primary's log.
     DoneHere {
-        /// The write.
+        /// The write's ID.
         write: Write,
     },
-    /// A standby dropped records that the primary does not have.
+    /// A standby truncated records that the primary lacks.
     Rewound {
-        /// How many.
+        /// The number of records removed.
         records: u64,
-        /// The primary.
+        /// The primary that it follows.
         primary: NodeId,
     },
-    /// Records came that do not follow on the standby's last one.
+    /// A standby rejected records that do not extend its log.
     Refused {
-        /// The position before them.
+        /// The position immediately before the rejected records.
         prev: Position,
     },
-    /// The primary sent again.
+    /// The primary retransmitted records.
     Resent {
-        /// To whom.
+        /// The lagging standby.
         standby: NodeId,
     },
-    /// A standby had no copy in time, and asks again.
+    /// A standby retried a snapshot request that timed out.
     PulledAgain,
-    /// A standby had no copy in time, and takes the primary for dead: it stops.
+    /// A snapshot request timed out, so the standby presumed the primary dead and stopped replicating.
     GaveUp {
-        /// The primary.
+        /// The primary presumed dead.
         primary: NodeId,
     },
-    /// The manager has heard nothing of the primary for too long.
+    /// The manager's failure detector timed out.
     Suspected {
-        /// The primary.
+        /// The suspected primary.
         primary: NodeId,
     },
-    /// A server takes nothing from earlier epochs any more.
+    /// A server fenced all earlier epochs.
     Fenced {
         /// The new epoch.
         epoch: u32,
     },
-    /// The manager chose who leads the epoch.
+    /// The manager chose a new primary.
     Chose {
         /// The new primary.
         primary: NodeId,
-        /// The epoch.
+        /// The new epoch.
         epoch: u32,
-        /// How many servers had answered.
+        /// The number of servers that had reported their position.
         asked: u64,
     },
-    /// A standby is the primary now.
+    /// A standby became primary.
     Promoted {
-        /// The epoch.
+        /// The epoch that it leads.
         epoch: u32,
     },
-    /// A primary learned that it is none any more.
+    /// A primary stepped down.
     SteppedDown {
-        /// The epoch of which it has heard.
+        /// The epoch that it now follows.
         epoch: u32,
     },
-    /// A client had no answer and asks another server.
+    /// A client retried after a timeout.
     ClientRetried {
-        /// Whom it asks now.
+        /// The server that the retry was sent to.
         server: NodeId,
     },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Acknowledged { .. } => "acknowledged",

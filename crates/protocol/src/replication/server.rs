@@ -1,74 +1,76 @@
-//! A server that keeps data: the primary appends, flushes, sends and waits; a standby copies, flushes and applies.
+//! The data server. As primary it appends, flushes, replicates and acknowledges writes; as standby it
+//! receives, flushes and applies them.
 
+use faultscope_core::collections::VecMap;
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::log::{Log, Position, Record, Write};
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
-use super::{Confirm, Copying, Fx, Replication, Rule, Stable};
-use crate::ordered::Map;
-use crate::{Input, NodeId};
+use super::{ConfirmLevel, Fx, Replication, ReplicationMode, Rule, Stable};
 
-/// The most records of a message.
-const RECORDS_MAX: usize = 32;
+/// The maximum number of records per `Replicate` message.
+const MAX_BATCH_RECORDS: usize = 32;
 
-/// A client's last write, as reads see it.
+/// A client's latest applied write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Row {
-    /// The write.
+    /// The write's ID.
     pub write: Write,
-    /// Where it stands in the log.
+    /// The LSN of the write.
     pub lsn: u64,
 }
 
-/// How far a standby is, as its primary has heard.
+/// The primary's view of a standby's progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Progress {
-    /// Whether it has ever answered in this epoch.
+    /// Whether the standby has responded in this epoch.
     pub is_known: bool,
-    /// Up to here it was sent the log.
+    /// The last LSN sent.
     pub sent: u64,
-    /// Up to here it has received that.
+    /// The last LSN received.
     pub written: u64,
-    /// Up to here that is on its disk.
+    /// The last LSN flushed to disk.
     pub flushed: u64,
-    /// Up to here reads on it see it.
+    /// The last LSN visible to reads.
     pub applied: u64,
 }
 
-/// What a server knows only while it is the primary.
+/// State that exists only while a server is primary.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Leading {
-    /// Where its epoch begins in the log.
-    pub since: u64,
-    /// How far each standby is.
-    pub standbys: Map<NodeId, Progress>,
-    /// Writes that wait for standbys, oldest first, each with its client.
+pub struct PrimaryState {
+    /// The first LSN of the current epoch.
+    #[serde(rename = "since")]
+    pub epoch_start_lsn: u64,
+    /// The progress of each standby.
+    pub standbys: VecMap<NodeId, Progress>,
+    /// The writes awaiting confirmation, oldest first, with their clients.
     pub waiting: Vec<(NodeId, Row)>,
-    /// Whether it has stopped waiting for them.
+    /// Whether the primary has fallen back to asynchronous replication.
     pub is_degraded: bool,
 }
 
 /// A server's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Server {
-    /// The latest epoch that it knows of (persistent).
+    /// The highest epoch seen (durable).
     pub epoch: u32,
-    /// The primary of that epoch, as far as it knows (persistent).
+    /// The primary of that epoch, if known (durable).
     pub primary: Option<NodeId>,
-    /// The log (persistent).
+    /// The log (durable).
     pub log: Log,
-    /// Up to here a standby's log is known to be the primary's.
+    /// The LSN up to which a standby's log is known to match the primary's.
     pub written: u64,
-    /// Up to here it has applied its log.
+    /// The last applied LSN.
     pub applied: u64,
-    /// What reads see, by client.
-    pub rows: Map<NodeId, Row>,
-    /// What it knows as the primary.
-    pub leading: Option<Leading>,
-    /// Whether a copy of everything is asked for, and has not come.
+    /// The state visible to reads, by client.
+    pub rows: VecMap<NodeId, Row>,
+    /// The primary's state, or `None` on a standby.
+    pub leading: Option<PrimaryState>,
+    /// Whether a snapshot request is outstanding.
     pub awaits_copy: bool,
-    /// Whether it takes the primary for dead, and asks for no more copies.
+    /// Whether the standby has presumed the primary dead and stopped pulling snapshots.
     pub has_given_up: bool,
 }
 
@@ -77,27 +79,27 @@ impl Server {
         let is_new = stable.epoch == 0;
         let mut server = Self {
             epoch: stable.epoch.max(1),
-            primary: if is_new { fx.setup().servers().next() } else { stable.primary },
+            primary: if is_new { fx.params().servers().next() } else { stable.primary },
             log: stable.log,
             written: 0,
             applied: 0,
-            rows: Map::new(),
+            rows: VecMap::new(),
             leading: None,
             awaits_copy: false,
             has_given_up: false,
         };
         server.apply(u64::MAX);
         if server.primary == Some(fx.id()) {
-            server.lead(fx);
+            server.become_primary(fx);
         } else {
-            server.await_copy(fx);
+            server.schedule_pull(fx);
         }
         server
     }
 
     pub(super) fn handle(&mut self, input: Input<Replication>, fx: &mut Fx<'_>) {
         match input {
-            Input::Message { from, body } => self.hear(from, body, fx),
+            Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Apply) => self.apply_next(fx),
             Input::Timer(Timer::Resend) => self.resend(fx),
             Input::Timer(Timer::Degrade) => self.degrade(fx),
@@ -107,31 +109,31 @@ impl Server {
         }
     }
 
-    fn hear(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
-            Message::Write { write } => self.write(from, write, fx),
+            Message::Write { write } => self.on_write(from, write, fx),
             Message::Cancel { write } => self.cancel(write, fx),
             Message::Read { op } => {
                 let write = self.rows.get(&from).map(|row| row.write);
                 fx.send(from, Message::Row { op, write });
             }
-            Message::Replicate { epoch, prev, records } => self.copy(from, epoch, prev, &records, fx),
+            Message::Replicate { epoch, prev, records } => self.on_replicate(from, epoch, prev, &records, fx),
             Message::Ack { epoch, written, flushed, applied } if epoch == self.epoch => {
-                let told = Progress { is_known: true, sent: written, written, flushed, applied };
-                self.count(from, told, fx);
+                let reported = Progress { is_known: true, sent: written, written, flushed, applied };
+                self.on_ack(from, reported, fx);
             }
-            Message::Missing { epoch, last } if epoch == self.epoch => self.step_back(from, last, fx),
+            Message::Missing { epoch, last } if epoch == self.epoch => self.on_missing(from, last, fx),
             Message::Pull if self.leading.is_some() => {
-                let records = self.log.after(0, usize::MAX);
+                let records = self.log.records_after(0, usize::MAX);
                 fx.send(from, Message::Copy { epoch: self.epoch, records });
             }
-            Message::Copy { epoch, records } if self.is_from_primary(from, epoch, fx) => {
-                self.take_copy(&records, fx);
+            Message::Copy { epoch, records } if self.accept_primary(from, epoch, fx) => {
+                self.install_snapshot(&records, fx);
             }
             Message::Ping { epoch } if self.leading.is_some() && epoch == self.epoch => {
                 fx.send(from, Message::Pong { epoch });
             }
-            Message::Ask { epoch } => self.tell(from, epoch, fx),
+            Message::Ask { epoch } => self.report_position(from, epoch, fx),
             Message::Promote { epoch } if epoch == self.epoch => self.promote(from, fx),
             Message::Follow { epoch, primary }
                 if epoch > self.epoch
@@ -143,33 +145,33 @@ impl Server {
         }
     }
 
-    fn save(&self, is_forced: bool, fx: &mut Fx<'_>) {
+    fn persist(&self, is_forced: bool, fx: &mut Fx<'_>) {
         let (epoch, primary, log) = (self.epoch, self.primary, self.log.clone());
         fx.persist(Stable { epoch, primary, log, serial: 0 }, is_forced);
     }
 
-    // -------------------------------------------------------------------------------------------------------------
-    // The primary
+    // Primary
 
-    /// It begins to lead, or goes on after a restart: how far its standbys are it has to hear anew.
-    fn lead(&mut self, fx: &mut Fx<'_>) {
-        let of_epoch = self.log.iter().rev().take_while(|(_, record)| record.epoch == self.epoch);
-        let since = of_epoch.last().map_or(0, |(lsn, _)| lsn);
+    /// Initialises primary state after a promotion or restart, with every standby's progress unknown.
+    fn become_primary(&mut self, fx: &mut Fx<'_>) {
+        let current_epoch = self.log.iter().rev().take_while(|(_, record)| record.epoch == self.epoch);
+        let epoch_start_lsn = current_epoch.last().map_or(0, |(lsn, _)| lsn);
         let sent = Progress { sent: self.log.end(), ..Progress::default() };
-        let others = fx.setup().servers().filter(|&server| server != fx.id());
+        let others = fx.params().servers().filter(|&server| server != fx.id());
         let standbys = others.map(|standby| (standby, sent)).collect();
-        self.leading = Some(Leading { since, standbys, waiting: Vec::new(), is_degraded: false });
-        self.await_standbys(fx);
+        self.leading =
+            Some(PrimaryState { epoch_start_lsn, standbys, waiting: Vec::new(), is_degraded: false });
+        self.schedule_resend(fx);
     }
 
-    fn write(&mut self, client: NodeId, write: Write, fx: &mut Fx<'_>) {
+    fn on_write(&mut self, client: NodeId, write: Write, fx: &mut Fx<'_>) {
         if self.leading.is_none() {
             return fx.send(client, Message::Follow { epoch: self.epoch, primary: self.primary });
         }
         let row = match self.rows.get(&client).copied() {
-            // The client has gone on since: this comes late.
+            // A delayed duplicate of an earlier write.
             Some(row) if row.write > write => return,
-            // It asks again, and means the same write.
+            // A retry of the latest write.
             Some(row) if row.write == write => row,
             _ => {
                 self.append(Some(write), fx);
@@ -177,113 +179,116 @@ impl Server {
             }
         };
         let Some(leading) = &mut self.leading else { return };
-        if leading.waiting.is_empty() && !leading.is_degraded && !fx.setup().keeps(Rule::KeepWaiting) {
-            fx.set_timer(Timer::Degrade, fx.setup().degrade_us);
+        if leading.waiting.is_empty() && !leading.is_degraded && !fx.params().is_enabled(Rule::KeepWaiting) {
+            fx.set_timer(Timer::Degrade, fx.params().degrade_us);
         }
-        leading.waiting.retain(|(known, _)| *known != client);
+        leading.waiting.retain(|(other, _)| *other != client);
         leading.waiting.push((client, row));
-        self.acknowledge(fx);
+        self.ack_confirmed_writes(fx);
     }
 
-    /// It is on this disk before it is sent to anybody, so that a restart takes back nothing that others have.
+    /// Appends a record, flushing it before replication so that a restart cannot lose a record that standbys
+    /// have.
     fn append(&mut self, write: Option<Write>, fx: &mut Fx<'_>) {
-        self.log.put(self.log.end() + 1, Record { epoch: self.epoch, write });
+        self.log.insert(self.log.end() + 1, Record { epoch: self.epoch, write });
         self.apply(u64::MAX);
-        self.save(fx.setup().keeps(Rule::FlushFirst), fx);
+        self.persist(fx.params().is_enabled(Rule::FlushFirst), fx);
         let standbys = self.leading.iter().flat_map(|leading| leading.standbys.keys().copied());
         for standby in standbys.collect::<Vec<_>>() {
-            self.send_more(standby, fx);
+            self.send_records(standby, fx);
         }
-        self.await_standbys(fx);
+        self.schedule_resend(fx);
     }
 
-    /// Sends what a standby was not sent yet.
-    fn send_more(&mut self, standby: NodeId, fx: &mut Fx<'_>) {
-        if fx.setup().copying == Copying::Pull {
+    /// Sends the next batch of unsent records to a standby.
+    fn send_records(&mut self, standby: NodeId, fx: &mut Fx<'_>) {
+        if fx.params().mode == ReplicationMode::Pull {
             return;
         }
         let Some(progress) = self.leading.as_mut().and_then(|it| it.standbys.get_mut(&standby)) else {
             return;
         };
-        let prev = self.log.at(progress.sent);
-        let records = self.log.after(progress.sent, RECORDS_MAX);
+        let prev = self.log.position_at(progress.sent);
+        let records = self.log.records_after(progress.sent, MAX_BATCH_RECORDS);
         progress.sent += records.len() as u64;
         fx.send(standby, Message::Replicate { epoch: self.epoch, prev, records });
     }
 
-    /// While a standby is behind, the primary will send again.
-    fn await_standbys(&self, fx: &mut Fx<'_>) {
-        if fx.setup().copying == Copying::Pull {
+    /// Starts the retransmission timer if any standby is behind.
+    fn schedule_resend(&self, fx: &mut Fx<'_>) {
+        if fx.params().mode == ReplicationMode::Pull {
             return;
         }
         let end = self.log.end();
         let is_behind = |progress: &Progress| !progress.is_known || progress.written < end;
         if self.leading.iter().any(|leading| leading.standbys.values().any(is_behind)) {
-            fx.set_timer(Timer::Resend, fx.setup().resend_us);
+            fx.set_timer(Timer::Resend, fx.params().resend_us);
         }
     }
 
     fn resend(&mut self, fx: &mut Fx<'_>) {
-        let Some(leading) = self.leading.as_mut().filter(|_| fx.setup().keeps(Rule::Resend)) else { return };
+        let Some(leading) = self.leading.as_mut().filter(|_| fx.params().is_enabled(Rule::Resend)) else {
+            return;
+        };
         let end = self.log.end();
-        let mut behind = Vec::new();
+        let mut lagging = Vec::new();
         for (&standby, progress) in &mut leading.standbys {
             if !progress.is_known || progress.written < end {
                 progress.sent = if progress.is_known { progress.written } else { end };
-                behind.push(standby);
+                lagging.push(standby);
             }
         }
-        for standby in behind {
-            self.send_more(standby, fx);
+        for standby in lagging {
+            self.send_records(standby, fx);
             fx.note(Note::Resent { standby });
         }
-        self.await_standbys(fx);
+        self.schedule_resend(fx);
     }
 
-    fn count(&mut self, from: NodeId, told: Progress, fx: &mut Fx<'_>) {
+    fn on_ack(&mut self, from: NodeId, reported: Progress, fx: &mut Fx<'_>) {
         let Some(progress) = self.leading.as_mut().and_then(|it| it.standbys.get_mut(&from)) else { return };
         *progress = Progress {
             is_known: true,
-            sent: progress.sent.max(told.sent),
-            written: progress.written.max(told.written),
-            flushed: progress.flushed.max(told.flushed),
-            applied: progress.applied.max(told.applied),
+            sent: progress.sent.max(reported.sent),
+            written: progress.written.max(reported.written),
+            flushed: progress.flushed.max(reported.flushed),
+            applied: progress.applied.max(reported.applied),
         };
         if progress.sent < self.log.end() {
-            self.send_more(from, fx);
+            self.send_records(from, fx);
         }
-        self.acknowledge(fx);
+        self.ack_confirmed_writes(fx);
     }
 
-    /// The standby lacks what was sent, or has something else there: on from the last record that both may have.
-    fn step_back(&mut self, from: NodeId, last: Position, fx: &mut Fx<'_>) {
-        let common = self.log.common(last);
+    /// Resumes replication from the last record that the standby's log may share with the primary's.
+    fn on_missing(&mut self, from: NodeId, last: Position, fx: &mut Fx<'_>) {
+        let common = self.log.last_possible_match(last);
         let Some(progress) = self.leading.as_mut().and_then(|it| it.standbys.get_mut(&from)) else { return };
         progress.sent = common;
-        self.send_more(from, fx);
+        self.send_records(from, fx);
     }
 
-    /// Answers every write that enough standbys have confirmed. One of an earlier epoch counts only together with a record
-    /// of this epoch, or a newer log without it could still win.
-    fn acknowledge(&mut self, fx: &mut Fx<'_>) {
-        let (setup, end) = (fx.setup(), self.log.end());
+    /// Acknowledges every write that enough standbys have confirmed. A write from an earlier epoch also needs
+    /// a confirmed record of this epoch, or a newer log without it could still win a failover.
+    fn ack_confirmed_writes(&mut self, fx: &mut Fx<'_>) {
+        let (params, end) = (fx.params(), self.log.end());
         let Some(leading) = &mut self.leading else { return };
-        let named = usize::from(setup.named).min(leading.standbys.len());
-        let needed = usize::from(setup.wait_for).min(named);
-        let at = |progress: &Progress| match setup.confirm {
-            Confirm::Written => progress.written,
-            Confirm::Flushed => progress.flushed,
-            Confirm::Applied => progress.applied,
+        let candidates = usize::from(params.sync_candidates).min(leading.standbys.len());
+        let needed = usize::from(params.wait_for).min(candidates);
+        let confirmed_lsn = |progress: &Progress| match params.confirm {
+            ConfirmLevel::Written => progress.written,
+            ConfirmLevel::Flushed => progress.flushed,
+            ConfirmLevel::Applied => progress.applied,
         };
-        let standbys = || leading.standbys.values().take(named);
-        let count = |lsn: u64| standbys().filter(|progress| at(progress) >= lsn).count();
+        let standbys = || leading.standbys.values().take(candidates);
+        let count = |lsn: u64| standbys().filter(|progress| confirmed_lsn(progress) >= lsn).count();
         if leading.is_degraded && count(end) >= needed {
             leading.is_degraded = false;
             fx.note(Note::Recovered);
         }
         let (done, waiting): (Vec<_>, Vec<_>) = std::mem::take(&mut leading.waiting)
             .into_iter()
-            .map(|(client, row)| (client, row, count(row.lsn.max(leading.since))))
+            .map(|(client, row)| (client, row, count(row.lsn.max(leading.epoch_start_lsn))))
             .partition(|(.., standbys)| leading.is_degraded || *standbys >= needed);
         leading.waiting = waiting.into_iter().map(|(client, row, _)| (client, row)).collect();
         if leading.waiting.is_empty() {
@@ -295,27 +300,27 @@ impl Server {
         }
     }
 
-    /// The time-out of semi-synchronous replication.
+    /// Falls back to asynchronous replication after the semi-synchronous timeout.
     fn degrade(&mut self, fx: &mut Fx<'_>) {
         let Some(leading) = &mut self.leading else { return };
         leading.is_degraded = true;
         fx.note(Note::Degraded { waiting: leading.waiting.len() as u64 });
-        self.acknowledge(fx);
+        self.ack_confirmed_writes(fx);
     }
 
     fn cancel(&mut self, write: Write, fx: &mut Fx<'_>) {
         let Some(leading) = &mut self.leading else { return };
-        let Some(place) = leading.waiting.iter().position(|(_, row)| row.write == write) else { return };
-        let (client, _) = leading.waiting.remove(place);
+        let Some(index) = leading.waiting.iter().position(|(_, row)| row.write == write) else { return };
+        let (client, _) = leading.waiting.remove(index);
         fx.note(Note::DoneHere { write });
         fx.send(client, Message::Written { write, is_local: true });
     }
 
-    // -------------------------------------------------------------------------------------------------------------
-    // A standby
+    // Standby
 
-    /// Whether this comes from whom it follows. A later epoch's primary it follows from now on; an earlier one's it tells.
-    fn is_from_primary(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) -> bool {
+    /// Returns whether `from` is the current primary, first adopting a newer epoch or notifying a stale
+    /// sender.
+    fn accept_primary(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) -> bool {
         if epoch < self.epoch {
             fx.send(from, Message::Follow { epoch: self.epoch, primary: self.primary });
         } else if epoch > self.epoch || self.primary.is_none() {
@@ -324,57 +329,64 @@ impl Server {
         epoch == self.epoch && self.primary == Some(from)
     }
 
-    fn copy(&mut self, from: NodeId, epoch: u32, prev: Position, records: &[Record], fx: &mut Fx<'_>) {
-        if !self.is_from_primary(from, epoch, fx) {
+    fn on_replicate(
+        &mut self,
+        from: NodeId,
+        epoch: u32,
+        prev: Position,
+        records: &[Record],
+        fx: &mut Fx<'_>,
+    ) {
+        if !self.accept_primary(from, epoch, fx) {
             return;
         }
-        if self.log.at(prev.lsn) != prev && fx.setup().keeps(Rule::InOrder) {
+        if self.log.position_at(prev.lsn) != prev && fx.params().is_enabled(Rule::InOrder) {
             fx.note(Note::Refused { prev });
-            let last = self.log.at(self.log.common(prev));
+            let last = self.log.position_at(self.log.last_possible_match(prev));
             return fx.send(from, Message::Missing { epoch, last });
         }
         let is_idle = self.applied >= self.log.end();
         let mut is_changed = false;
         for (lsn, &record) in (prev.lsn + 1..).zip(records) {
-            if self.log.at(lsn).epoch != record.epoch {
+            if self.log.position_at(lsn).epoch != record.epoch {
                 self.rewind(lsn - 1, fx);
-                self.log.put(lsn, record);
+                self.log.insert(lsn, record);
                 is_changed = true;
             }
         }
         let flushed = self.written;
         self.written = self.written.max(prev.lsn + records.len() as u64);
         if is_changed {
-            if fx.setup().confirm == Confirm::Written {
-                self.ack(flushed, fx);
+            if fx.params().confirm == ConfirmLevel::Written {
+                self.send_ack(flushed, fx);
             }
-            self.save(true, fx);
+            self.persist(true, fx);
             if is_idle {
-                await_apply(fx);
+                schedule_apply(fx);
             }
         }
-        self.ack(self.written, fx);
+        self.send_ack(self.written, fx);
     }
 
-    fn ack(&self, flushed: u64, fx: &mut Fx<'_>) {
+    fn send_ack(&self, flushed: u64, fx: &mut Fx<'_>) {
         let Some(primary) = self.primary else { return };
         let (epoch, written, applied) = (self.epoch, self.written, self.applied.min(flushed));
         fx.send(primary, Message::Ack { epoch, written, flushed, applied });
     }
 
-    /// Drops what the primary does not have, where there is any.
+    /// Truncates the log after `lsn`, undoing any removed records that were applied.
     fn rewind(&mut self, lsn: u64, fx: &mut Fx<'_>) {
         let records = self.log.end().saturating_sub(lsn);
         let Some(primary) = self.primary.filter(|_| records > 0) else { return };
-        self.log.cut(lsn);
+        self.log.truncate(lsn);
         if self.applied > lsn {
-            (self.applied, self.rows) = (0, Map::new());
+            (self.applied, self.rows) = (0, VecMap::new());
             self.apply(lsn);
         }
         fx.note(Note::Rewound { records, primary });
     }
 
-    /// Applies its log up to a place.
+    /// Applies the log up to `lsn`.
     fn apply(&mut self, lsn: u64) {
         let last = self.log.end().min(lsn);
         for lsn in self.applied + 1..=last {
@@ -387,44 +399,44 @@ impl Server {
 
     fn apply_next(&mut self, fx: &mut Fx<'_>) {
         self.apply(self.applied + 1);
-        if fx.setup().confirm == Confirm::Applied {
-            self.ack(self.written, fx);
+        if fx.params().confirm == ConfirmLevel::Applied {
+            self.send_ack(self.written, fx);
         }
         if self.applied < self.log.end() {
-            await_apply(fx);
+            schedule_apply(fx);
         }
     }
 
-    /// It follows another primary, or none for now.
+    /// Becomes a standby of `primary`, which is `None` during a failover.
     fn follow(&mut self, epoch: u32, primary: Option<NodeId>, fx: &mut Fx<'_>) {
-        let has_led = self.leading.take().is_some();
+        let was_primary = self.leading.take().is_some();
         (self.epoch, self.primary, self.written) = (epoch, primary, 0);
-        if has_led {
+        if was_primary {
             fx.cancel_timer(Timer::Resend);
             fx.cancel_timer(Timer::Degrade);
-            if !fx.setup().keeps(Rule::Fence) {
-                // Without epochs it cannot tell how far the two agree, and copies everything anew.
+            if !fx.params().is_enabled(Rule::Fence) {
+                // Without epochs the point of divergence is unknown, so resynchronise from scratch.
                 self.rewind(0, fx);
             }
             fx.note(Note::SteppedDown { epoch });
         }
-        self.save(true, fx);
-        self.await_copy(fx);
+        self.persist(true, fx);
+        self.schedule_pull(fx);
     }
 
-    // -------------------------------------------------------------------------------------------------------------
-    // Copies of everything
+    // Snapshot replication
 
-    fn await_copy(&self, fx: &mut Fx<'_>) {
-        if fx.setup().copying == Copying::Pull && !self.has_given_up {
-            fx.set_timer(Timer::Pull, fx.setup().pull_us);
+    fn schedule_pull(&self, fx: &mut Fx<'_>) {
+        if fx.params().mode == ReplicationMode::Pull && !self.has_given_up {
+            fx.set_timer(Timer::Pull, fx.params().pull_us);
         }
     }
 
-    /// Where nothing came in answer to the last request, the cause may be anywhere: here, on the way, or there.
+    /// Requests a snapshot. An unanswered request does not show whether the standby, the network or the
+    /// primary failed.
     fn pull(&mut self, fx: &mut Fx<'_>) {
         let Some(primary) = self.primary.filter(|_| self.leading.is_none()) else { return };
-        if self.awaits_copy && !fx.setup().keeps(Rule::PullAgain) {
+        if self.awaits_copy && !fx.params().is_enabled(Rule::PullAgain) {
             self.has_given_up = true;
             return fx.note(Note::GaveUp { primary });
         }
@@ -433,25 +445,25 @@ impl Server {
         }
         self.awaits_copy = true;
         fx.send(primary, Message::Pull);
-        self.await_copy(fx);
+        self.schedule_pull(fx);
     }
 
-    fn take_copy(&mut self, records: &[Record], fx: &mut Fx<'_>) {
+    fn install_snapshot(&mut self, records: &[Record], fx: &mut Fx<'_>) {
         self.awaits_copy = false;
-        self.log.cut(0);
-        (1..).zip(records).for_each(|(lsn, &record)| self.log.put(lsn, record));
-        (self.applied, self.rows) = (0, Map::new());
+        self.log.truncate(0);
+        (1..).zip(records).for_each(|(lsn, &record)| self.log.insert(lsn, record));
+        (self.applied, self.rows) = (0, VecMap::new());
         self.apply(u64::MAX);
         self.written = self.log.end();
-        self.save(true, fx);
-        self.ack(self.written, fx);
+        self.persist(true, fx);
+        self.send_ack(self.written, fx);
     }
 
     // -------------------------------------------------------------------------------------------------------------
     // Failover
 
-    /// It says how far it is. What it says stays true only if it takes nothing more from an earlier epoch.
-    fn tell(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+    /// Reports the log position, first fencing earlier epochs so that the report stays accurate.
+    fn report_position(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
         if epoch > self.epoch {
             self.follow(epoch, None, fx);
             fx.note(Note::Fenced { epoch });
@@ -461,17 +473,17 @@ impl Server {
         }
     }
 
-    /// It leads from here on: all that it has received counts, and a first record of its own says so.
+    /// Becomes primary, applying all received records and appending one that opens the epoch.
     fn promote(&mut self, from: NodeId, fx: &mut Fx<'_>) {
         if self.leading.is_none() {
             self.primary = Some(fx.id());
             fx.cancel_timer(Timer::Apply);
             fx.cancel_timer(Timer::Pull);
             self.apply(u64::MAX);
-            self.lead(fx);
+            self.become_primary(fx);
             self.append(None, fx);
             if let Some(leading) = &mut self.leading {
-                leading.since = self.log.end();
+                leading.epoch_start_lsn = self.log.end();
             }
             fx.note(Note::Promoted { epoch: self.epoch });
         }
@@ -479,9 +491,9 @@ impl Server {
     }
 }
 
-/// When the next record is applied.
-fn await_apply(fx: &mut Fx<'_>) {
-    let (apply_us, one_in) = (fx.setup().apply_us, fx.setup().busy_one_in);
+/// Schedules the application of the next record.
+fn schedule_apply(fx: &mut Fx<'_>) {
+    let (apply_us, one_in) = (fx.params().apply_us, fx.params().busy_one_in);
     let is_busy = one_in > 0 && fx.choose("busy", one_in) == 0;
     fx.set_timer(Timer::Apply, if is_busy { apply_us * 10 } else { apply_us });
 }

@@ -1,172 +1,182 @@
-//! Replication on a table: the test carries every message by hand; then random runs with crashes, loss and repetition.
+//! Scripted replication tests, followed by randomised runs with crashes, message loss and duplication.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::*;
-use crate::Note as _;
-use crate::table::{self, Chance, Deed, Network, Witness, c, n};
+use faultscope_core::Note as _;
 
-/// n1 to n3 keep data, n4 is the manager; one client.
-type Table = table::Table<Replication, Ledger>;
+use super::*;
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, n};
+
+/// Data servers n1 to n3, the manager n4 and one client.
+type Table = test_cluster::TestCluster<Replication, SafetyOracle>;
 
 #[derive(Default)]
-struct Ledger {
+struct SafetyOracle {
     acknowledged: BTreeSet<Write>,
-    /// Who leads which epoch, with the log that it had last.
+    /// The primary of each epoch, with its most recent log.
     leaders: BTreeMap<u32, (NodeId, Log)>,
     /// Acknowledged writes that a later primary did not have.
     lost: BTreeSet<Write>,
     has_two_writers: bool,
 }
 
-impl Witness<Replication> for Ledger {
-    fn noted(&mut self, node: NodeId, note: &Note) {
+impl TestOracle<Replication> for SafetyOracle {
+    fn on_note(&mut self, node: NodeId, note: &Note) {
         let Note::Acknowledged { write, .. } = *note else { return };
         self.acknowledged.insert(write);
         let latest = self.leaders.last_key_value().map(|(_, leader)| leader);
-        if latest.is_some_and(|(leader, log)| *leader != node && !log.has(write)) {
+        if latest.is_some_and(|(leader, log)| *leader != node && !log.contains(write)) {
             self.lost.insert(write);
         }
     }
 
-    fn stands(&mut self, node: NodeId, machine: &Replication) {
+    fn on_step(&mut self, node: NodeId, machine: &Replication) {
         let Replication::Server(Server { epoch, log, leading: Some(_), .. }) = machine else { return };
         let known = self.leaders.get(epoch);
         self.has_two_writers |= known.is_some_and(|(leader, _)| *leader != node);
-        // A new one, or one that a crash has taken something from.
+        // Check a new primary, or one that lost records in a crash.
         if known.is_none_or(|(_, known)| log.end() < known.end()) {
-            self.lost.extend(self.acknowledged.iter().filter(|write| !log.has(**write)));
+            self.lost.extend(self.acknowledged.iter().filter(|write| !log.contains(**write)));
         }
         self.leaders.insert(*epoch, (node, log.clone()));
     }
 }
 
-fn table(setup: Setup) -> Table {
-    Table::new(setup, &[(3, SERVER), (1, MANAGER)], 1)
+fn new_cluster(params: Params) -> Table {
+    Table::new(params, &[(3, SERVER), (1, MANAGER)], 1)
 }
 
-const fn but(rule: Rule) -> Without {
-    Without(1 << rule as u64)
+const fn without_rule(rule: Rule) -> DisabledRules {
+    DisabledRules(1 << rule as u64)
 }
 
-fn a(serial: u32) -> Write {
+fn c1_write(serial: u32) -> Write {
     Write { client: c(1), serial }
 }
 
-fn server(table: &Table, number: u16) -> &Server {
-    match table.node(n(number)) {
+fn server(cluster: &Table, number: u16) -> &Server {
+    match cluster.node(n(number)) {
         Replication::Server(server) => server,
         other => panic!("{other:?}"),
     }
 }
 
-/// Loses all mail from and to a server.
-fn cut_off(table: &mut Table, number: u16) {
-    table.mail.retain(|letter| ![letter.from, letter.to].contains(&n(number)));
+/// Drops all in-flight messages to and from a server.
+fn drop_messages(cluster: &mut Table, number: u16) {
+    cluster.in_flight.retain(|envelope| ![envelope.from, envelope.to].contains(&n(number)));
 }
 
 #[test]
-fn a_write_is_acknowledged_once_enough_standbys_have_it() {
-    for (wait_for, enough) in [(0, 0), (1, 1), (2, 2), (9, 2)] {
-        let mut table = table(Setup { wait_for, ..Setup::default() });
-        let op = table.command(c(1), Command::Write);
-        table.carry_all(|letter| letter.to == n(1) && letter.from == c(1));
+fn write_is_acked_once_enough_standbys_confirm() {
+    for (wait_for, required) in [(0, 0), (1, 1), (2, 2), (9, 2)] {
+        let mut cluster = new_cluster(Params { wait_for, ..Params::default() });
+        let op = cluster.command(c(1), Command::Write);
+        cluster.deliver_matching(|envelope| envelope.to == n(1) && envelope.from == c(1));
         for standbys in 0..=2 {
-            table.carry_all(|letter| letter.to == c(1));
-            assert_eq!(table.replies.contains_key(&op), standbys >= enough, "{wait_for}: {standbys}");
+            cluster.deliver_matching(|envelope| envelope.to == c(1));
+            assert_eq!(cluster.replies.contains_key(&op), standbys >= required, "{wait_for}: {standbys}");
             let standby = n(2 + standbys);
-            table.carry_all(|letter| [letter.from, letter.to].contains(&standby));
+            cluster.deliver_matching(|envelope| [envelope.from, envelope.to].contains(&standby));
         }
     }
 }
 
 #[test]
-fn the_newest_of_those_asked_takes_over() {
-    for (ask, has_it) in [(2, true), (1, false)] {
-        let mut table = table(Setup { ask, ..Setup::default() });
-        table.command(c(1), Command::Write);
-        table.carry_all(|letter| letter.to != n(3));
-        assert!(table.seen.acknowledged.contains(&a(1)), "n2 has confirmed it");
-        table.mail.clear();
-        table.crash(n(1));
-        table.fire(n(4), Timer::Detect);
+fn most_up_to_date_responder_is_promoted() {
+    for (ask, survives) in [(2, true), (1, false)] {
+        let mut cluster = new_cluster(Params { ask, ..Params::default() });
+        cluster.command(c(1), Command::Write);
+        cluster.deliver_matching(|envelope| envelope.to != n(3));
+        assert!(cluster.oracle.acknowledged.contains(&c1_write(1)), "n2 has confirmed it");
+        cluster.in_flight.clear();
+        cluster.crash(n(1));
+        cluster.fire(n(4), Timer::Detect);
         // n3 answers first.
-        table.carry_all(|letter| [letter.from, letter.to].contains(&n(3)) && letter.to != n(2));
-        table.settle();
-        let primary = if has_it { 2 } else { 3 };
-        assert!(server(&table, primary).leading.is_some());
-        assert_eq!(table.seen.lost.is_empty(), has_it, "1 written + {ask} asked");
+        cluster
+            .deliver_matching(|envelope| [envelope.from, envelope.to].contains(&n(3)) && envelope.to != n(2));
+        cluster.settle();
+        let primary = if survives { 2 } else { 3 };
+        assert!(server(&cluster, primary).leading.is_some());
+        assert_eq!(cluster.oracle.lost.is_empty(), survives, "1 written + {ask} asked");
     }
 }
 
 #[test]
-fn an_old_primary_drops_what_the_new_one_does_not_have() {
-    let mut table = table(Setup::default());
-    table.settle();
-    let op = table.command(c(1), Command::Write);
-    table.carry_all(|letter| letter.to == n(1));
-    cut_off(&mut table, 1);
-    table.fire(n(4), Timer::Detect);
-    cut_off(&mut table, 1);
-    table.settle_but(|letter| [letter.from, letter.to].contains(&n(1)));
-    assert!(server(&table, 2).leading.is_some() && server(&table, 1).leading.is_some());
-    assert!(!table.replies.contains_key(&op), "it waits for standbys that follow another one");
-    table.fire(n(2), Timer::Resend);
-    table.settle();
-    assert!(table.has_noted(n(1), Note::Rewound { records: 1, primary: n(2) }));
-    assert_eq!(server(&table, 1).log, server(&table, 2).log);
-    table.fire(c(1), Timer::Retry);
-    table.settle();
-    assert_eq!(table.replies[&op], Reply::Written { write: a(1) }, "the client asks the new one");
+fn old_primary_rewinds_divergent_records() {
+    let mut cluster = new_cluster(Params::default());
+    cluster.settle();
+    let op = cluster.command(c(1), Command::Write);
+    cluster.deliver_matching(|envelope| envelope.to == n(1));
+    drop_messages(&mut cluster, 1);
+    cluster.fire(n(4), Timer::Detect);
+    drop_messages(&mut cluster, 1);
+    cluster.settle_dropping(|envelope| [envelope.from, envelope.to].contains(&n(1)));
+    assert!(server(&cluster, 2).leading.is_some() && server(&cluster, 1).leading.is_some());
+    assert!(
+        !cluster.replies.contains_key(&op),
+        "the old primary should block because its standbys follow the new one"
+    );
+    cluster.fire(n(2), Timer::Resend);
+    cluster.settle();
+    assert!(cluster.has_note(n(1), Note::Rewound { records: 1, primary: n(2) }));
+    assert_eq!(server(&cluster, 1).log, server(&cluster, 2).log);
+    cluster.fire(c(1), Timer::Retry);
+    cluster.settle();
+    assert_eq!(
+        cluster.replies[&op],
+        Reply::Written { write: c1_write(1) },
+        "the client should retry at the new primary"
+    );
 }
 
-/// After the 10 s of MySQL's default; then the standby comes back.
+/// Models MySQL's timeout (10 s by default), followed by the standby's return.
 #[test]
-fn a_semi_synchronous_primary_stops_waiting_and_says_nothing() {
-    let setup = Setup { without: but(Rule::KeepWaiting), ..Setup::default() };
-    let mut table = table(setup);
-    table.settle();
-    let op = table.command(c(1), Command::Write);
-    table.settle_but(|letter| letter.from == n(1) && !letter.to.is_client());
-    assert!(!table.replies.contains_key(&op));
-    table.fire(n(1), Timer::Degrade);
-    table.settle_but(|letter| letter.from == n(1) && !letter.to.is_client());
-    assert_eq!(table.replies[&op], Reply::Written { write: a(1) });
-    table.fire(n(1), Timer::Resend);
-    table.settle();
-    assert!(table.has_noted(n(1), Note::Recovered));
-}
-
-#[test]
-fn who_gives_up_waiting_has_written_all_the_same() {
-    let mut table = table(Setup::default());
-    let op = table.command(c(1), Command::Write);
-    table.settle_but(|letter| letter.from == n(1) && !letter.to.is_client());
-    table.command(c(1), Command::Cancel);
-    table.settle();
-    assert_eq!(table.replies[&op], Reply::DoneHere { write: a(1) });
-    assert!(server(&table, 1).log.has(a(1)));
+fn semi_sync_primary_degrades_silently() {
+    let params = Params { without: without_rule(Rule::KeepWaiting), ..Params::default() };
+    let mut cluster = new_cluster(params);
+    cluster.settle();
+    let op = cluster.command(c(1), Command::Write);
+    cluster.settle_dropping(|envelope| envelope.from == n(1) && !envelope.to.is_client());
+    assert!(!cluster.replies.contains_key(&op));
+    cluster.fire(n(1), Timer::Degrade);
+    cluster.settle_dropping(|envelope| envelope.from == n(1) && !envelope.to.is_client());
+    assert_eq!(cluster.replies[&op], Reply::Written { write: c1_write(1) });
+    cluster.fire(n(1), Timer::Resend);
+    cluster.settle();
+    assert!(cluster.has_note(n(1), Note::Recovered));
 }
 
 #[test]
-fn a_lost_copy_is_blamed_on_the_primary_or_asked_for_again() {
-    for (without, gives_up) in [(but(Rule::PullAgain), true), (Without(0), false)] {
-        let mut table = table(Setup { without, wait_for: 0, copying: Copying::Pull, ..Setup::default() });
-        table.command(c(1), Command::Write);
-        table.settle();
-        table.fire(n(2), Timer::Pull);
-        table.settle();
-        assert!(server(&table, 2).log.has(a(1)));
-        table.fire(n(2), Timer::Pull);
-        table.mail.clear();
-        table.fire(n(2), Timer::Pull);
-        assert_eq!(server(&table, 2).has_given_up, gives_up);
+fn cancelled_write_stays_on_primary() {
+    let mut cluster = new_cluster(Params::default());
+    let op = cluster.command(c(1), Command::Write);
+    cluster.settle_dropping(|envelope| envelope.from == n(1) && !envelope.to.is_client());
+    cluster.command(c(1), Command::Cancel);
+    cluster.settle();
+    assert_eq!(cluster.replies[&op], Reply::DoneHere { write: c1_write(1) });
+    assert!(server(&cluster, 1).log.contains(c1_write(1)));
+}
+
+#[test]
+fn lost_snapshot_stops_replication_unless_retried() {
+    for (without, gives_up) in [(without_rule(Rule::PullAgain), true), (DisabledRules(0), false)] {
+        let mut cluster =
+            new_cluster(Params { without, wait_for: 0, mode: ReplicationMode::Pull, ..Params::default() });
+        cluster.command(c(1), Command::Write);
+        cluster.settle();
+        cluster.fire(n(2), Timer::Pull);
+        cluster.settle();
+        assert!(server(&cluster, 2).log.contains(c1_write(1)));
+        cluster.fire(n(2), Timer::Pull);
+        cluster.in_flight.clear();
+        cluster.fire(n(2), Timer::Pull);
+        assert_eq!(server(&cluster, 2).has_given_up, gives_up);
     }
 }
 
 #[test]
 fn every_rule_has_a_note() {
-    let (write, primary, epoch) = (a(1), n(1), 1);
+    let (write, primary, epoch) = (c1_write(1), n(1), 1);
     let notes = [
         Note::Acknowledged { write, standbys: 1 },
         Note::Degraded { waiting: 1 },
@@ -185,52 +195,59 @@ fn every_rule_has_a_note() {
     assert_eq!(named, Rule::ALL.iter().copied().collect());
 }
 
-/// Any order, loss, repetition, crashes of anybody in the middle of a write, timers at any time.
-fn random_run(setup: Setup, seed: u64) -> Table {
-    let mut table = table(setup);
-    (table.chance, table.disk_us) = (Chance(seed), 1_000);
-    table.network = Network { latency_us: 1_000, late_us: 20_000, lost_percent: 10, doubled_percent: 5 };
-    let weather =
-        [(120, Deed::Next), (6, Deed::Fire), (8, Deed::Ask), (2, Deed::CrashServer), (8, Deed::Restart)];
+/// Runs with reordering, loss, duplication, crashes during writes and arbitrary timer firings.
+fn random_run(params: Params, seed: u64) -> Table {
+    let mut cluster = new_cluster(params);
+    (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
+    cluster.network =
+        Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 10, duplicate_percent: 5 };
+    let weights = [
+        (120, ChaosStep::NextEvent),
+        (6, ChaosStep::FireTimer),
+        (8, ChaosStep::SubmitCommand),
+        (2, ChaosStep::CrashServer),
+        (8, ChaosStep::Restart),
+    ];
     for _ in 0..1_500 {
-        if table.storm(&weather) {
-            table.command(c(1), Command::Write);
+        if cluster.chaos_step(&weights) {
+            cluster.command(c(1), Command::Write);
         }
     }
-    table
+    cluster
 }
 
-fn is_broken(table: &Table) -> bool {
-    !table.seen.lost.is_empty() || table.seen.has_two_writers
+fn is_violated(cluster: &Table) -> bool {
+    !cluster.oracle.lost.is_empty() || cluster.oracle.has_two_writers
 }
 
 #[test]
-fn random_runs_keep_what_overlaps_and_lose_what_does_not() {
-    let runs = |setup: Setup| (0..200).map(move |seed| random_run(setup.clone(), seed));
-    let with = |wait_for, ask| Setup { wait_for, ask, ..Setup::default() };
+fn acked_writes_survive_only_with_overlapping_quorums() {
+    let runs = |params: Params| (0..200).map(move |seed| random_run(params.clone(), seed));
+    let with = |wait_for, ask| Params { wait_for, ask, ..Params::default() };
     for (wait_for, ask) in [(1, 2), (2, 1)] {
-        let broken = runs(with(wait_for, ask)).position(|table| is_broken(&table));
-        assert_eq!(broken, None, "{wait_for} + {ask}");
+        let violating_seed = runs(with(wait_for, ask)).position(|cluster| is_violated(&cluster));
+        assert_eq!(violating_seed, None, "{wait_for} + {ask}");
     }
-    let work = runs(with(1, 2)).map(|table| (table.seen.acknowledged.len(), table.seen.leaders.len()));
-    let (written, led) = work.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
-    assert!(written > 1_000 && led > 400, "{written} writes, {led} epochs");
-    for naive in [with(0, 2), with(1, 1), Setup { without: but(Rule::Fence), ..with(0, 2) }] {
-        assert!(runs(naive.clone()).any(|table| is_broken(&table)), "{naive:?}");
+    let activity =
+        runs(with(1, 2)).map(|cluster| (cluster.oracle.acknowledged.len(), cluster.oracle.leaders.len()));
+    let (written, epochs) = activity.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
+    assert!(written > 1_000 && epochs > 400, "{written} writes, {epochs} epochs");
+    for naive in [with(0, 2), with(1, 1), Params { without: without_rule(Rule::Fence), ..with(0, 2) }] {
+        assert!(runs(naive.clone()).any(|cluster| is_violated(&cluster)), "{naive:?}");
     }
     for rule in [Rule::FlushFirst, Rule::Newest] {
-        let naive = Setup { without: but(rule), ..with(1, 2) };
-        assert!(runs(naive).any(|table| is_broken(&table)), "{rule:?}");
+        let naive = Params { without: without_rule(rule), ..with(1, 2) };
+        assert!(runs(naive).any(|cluster| is_violated(&cluster)), "{rule:?}");
     }
 }
 
-/// Whatever rule is left out, a machine stays total; what it breaks by that the lab shows.
+/// The lab's tests cover the violations that disabling each rule causes.
 #[test]
-fn no_missing_rule_stops_a_machine() {
-    for place in 0..Rule::DEMANDS.len() {
-        for copying in [Copying::Stream, Copying::Pull] {
-            let setup = Setup { without: Without(1 << place), copying, ..Setup::default() };
-            (0..10).for_each(|seed| drop(random_run(setup.clone(), seed)));
+fn disabling_a_rule_never_panics() {
+    for index in 0..Rule::SWITCHABLE.len() {
+        for mode in [ReplicationMode::Stream, ReplicationMode::Pull] {
+            let params = Params { without: DisabledRules(1 << index), mode, ..Params::default() };
+            (0..10).for_each(|seed| drop(random_run(params.clone(), seed)));
         }
     }
 }

@@ -1,15 +1,15 @@
-//! A client of the ring: one operation at a time, asked of one replica after the other until one answers.
+//! The client, which runs one operation at a time and tries replicas in turn until one responds.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use faultscope_core::collections::VecSet;
+use faultscope_core::{Effects, Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, Item, Message, Note, Refusal, Reply, Stamp, Timer};
+use super::message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
 use super::view::View;
-use super::{Ring, Rule, Stable, StableClient, steward_of};
-use crate::ordered::Set;
-use crate::{Effects, Input, NodeId};
+use super::{Ring, Rule, Stable, StableClient, coordinator_id};
 
 type Fx<'a> = Effects<'a, Ring>;
 
@@ -19,75 +19,76 @@ pub struct Client {
     view: Arc<View>,
     stable: StableClient,
     requests: u64,
-    call: Option<Call>,
+    call: Option<Operation>,
     queue: VecDeque<(u64, Command)>,
     missed: Option<u32>,
 }
 
-/// An operation that is not answered yet.
+/// A client operation in progress.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Call {
+pub struct Operation {
     op: u64,
     request: u64,
     key: u32,
     item: Option<Item>,
     tries: u32,
-    asked: Option<NodeId>,
-    missing: Set<NodeId>,
+    #[serde(rename = "asked")]
+    target: Option<NodeId>,
+    missing: VecSet<NodeId>,
 }
 
-impl Call {
-    /// The key that it reads or writes.
+impl Operation {
+    /// Returns the key being read or written.
     pub fn key(&self) -> u32 {
         self.key
     }
 
-    /// What it writes; nothing if it reads.
+    /// Returns the item being written, or `None` for a read.
     pub fn item(&self) -> Option<Item> {
         self.item
     }
 
-    /// How often it was sent again for want of an answer.
+    /// Returns the number of retries after timeouts.
     pub fn tries(&self) -> u32 {
         self.tries
     }
 
-    /// Whom it asked last.
-    pub fn asked(&self) -> Option<NodeId> {
-        self.asked
+    /// Returns the replica most recently contacted.
+    pub fn target(&self) -> Option<NodeId> {
+        self.target
     }
 
-    /// The replicas that do not have the key.
-    pub fn missing(&self) -> &Set<NodeId> {
+    /// Returns the replicas that reported the key missing.
+    pub fn missing(&self) -> &VecSet<NodeId> {
         &self.missing
     }
 }
 
 impl Client {
-    /// The view that it asks by.
+    /// Returns the view used to route requests.
     pub fn view(&self) -> &Arc<View> {
         &self.view
     }
 
-    /// The operation that it waits for.
-    pub fn call(&self) -> Option<&Call> {
+    /// Returns the operation in progress.
+    pub fn call(&self) -> Option<&Operation> {
         self.call.as_ref()
     }
 
-    /// The key that it has just looked for in vain; none once it does something else.
+    /// Returns the key of the last read if it missed, until the next operation starts.
     pub fn missed(&self) -> Option<u32> {
         self.missed
     }
 
-    /// The operations that wait for their turn.
+    /// Returns the queued commands.
     pub fn queue(&self) -> &VecDeque<(u64, Command)> {
         &self.queue
     }
 
-    /// Starts a client. It knows the first view only; servers that it asks tell it more.
+    /// Starts a client with the initial view. It learns newer views from servers.
     pub(super) fn boot(mut stable: StableClient, fx: &mut Fx<'_>) -> Self {
         stable.boots += 1;
-        let view = View::initial(fx.seat());
+        let view = View::initial(fx.node_config());
         let client = Self { view, stable, requests: 0, call: None, queue: VecDeque::new(), missed: None };
         client.persist(fx);
         client
@@ -97,23 +98,23 @@ impl Client {
         match input {
             Input::Command { op, body: body @ (Command::Get { .. } | Command::Put { .. }) } => {
                 self.queue.push_back((op, body));
-                self.begin(fx);
+                self.start_next(fx);
             }
-            Input::Command { op, .. } => fx.reply(op, Reply::Refused { why: Refusal::WrongNode }),
+            Input::Command { op, .. } => fx.reply(op, Reply::Refused { why: RejectReason::WrongNode }),
             Input::Timer(Timer::Request) => self.retry(fx),
             Input::Timer(_) => {}
-            Input::Message { from, body } => self.message(from, body, fx),
+            Input::Message { from, body } => self.on_message(from, body, fx),
         }
     }
 
-    fn message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
-            Message::Value { request, item } => self.value(request, item, fx),
-            Message::Missing { request, view } => self.missing(from, request, view, fx),
-            Message::Stored { request } => self.stored(request, fx),
-            Message::WrongOwner { ring, .. } | Message::RingView { ring } => self.learn(ring, fx),
-            Message::RingViewRequest => self.teach(from, fx),
-            // For servers.
+            Message::Value { request, item } => self.on_value(request, item, fx),
+            Message::Missing { request, view } => self.on_missing(from, request, view, fx),
+            Message::Stored { request } => self.on_stored(request, fx),
+            Message::WrongOwner { ring, .. } | Message::RingView { ring } => self.adopt_view(ring, fx),
+            Message::RingViewRequest => self.on_view_request(from, fx),
+            // Only servers handle these.
             Message::Get { .. }
             | Message::Put { .. }
             | Message::Replicate { .. }
@@ -126,89 +127,90 @@ impl Client {
         }
     }
 
-    /// Begins the next operation, if none is under way.
-    fn begin(&mut self, fx: &mut Fx<'_>) {
+    /// Starts the next queued operation unless one is in progress.
+    fn start_next(&mut self, fx: &mut Fx<'_>) {
         if self.call.is_some() {
             return;
         }
         let Some((op, command)) = self.queue.pop_front() else { return };
         let (key, item) = match command {
-            Command::Put { key, value } => (key, Some(self.stamp(value, fx))),
+            Command::Put { key, value } => (key, Some(self.new_item(value, fx))),
             Command::Get { key } => (key, None),
             Command::Join | Command::Leave | Command::Remove { .. } => return,
         };
         (self.requests, self.missed) = (self.requests + 1, None);
-        // A request of an earlier life must not be taken for one of this life.
+        // The boot count keeps request IDs unique across restarts.
         let request = (self.stable.boots << 32) + self.requests;
-        let missing = Set::new();
-        self.call = Some(Call { op, request, key, item, tries: 0, asked: None, missing });
-        self.ask(fx);
+        let missing = VecSet::new();
+        self.call = Some(Operation { op, request, key, item, tries: 0, target: None, missing });
+        self.send_request(fx);
     }
 
-    /// Numbers a write, and remembers the number on the disk, so that no later life uses a lower one.
-    fn stamp(&mut self, value: u64, fx: &mut Fx<'_>) -> Item {
+    /// Versions a write, persisting the serial so that no later incarnation uses a lower one.
+    fn new_item(&mut self, value: u64, fx: &mut Fx<'_>) -> Item {
         self.stable.clock += 1;
         self.persist(fx);
-        Item { stamp: Stamp { serial: self.stable.clock, writer: Some(fx.id()) }, value }
+        Item { stamp: Version { serial: self.stable.clock, writer: Some(fx.id()) }, value }
     }
 
-    /// Asks the next replica: the owner first, after that each that did not say that the key is missing.
-    fn ask(&mut self, fx: &mut Fx<'_>) {
+    /// Sends the request to the next replica, starting with the owner and skipping those that reported a
+    /// miss.
+    fn send_request(&mut self, fx: &mut Fx<'_>) {
         let Some(call) = &mut self.call else { return };
         let mut replicas = self.view.read_set(call.key);
         replicas.retain(|node| !call.missing.contains(node));
-        call.asked = replicas.get(call.tries as usize % replicas.len().max(1)).copied();
-        if let Some(to) = call.asked {
-            fx.send(to, request(call, self.view.version()));
+        call.target = replicas.get(call.tries as usize % replicas.len().max(1)).copied();
+        if let Some(to) = call.target {
+            fx.send(to, request_message(call, self.view.version()));
         }
-        fx.set_timer(Timer::Request, fx.setup().retry_us());
+        fx.set_timer(Timer::Request, fx.params().retry_us());
     }
 
     fn retry(&mut self, fx: &mut Fx<'_>) {
         let Some(call) = &mut self.call else { return };
         call.tries += 1;
-        if call.tries >= fx.setup().tries.max(1) {
+        if call.tries >= fx.params().tries.max(1) {
             let reply = Reply::Unavailable { key: call.key, write: call.item.is_some() };
             return self.finish(reply, fx);
         }
         if call.tries > 1 {
-            // All whom this client knows may have left.
-            fx.send(steward_of(fx.seat()), Message::RingViewRequest);
+            // Every replica in the client's view may have left.
+            fx.send(coordinator_id(fx.node_config()), Message::RingViewRequest);
         }
-        self.ask(fx);
+        self.send_request(fx);
     }
 
-    fn value(&mut self, request: u64, item: Item, fx: &mut Fx<'_>) {
+    fn on_value(&mut self, request: u64, item: Item, fx: &mut Fx<'_>) {
         self.stable.clock = self.stable.clock.max(item.stamp.serial);
         if let Some(call) = self.call.as_ref().filter(|call| call.request == request) {
             self.finish(Reply::Value { key: call.key, item }, fx);
         }
     }
 
-    fn stored(&mut self, request: u64, fx: &mut Fx<'_>) {
+    fn on_stored(&mut self, request: u64, fx: &mut Fx<'_>) {
         let Some(call) = self.call.as_ref().filter(|call| call.request == request) else { return };
         let Some(item) = call.item else { return };
         self.finish(Reply::Stored { key: call.key, stamp: item.stamp }, fx);
     }
 
-    /// A replica does not have the key. Only when all replicas of one view say so, it is not there.
-    fn missing(&mut self, from: NodeId, request: u64, view: u64, fx: &mut Fx<'_>) {
+    /// Handles a miss. The key is absent only if all replicas in one view report it missing.
+    fn on_missing(&mut self, from: NodeId, request: u64, view: u64, fx: &mut Fx<'_>) {
         let Some(call) = self.call.as_mut().filter(|call| call.request == request) else { return };
         if view != self.view.version() {
             return;
         }
         call.missing.insert(from);
         let key = call.key;
-        let is_enough = !fx.setup().keeps(Rule::AllMiss);
-        if is_enough || self.view.read_set(key).iter().all(|node| call.missing.contains(node)) {
+        let one_miss_suffices = !fx.params().is_enabled(Rule::AllMiss);
+        if one_miss_suffices || self.view.read_set(key).iter().all(|node| call.missing.contains(node)) {
             fx.note(Note::ReadMissed { key });
             self.missed = Some(key);
             return self.finish(Reply::NotFound { key }, fx);
         }
-        self.ask(fx);
+        self.send_request(fx);
     }
 
-    fn learn(&mut self, ring: Arc<View>, fx: &mut Fx<'_>) {
+    fn adopt_view(&mut self, ring: Arc<View>, fx: &mut Fx<'_>) {
         if ring.version() <= self.view.version() {
             return;
         }
@@ -216,14 +218,14 @@ impl Client {
         if let Some(call) = &mut self.call {
             call.missing.clear();
         }
-        self.ask(fx);
+        self.send_request(fx);
     }
 
-    /// A server is behind: it gets the view, and the request again.
-    fn teach(&self, from: NodeId, fx: &mut Fx<'_>) {
+    /// Sends the current view to a stale server, then repeats the request.
+    fn on_view_request(&self, from: NodeId, fx: &mut Fx<'_>) {
         fx.send(from, Message::RingView { ring: self.view.clone() });
-        if let Some(call) = self.call.as_ref().filter(|call| call.asked == Some(from)) {
-            fx.send(from, request(call, self.view.version()));
+        if let Some(call) = self.call.as_ref().filter(|call| call.target == Some(from)) {
+            fx.send(from, request_message(call, self.view.version()));
         }
     }
 
@@ -231,7 +233,7 @@ impl Client {
         if let Some(call) = self.call.take() {
             fx.cancel_timer(Timer::Request);
             fx.reply(call.op, reply);
-            self.begin(fx);
+            self.start_next(fx);
         }
     }
 
@@ -240,7 +242,7 @@ impl Client {
     }
 }
 
-fn request(call: &Call, view: u64) -> Message {
+fn request_message(call: &Operation, view: u64) -> Message {
     match call.item {
         Some(item) => Message::Put { request: call.request, view, key: call.key, item },
         None => Message::Get { request: call.request, view, key: call.key },

@@ -1,144 +1,143 @@
-//! What the nodes of the ring say, ask, answer and remark.
+//! Messages, timers, commands, replies and notes of the hash ring.
 
 use std::sync::Arc;
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
 use super::view::{ChangeKind, View};
-use crate::{NodeId, Outcome};
 
-/// The version of a value. The greater one wins, wherever two copies of a key meet.
+/// The version of a value. When two copies of a key are merged, the greater version wins.
 ///
-/// Each client counts on from the greatest serial that it has seen, so with one writer a key the order of stamps is
-/// the order of writes. Two writers of one key at the same time are not kept apart: the greater stamp wins, and
-/// the other write is lost although it was acknowledged.
+/// Each client increments the highest serial that it has seen, so with one writer per key, version order is
+/// write order. Of two concurrent writes, the one with the lower version is lost even if it was acknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Stamp {
-    /// The writer's count, from 1; 0 for a key that was there from the beginning.
+pub struct Version {
+    /// The writer's logical clock, starting at 1; 0 for a preloaded key.
     pub serial: u64,
-    /// The client that wrote it.
+    /// The writing client, or `None` for a preloaded key.
     pub writer: Option<NodeId>,
 }
 
 /// A value with its version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Item {
-    /// Which version of the key it is.
-    pub stamp: Stamp,
-    /// The value.
+    /// The value's version.
+    pub stamp: Version,
+    /// The payload.
     pub value: u64,
 }
 
 impl Item {
-    /// What the store holds under `key` from the beginning.
+    /// Returns the initial item for `key`.
     pub const fn preloaded(key: u32) -> Self {
-        Self { stamp: Stamp { serial: 0, writer: None }, value: key as u64 }
+        Self { stamp: Version { serial: 0, writer: None }, value: key as u64 }
     }
 }
 
-/// What nodes send to each other. `view` is always the number of the sender's view: whoever has another one does
-/// not act on the message, but sees to it that both have the newer.
+/// A message between ring nodes. `view` is the sender's view number. On a mismatch, the recipient ignores the
+/// request and makes sure that both sides get the newer view.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Message {
-    /// A client reads a key.
+    /// Reads a key from one replica.
     Get {
-        /// Pairs it with its answer.
+        /// The request ID, echoed in the response.
         request: u64,
         /// The client's view.
         view: u64,
-        /// Which key.
+        /// The key to read.
         key: u32,
     },
-    /// A client writes a key; the node that gets it coordinates the write.
+    /// Writes a key. The recipient coordinates the write.
     Put {
-        /// Pairs it with its answer.
+        /// The request ID, echoed in the response.
         request: u64,
         /// The client's view.
         view: u64,
-        /// Which key.
+        /// The key to write.
         key: u32,
-        /// What to store.
+        /// The item to store.
         item: Item,
     },
-    /// Answers [`Message::Get`] with what is stored.
+    /// Responds to [`Message::Get`] with the stored item.
     Value {
-        /// The request.
+        /// The request ID.
         request: u64,
-        /// What is stored.
+        /// The stored item.
         item: Item,
     },
-    /// Answers [`Message::Get`]: this replica has no such key. One such answer proves nothing.
+    /// Responds to [`Message::Get`] when this replica lacks the key. Another replica may still have it.
     Missing {
-        /// The request.
+        /// The request ID.
         request: u64,
         /// The replica's view.
         view: u64,
     },
-    /// Answers [`Message::Put`]: every node of the write set has it on its disk.
+    /// Responds to [`Message::Put`] once the write is durable on the whole write set.
     Stored {
-        /// The request.
+        /// The request ID.
         request: u64,
     },
-    /// Answers a client that asked the wrong node, or by an old view.
+    /// Rejects a request that was misrouted or used a stale view.
     WrongOwner {
-        /// The request.
+        /// The request ID.
         request: u64,
-        /// A view that knows better.
+        /// The responder's current view.
         ring: Arc<View>,
     },
-    /// The coordinator of a write passes it to another replica.
+    /// Forwards a write from its coordinating replica to another replica.
     Replicate {
-        /// The coordinator's view.
+        /// The sender's view.
         view: u64,
-        /// Which key.
+        /// The key to write.
         key: u32,
-        /// What to store.
+        /// The item to store.
         item: Item,
     },
-    /// Answers [`Message::Replicate`]: it is on the disk, or something newer is.
+    /// Responds to [`Message::Replicate`] once that version or a newer one is durable.
     ReplicateAck {
         /// The replica's view.
         view: u64,
-        /// Which key.
+        /// The key written.
         key: u32,
-        /// Which version.
-        stamp: Stamp,
+        /// The version acknowledged.
+        stamp: Version,
     },
-    /// A batch of keys moves.
+    /// Migrates a batch of keys.
     Transfer {
         /// The sender's view.
         view: u64,
-        /// The keys with their values, in the order of their positions.
+        /// The keys and their items, in ring order.
         items: Vec<(u32, Item)>,
     },
-    /// Answers [`Message::Transfer`]: these keys are on the disk.
+    /// Responds to [`Message::Transfer`] once the batch is durable.
     TransferAck {
         /// The receiver's view.
         view: u64,
         /// The keys of the batch.
         keys: Vec<u32>,
     },
-    /// A newcomer asks the steward to be admitted.
+    /// Asks the coordinator to admit the sender.
     JoinRequest,
-    /// A member asks the steward to be let go.
+    /// Asks the coordinator to let the sender leave.
     LeaveRequest,
-    /// Asks for the receiver's view.
+    /// Requests the recipient's view.
     RingViewRequest,
-    /// Spreads a view.
+    /// Propagates a view.
     RingView {
-        /// The view.
+        /// The sender's current view.
         ring: Arc<View>,
     },
-    /// Tells the steward how far this node is.
+    /// Reports a node's progress to the coordinator.
     RingViewAck {
-        /// The node's view, which is on its disk.
+        /// The view that the node has persisted.
         view: u64,
-        /// Whether all keys that this node has to send under that view were acknowledged.
+        /// Whether all the node's key transfers in that view have been acknowledged.
         copied: bool,
     },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Get { .. } => "Get",
@@ -173,25 +172,25 @@ impl crate::Message for Message {
     }
 }
 
-/// What a node can wait for.
+/// A timer of a ring node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A batch was not acknowledged: send it again.
+    /// Retransmits an unacknowledged batch.
     Transfer {
         /// The receiver of the batch.
         to: NodeId,
     },
-    /// The steward's view was not acknowledged by all: send it again.
+    /// Resends the coordinator's view to members that have not acknowledged it.
     RingView,
-    /// A joining or leaving node has not heard that it is done: ask the steward again.
+    /// Repeats a joining or leaving node's request to the coordinator.
     Membership,
-    /// A client has no answer: ask another replica.
+    /// Retries a client's request at another replica.
     Request,
-    /// The time has come for the change that this node makes of its own accord.
+    /// Starts the node's scheduled join or leave.
     Planned,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Transfer { .. } => "transfer retry",
@@ -203,33 +202,34 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What clients and people ask for.
+/// A client operation or an operator's membership command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Command {
-    /// To a client: read a key.
+    /// Makes a client read a key.
     Get {
-        /// Which key.
+        /// The key to read.
         key: u32,
     },
-    /// To a client: write a key.
+    /// Makes a client write a key.
     Put {
-        /// Which key.
+        /// The key to write.
         key: u32,
-        /// What to write.
+        /// The value to write.
         value: u64,
     },
-    /// To a server that is not a member: join the ring.
+    /// Makes a non-member join the ring.
     Join,
-    /// To a member other than the steward: hand the keys over and leave.
+    /// Makes a member other than the coordinator hand off its keys and leave.
     Leave,
-    /// To the steward: declare a failed node gone for good, and copy its keys from the replicas that are left.
+    /// Makes the coordinator declare a node permanently dead and re-replicate its keys from the surviving
+    /// replicas.
     Remove {
-        /// Who failed.
+        /// The failed node.
         node: NodeId,
     },
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Get { .. } => "get",
@@ -241,68 +241,71 @@ impl crate::Command for Command {
     }
 }
 
-/// Why a command was refused.
+/// The reason a command was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Refusal {
-    /// It is for another kind of node: reads and writes for clients, `Remove` for the steward, the rest for servers.
+pub enum RejectReason {
+    /// The command is for another role: reads and writes for clients, `Remove` for the coordinator, the rest
+    /// for servers.
     WrongNode,
-    /// The node is no member (and is not joining).
+    /// The node is neither a member nor joining.
     NotAMember,
-    /// The node is a member already.
+    /// The node is already a member.
     AlreadyAMember,
-    /// The steward can neither leave nor be removed: nobody would be left to order the changes.
-    Steward,
-    /// The node is busy with such a command.
+    /// The coordinator cannot leave or be removed, since no other node can order changes.
+    #[serde(rename = "steward")]
+    Coordinator,
+    /// The node already has a join or leave pending.
     Busy,
-    /// The node left or was removed before. Ids are never used again: let a new node join.
+    /// The node has left or been removed. IDs are never reused, so a new node must join instead.
     Retired,
-    /// Under jump, nodes are numbered buckets: only the last one can go.
+    /// Jump hashing numbers its buckets, so only the last node can leave.
     NotTheLast,
 }
 
-/// The answer to a command.
+/// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Reply {
-    /// A read found this.
+    /// The read found a value.
     Value {
-        /// Which key.
+        /// The key read.
         key: u32,
-        /// What is stored.
+        /// The stored item.
         item: Item,
     },
-    /// A read was answered by every replica of one view, and none has the key.
+    /// Every replica in one view reported the key missing.
     NotFound {
-        /// Which key.
+        /// The key read.
         key: u32,
     },
-    /// A write is on the disk of every replica.
+    /// The write is durable on every replica.
     Stored {
-        /// Which key.
+        /// The key written.
         key: u32,
         /// The version that was written.
-        stamp: Stamp,
+        stamp: Version,
     },
-    /// Not enough replicas answered, and the client gave up.
+    /// The client ran out of retries.
     Unavailable {
-        /// Which key.
+        /// The key accessed.
         key: u32,
-        /// Whether it was a write: some replicas may have stored it, and it may still take effect.
+        /// Whether the operation was a write, which some replicas may have stored and which may still take
+        /// effect.
         write: bool,
     },
-    /// A change of the membership is done.
+    /// The membership change completed.
     Changed {
-        /// The view in which it is done.
+        /// The view in which it completed.
         view: u64,
     },
-    /// The command was refused.
+    /// The command was rejected.
     Refused {
-        /// Why.
-        why: Refusal,
+        /// The reason for the rejection.
+        why: RejectReason,
     },
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Value { .. } | Self::NotFound { .. } | Self::Stored { .. } | Self::Changed { .. } => {
@@ -314,69 +317,69 @@ impl crate::Reply for Reply {
     }
 }
 
-/// What a node remarks.
+/// A protocol event reported by a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Note {
-    /// A node works by a new view from now on.
+    /// A node adopted a new view.
     ViewInstalled {
-        /// The number of the view.
+        /// The view number.
         view: u64,
-        /// How many members it has before the change under way.
+        /// The number of members before any pending change.
         members: u32,
     },
-    /// The steward began a change.
+    /// The coordinator started a membership change.
     ChangeStarted {
-        /// What it does.
+        /// The type of change.
         kind: ChangeKind,
-        /// Who joins, leaves or is removed.
+        /// The node that is joining, leaving or being removed.
         node: NodeId,
-        /// Whether reads switch at once, as in the naive variants.
+        /// Whether reads switch immediately, as in the naive variants.
         at_once: bool,
     },
-    /// All keys are copied, and the steward lets reads go to the new replicas.
+    /// All keys were copied, and the coordinator switched reads to the new replicas.
     ReadsSwitched {
-        /// Who joins, leaves or is removed.
+        /// The node that is joining, leaving or being removed.
         node: NodeId,
     },
-    /// The steward finished a change.
+    /// The coordinator completed a membership change.
     ChangeFinished {
-        /// What it did.
+        /// The type of change.
         kind: ChangeKind,
-        /// Who joined, left or was removed.
+        /// The node that joined, left or was removed.
         node: NodeId,
     },
-    /// The steward gave a join up, because the newcomer was declared gone.
+    /// The coordinator aborted a join because the joining node was declared dead.
     JoinAborted {
-        /// The newcomer.
+        /// The joining node.
         node: NodeId,
     },
     /// All keys for one receiver were sent and acknowledged.
     ArcHandedOver {
         /// The receiver.
         to: NodeId,
-        /// How many keys.
+        /// The number of keys transferred.
         keys: u32,
     },
     /// A batch of keys arrived.
     KeysReceived {
         /// The sender.
         from: NodeId,
-        /// How many keys.
+        /// The number of keys newly stored.
         keys: u32,
     },
     /// Keys that this node no longer replicates were dropped.
     KeysDropped {
-        /// How many keys.
+        /// The number of keys dropped.
         keys: u32,
     },
-    /// A client's read found no replica with the key (remarked by the client).
+    /// A client found a key on no replica.
     ReadMissed {
-        /// Which key.
+        /// The missing key.
         key: u32,
     },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::ViewInstalled { .. } => "view installed",

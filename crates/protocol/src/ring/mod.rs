@@ -1,52 +1,57 @@
-//! A key-value store that is placed by hashing, and keeps answering while nodes join, leave and fail.
+//! A hash-partitioned key-value store that stays available while nodes join, leave and fail.
 //!
-//! Every key lies on `replication_factor` nodes, as [`placement`] says. Clients read from one replica and write to
-//! all of them: a write is acknowledged when every replica has it on its disk. What moves, moves in batches of keys
-//! that are really carried by messages, resent until they are acknowledged.
+//! Each key is stored on `replication_factor` nodes chosen by [`placement`]. Clients read from one replica
+//! and write to all: a write is acknowledged once it is durable on every replica. Keys migrate in batches,
+//! which are retransmitted until acknowledged.
 //!
 //! # Membership
 //!
-//! The first server is the *steward*. It numbers the states of the membership ([`View`]), puts each on its disk,
-//! and spreads it until all members have acknowledged it; nodes adopt newer views only, and put them on their disk
-//! before they act by them. It makes one change at a time, in phases ([`Phase`]): copy the keys (read old, write
-//! both), switch the reads (read new, write both), finish (read new, write new). Each phase begins when every
-//! member that is not declared gone has acknowledged the one before, and the switch waits until every key is on the
-//! newcomer's disk. So two nodes are never more than one phase apart, and neighbouring phases agree.
+//! The first server is the *coordinator* (`"steward"` in traces). It numbers each membership [`View`],
+//! persists it and broadcasts it until all members acknowledge. Nodes adopt only newer views, and persist a
+//! view before acting on it.
 //!
-//! The steward is a single coordinator, and no fault-tolerant consensus: while it is down no change is made. Data
-//! stays available, since reads and writes do not need it. A member that is down holds a change up until it
-//! restarts or is removed.
+//! Changes run one at a time in three phases ([`Phase`]): copy the keys (read old, write both), switch reads
+//! (read new, write both) and finish (read new, write new). A phase starts once every member not declared
+//! dead has acknowledged the previous one, and the switch also waits until every key is durable on its new
+//! replica. Two nodes are thus at most one phase apart, and adjacent phases are compatible.
 //!
-//! Nodes act only on messages from their own view; whoever is behind gets the newer view first. A replica that
-//! moved on thereby refuses writes by the old view, so that no acknowledged write misses the copy.
+//! The coordinator is not replicated, so membership cannot change while it is down. Reads and writes do not
+//! depend on it. A crashed member blocks a change until it restarts or is removed.
 //!
-//! # What is promised, and what is not
+//! Nodes act only on messages from their own view; whichever side is stale receives the newer view first. A
+//! replica in a newer view therefore rejects writes from the old one, so no acknowledged write is missed by
+//! the copy.
 //!
-//! With stable storage, whatever is lost, delayed, doubled, reordered, cut, paused or crashed and restarted: a read
-//! that is answered never misses a key that was preloaded or acknowledged, if at most `replication_factor − 1` nodes
-//! are removed before their keys were copied again; and, with one writer a key, it returns the last acknowledged
-//! value or a later one, except from a node that was declared gone and still lives.
+//! # Guarantees
 //!
-//! Not promised: that replicas agree (a write that is under way, or was given up, is on some and not on others, and
-//! two reads may see the newer value first), an order between writers of one key, writes while a replica is down,
-//! anything after a disk was lost (remove that node instead), and balance for a hot key. Hashing places keys; it
-//! does not make copies agree.
+//! With stable storage, the following hold under message loss, delay, duplication and reordering, partitions,
+//! pauses and crash-restarts. A completed read never misses a preloaded or acknowledged key, provided that at
+//! most `replication_factor − 1` nodes are removed before their keys are re-replicated. With one writer per
+//! key, it returns the last acknowledged value or a later one, unless it is served by a live node that was
+//! declared dead.
 //!
-//! # The naive way
+//! Replicas need not agree: a pending or abandoned write may reach only some, so a read can return an older
+//! value than an earlier read. There is also no ordering between writers of one key, no write availability
+//! while a replica is down, no guarantee after disk loss (remove that node instead), and no load balancing
+//! for a hot key.
 //!
-//! Under mod-n, mod-360 and off-by-ring the same machine moves nearly all keys, most of them between old nodes. As
-//! caches placed this way do, the nodes read by the new placement at once ([`Phase::Move`]), and reads miss until
-//! the keys have arrived: the stampede.
+//! # Naive placement
 //!
-//! Two changes can be planned, as operators do: servers that stand by join, and a member leaves, each at its time
-//! ([`Setup::join_after_us`], [`Setup::leave_after_us`]), unless they crash before. All others are commands.
+//! With mod-n, mod-360 and off-by-ring, a change moves nearly all keys, mostly between existing nodes. Like
+//! caches that use these schemes, nodes switch reads to the new placement immediately ([`Phase::Move`]), so
+//! reads miss until the keys arrive: a cache stampede.
 //!
-//! A key's id is a number, and its name, which is hashed, is that number in decimal.
+//! # Scheduled changes and keys
+//!
+//! Standby servers can be scheduled to join and one member to leave ([`Params::join_after_us`],
+//! [`Params::leave_after_us`]), unless they crash first. All other changes are commands.
+//!
+//! Keys are numeric IDs, and are hashed as decimal strings.
 
 mod client;
+mod coordinator;
 mod message;
 pub mod placement;
-mod steward;
 mod store;
 mod view;
 
@@ -55,21 +60,18 @@ mod tests;
 
 use std::sync::Arc;
 
-use serde::Serialize;
-
-pub use client::{Call, Client};
-pub use message::{Command, Item, Message, Note, Refusal, Reply, Stamp, Timer};
+pub use client::{Client, Operation};
+pub use coordinator::ViewCoordinator;
+use faultscope_core::{DisabledRules, Effects, Input, NodeConfig, NodeId, Protocol, rules};
+pub use message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
 use placement::{Algorithm, Proxy, Scheme};
-pub use steward::Steward;
-pub use store::{Items, Outgoing, Store};
-pub use view::{Change, ChangeKind, FirstView, Membership, Phase, SlotTable, Transferal, View};
-
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Seat, Without};
+use serde::Serialize;
+pub use store::{Items, OutgoingTransfer, Store};
+pub use view::{Change, ChangeKind, InitialViewCache, KeyTransfer, Membership, Phase, SlotTable, View};
 
 rules! {
-    /// The rules of the ring.
-    demand {
+    /// The rules of placement and membership changes.
+    switchable {
         DistinctNodes = "distinct-nodes",
         NewerView = "newer-view",
         OneChange = "one-change",
@@ -79,54 +81,54 @@ rules! {
         AllMiss = "all-miss",
         LastBucket = "last-bucket",
     }
-    name {
+    descriptive {
         SwitchAtOnce = "switch-at-once",
     }
 }
 
-/// The knobs of a run.
+/// Parameters shared by all nodes of a run.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// How keys are placed; where nearly all move, reads also switch at once.
+pub struct Params {
+    /// The placement algorithm. Those that move nearly all keys also switch reads immediately.
     pub algorithm: Algorithm,
-    /// Points a node on the rings that have virtual nodes, from 1.
+    /// The number of virtual nodes per server, at least 1, for algorithms that use them.
     pub virtual_nodes: u32,
-    /// Whether [`Algorithm::ModN`] hashes keys instead of taking their number.
+    /// Whether [`Algorithm::ModN`] hashes keys instead of using their numeric value.
     pub hashed_keys: bool,
-    /// The most keys of a node under [`Algorithm::BoundedLoad`], in percent of an even share.
+    /// A node's capacity under [`Algorithm::BoundedLoad`], as a percentage of the mean load.
     pub bound_percent: u32,
-    /// Whose points and hash of keys the ring has.
+    /// The real proxy whose ring points and key hash are emulated.
     pub proxy: Proxy,
-    /// On how many nodes each key lies, from 1.
+    /// The number of replicas per key, at least 1.
     pub replication_factor: u32,
-    /// How many keys are there from the beginning: ids from 0, at most [`Setup::KEYS_MAX`].
+    /// The number of preloaded keys, numbered from 0; at most [`Params::MAX_KEYS`].
     pub keys: u32,
-    /// How many keys one `Transfer` carries, from 1.
+    /// The number of keys per `Transfer` message, at least 1.
     pub batch_keys: u32,
-    /// After how long an unanswered message is sent again, in microseconds.
+    /// The retransmission timeout, in microseconds.
     pub retry_us: u64,
-    /// How often a client asks before it gives up, from 1.
+    /// The number of attempts before a client fails an operation, at least 1.
     pub tries: u32,
-    /// How many of the first servers are members at the beginning; the others stand by. 0 means all.
+    /// The number of initial members, which are the first servers; the rest are standbys. 0 means all.
     pub members: u32,
-    /// After how long a server that stands by joins of its own accord, in microseconds; 0 for never.
+    /// The delay before standby servers join automatically, in microseconds; 0 for never.
     pub join_after_us: u64,
-    /// After how long the last member of the beginning leaves of its own accord, in microseconds; 0 for never.
+    /// The delay before the last initial member leaves automatically, in microseconds; 0 for never.
     pub leave_after_us: u64,
-    /// The rules that are left out.
-    pub without: Without,
-    /// No knob: what all nodes of the run share.
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// A cache of the initial view, shared by all nodes. Not a setting.
     #[serde(skip)]
-    pub first_view: FirstView,
+    pub initial_view: InitialViewCache,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
             algorithm: Algorithm::Ring,
-            virtual_nodes: placement::VIRTUAL_NODES_TO_SEE,
+            virtual_nodes: placement::DEFAULT_VIRTUAL_NODES,
             hashed_keys: false,
-            bound_percent: placement::BOUND_PERCENT,
+            bound_percent: placement::DEFAULT_BOUND_PERCENT,
             proxy: Proxy::None,
             replication_factor: 2,
             keys: 1000,
@@ -136,22 +138,22 @@ impl Default for Setup {
             members: 0,
             join_after_us: 0,
             leave_after_us: 0,
-            without: Without(0),
-            first_view: FirstView::default(),
+            without: DisabledRules(0),
+            initial_view: InitialViewCache::default(),
         }
     }
 }
 
-impl Setup {
-    /// The most keys that can be there from the beginning.
-    pub const KEYS_MAX: u32 = 10_000;
+impl Params {
+    /// The maximum number of preloaded keys.
+    pub const MAX_KEYS: u32 = 10_000;
 
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// The placement algorithm with its knobs.
+    /// Returns the placement algorithm with its parameters.
     pub fn scheme(&self) -> Scheme {
         Scheme {
             algorithm: self.algorithm,
@@ -162,69 +164,69 @@ impl Setup {
         }
     }
 
-    /// Whether only the last member can leave or be removed.
-    fn only_last_can_go(&self) -> bool {
-        self.algorithm.only_last_can_go() && self.keeps(Rule::LastBucket)
+    /// Returns whether only the last member can leave or be removed.
+    fn only_last_can_leave(&self) -> bool {
+        self.algorithm.only_last_can_leave() && self.is_enabled(Rule::LastBucket)
     }
 
-    /// How many keys are there from the beginning, within the bounds.
+    /// Returns the number of preloaded keys, capped at the maximum.
     pub fn key_count(&self) -> u32 {
-        self.keys.min(Self::KEYS_MAX)
+        self.keys.min(Self::MAX_KEYS)
     }
 
-    /// The change that `node` makes of its own accord, and how long after its start, in microseconds.
-    fn planned(&self, node: NodeId, servers: &[NodeId]) -> Option<(ChangeKind, u64)> {
+    /// Returns the change scheduled for `node` and its delay after boot, in microseconds.
+    fn scheduled_change(&self, node: NodeId, servers: &[NodeId]) -> Option<(ChangeKind, u64)> {
         let members = if self.members == 0 { servers.len() } else { self.members as usize };
-        let place = servers.iter().position(|&server| server == node)?;
-        let (kind, after_us) = match place {
-            place if place >= members => (ChangeKind::Join, self.join_after_us),
-            place if place > 0 && place + 1 == members => (ChangeKind::Leave, self.leave_after_us),
+        let index = servers.iter().position(|&server| server == node)?;
+        let (kind, after_us) = match index {
+            index if index >= members => (ChangeKind::Join, self.join_after_us),
+            index if index > 0 && index + 1 == members => (ChangeKind::Leave, self.leave_after_us),
             _ => return None,
         };
         (after_us > 0).then_some((kind, after_us))
     }
 
-    /// The pause before something unanswered is sent again, in microseconds; never 0.
+    /// Returns the retransmission timeout, which is at least 1 µs.
     fn retry_us(&self) -> u64 {
         self.retry_us.max(1)
     }
 }
 
-/// One node: a storage node (the first of them the steward too), or a client.
+/// The state machine of one node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Ring {
-    /// It holds keys.
+    /// A storage node. The first one is also the coordinator.
     Store(Store),
-    /// It reads and writes keys.
+    /// A client that reads and writes keys.
     Client(Client),
 }
 
-/// What survives a crash. A node that finds nothing starts for the first time.
+/// The durable state of a node, which is empty on first boot.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// What a storage node keeps.
+    /// The part used by a storage node.
     pub store: Option<StableStore>,
-    /// What a client keeps.
+    /// The part used by a client.
     pub client: StableClient,
 }
 
-/// What a storage node keeps on its disk.
+/// The durable state of a storage node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct StableStore {
-    /// Its view.
+    /// The current view.
     pub view: Arc<View>,
-    /// Its keys with their values.
+    /// The stored keys and values.
     pub items: Items,
-    /// The steward's: the changes that wait for their turn.
+    /// The queued membership changes (coordinator only).
     pub queue: Vec<(ChangeKind, NodeId)>,
 }
 
-/// What a client keeps on its disk.
+/// The durable state of a client.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct StableClient {
-    /// How often it was started; no two lives share a request number.
+    /// The boot count, which keeps request IDs unique across restarts.
     pub boots: u64,
-    /// The serial of its latest write.
+    /// The serial of the latest write.
     pub clock: u64,
 }
 
@@ -234,7 +236,7 @@ impl Protocol for Ring {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Effects<'_, Self>) -> Self {
@@ -254,7 +256,7 @@ impl Protocol for Ring {
 }
 
 impl Ring {
-    /// The view that the node works by.
+    /// Returns the node's current view.
     pub fn view(&self) -> &Arc<View> {
         match self {
             Self::Store(store) => store.view(),
@@ -262,7 +264,7 @@ impl Ring {
         }
     }
 
-    /// The storage node, if it is one.
+    /// Returns the storage node's state, or `None` for a client.
     pub fn as_store(&self) -> Option<&Store> {
         match self {
             Self::Store(store) => Some(store),
@@ -270,7 +272,7 @@ impl Ring {
         }
     }
 
-    /// The client, if it is one.
+    /// Returns the client's state, or `None` for a storage node.
     pub fn as_client(&self) -> Option<&Client> {
         match self {
             Self::Store(_) => None,
@@ -279,38 +281,38 @@ impl Ring {
     }
 }
 
-/// The server that orders all changes of the membership: the first one of the beginning.
-pub fn steward_of(seat: &Seat<Setup>) -> NodeId {
-    seat.servers.first().copied().unwrap_or(seat.id)
+/// Returns the membership coordinator, which is the first initial server.
+pub fn coordinator_id(node_config: &NodeConfig<Params>) -> NodeId {
+    node_config.servers.first().copied().unwrap_or(node_config.id)
 }
 
-/// The newest view among `nodes`: what the picture and the properties go by.
+/// Returns the newest view held by any of `nodes`. The diagram and the properties use this view.
 pub fn newest_view<'a>(nodes: impl IntoIterator<Item = &'a Ring>) -> Option<&'a Arc<View>> {
     nodes.into_iter().map(Ring::view).max_by_key(|view| view.version())
 }
 
-/// How far the copying of the change under way is.
+/// The progress of the current key migration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Progress {
-    /// How many copies of keys the change makes necessary.
+    /// The number of key copies required.
     pub total: u32,
-    /// How many of them have arrived.
+    /// The number of copies that have arrived.
     pub arrived: u32,
 }
 
 impl Progress {
-    /// Counts the transferals of `view` for which `wanted` holds, asking `store` for the receivers.
+    /// Counts the transfers of `view` that match `include`, looking up each recipient's keys with `store`.
     ///
-    /// A receiver that is down counts as having nothing; ask with what is on its disk to count that too.
-    pub fn of<'a>(
+    /// A crashed recipient counts as empty unless `store` returns its disk contents.
+    pub fn measure<'a>(
         view: &View,
-        wanted: impl Fn(&Transferal) -> bool,
+        include: impl Fn(&KeyTransfer) -> bool,
         store: impl Fn(NodeId) -> Option<&'a Items>,
     ) -> Self {
         let mut progress = Self::default();
-        for transferal in view.moves().iter().filter(|transferal| wanted(transferal)) {
+        for transfer in view.all_transfers().iter().filter(|transfer| include(transfer)) {
             progress.total += 1;
-            let has_arrived = store(transferal.to).is_some_and(|items| items.contains_key(&transferal.key));
+            let has_arrived = store(transfer.to).is_some_and(|items| items.contains_key(&transfer.key));
             progress.arrived += u32::from(has_arrived);
         }
         progress

@@ -1,158 +1,162 @@
-//! A storage node: it holds keys, coordinates writes, and hands keys over when the ring changes.
+//! The storage node, which holds keys, coordinates writes and migrates keys when membership changes.
 
-use crate::ordered::{Map, Set, SharedMap, sort_by_key};
 use std::sync::Arc;
 
+use faultscope_core::collections::{PersistentMap, VecMap, VecSet, sort_by_key};
+use faultscope_core::{Effects, Input, NodeConfig, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, Item, Message, Note, Refusal, Reply, Stamp, Timer};
-use super::steward::Steward;
+use super::coordinator::ViewCoordinator;
+use super::message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
 use super::view::{ChangeKind, Phase, View};
-use super::{Ring, Rule, Setup, Stable, StableClient, StableStore, steward_of};
-use crate::{Effects, Input, NodeId, Seat};
+use super::{Params, Ring, Rule, Stable, StableClient, StableStore, coordinator_id};
 
 type Fx<'a> = Effects<'a, Ring>;
 
-/// Keys with their values. Copies share all that they have in common, so a write to the disk costs nothing.
-pub type Items = SharedMap<u32, Item>;
+/// Items by key. Clones share storage, so persisting a snapshot is cheap.
+pub type Items = PersistentMap<u32, Item>;
 
 /// The volatile state of a storage node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Store {
     pub(super) view: Arc<View>,
     items: Items,
-    outgoing: Map<NodeId, Outgoing>,
-    writes: Map<NodeId, Write>,
-    want: Option<Want>,
-    refused: Option<Refusal>,
-    pub(super) steward: Option<Steward>,
+    outgoing: VecMap<NodeId, OutgoingTransfer>,
+    writes: VecMap<NodeId, PendingWrite>,
+    #[serde(rename = "want")]
+    pending_change: Option<PendingChange>,
+    refused: Option<RejectReason>,
+    #[serde(rename = "steward")]
+    pub(super) coordinator: Option<ViewCoordinator>,
 }
 
-/// The keys that go to one receiver, a batch at a time.
+/// A batched key transfer to one recipient.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Outgoing {
+pub struct OutgoingTransfer {
     keys: Arc<[u32]>,
     acknowledged: u32,
 }
 
-impl Outgoing {
-    /// How many keys go to the receiver in all, counted since the view was adopted or the node restarted.
+impl OutgoingTransfer {
+    /// Returns the number of keys in the transfer, as planned when the view was adopted or the node
+    /// restarted.
     pub fn total(&self) -> u32 {
         u32::try_from(self.keys.len()).unwrap_or(u32::MAX)
     }
 
-    /// How many of them were acknowledged.
+    /// Returns the number of keys acknowledged.
     pub fn acknowledged(&self) -> u32 {
         self.acknowledged
     }
 
-    /// The keys that are still to be acknowledged, by position. The first batch of them is on its way.
+    /// Returns the unacknowledged keys in ring order. The first batch is in flight.
     pub fn waiting(&self) -> &[u32] {
         self.keys.get(self.acknowledged as usize..).unwrap_or(&[])
     }
 
-    fn batch(&self, setup: &Setup) -> &[u32] {
+    fn batch(&self, params: &Params) -> &[u32] {
         let waiting = self.waiting();
-        &waiting[..waiting.len().min(setup.batch_keys.max(1) as usize)]
+        &waiting[..waiting.len().min(params.batch_keys.max(1) as usize)]
     }
 }
 
-/// A write that this node coordinates, and that some replicas have not acknowledged.
+/// A write coordinated by this node that is awaiting replica acknowledgements.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-struct Write {
+struct PendingWrite {
     request: u64,
     key: u32,
     item: Item,
-    waiting: Set<NodeId>,
+    waiting: VecSet<NodeId>,
 }
 
-/// A wish to join or to leave that is not fulfilled yet.
+/// This node's pending request to join or leave.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-struct Want {
-    /// The command, if it was one; none for a planned change.
+struct PendingChange {
+    /// The command to reply to, or `None` for a scheduled change.
     op: Option<u64>,
     kind: ChangeKind,
 }
 
 impl Store {
-    /// The view that the node works by.
+    /// Returns the node's current view.
     pub fn view(&self) -> &Arc<View> {
         &self.view
     }
 
-    /// The keys that it holds, with their values.
+    /// Returns the stored items.
     pub fn items(&self) -> &Items {
         &self.items
     }
 
-    /// What it sends under the change under way, by receiver. An entry goes when all was acknowledged.
-    pub fn outgoing(&self) -> &Map<NodeId, Outgoing> {
+    /// Returns the unfinished transfers, by recipient.
+    pub fn outgoing(&self) -> &VecMap<NodeId, OutgoingTransfer> {
         &self.outgoing
     }
 
-    /// How many writes it coordinates that are not acknowledged by all replicas.
+    /// Returns the number of coordinated writes awaiting replica acknowledgements.
     pub fn writes_pending(&self) -> u32 {
         u32::try_from(self.writes.len()).unwrap_or(u32::MAX)
     }
 
-    /// Why it refused its last command; nothing once it obeys another one or works by another view.
-    pub fn refused(&self) -> Option<Refusal> {
+    /// Returns why the last command was rejected, until another is accepted or the view changes.
+    pub fn refused(&self) -> Option<RejectReason> {
         self.refused
     }
 
-    /// The steward's part, if the node is the steward.
-    pub fn steward(&self) -> Option<&Steward> {
-        self.steward.as_ref()
+    /// Returns the coordinator state, if this node is the coordinator.
+    pub fn coordinator(&self) -> Option<&ViewCoordinator> {
+        self.coordinator.as_ref()
     }
 
-    /// Starts a storage node. With an empty disk it holds what the first view gives it.
+    /// Starts a storage node. On first boot it preloads its keys of the initial view.
     pub(super) fn boot(stable: Option<StableStore>, fx: &mut Fx<'_>) -> Self {
         let is_first_boot = stable.is_none();
-        let StableStore { view, items, queue } = stable.unwrap_or_else(|| first_state(fx.seat()));
-        let steward = (steward_of(fx.seat()) == fx.id()).then(|| Steward::new(queue));
-        let (outgoing, writes) = (Map::new(), Map::new());
-        let mut store = Self { view, items, outgoing, writes, want: None, refused: None, steward };
+        let StableStore { view, items, queue } = stable.unwrap_or_else(|| initial_state(fx.node_config()));
+        let coordinator = (coordinator_id(fx.node_config()) == fx.id()).then(|| ViewCoordinator::new(queue));
+        let (outgoing, writes) = (VecMap::new(), VecMap::new());
+        let mut store =
+            Self { view, items, outgoing, writes, pending_change: None, refused: None, coordinator };
         if is_first_boot {
             store.persist(fx);
-            store.plan_change(fx);
+            store.schedule_change(fx);
         }
         store.start_transfers(fx);
-        store.watch_own_change(fx);
-        store.resume_steward(fx);
+        store.update_membership_timer(fx);
+        store.resume_coordinator(fx);
         store
     }
 
     pub(super) fn handle(&mut self, input: Input<Ring>, fx: &mut Fx<'_>) {
         match input {
-            Input::Message { from, body } => self.message(from, body, fx),
+            Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Transfer { to }) => self.send_batch(to, fx),
-            Input::Timer(Timer::RingView) => self.spread(fx),
-            Input::Timer(Timer::Membership) => self.ask_steward(fx),
-            Input::Timer(Timer::Planned) => self.make_planned_change(fx),
+            Input::Timer(Timer::RingView) => self.resend_view(fx),
+            Input::Timer(Timer::Membership) => self.send_change_request(fx),
+            Input::Timer(Timer::Planned) => self.start_scheduled_change(fx),
             Input::Timer(Timer::Request) => {}
             Input::Command { op, body: Command::Join } => self.join(op, fx),
             Input::Command { op, body: Command::Leave } => self.leave(op, fx),
-            Input::Command { op, body: Command::Remove { node } } => self.remove(op, node, fx),
+            Input::Command { op, body: Command::Remove { node } } => self.remove_node(op, node, fx),
             Input::Command { op, body: Command::Get { .. } | Command::Put { .. } } => {
-                fx.reply(op, Reply::Refused { why: Refusal::WrongNode });
+                fx.reply(op, Reply::Refused { why: RejectReason::WrongNode });
             }
         }
     }
 
-    fn message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
-            Message::Get { request, view, key } => self.get(from, request, view, key, fx),
-            Message::Put { request, view, key, item } => self.put(from, request, view, key, item, fx),
-            Message::Replicate { view, key, item } => self.replicate(from, view, key, item, fx),
-            Message::ReplicateAck { view, key, stamp } => self.replicated(from, view, key, stamp, fx),
-            Message::Transfer { view, items } => self.receive(from, view, items, fx),
-            Message::TransferAck { view, keys } => self.received(from, view, &keys, fx),
-            Message::JoinRequest => self.request(ChangeKind::Join, from, fx),
-            Message::LeaveRequest => self.request(ChangeKind::Leave, from, fx),
-            Message::RingViewRequest => self.teach(from, fx),
-            Message::RingView { ring } => self.learn(from, ring, fx),
-            Message::RingViewAck { view, copied } => self.acknowledged(from, view, copied, fx),
-            // Answers to clients; a server asked for none of them.
+            Message::Get { request, view, key } => self.on_get(from, request, view, key, fx),
+            Message::Put { request, view, key, item } => self.on_put(from, request, view, key, item, fx),
+            Message::Replicate { view, key, item } => self.on_replicate(from, view, key, item, fx),
+            Message::ReplicateAck { view, key, stamp } => self.on_replicate_ack(from, view, key, stamp, fx),
+            Message::Transfer { view, items } => self.on_transfer(from, view, items, fx),
+            Message::TransferAck { view, keys } => self.on_transfer_ack(from, view, &keys, fx),
+            Message::JoinRequest => self.on_change_request(ChangeKind::Join, from, fx),
+            Message::LeaveRequest => self.on_change_request(ChangeKind::Leave, from, fx),
+            Message::RingViewRequest => self.on_view_request(from, fx),
+            Message::RingView { ring } => self.on_view(from, ring, fx),
+            Message::RingViewAck { view, copied } => self.on_view_ack(from, view, copied, fx),
+            // Only clients handle these.
             Message::Value { .. }
             | Message::Missing { .. }
             | Message::Stored { .. }
@@ -162,8 +166,8 @@ impl Store {
 
     // Reads and writes.
 
-    fn get(&mut self, from: NodeId, request: u64, view: u64, key: u32, fx: &mut Fx<'_>) {
-        if !self.is_current_request(from, request, view, fx) {
+    fn on_get(&mut self, from: NodeId, request: u64, view: u64, key: u32, fx: &mut Fx<'_>) {
+        if !self.check_request_view(from, request, view, fx) {
             return;
         }
         if !self.view.read_set(key).contains(&fx.id()) {
@@ -178,47 +182,47 @@ impl Store {
         );
     }
 
-    /// Coordinates a write: here first, then on all other replicas. The client's retries drive resending.
-    fn put(&mut self, from: NodeId, request: u64, view: u64, key: u32, item: Item, fx: &mut Fx<'_>) {
-        if !self.is_current_request(from, request, view, fx) {
+    /// Stores a write locally, then replicates it. Client retries drive retransmission.
+    fn on_put(&mut self, from: NodeId, request: u64, view: u64, key: u32, item: Item, fx: &mut Fx<'_>) {
+        if !self.check_request_view(from, request, view, fx) {
             return;
         }
-        let mut waiting: Set<NodeId> = self.view.write_set(key).into_iter().collect();
+        let mut waiting: VecSet<NodeId> = self.view.write_set(key).into_iter().collect();
         if !waiting.remove(&fx.id()) {
             return fx.send(from, Message::WrongOwner { request, ring: self.view.clone() });
         }
         match self.writes.get(&from) {
-            Some(write) if write.item.stamp > item.stamp => return, // An old write that came late.
+            Some(write) if write.item.stamp > item.stamp => return, // A delayed older write.
             Some(write) if write.item.stamp == item.stamp => waiting.clone_from(&write.waiting),
             _ => {}
         }
-        if self.keep([(key, item)]) > 0 {
+        if self.merge_items([(key, item)]) > 0 {
             self.persist(fx);
         }
         for &node in &waiting {
             fx.send(node, Message::Replicate { view, key, item });
         }
-        self.writes.insert(from, Write { request, key, item, waiting });
+        self.writes.insert(from, PendingWrite { request, key, item, waiting });
         self.finish_write(from, fx);
     }
 
-    fn replicate(&mut self, from: NodeId, view: u64, key: u32, item: Item, fx: &mut Fx<'_>) {
-        if !self.is_current(from, view, fx) {
+    fn on_replicate(&mut self, from: NodeId, view: u64, key: u32, item: Item, fx: &mut Fx<'_>) {
+        if !self.check_view(from, view, fx) {
             return;
         }
-        if self.keep([(key, item)]) > 0 {
+        if self.merge_items([(key, item)]) > 0 {
             self.persist(fx);
         }
         fx.send(from, Message::ReplicateAck { view, key, stamp: item.stamp });
     }
 
-    fn replicated(&mut self, from: NodeId, view: u64, key: u32, stamp: Stamp, fx: &mut Fx<'_>) {
+    fn on_replicate_ack(&mut self, from: NodeId, view: u64, key: u32, stamp: Version, fx: &mut Fx<'_>) {
         if view != self.view.version() {
             return;
         }
-        let is_meant = |write: &&mut Write| (write.key, write.item.stamp) == (key, stamp);
+        let is_match = |write: &&mut PendingWrite| (write.key, write.item.stamp) == (key, stamp);
         let Some(client) = stamp.writer else { return };
-        if let Some(write) = self.writes.get_mut(&client).filter(is_meant) {
+        if let Some(write) = self.writes.get_mut(&client).filter(is_match) {
             write.waiting.remove(&from);
             self.finish_write(client, fx);
         }
@@ -231,7 +235,7 @@ impl Store {
         }
     }
 
-    /// Starts all pending writes again, for the replicas of a new view.
+    /// Restarts all pending writes against the new view's replicas.
     fn restart_writes(&mut self, fx: &mut Fx<'_>) {
         for (client, mut write) in std::mem::take(&mut self.writes) {
             write.waiting = self.view.write_set(write.key).into_iter().collect();
@@ -249,36 +253,36 @@ impl Store {
         }
     }
 
-    /// Keeps each item that is newer than what is here, and counts them.
-    fn keep(&mut self, items: impl IntoIterator<Item = (u32, Item)>) -> u32 {
-        let mut kept = 0;
+    /// Stores each item that is newer than the local copy, and returns how many were.
+    fn merge_items(&mut self, items: impl IntoIterator<Item = (u32, Item)>) -> u32 {
+        let mut merged = 0;
         for (key, item) in items {
             if self.items.get(&key).is_none_or(|old| old.stamp < item.stamp) {
                 self.items.insert(key, item);
-                kept += 1;
+                merged += 1;
             }
         }
-        kept
+        merged
     }
 
-    // Keys that move.
+    // Key migration.
 
-    /// Lists what this node has to send under its view, and sends the first batches.
+    /// Plans this node's transfers for the current view and sends the first batches.
     fn start_transfers(&mut self, fx: &mut Fx<'_>) {
-        let mut plan: Map<NodeId, Vec<u32>> = Map::new();
-        if self.view.copies() {
+        let mut plan: VecMap<NodeId, Vec<u32>> = VecMap::new();
+        if self.view.is_copying() {
             for &key in self.items.keys() {
-                for transferal in self.view.transferals(key) {
-                    if transferal.from == fx.id() {
-                        plan.entry(transferal.to).or_default().push(key);
+                for transfer in self.view.key_transfers(key) {
+                    if transfer.from == fx.id() {
+                        plan.entry(transfer.to).or_default().push(key);
                     }
                 }
             }
         }
         let view = &self.view;
         let in_order = |(to, mut keys): (NodeId, Vec<u32>)| {
-            sort_by_key(&mut keys, |&key| (view.position(key), key)); // Arc by arc.
-            (to, Outgoing { keys: keys.into(), acknowledged: 0 })
+            sort_by_key(&mut keys, |&key| (view.position(key), key)); // Transfer in ring order.
+            (to, OutgoingTransfer { keys: keys.into(), acknowledged: 0 })
         };
         self.outgoing = plan.into_iter().map(in_order).collect();
         for to in self.outgoing.keys().copied().collect::<Vec<_>>() {
@@ -289,28 +293,28 @@ impl Store {
     fn send_batch(&self, to: NodeId, fx: &mut Fx<'_>) {
         let Some(outgoing) = self.outgoing.get(&to) else { return };
         let with_item = |&key: &u32| Some((key, *self.items.get(&key)?));
-        let items = outgoing.batch(fx.setup()).iter().filter_map(with_item).collect();
+        let items = outgoing.batch(fx.params()).iter().filter_map(with_item).collect();
         fx.send(to, Message::Transfer { view: self.view.version(), items });
-        fx.set_timer(Timer::Transfer { to }, fx.setup().retry_us());
+        fx.set_timer(Timer::Transfer { to }, fx.params().retry_us());
     }
 
-    fn receive(&mut self, from: NodeId, view: u64, items: Vec<(u32, Item)>, fx: &mut Fx<'_>) {
-        // Not before the view is here too: a node that is behind might drop the keys with a view in between.
-        if !self.is_current(from, view, fx) {
+    fn on_transfer(&mut self, from: NodeId, view: u64, items: Vec<(u32, Item)>, fx: &mut Fx<'_>) {
+        // Require the same view: a stale node could drop the keys on adopting an intermediate one.
+        if !self.check_view(from, view, fx) {
             return;
         }
         let keys: Vec<u32> = items.iter().map(|&(key, _)| key).collect();
-        let kept = self.keep(items);
-        if kept > 0 {
+        let merged = self.merge_items(items);
+        if merged > 0 {
             self.persist(fx);
-            fx.note(Note::KeysReceived { from, keys: kept });
+            fx.note(Note::KeysReceived { from, keys: merged });
         }
         fx.send(from, Message::TransferAck { view, keys });
     }
 
-    fn received(&mut self, from: NodeId, view: u64, keys: &[u32], fx: &mut Fx<'_>) {
+    fn on_transfer_ack(&mut self, from: NodeId, view: u64, keys: &[u32], fx: &mut Fx<'_>) {
         let Some(outgoing) = self.outgoing.get_mut(&from) else { return };
-        if view != self.view.version() || outgoing.batch(fx.setup()) != keys {
+        if view != self.view.version() || outgoing.batch(fx.params()) != keys {
             return;
         }
         outgoing.acknowledged += u32::try_from(keys.len()).unwrap_or(u32::MAX);
@@ -322,24 +326,24 @@ impl Store {
         fx.cancel_timer(Timer::Transfer { to: from });
         fx.note(Note::ArcHandedOver { to: from, keys });
         if self.outgoing.is_empty() {
-            self.report(fx);
+            self.report_progress(fx);
         }
     }
 
     /// Drops the keys that this node does not replicate.
-    fn drop_foreign(&mut self, own: NodeId) -> u32 {
-        let is_foreign = |key: &u32| !self.view.replicas_next(*key).contains(&own);
-        let foreign: Vec<u32> = self.items.keys().copied().filter(is_foreign).collect();
-        for key in &foreign {
+    fn drop_unowned_keys(&mut self, own_id: NodeId) -> u32 {
+        let is_unowned = |key: &u32| !self.view.replicas_next(*key).contains(&own_id);
+        let unowned: Vec<u32> = self.items.keys().copied().filter(is_unowned).collect();
+        for key in &unowned {
             self.items.remove(key);
         }
-        u32::try_from(foreign.len()).unwrap_or(u32::MAX)
+        u32::try_from(unowned.len()).unwrap_or(u32::MAX)
     }
 
     // Views.
 
-    /// Whether `from` works by the same view; if not, the one that is behind gets the newer.
-    fn is_current(&self, from: NodeId, view: u64, fx: &mut Fx<'_>) -> bool {
+    /// Returns whether `from` is in the same view. If not, starts updating whichever side is stale.
+    fn check_view(&self, from: NodeId, view: u64, fx: &mut Fx<'_>) -> bool {
         if view < self.view.version() {
             fx.send(from, Message::RingView { ring: self.view.clone() });
         } else if view > self.view.version() {
@@ -348,16 +352,16 @@ impl Store {
         view == self.view.version()
     }
 
-    fn is_current_request(&self, from: NodeId, request: u64, view: u64, fx: &mut Fx<'_>) -> bool {
+    fn check_request_view(&self, from: NodeId, request: u64, view: u64, fx: &mut Fx<'_>) -> bool {
         if view < self.view.version() {
             fx.send(from, Message::WrongOwner { request, ring: self.view.clone() });
             return false;
         }
-        self.is_current(from, view, fx)
+        self.check_view(from, view, fx)
     }
 
-    /// Sends the view, and again what `from` could not act on without it.
-    fn teach(&self, from: NodeId, fx: &mut Fx<'_>) {
+    /// Sends the view, then resends the messages that `from` ignored without it.
+    fn on_view_request(&self, from: NodeId, fx: &mut Fx<'_>) {
         fx.send(from, Message::RingView { ring: self.view.clone() });
         if self.outgoing.contains_key(&from) {
             self.send_batch(from, fx);
@@ -368,27 +372,27 @@ impl Store {
         }
     }
 
-    fn learn(&mut self, from: NodeId, ring: Arc<View>, fx: &mut Fx<'_>) {
+    fn on_view(&mut self, from: NodeId, ring: Arc<View>, fx: &mut Fx<'_>) {
         if ring.version() > self.view.version() {
-            self.adopt(ring, fx);
+            self.adopt_view(ring, fx);
             self.advance(fx);
-        } else if from == steward_of(fx.seat()) {
-            self.report(fx);
+        } else if from == coordinator_id(fx.node_config()) {
+            self.report_progress(fx);
         }
     }
 
-    /// Works by `view` from now on.
-    pub(super) fn adopt(&mut self, view: Arc<View>, fx: &mut Fx<'_>) {
+    /// Installs `view`, restarting writes and transfers under it.
+    pub(super) fn adopt_view(&mut self, view: Arc<View>, fx: &mut Fx<'_>) {
         let previous = std::mem::take(&mut self.outgoing);
         for to in previous.into_keys() {
             fx.cancel_timer(Timer::Transfer { to });
         }
         (self.view, self.refused) = (view, None);
         let is_switched = self.view.change().is_some_and(|change| change.phase == Phase::Switch);
-        let is_early = is_switched && !fx.setup().keeps(Rule::DropLast);
+        let is_early = is_switched && !fx.params().is_enabled(Rule::DropLast);
         let drops = self.view.change().is_none() || is_early;
-        let dropped = if drops { self.drop_foreign(fx.id()) } else { 0 };
-        self.write(fx.setup().keeps(Rule::NewerView), fx);
+        let dropped = if drops { self.drop_unowned_keys(fx.id()) } else { 0 };
+        self.write_state(fx.params().is_enabled(Rule::NewerView), fx);
         let members = u32::try_from(self.view.members().len()).unwrap_or(u32::MAX);
         fx.note(Note::ViewInstalled { view: self.view.version(), members });
         if dropped > 0 {
@@ -396,34 +400,35 @@ impl Store {
         }
         self.restart_writes(fx);
         self.start_transfers(fx);
-        self.settle_want(fx);
-        self.watch_own_change(fx);
-        if self.steward.is_none() {
-            self.report(fx);
+        self.resolve_pending_change(fx);
+        self.update_membership_timer(fx);
+        if self.coordinator.is_none() {
+            self.report_progress(fx);
         }
     }
 
-    /// Tells the steward how far this node is.
-    fn report(&mut self, fx: &mut Fx<'_>) {
-        if self.steward.is_some() {
+    /// Reports this node's view and transfer progress to the coordinator.
+    fn report_progress(&mut self, fx: &mut Fx<'_>) {
+        if self.coordinator.is_some() {
             return self.advance(fx);
         }
-        let copied = self.has_copied();
-        fx.send(steward_of(fx.seat()), Message::RingViewAck { view: self.view.version(), copied });
+        let copied = self.transfers_done();
+        fx.send(coordinator_id(fx.node_config()), Message::RingViewAck { view: self.view.version(), copied });
     }
 
-    /// Whether this node has nothing more to send under its view.
-    pub(super) fn has_copied(&self) -> bool {
+    /// Returns whether all of this node's transfers in the current view are complete.
+    pub(super) fn transfers_done(&self) -> bool {
         self.outgoing.is_empty()
     }
 
-    /// Writes all to the disk, and lets everything after it wait until it is there.
+    /// Persists all state synchronously, holding back later effects until it is durable.
     pub(super) fn persist(&self, fx: &mut Fx<'_>) {
-        self.write(true, fx);
+        self.write_state(true, fx);
     }
 
-    fn write(&self, is_forced: bool, fx: &mut Fx<'_>) {
-        let queue = self.steward.as_ref().map_or_else(Vec::new, |steward| steward.queue().to_vec());
+    fn write_state(&self, is_forced: bool, fx: &mut Fx<'_>) {
+        let queue =
+            self.coordinator.as_ref().map_or_else(Vec::new, |coordinator| coordinator.queue().to_vec());
         let store = StableStore { view: self.view.clone(), items: self.items.clone(), queue };
         fx.persist(Stable { store: Some(store), client: StableClient::default() }, is_forced);
     }
@@ -431,136 +436,148 @@ impl Store {
     // Joining and leaving.
 
     fn join(&mut self, op: u64, fx: &mut Fx<'_>) {
-        let refusal = self.refuses_to_join(fx.id());
-        self.accept(op, ChangeKind::Join, refusal, fx);
+        let rejection = self.join_rejection(fx.id());
+        self.request_change(op, ChangeKind::Join, rejection, fx);
     }
 
     fn leave(&mut self, op: u64, fx: &mut Fx<'_>) {
-        let refusal = self.refuses_to_leave(fx.id());
-        self.accept(op, ChangeKind::Leave, refusal, fx);
+        let rejection = self.leave_rejection(fx.id());
+        self.request_change(op, ChangeKind::Leave, rejection, fx);
     }
 
-    fn refuses_to_join(&self, own: NodeId) -> Option<Refusal> {
-        if self.want.is_some() {
-            Some(Refusal::Busy)
-        } else if self.steward.is_some() || self.view.members().contains(&own) {
-            Some(Refusal::AlreadyAMember)
-        } else if self.view.membership().retired.contains(&own) {
-            Some(Refusal::Retired)
+    fn join_rejection(&self, own_id: NodeId) -> Option<RejectReason> {
+        if self.pending_change.is_some() {
+            Some(RejectReason::Busy)
+        } else if self.coordinator.is_some() || self.view.members().contains(&own_id) {
+            Some(RejectReason::AlreadyAMember)
+        } else if self.view.membership().retired.contains(&own_id) {
+            Some(RejectReason::Retired)
         } else {
             None
         }
     }
 
-    fn refuses_to_leave(&self, own: NodeId) -> Option<Refusal> {
-        if self.steward.is_some() {
-            Some(Refusal::Steward)
-        } else if self.want.is_some() {
-            Some(Refusal::Busy)
-        } else if !self.view.members().contains(&own) {
-            Some(Refusal::NotAMember)
-        } else if !self.view.can_go(own) {
-            Some(Refusal::NotTheLast)
+    fn leave_rejection(&self, own_id: NodeId) -> Option<RejectReason> {
+        if self.coordinator.is_some() {
+            Some(RejectReason::Coordinator)
+        } else if self.pending_change.is_some() {
+            Some(RejectReason::Busy)
+        } else if !self.view.members().contains(&own_id) {
+            Some(RejectReason::NotAMember)
+        } else if !self.view.can_leave(own_id) {
+            Some(RejectReason::NotTheLast)
         } else {
             None
         }
     }
 
-    /// Sets the clock for the change that this node makes of its own accord. A crash before its time ends the plan.
-    fn plan_change(&self, fx: &mut Fx<'_>) {
-        let seat = fx.seat();
-        if let Some((_, after_us)) = seat.setup.planned(seat.id, &seat.servers) {
+    /// Starts the timer for this node's scheduled change. A crash before it fires cancels the change.
+    fn schedule_change(&self, fx: &mut Fx<'_>) {
+        let node_config = fx.node_config();
+        if let Some((_, after_us)) = node_config.params.scheduled_change(node_config.id, &node_config.servers)
+        {
             fx.set_timer(Timer::Planned, after_us);
         }
     }
 
-    fn make_planned_change(&mut self, fx: &mut Fx<'_>) {
-        let seat = fx.seat();
-        let Some((kind, _)) = seat.setup.planned(seat.id, &seat.servers) else { return };
-        let refusal = match kind {
-            ChangeKind::Join => self.refuses_to_join(seat.id),
-            ChangeKind::Leave | ChangeKind::Remove => self.refuses_to_leave(seat.id),
+    fn start_scheduled_change(&mut self, fx: &mut Fx<'_>) {
+        let node_config = fx.node_config();
+        let Some((kind, _)) = node_config.params.scheduled_change(node_config.id, &node_config.servers)
+        else {
+            return;
         };
-        if refusal.is_none() {
-            self.want = Some(Want { op: None, kind });
-            self.ask_steward(fx);
+        let rejection = match kind {
+            ChangeKind::Join => self.join_rejection(node_config.id),
+            ChangeKind::Leave | ChangeKind::Remove => self.leave_rejection(node_config.id),
+        };
+        if rejection.is_none() {
+            self.pending_change = Some(PendingChange { op: None, kind });
+            self.send_change_request(fx);
         }
     }
 
-    fn accept(&mut self, op: u64, kind: ChangeKind, refusal: Option<Refusal>, fx: &mut Fx<'_>) {
-        match refusal {
-            Some(why) => self.refuse(op, why, fx),
+    fn request_change(
+        &mut self,
+        op: u64,
+        kind: ChangeKind,
+        rejection: Option<RejectReason>,
+        fx: &mut Fx<'_>,
+    ) {
+        match rejection {
+            Some(reason) => self.reject(op, reason, fx),
             None => {
                 self.refused = None;
-                self.want = Some(Want { op: Some(op), kind });
-                self.ask_steward(fx);
+                self.pending_change = Some(PendingChange { op: Some(op), kind });
+                self.send_change_request(fx);
             }
         }
     }
 
-    /// Asks the steward for what this node waits for, now and again later.
-    fn ask_steward(&self, fx: &mut Fx<'_>) {
-        let body = match self.want.map(|want| want.kind) {
+    /// Sends this node's pending request to the coordinator and schedules a retry.
+    fn send_change_request(&self, fx: &mut Fx<'_>) {
+        let body = match self.pending_change.map(|pending| pending.kind) {
             Some(ChangeKind::Join) => Message::JoinRequest,
             Some(ChangeKind::Leave | ChangeKind::Remove) => Message::LeaveRequest,
             None if self.is_own_change(fx.id()) => Message::RingViewRequest,
             None => return,
         };
-        fx.send(steward_of(fx.seat()), body);
-        fx.set_timer(Timer::Membership, self.patience_us(fx));
+        fx.send(coordinator_id(fx.node_config()), body);
+        fx.set_timer(Timer::Membership, self.membership_retry_us(fx));
     }
 
-    /// A node that joins or leaves must hear of the end, and the steward does not remind those who are out.
-    fn watch_own_change(&self, fx: &mut Fx<'_>) {
-        if self.want.is_some() || self.is_own_change(fx.id()) {
-            fx.set_timer(Timer::Membership, self.patience_us(fx));
+    /// Polls while this node is joining or leaving, since the coordinator does not resend views to
+    /// non-members.
+    fn update_membership_timer(&self, fx: &mut Fx<'_>) {
+        if self.pending_change.is_some() || self.is_own_change(fx.id()) {
+            fx.set_timer(Timer::Membership, self.membership_retry_us(fx));
         } else {
             fx.cancel_timer(Timer::Membership);
         }
     }
 
-    fn is_own_change(&self, own: NodeId) -> bool {
-        self.view.change().is_some_and(|change| change.node == own)
+    fn is_own_change(&self, own_id: NodeId) -> bool {
+        self.view.change().is_some_and(|change| change.node == own_id)
     }
 
-    /// The steward resends by itself; asking is for when that fails.
-    fn patience_us(&self, fx: &Fx<'_>) -> u64 {
-        fx.setup().retry_us().saturating_mul(4)
+    /// Returns a long interval, since polling only backs up the coordinator's own retransmissions.
+    fn membership_retry_us(&self, fx: &Fx<'_>) -> u64 {
+        fx.params().retry_us().saturating_mul(4)
     }
 
-    fn settle_want(&mut self, fx: &mut Fx<'_>) {
-        let Some(Want { op, kind }) = self.want else { return };
+    fn resolve_pending_change(&mut self, fx: &mut Fx<'_>) {
+        let Some(PendingChange { op, kind }) = self.pending_change else { return };
         let is_member = self.view.members().contains(&fx.id());
         let is_done = is_member == (kind == ChangeKind::Join);
         let is_retired = self.view.membership().retired.contains(&fx.id());
-        // Another node may have joined before it was this one's turn.
-        let is_late = kind == ChangeKind::Leave && self.view.change().is_none() && !self.view.can_go(fx.id());
-        let reply = match (is_done, is_retired, is_late) {
+        // Another node may have joined while this request was queued.
+        let is_no_longer_last =
+            kind == ChangeKind::Leave && self.view.change().is_none() && !self.view.can_leave(fx.id());
+        let reply = match (is_done, is_retired, is_no_longer_last) {
             (true, _, _) => Reply::Changed { view: self.view.version() },
-            (_, true, _) => Reply::Refused { why: Refusal::Retired },
-            (_, _, true) => Reply::Refused { why: Refusal::NotTheLast },
+            (_, true, _) => Reply::Refused { why: RejectReason::Retired },
+            (_, _, true) => Reply::Refused { why: RejectReason::NotTheLast },
             (false, false, false) => return,
         };
-        self.want = None;
+        self.pending_change = None;
         match (op, reply) {
-            (Some(op), Reply::Refused { why }) => self.refuse(op, why, fx),
+            (Some(op), Reply::Refused { why: reason }) => self.reject(op, reason, fx),
             (Some(op), reply) => fx.reply(op, reply),
             (None, _) => {}
         }
     }
 
-    pub(super) fn refuse(&mut self, op: u64, why: Refusal, fx: &mut Fx<'_>) {
-        self.refused = Some(why);
-        fx.reply(op, Reply::Refused { why });
+    pub(super) fn reject(&mut self, op: u64, reason: RejectReason, fx: &mut Fx<'_>) {
+        self.refused = Some(reason);
+        fx.reply(op, Reply::Refused { why: reason });
     }
 }
 
-/// What a node holds when it starts for the first time.
-fn first_state(seat: &Seat<Setup>) -> StableStore {
-    let view = View::initial(seat);
+/// Returns a node's state on first boot.
+fn initial_state(node_config: &NodeConfig<Params>) -> StableStore {
+    let view = View::initial(node_config);
     let mut items = Items::new();
-    if view.members().contains(&seat.id) {
-        for key in (0..seat.setup.key_count()).filter(|&key| view.is_replica(seat.id, key)) {
+    if view.members().contains(&node_config.id) {
+        for key in (0..node_config.params.key_count()).filter(|&key| view.is_replica(node_config.id, key)) {
             items.insert(key, Item::preloaded(key));
         }
     }

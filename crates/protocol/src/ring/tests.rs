@@ -1,21 +1,22 @@
-//! The machine in a small world: lost, doubled, late and reordered messages, cuts, pauses, crashes in the middle of
-//! a write. Checked after every answer, and at the end against the view.
+//! Tests of a small cluster under message loss, duplication, delay and reordering, partitions, pauses and
+//! crashes during writes. Every reply is checked, as is the final placement.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_core::{Note as _, Outcome, Reply as _};
+
 use super::*;
-use crate::table::{self, Chance, Deed, Network, Witness, c, n};
-use crate::{Note as _, Outcome, Reply as _};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, n};
 
-type World = table::Table<Ring, Ledger>;
+type Cluster = test_cluster::TestCluster<Ring, ReadOracle>;
 
-/// What clients were told, and which keys moved.
+/// An oracle that records client replies and key transfers.
 #[derive(Default)]
-struct Ledger {
-    /// Keys below this number were there from the beginning.
-    old_keys: u32,
-    /// The greatest serial acknowledged for the key that a client asks for, when it began to ask.
-    known: BTreeMap<NodeId, Option<u64>>,
+struct ReadOracle {
+    /// The number of preloaded keys.
+    preloaded_keys: u32,
+    /// For each client, the highest serial acknowledged for its key when its operation began.
+    min_serials: BTreeMap<NodeId, Option<u64>>,
     acknowledged: BTreeMap<u32, u64>,
     written: BTreeMap<u32, BTreeMap<u64, u64>>,
     answered: u64,
@@ -25,18 +26,18 @@ struct Ledger {
     transfers: Vec<(NodeId, NodeId, u32)>,
 }
 
-impl Witness<Ring> for Ledger {
-    fn sent(&mut self, from: NodeId, to: NodeId, body: &Message) {
+impl TestOracle<Ring> for ReadOracle {
+    fn on_send(&mut self, from: NodeId, to: NodeId, body: &Message) {
         if let Message::Transfer { items, .. } = body {
             self.transfers.extend(items.iter().map(|&(key, _)| (from, to, key)));
         }
     }
 
-    fn replied(&mut self, node: NodeId, command: &Command, reply: &Reply) {
+    fn on_reply(&mut self, node: NodeId, command: &Command, reply: &Reply) {
         if !node.is_client() {
             return;
         }
-        let acknowledged = self.known[&node];
+        let acknowledged = self.min_serials[&node];
         self.answered += u64::from(reply.outcome() == Outcome::Ok);
         match *reply {
             Reply::Stored { key, stamp } => {
@@ -48,14 +49,17 @@ impl Witness<Ring> for Ledger {
             }
             Reply::Value { key, item } => {
                 assert_eq!(*command, Command::Get { key });
-                self.reads_of_new_keys += u64::from(key >= self.old_keys);
+                self.reads_of_new_keys += u64::from(key >= self.preloaded_keys);
                 if Some(item.stamp.serial) < acknowledged {
                     self.stale.push(key);
                 }
                 let known = self.written.get(&key).and_then(|values| values.get(&item.stamp.serial));
-                assert!(known.is_none_or(|&value| value == item.value), "a value that nobody wrote");
+                assert!(
+                    known.is_none_or(|&value| value == item.value),
+                    "read a value that was never written"
+                );
             }
-            Reply::NotFound { key } if key < self.old_keys || acknowledged.is_some() => {
+            Reply::NotFound { key } if key < self.preloaded_keys || acknowledged.is_some() => {
                 self.misses.push(key);
             }
             Reply::NotFound { .. } | Reply::Unavailable { .. } => {}
@@ -64,91 +68,103 @@ impl Witness<Ring> for Ledger {
     }
 }
 
-const QUIET: Network = Network { latency_us: 20_000, late_us: 20_000, lost_percent: 0, doubled_percent: 0 };
-/// One message in ten is very late, so that it arrives in a later view.
-const FAULTY: Network = Network { late_us: 1_500_000, lost_percent: 8, doubled_percent: 8, ..QUIET };
-/// What happens every 10 ms; to ask is the rule.
-const CALM: &[(u64, Deed)] = &[(1, Deed::Ask)];
-const STORM: &[(u64, Deed)] =
-    &[(55, Deed::Ask), (1, Deed::Crash), (2, Deed::Restart), (1, Deed::Cut), (1, Deed::Pause)];
+const RELIABLE: Network =
+    Network { latency_us: 20_000, tail_latency_us: 20_000, loss_percent: 0, duplicate_percent: 0 };
+/// Delays one message in ten long enough to arrive in a later view.
+const FAULTY: Network =
+    Network { tail_latency_us: 1_500_000, loss_percent: 8, duplicate_percent: 8, ..RELIABLE };
+/// Step weights with client load only. A step is taken every 10 ms.
+const NO_FAULTS: &[(u64, ChaosStep)] = &[(1, ChaosStep::SubmitCommand)];
+const RANDOM_FAULTS: &[(u64, ChaosStep)] = &[
+    (55, ChaosStep::SubmitCommand),
+    (1, ChaosStep::Crash),
+    (2, ChaosStep::Restart),
+    (1, ChaosStep::Partition),
+    (1, ChaosStep::Pause),
+];
 
-impl World {
-    fn of(setup: Setup, seed: u64, servers: u16, clients: u16) -> Self {
-        let old_keys = setup.keys;
-        let mut world = Self::new(setup, &[(servers, 0)], clients);
-        world.seen.old_keys = old_keys;
-        (world.chance, world.network, world.disk_us) = (Chance(seed), QUIET, 3_000);
-        world
+impl Cluster {
+    fn for_ring(params: Params, seed: u64, servers: u16, clients: u16) -> Self {
+        let old_keys = params.keys;
+        let mut cluster = Self::new(params, &[(servers, 0)], clients);
+        cluster.oracle.preloaded_keys = old_keys;
+        (cluster.rng, cluster.network, cluster.disk_us) = (TestRng(seed), RELIABLE, 3_000);
+        cluster
     }
 
-    fn ask(&mut self, client: NodeId, body: Command) {
+    fn submit(&mut self, client: NodeId, body: Command) {
         let (Command::Get { key } | Command::Put { key, .. }) = body else { panic!("{body:?}") };
-        self.seen.known.insert(client, self.seen.acknowledged.get(&key).copied());
+        self.oracle.min_serials.insert(client, self.oracle.acknowledged.get(&key).copied());
         self.command(client, body);
     }
 
-    /// Lets every idle client read any key, or write one of its own: one in four is a new one.
-    fn load(&mut self) {
-        let clients = self.those(|_| true).into_iter().filter(|id| id.is_client()).collect::<Vec<_>>();
+    /// Makes each idle client read any key or write one of its own. The key range extends a quarter beyond
+    /// the preloaded keys.
+    fn generate_load(&mut self) {
+        let clients = self.nodes_where(|_| true).into_iter().filter(|id| id.is_client()).collect::<Vec<_>>();
         for (&client, index) in clients.iter().zip(0..) {
-            if !self.is_up(client) || !self.nodes[&client].open.is_empty() {
+            if !self.is_up(client) || !self.nodes[&client].pending_commands.is_empty() {
                 continue;
             }
-            let keys = u64::from(self.setup.keys);
-            let any = self.chance.below(keys + keys / 4);
-            let body = if self.chance.one_in(3) {
+            let keys = u64::from(self.params.keys);
+            let any = self.rng.below(keys + keys / 4);
+            let body = if self.rng.one_in(3) {
                 let own = any - any % clients.len() as u64 + index;
-                Command::Put { key: own as u32, value: self.chance.below(1 << 30) }
+                Command::Put { key: own as u32, value: self.rng.below(1 << 30) }
             } else {
                 Command::Get { key: any as u32 }
             };
-            self.ask(client, body);
+            self.submit(client, body);
         }
     }
 
-    /// Plays on with load, in this weather.
-    fn play(&mut self, duration_us: u64, weather: &[(u64, Deed)]) {
+    /// Runs the workload with the given step weights.
+    fn run_workload(&mut self, duration_us: u64, weights: &[(u64, ChaosStep)]) {
         let end_us = self.now_us + duration_us;
         while self.now_us < end_us {
-            if self.storm(weather) {
-                self.load();
+            if self.chaos_step(weights) {
+                self.generate_load();
             }
-            self.pass(10_000);
+            self.advance_by(10_000);
         }
     }
 
-    /// Ends all faults. Those who are dead for good stay dead.
+    /// Heals all faults, except permanently dead nodes.
     fn heal(&mut self) {
-        self.calm();
-        self.network = QUIET;
+        self.clear_faults();
+        self.network = RELIABLE;
     }
 
     fn store(&self, node: NodeId) -> &Store {
         self.node(node).as_store().unwrap()
     }
 
-    fn steward(&self) -> &Store {
+    fn coordinator(&self) -> &Store {
         self.store(n(1))
     }
 
-    /// Plays on until the ring changes no more.
-    fn finish(&mut self) {
+    /// Runs until no membership change is pending.
+    fn run_until_stable(&mut self) {
         for _ in 0..200 {
-            self.play(100_000, CALM);
-            let steward = self.steward();
-            let queue = steward.steward().unwrap().queue();
-            if steward.view().change().is_none() && queue.is_empty() {
-                self.pass(4_000_000);
+            self.run_workload(100_000, NO_FAULTS);
+            let coordinator = self.coordinator();
+            let queue = coordinator.coordinator().unwrap().queue();
+            if coordinator.view().change().is_none() && queue.is_empty() {
+                self.advance_by(4_000_000);
                 return;
             }
         }
-        panic!("the change never ends: {:?} {:?}", self.steward().view(), self.steward().steward());
+        panic!(
+            "the change did not complete: {:?} {:?}",
+            self.coordinator().view(),
+            self.coordinator().coordinator()
+        );
     }
 
-    /// Every member works by the steward's view, and every key lies exactly where it says, and nowhere else.
+    /// Asserts that every member has the coordinator's view and holds exactly the keys assigned to it.
     fn check_placement(&self, members: &[NodeId]) {
-        assert_eq!(self.asked_door, 0, "the ring takes neither time nor chance");
-        let view = self.steward().view();
+        assert_eq!(self.env_calls, 0, "the ring should use neither the clock nor randomness");
+        let view = self.coordinator().view();
         let now: BTreeSet<_> = view.members().iter().copied().collect();
         assert_eq!(now, members.iter().copied().collect(), "members");
         for (&node, slot) in &self.nodes {
@@ -156,15 +172,15 @@ impl World {
             if members.contains(&node) {
                 assert_eq!(store.view(), view, "{node}");
                 for &key in store.items().keys() {
-                    assert!(view.replicas(key).contains(&node), "{node} holds {key} for nothing");
+                    assert!(view.replicas(key).contains(&node), "{node} holds {key} but is not its replica");
                 }
             }
         }
-        let preloaded = (0..self.setup.keys).map(|key| (key, 0));
-        let acknowledged = self.seen.acknowledged.iter().map(|(&key, &serial)| (key, serial));
+        let preloaded = (0..self.params.keys).map(|key| (key, 0));
+        let acknowledged = self.oracle.acknowledged.iter().map(|(&key, &serial)| (key, serial));
         for (key, serial) in preloaded.chain(acknowledged) {
             let replicas: BTreeSet<_> = view.replicas(key).into_iter().collect();
-            assert_eq!(replicas.len(), members.len().min(self.setup.replication_factor as usize));
+            assert_eq!(replicas.len(), members.len().min(self.params.replication_factor as usize));
             for node in replicas {
                 let held = self.store(node).items().get(&key).map(|item| item.stamp.serial);
                 assert!(held >= Some(serial), "{key} on {node}: {held:?}, acknowledged {serial}");
@@ -172,7 +188,7 @@ impl World {
         }
     }
 
-    fn finished(&self) -> Vec<(ChangeKind, NodeId)> {
+    fn finished_changes(&self) -> Vec<(ChangeKind, NodeId)> {
         let finish = |(_, note): &(NodeId, Note)| match *note {
             Note::ChangeFinished { kind, node } => Some((kind, node)),
             _ => None,
@@ -181,371 +197,387 @@ impl World {
     }
 }
 
-fn small(algorithm: Algorithm) -> Setup {
-    Setup { algorithm, keys: 160, batch_keys: 7, virtual_nodes: 8, ..Setup::default() }
+fn small_params(algorithm: Algorithm) -> Params {
+    Params { algorithm, keys: 160, batch_keys: 7, virtual_nodes: 8, ..Params::default() }
 }
 
 #[test]
-fn a_quiet_ring_answers_a_thousand_commands_in_a_minute() {
+fn fault_free_ring_serves_1000_commands_per_minute() {
     for algorithm in Algorithm::ALL.into_iter().filter(|algorithm| algorithm.copies_first()) {
-        let mut world = World::of(small(algorithm), 1, 5, 2);
-        world.play(60_000_000, CALM);
-        assert!(world.seen.answered >= 1000, "{}", world.seen.answered);
-        assert!(world.seen.reads_of_new_keys > 0);
-        assert_eq!((world.seen.misses.len(), world.seen.stale.len(), world.seen.transfers.len()), (0, 0, 0));
-        world.finish();
-        world.check_placement(&[n(1), n(2), n(3), n(4), n(5)]);
+        let mut cluster = Cluster::for_ring(small_params(algorithm), 1, 5, 2);
+        cluster.run_workload(60_000_000, NO_FAULTS);
+        assert!(cluster.oracle.answered >= 1000, "{}", cluster.oracle.answered);
+        assert!(cluster.oracle.reads_of_new_keys > 0);
+        assert_eq!(
+            (cluster.oracle.misses.len(), cluster.oracle.stale.len(), cluster.oracle.transfers.len()),
+            (0, 0, 0)
+        );
+        cluster.run_until_stable();
+        cluster.check_placement(&[n(1), n(2), n(3), n(4), n(5)]);
     }
 }
 
 #[test]
-fn a_join_moves_keys_only_to_the_newcomer() {
+fn join_moves_keys_only_to_the_new_node() {
     for (algorithm, replication_factor) in
         [(Algorithm::Ring, 1), (Algorithm::Ring, 3), (Algorithm::Ketama, 2), (Algorithm::Slots, 1)]
     {
-        let mut world = World::of(Setup { replication_factor, ..small(algorithm) }, 2, 5, 2);
-        world.add(n(9), 0);
-        let op = world.command(n(9), Command::Join);
-        world.finish();
-        world.check_placement(&[n(1), n(2), n(3), n(4), n(5), n(9)]);
-        assert!(matches!(world.replies[&op], Reply::Changed { view: 4 }), "{:?}", world.replies);
+        let mut cluster =
+            Cluster::for_ring(Params { replication_factor, ..small_params(algorithm) }, 2, 5, 2);
+        cluster.add_node(n(9), 0);
+        let op = cluster.command(n(9), Command::Join);
+        cluster.run_until_stable();
+        cluster.check_placement(&[n(1), n(2), n(3), n(4), n(5), n(9)]);
+        assert!(matches!(cluster.replies[&op], Reply::Changed { view: 4 }), "{:?}", cluster.replies);
         assert!(
-            !world.seen.transfers.is_empty() && world.seen.transfers.iter().all(|&(_, to, _)| to == n(9))
+            !cluster.oracle.transfers.is_empty()
+                && cluster.oracle.transfers.iter().all(|&(_, to, _)| to == n(9))
         );
-        assert_eq!((world.seen.misses.len(), world.seen.stale.len()), (0, 0));
-        assert_eq!(world.finished(), [(ChangeKind::Join, n(9))]);
+        assert_eq!((cluster.oracle.misses.len(), cluster.oracle.stale.len()), (0, 0));
+        assert_eq!(cluster.finished_changes(), [(ChangeKind::Join, n(9))]);
     }
 }
 
 #[test]
-fn a_leave_moves_only_the_leavers_keys() {
-    let mut world = World::of(small(Algorithm::Ring), 3, 5, 2);
-    let op = world.command(n(4), Command::Leave);
-    world.finish();
-    world.check_placement(&[n(1), n(2), n(3), n(5)]);
-    assert!(matches!(world.replies[&op], Reply::Changed { view: 4 }), "{:?}", world.replies);
-    assert!(!world.seen.transfers.is_empty() && world.seen.transfers.iter().all(|&(from, ..)| from == n(4)));
-    assert!(world.store(n(4)).items().is_empty());
-    let op = world.command(n(4), Command::Join);
-    world.pass(10_000);
-    assert_eq!(world.replies[&op], Reply::Refused { why: Refusal::Retired });
-    assert_eq!((world.seen.misses.len(), world.seen.stale.len()), (0, 0));
+fn leave_moves_only_the_leavers_keys() {
+    let mut cluster = Cluster::for_ring(small_params(Algorithm::Ring), 3, 5, 2);
+    let op = cluster.command(n(4), Command::Leave);
+    cluster.run_until_stable();
+    cluster.check_placement(&[n(1), n(2), n(3), n(5)]);
+    assert!(matches!(cluster.replies[&op], Reply::Changed { view: 4 }), "{:?}", cluster.replies);
+    assert!(
+        !cluster.oracle.transfers.is_empty()
+            && cluster.oracle.transfers.iter().all(|&(from, ..)| from == n(4))
+    );
+    assert!(cluster.store(n(4)).items().is_empty());
+    let op = cluster.command(n(4), Command::Join);
+    cluster.advance_by(10_000);
+    assert_eq!(cluster.replies[&op], Reply::Refused { why: RejectReason::Retired });
+    assert_eq!((cluster.oracle.misses.len(), cluster.oracle.stale.len()), (0, 0));
 }
 
 #[test]
-fn spares_stand_by_until_they_join() {
-    let mut world = World::of(Setup { members: 3, ..small(Algorithm::Ring) }, 4, 5, 1);
-    assert!(world.store(n(4)).items().is_empty());
-    world.command(n(5), Command::Join);
-    world.command(n(4), Command::Join);
-    world.finish();
-    world.check_placement(&[n(1), n(2), n(3), n(4), n(5)]);
-    assert_eq!(world.finished().len(), 2);
+fn standbys_hold_no_keys_until_they_join() {
+    let mut cluster = Cluster::for_ring(Params { members: 3, ..small_params(Algorithm::Ring) }, 4, 5, 1);
+    assert!(cluster.store(n(4)).items().is_empty());
+    cluster.command(n(5), Command::Join);
+    cluster.command(n(4), Command::Join);
+    cluster.run_until_stable();
+    cluster.check_placement(&[n(1), n(2), n(3), n(4), n(5)]);
+    assert_eq!(cluster.finished_changes().len(), 2);
 }
 
-/// Buckets are numbered: who is not the last can neither leave nor be removed, also if it was the last when it asked.
+/// This also applies to a node that was last when it asked to leave.
 #[test]
-fn under_jump_only_the_last_can_go() {
-    let refused = Reply::Refused { why: Refusal::NotTheLast };
-    let mut world = World::of(small(Algorithm::Jump), 6, 5, 2);
-    let ops = [world.command(n(4), Command::Leave), world.command(n(1), Command::Remove { node: n(4) })];
-    world.pass(10_000);
-    assert!(ops.iter().all(|op| world.replies[op] == refused), "{:?}", world.replies);
-    world.add(n(9), 0);
-    world.command(n(9), Command::Join);
-    world.pass(1_000);
-    let late = world.command(n(5), Command::Leave);
-    world.finish();
-    assert_eq!(world.replies[&late], refused);
-    world.check_placement(&[n(1), n(2), n(3), n(4), n(5), n(9)]);
-    assert!(world.seen.transfers.iter().all(|&(_, to, _)| to == n(9)));
-    world.crash(n(9));
-    world.command(n(1), Command::Remove { node: n(9) });
-    world.finish();
-    world.command(n(5), Command::Leave);
-    world.finish();
-    world.check_placement(&[n(1), n(2), n(3), n(4)]);
-    assert_eq!((world.seen.misses.len(), world.seen.stale.len()), (0, 0));
+fn jump_lets_only_the_last_node_leave() {
+    let rejected = Reply::Refused { why: RejectReason::NotTheLast };
+    let mut cluster = Cluster::for_ring(small_params(Algorithm::Jump), 6, 5, 2);
+    let ops = [cluster.command(n(4), Command::Leave), cluster.command(n(1), Command::Remove { node: n(4) })];
+    cluster.advance_by(10_000);
+    assert!(ops.iter().all(|op| cluster.replies[op] == rejected), "{:?}", cluster.replies);
+    cluster.add_node(n(9), 0);
+    cluster.command(n(9), Command::Join);
+    cluster.advance_by(1_000);
+    let late = cluster.command(n(5), Command::Leave);
+    cluster.run_until_stable();
+    assert_eq!(cluster.replies[&late], rejected);
+    cluster.check_placement(&[n(1), n(2), n(3), n(4), n(5), n(9)]);
+    assert!(cluster.oracle.transfers.iter().all(|&(_, to, _)| to == n(9)));
+    cluster.crash(n(9));
+    cluster.command(n(1), Command::Remove { node: n(9) });
+    cluster.run_until_stable();
+    cluster.command(n(5), Command::Leave);
+    cluster.run_until_stable();
+    cluster.check_placement(&[n(1), n(2), n(3), n(4)]);
+    assert_eq!((cluster.oracle.misses.len(), cluster.oracle.stale.len()), (0, 0));
 }
 
-/// A crash in the middle of a planned change does not end it; a crash before its time does.
+/// A scheduled change survives a crash once it has started, but is cancelled by an earlier crash.
 #[test]
-fn planned_changes_are_made_without_a_command() {
-    let planned =
-        Setup { members: 4, join_after_us: 300_000, leave_after_us: 900_000, ..small(Algorithm::Ring) };
-    let mut world = World::of(planned.clone(), 5, 5, 2);
-    world.play(330_000, CALM);
-    assert!(world.steward().view().change().is_some());
-    world.crash(n(5));
-    world.restart(n(5));
-    world.play(3_000_000, CALM);
-    world.finish();
-    assert_eq!(world.finished(), [(ChangeKind::Join, n(5)), (ChangeKind::Leave, n(4))]);
-    world.check_placement(&[n(1), n(2), n(3), n(5)]);
-    assert_eq!((world.seen.misses.len(), world.seen.stale.len()), (0, 0));
+fn scheduled_changes_run_without_a_command() {
+    let planned = Params {
+        members: 4,
+        join_after_us: 300_000,
+        leave_after_us: 900_000,
+        ..small_params(Algorithm::Ring)
+    };
+    let mut cluster = Cluster::for_ring(planned.clone(), 5, 5, 2);
+    cluster.run_workload(330_000, NO_FAULTS);
+    assert!(cluster.coordinator().view().change().is_some());
+    cluster.crash(n(5));
+    cluster.restart(n(5));
+    cluster.run_workload(3_000_000, NO_FAULTS);
+    cluster.run_until_stable();
+    assert_eq!(cluster.finished_changes(), [(ChangeKind::Join, n(5)), (ChangeKind::Leave, n(4))]);
+    cluster.check_placement(&[n(1), n(2), n(3), n(5)]);
+    assert_eq!((cluster.oracle.misses.len(), cluster.oracle.stale.len()), (0, 0));
 
-    let mut world = World::of(planned, 5, 5, 2);
-    world.play(200_000, CALM);
-    world.crash(n(5));
-    world.restart(n(5));
-    world.play(3_000_000, CALM);
-    assert_eq!(world.finished(), [(ChangeKind::Leave, n(4))]);
+    let mut cluster = Cluster::for_ring(planned, 5, 5, 2);
+    cluster.run_workload(200_000, NO_FAULTS);
+    cluster.crash(n(5));
+    cluster.restart(n(5));
+    cluster.run_workload(3_000_000, NO_FAULTS);
+    assert_eq!(cluster.finished_changes(), [(ChangeKind::Leave, n(4))]);
 }
 
-/// What moves between old nodes is copied as well before anybody reads it there, and no node owns more than its
-/// bound.
+/// Keys that move between existing nodes are also copied before reads switch, and no node exceeds its bound.
 #[test]
 fn bounded_loads_stay_bounded_and_no_read_misses() {
-    let mut world = World::of(Setup { replication_factor: 1, ..small(Algorithm::BoundedLoad) }, 8, 5, 2);
-    let fullest = |world: &World| {
+    let mut cluster =
+        Cluster::for_ring(Params { replication_factor: 1, ..small_params(Algorithm::BoundedLoad) }, 8, 5, 2);
+    let max_load = |cluster: &Cluster| {
         let mut loads = BTreeMap::new();
-        for owner in (0..160).filter_map(|key| world.steward().view().owner(key)) {
+        for owner in (0..160).filter_map(|key| cluster.coordinator().view().owner(key)) {
             *loads.entry(owner).or_insert(0) += 1;
         }
         loads.into_values().max()
     };
-    assert_eq!(fullest(&world), Some(40));
-    world.add(n(9), 0);
-    world.command(n(9), Command::Join);
-    world.finish();
-    world.check_placement(&[n(1), n(2), n(3), n(4), n(5), n(9)]);
-    assert_eq!(fullest(&world), Some(34));
-    assert!(world.seen.transfers.iter().any(|&(_, to, _)| to != n(9)), "some move between old nodes");
-    world.command(n(2), Command::Leave);
-    world.finish();
-    world.check_placement(&[n(1), n(3), n(4), n(5), n(9)]);
-    assert_eq!((world.seen.misses.len(), world.seen.stale.len()), (0, 0));
+    assert_eq!(max_load(&cluster), Some(40));
+    cluster.add_node(n(9), 0);
+    cluster.command(n(9), Command::Join);
+    cluster.run_until_stable();
+    cluster.check_placement(&[n(1), n(2), n(3), n(4), n(5), n(9)]);
+    assert_eq!(max_load(&cluster), Some(34));
+    assert!(cluster.oracle.transfers.iter().any(|&(_, to, _)| to != n(9)), "some move between old nodes");
+    cluster.command(n(2), Command::Leave);
+    cluster.run_until_stable();
+    cluster.check_placement(&[n(1), n(3), n(4), n(5), n(9)]);
+    assert_eq!((cluster.oracle.misses.len(), cluster.oracle.stale.len()), (0, 0));
 }
 
-/// Next points instead of next nodes: some key has but one copy, and is lost with its node.
+/// Choosing the next points instead of the next distinct nodes leaves some keys with a single copy.
 #[test]
-fn replicas_at_the_next_points_may_be_one_node() {
-    let setup = Setup { without: Without(1 << Rule::DistinctNodes as u64), ..small(Algorithm::Ring) };
-    let mut world = World::of(setup, 6, 5, 2);
-    world.finish();
-    let view = world.store(n(1)).view().clone();
-    let alone: Vec<u32> = (0..160).filter(|&key| view.replicas(key).len() == 1).collect();
-    assert!(!alone.is_empty() && alone.len() < 80, "{}", alone.len());
-    for key in alone {
-        let holders = (1..=5).filter(|&node| world.store(n(node)).items().contains_key(&key)).count();
+fn next_points_can_collapse_to_one_replica() {
+    let params =
+        Params { without: DisabledRules(1 << Rule::DistinctNodes as u64), ..small_params(Algorithm::Ring) };
+    let mut cluster = Cluster::for_ring(params, 6, 5, 2);
+    cluster.run_until_stable();
+    let view = cluster.store(n(1)).view().clone();
+    let unreplicated: Vec<u32> = (0..160).filter(|&key| view.replicas(key).len() == 1).collect();
+    assert!(!unreplicated.is_empty() && unreplicated.len() < 80, "{}", unreplicated.len());
+    for key in unreplicated {
+        let holders = (1..=5).filter(|&node| cluster.store(n(node)).items().contains_key(&key)).count();
         assert_eq!(holders, 1);
     }
 }
 
 #[test]
-fn a_removed_node_is_replaced_from_the_replicas_that_are_left() {
-    let mut world = World::of(small(Algorithm::Ring), 5, 5, 2);
-    world.crash(n(3));
-    world.play(500_000, CALM);
-    let op = world.command(n(1), Command::Remove { node: n(3) });
-    world.finish();
-    world.check_placement(&[n(1), n(2), n(4), n(5)]);
-    assert_eq!(world.finished(), [(ChangeKind::Remove, n(3))]);
-    assert!(matches!(world.replies[&op], Reply::Changed { .. }));
-    assert_eq!((world.seen.misses.len(), world.seen.stale.len()), (0, 0));
+fn removed_nodes_keys_are_rereplicated() {
+    let mut cluster = Cluster::for_ring(small_params(Algorithm::Ring), 5, 5, 2);
+    cluster.crash(n(3));
+    cluster.run_workload(500_000, NO_FAULTS);
+    let op = cluster.command(n(1), Command::Remove { node: n(3) });
+    cluster.run_until_stable();
+    cluster.check_placement(&[n(1), n(2), n(4), n(5)]);
+    assert_eq!(cluster.finished_changes(), [(ChangeKind::Remove, n(3))]);
+    assert!(matches!(cluster.replies[&op], Reply::Changed { .. }));
+    assert_eq!((cluster.oracle.misses.len(), cluster.oracle.stale.len()), (0, 0));
 }
 
 #[test]
-fn what_cannot_be_done_is_refused() {
-    let mut world = World::of(small(Algorithm::Ring), 6, 3, 1);
-    world.add(n(7), 0);
+fn invalid_commands_are_rejected() {
+    let mut cluster = Cluster::for_ring(small_params(Algorithm::Ring), 6, 3, 1);
+    cluster.add_node(n(7), 0);
     let cases = [
-        (n(1), Command::Leave, Refusal::Steward),
-        (n(1), Command::Join, Refusal::AlreadyAMember),
-        (n(2), Command::Join, Refusal::AlreadyAMember),
-        (n(7), Command::Leave, Refusal::NotAMember),
-        (n(1), Command::Remove { node: n(1) }, Refusal::Steward),
-        (n(1), Command::Remove { node: n(7) }, Refusal::NotAMember),
-        (n(2), Command::Remove { node: n(3) }, Refusal::WrongNode),
-        (n(2), Command::Get { key: 1 }, Refusal::WrongNode),
+        (n(1), Command::Leave, RejectReason::Coordinator),
+        (n(1), Command::Join, RejectReason::AlreadyAMember),
+        (n(2), Command::Join, RejectReason::AlreadyAMember),
+        (n(7), Command::Leave, RejectReason::NotAMember),
+        (n(1), Command::Remove { node: n(1) }, RejectReason::Coordinator),
+        (n(1), Command::Remove { node: n(7) }, RejectReason::NotAMember),
+        (n(2), Command::Remove { node: n(3) }, RejectReason::WrongNode),
+        (n(2), Command::Get { key: 1 }, RejectReason::WrongNode),
     ];
-    for (node, body, why) in cases {
-        let op = world.command(node, body);
-        world.pass(10_000);
-        assert_eq!(world.replies.get(&op), Some(&Reply::Refused { why }), "{node} {body:?}");
+    for (node, body, reason) in cases {
+        let op = cluster.command(node, body);
+        cluster.advance_by(10_000);
+        assert_eq!(cluster.replies.get(&op), Some(&Reply::Refused { why: reason }), "{node} {body:?}");
     }
 }
 
-/// Whatever rule is left out, a machine stays total; what it breaks by that the lab shows.
+/// The lab's tests cover the violations that disabling each rule causes.
 #[test]
-fn no_missing_rule_stops_a_machine() {
-    for place in 0..Rule::DEMANDS.len() {
+fn disabling_a_rule_never_panics() {
+    for index in 0..Rule::SWITCHABLE.len() {
         for seed in 0..6 {
-            let setup = Setup { without: Without(1 << place), keys: 80, ..small(Algorithm::Ring) };
-            let mut world = World::of(setup, seed, 5, 3);
-            world.network = FAULTY;
-            world.add(n(8), 0);
+            let params =
+                Params { without: DisabledRules(1 << index), keys: 80, ..small_params(Algorithm::Ring) };
+            let mut cluster = Cluster::for_ring(params, seed, 5, 3);
+            cluster.network = FAULTY;
+            cluster.add_node(n(8), 0);
             for (node, body) in [(n(8), Command::Join), (n(2), Command::Leave), (n(3), Command::Leave)] {
-                world.command(node, body);
-                world.play(300_000, STORM);
+                cluster.command(node, body);
+                cluster.run_workload(300_000, RANDOM_FAULTS);
             }
-            world.command(n(1), Command::Remove { node: n(4) });
-            world.play(1_000_000, STORM);
+            cluster.command(n(1), Command::Remove { node: n(4) });
+            cluster.run_workload(1_000_000, RANDOM_FAULTS);
         }
     }
 }
 
-/// Joins, a leave, and `replication_factor − 1` nodes that die for good, all under faults, by seeds.
+/// Runs a join, a leave and up to `replication_factor − 1` permanent failures under random faults.
 #[test]
-fn no_read_misses_whatever_happens() {
+fn reads_never_miss_under_random_faults() {
     let (mut answered, mut finished, mut aborted, mut new_keys) = (0, 0, 0, 0);
     for seed in 0..300 {
         let algorithm =
             [Algorithm::Ketama, Algorithm::Ring, Algorithm::Ring, Algorithm::Slots][seed as usize % 4];
         let replication_factor = 1 + (seed % 3) as u32;
-        let setup = Setup { replication_factor, keys: 80, ..small(algorithm) };
-        let mut world = World::of(setup, seed, 5, 3);
-        world.network = FAULTY;
-        world.play(500_000, STORM);
-        world.add(n(8), 0);
-        world.command(n(8), Command::Join);
-        let pause = world.chance.below(1_500_000);
-        world.play(pause, STORM);
-        world.command(n(2), Command::Leave);
-        let pause = world.chance.below(1_500_000);
-        world.play(pause, STORM);
-        // Now some die for good, possibly the newcomer or the leaver in the middle of it.
+        let params = Params { replication_factor, keys: 80, ..small_params(algorithm) };
+        let mut cluster = Cluster::for_ring(params, seed, 5, 3);
+        cluster.network = FAULTY;
+        cluster.run_workload(500_000, RANDOM_FAULTS);
+        cluster.add_node(n(8), 0);
+        cluster.command(n(8), Command::Join);
+        let pause = cluster.rng.below(1_500_000);
+        cluster.run_workload(pause, RANDOM_FAULTS);
+        cluster.command(n(2), Command::Leave);
+        let pause = cluster.rng.below(1_500_000);
+        cluster.run_workload(pause, RANDOM_FAULTS);
+        // Kill some nodes permanently, possibly in the middle of their join or leave.
         let mut dead = Vec::new();
         for candidate in [n(8), n(2), n(3), n(5)] {
-            if dead.len() as u32 + 1 < replication_factor && world.chance.one_in(2) {
-                world.nodes.remove(&candidate);
+            if dead.len() as u32 + 1 < replication_factor && cluster.rng.one_in(2) {
+                cluster.nodes.remove(&candidate);
                 dead.push(candidate);
             }
         }
-        world.play(300_000, STORM);
+        cluster.run_workload(300_000, RANDOM_FAULTS);
         for &node in &dead {
-            world.command(n(1), Command::Remove { node });
+            cluster.command(n(1), Command::Remove { node });
         }
-        world.play(2_000_000, STORM);
-        world.heal();
-        // Commands that a crash swallowed are given again; those that are done are refused.
-        world.play(1_000_000, CALM);
+        cluster.run_workload(2_000_000, RANDOM_FAULTS);
+        cluster.heal();
+        // Reissue commands that a crash may have lost. Completed ones are rejected.
+        cluster.run_workload(1_000_000, NO_FAULTS);
         for &node in &dead {
-            world.command(n(1), Command::Remove { node });
+            cluster.command(n(1), Command::Remove { node });
         }
         for (node, body) in [(n(8), Command::Join), (n(2), Command::Leave)] {
-            world.command(node, body);
+            cluster.command(node, body);
         }
-        world.finish();
+        cluster.run_until_stable();
         let mut members = vec![n(1), n(3), n(4), n(5), n(8)];
         members.retain(|node| !dead.contains(node));
-        world.check_placement(&members);
-        assert_eq!((&world.seen.misses, &world.seen.stale), (&vec![], &vec![]), "seed {seed}");
-        answered += world.seen.answered;
-        finished += world.finished().len();
-        new_keys += world.seen.reads_of_new_keys;
-        aborted += world.notes.iter().filter(|(_, note)| note.name() == "join aborted").count();
+        cluster.check_placement(&members);
+        assert_eq!((&cluster.oracle.misses, &cluster.oracle.stale), (&vec![], &vec![]), "seed {seed}");
+        answered += cluster.oracle.answered;
+        finished += cluster.finished_changes().len();
+        new_keys += cluster.oracle.reads_of_new_keys;
+        aborted += cluster.notes.iter().filter(|(_, note)| note.name() == "join aborted").count();
     }
-    // The premise held: there was load, changes ended, and a join was given up now and then.
+    // Guard against a vacuous pass: there was load, changes completed and some joins were aborted.
     assert!(answered > 40_000, "{answered}");
     assert!(finished > 600 && aborted > 0 && new_keys > 1000, "{finished} {aborted} {new_keys}");
 }
 
-/// A node that was declared gone, but lives on behind a cut, may answer with old values; it makes no read miss.
+/// A partitioned node that was declared dead may return stale values, but never causes a miss.
 #[test]
-fn a_living_node_declared_gone_makes_no_read_miss() {
+fn falsely_removed_node_causes_no_misses() {
     for seed in 0..40 {
-        let mut world = World::of(Setup { keys: 80, ..small(Algorithm::Ring) }, 1000 + seed, 5, 3);
-        world.network = FAULTY;
+        let mut cluster =
+            Cluster::for_ring(Params { keys: 80, ..small_params(Algorithm::Ring) }, 1000 + seed, 5, 3);
+        cluster.network = FAULTY;
         for server in [n(1), n(2), n(4), n(5)] {
-            world.cuts.insert((n(3), server), 3_000_000);
-            world.cuts.insert((server, n(3)), 3_000_000);
+            cluster.partitions.insert((n(3), server), 3_000_000);
+            cluster.partitions.insert((server, n(3)), 3_000_000);
         }
-        world.play(200_000, STORM);
-        if !world.is_up(n(1)) {
-            world.restart(n(1));
+        cluster.run_workload(200_000, RANDOM_FAULTS);
+        if !cluster.is_up(n(1)) {
+            cluster.restart(n(1));
         }
-        world.command(n(1), Command::Remove { node: n(3) });
-        world.play(4_000_000, STORM);
-        world.heal();
-        world.play(1_000_000, CALM);
-        world.command(n(1), Command::Remove { node: n(3) });
-        world.finish();
-        world.check_placement(&[n(1), n(2), n(4), n(5)]);
-        assert!(world.seen.misses.is_empty(), "seed {seed}: {:?}", world.seen.misses);
+        cluster.command(n(1), Command::Remove { node: n(3) });
+        cluster.run_workload(4_000_000, RANDOM_FAULTS);
+        cluster.heal();
+        cluster.run_workload(1_000_000, NO_FAULTS);
+        cluster.command(n(1), Command::Remove { node: n(3) });
+        cluster.run_until_stable();
+        cluster.check_placement(&[n(1), n(2), n(4), n(5)]);
+        assert!(cluster.oracle.misses.is_empty(), "seed {seed}: {:?}", cluster.oracle.misses);
     }
 }
 
-/// One replica that says *missing* proves nothing: here it was removed, lives on, and a client knows no better.
+/// One miss is not conclusive: here a client with a stale view asks a removed replica that is still running.
 #[test]
-fn a_read_believes_only_all_replicas_that_a_key_is_missing() {
-    let mut world = World::of(small(Algorithm::Ring), 9, 5, 2);
-    let view = world.steward().view().clone();
+fn not_found_requires_a_miss_from_every_replica() {
+    let mut cluster = Cluster::for_ring(small_params(Algorithm::Ring), 9, 5, 2);
+    let view = cluster.coordinator().view().clone();
     let key = (160..).find(|&key| view.owner(key) == Some(n(3))).unwrap();
-    world.crash(n(3));
-    world.command(n(1), Command::Remove { node: n(3) });
-    world.pass(5_000_000);
-    world.ask(c(2), Command::Put { key, value: 7 });
-    world.pass(5_000_000);
-    assert!(world.seen.acknowledged.contains_key(&key));
-    world.restart(n(3));
-    world.ask(c(1), Command::Get { key });
-    world.pass(1_000_000);
-    assert!(world.nodes[&c(1)].open.is_empty(), "answered");
-    assert_eq!((world.seen.misses, world.seen.reads_of_new_keys), (vec![], 1));
+    cluster.crash(n(3));
+    cluster.command(n(1), Command::Remove { node: n(3) });
+    cluster.advance_by(5_000_000);
+    cluster.submit(c(2), Command::Put { key, value: 7 });
+    cluster.advance_by(5_000_000);
+    assert!(cluster.oracle.acknowledged.contains_key(&key));
+    cluster.restart(n(3));
+    cluster.submit(c(1), Command::Get { key });
+    cluster.advance_by(1_000_000);
+    assert!(cluster.nodes[&c(1)].pending_commands.is_empty(), "answered");
+    assert_eq!((cluster.oracle.misses, cluster.oracle.reads_of_new_keys), (vec![], 1));
 }
 
 #[test]
-fn nobody_reads_from_writes_to_or_copies_from_a_node_that_is_gone() {
-    let setup = Setup { replication_factor: 3, ..small(Algorithm::Ring) };
+fn dead_nodes_are_excluded_from_reads_writes_and_transfers() {
+    let params = Params { replication_factor: 3, ..small_params(Algorithm::Ring) };
     let members = vec![n(1), n(2), n(3), n(4), n(5)];
     for phase in [Phase::Copy, Phase::Switch] {
         let change = Change { kind: ChangeKind::Remove, node: n(3), phase };
-        let gone = crate::ordered::Set::from([n(3), n(4)]);
+        let dead = faultscope_core::collections::VecSet::from([n(3), n(4)]);
         let (members, change) = (members.clone(), Some(change));
-        let view = View::new(&setup, 2, Membership { members, gone, change, ..Membership::default() });
+        let view = View::new(&params, 2, Membership { members, dead, change, ..Membership::default() });
         for key in 0..160 {
             let (reads, writes) = (view.read_set(key), view.write_set(key));
             assert!(!reads.is_empty() && reads.iter().all(|node| writes.contains(node)));
             assert!(writes.iter().all(|node| ![n(3), n(4)].contains(node)));
-            for transferal in view.transferals(key) {
-                assert!(view.replicas(key).contains(&transferal.from) && writes.contains(&transferal.from));
-                assert!(view.replicas_next(key).contains(&transferal.to) && writes.contains(&transferal.to));
+            for transfer in view.key_transfers(key) {
+                assert!(view.replicas(key).contains(&transfer.from) && writes.contains(&transfer.from));
+                assert!(view.replicas_next(key).contains(&transfer.to) && writes.contains(&transfer.to));
             }
         }
-        assert!(!view.moves().is_empty());
+        assert!(!view.all_transfers().is_empty());
     }
 }
 
-/// The same world, the same check, the naive placement: reads miss, and keys move between old nodes.
+/// Under the same checks, naive placement causes misses and moves keys between existing nodes.
 #[test]
-fn naive_placement_moves_nearly_all_and_reads_miss_meanwhile() {
+fn naive_placement_moves_most_keys_and_causes_misses() {
     for algorithm in [Algorithm::ModN, Algorithm::Mod360, Algorithm::OffByRing] {
-        let mut world = World::of(Setup { keys: 1600, ..small(algorithm) }, 7, 5, 8);
-        world.add(n(9), 0);
-        world.command(n(9), Command::Join);
-        world.finish();
-        world.check_placement(&[n(1), n(2), n(3), n(4), n(5), n(9)]);
-        assert!(!world.seen.misses.is_empty(), "{}: no read missed", algorithm.name());
-        assert!(world.seen.transfers.iter().any(|&(_, to, _)| to != n(9)), "{}", algorithm.name());
-        let keys: BTreeSet<u32> = world.seen.transfers.iter().map(|&(.., key)| key).collect();
+        let mut cluster = Cluster::for_ring(Params { keys: 1600, ..small_params(algorithm) }, 7, 5, 8);
+        cluster.add_node(n(9), 0);
+        cluster.command(n(9), Command::Join);
+        cluster.run_until_stable();
+        cluster.check_placement(&[n(1), n(2), n(3), n(4), n(5), n(9)]);
+        assert!(!cluster.oracle.misses.is_empty(), "{}: no read missed", algorithm.name());
+        assert!(cluster.oracle.transfers.iter().any(|&(_, to, _)| to != n(9)), "{}", algorithm.name());
+        let keys: BTreeSet<u32> = cluster.oracle.transfers.iter().map(|&(.., key)| key).collect();
         assert!(keys.len() * 10 >= 1600 * 7, "{}: {} of 1600 keys moved", algorithm.name(), keys.len());
     }
 }
 
 #[test]
-fn views_answer_the_pictures_questions() {
-    let mut world = World::of(Setup { keys: 2000, ..Setup::default() }, 8, 8, 0);
-    let before = world.steward().view().clone();
-    world.add(n(9), 0);
-    world.command(n(9), Command::Join);
-    let is_copying = |world: &World| (1..=8).all(|number| world.store(n(number)).view().change().is_some());
-    while world.store(n(9)).items().is_empty() || !is_copying(&world) {
-        assert!(world.next());
+fn views_report_migration_progress() {
+    let mut cluster = Cluster::for_ring(Params { keys: 2000, ..Params::default() }, 8, 8, 0);
+    let before = cluster.coordinator().view().clone();
+    cluster.add_node(n(9), 0);
+    cluster.command(n(9), Command::Join);
+    let is_copying =
+        |cluster: &Cluster| (1..=8).all(|number| cluster.store(n(number)).view().change().is_some());
+    while cluster.store(n(9)).items().is_empty() || !is_copying(&cluster) {
+        assert!(cluster.next_event());
     }
-    let view = newest_view(world.nodes.values().filter_map(|slot| slot.machine.as_ref())).unwrap().clone();
-    let items = |node| world.nodes[&node].machine.as_ref().and_then(Ring::as_store).map(Store::items);
-    let progress = Progress::of(&view, |transferal| transferal.to == n(9), items);
+    let view = newest_view(cluster.nodes.values().filter_map(|slot| slot.machine.as_ref())).unwrap().clone();
+    let items = |node| cluster.nodes[&node].machine.as_ref().and_then(Ring::as_store).map(Store::items);
+    let progress = Progress::measure(&view, |transfer| transfer.to == n(9), items);
     assert!(progress.arrived > 0 && progress.arrived < progress.total, "{progress:?}");
-    assert_eq!(progress.total as usize, view.moves().len());
+    assert_eq!(progress.total as usize, view.all_transfers().len());
     assert_eq!(view.placement_next().points().len(), 90);
     let to_send: u32 =
-        world.nodes.values().filter_map(|slot| slot.machine.as_ref()?.as_store()).fold(0, |sum, store| {
+        cluster.nodes.values().filter_map(|slot| slot.machine.as_ref()?.as_store()).fold(0, |sum, store| {
             sum + store.outgoing().values().map(|outgoing| outgoing.waiting().len() as u32).sum::<u32>()
         });
     assert!(to_send >= progress.total - progress.arrived);
-    world.finish();
-    let changed = before.owners_changed(world.steward().view());
+    cluster.run_until_stable();
+    let changed = before.owners_changed(cluster.coordinator().view());
     assert!(!changed.is_empty() && changed.iter().all(|moved| moved.to == n(9)));
     assert_eq!(format!("{before:?}").matches("position").count(), 0, "tables are not printed");
 }

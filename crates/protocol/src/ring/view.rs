@@ -1,4 +1,4 @@
-//! The view of the ring: who is a member, what change is under way, and where that puts each key.
+//! Membership views: the members, the pending change and the resulting key placement.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -6,53 +6,53 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, OnceLock};
 
+use faultscope_core::collections::VecSet;
+use faultscope_core::{NodeConfig, NodeId};
 use serde::Serialize;
 
 use super::placement::{Algorithm, Moved, Placement, Point, Proxy, Scheme};
-use super::{Rule, Setup};
-use crate::ordered::Set;
-use crate::{NodeId, Seat};
+use super::{Params, Rule};
 
-/// What a change does to the membership.
+/// The type of a membership change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ChangeKind {
-    /// A newcomer takes its arcs from the members.
+    /// A new node takes over key ranges from the members.
     Join,
-    /// A member hands its arcs over and goes.
+    /// A member hands off its key ranges and leaves.
     Leave,
-    /// A failed member was declared gone; the other replicas copy its keys.
+    /// A member is declared dead, and the surviving replicas re-replicate its keys.
     Remove,
 }
 
-/// How far a change is. Members may be in two neighbouring phases at a time, never further apart: the steward
-/// begins a phase when every member has acknowledged the one before.
+/// The phase of a membership change. Members are at most one phase apart, because the coordinator starts a
+/// phase only after all have acknowledged the previous one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
     /// Keys are copied. Reads go to the old replicas, writes to old and new ones (pending ranges).
     Copy,
-    /// All is copied. Reads go to the new replicas, writes still to both.
+    /// Copying is complete. Reads go to the new replicas, and writes still go to both.
     Switch,
-    /// The naive way: reads and writes go to the new replicas at once, while keys are still on their way.
+    /// Naive: reads and writes go to the new replicas immediately, while keys are still being copied.
     Move,
 }
 
-/// A change of the membership under way.
+/// A membership change in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Change {
-    /// What it does.
+    /// The type of change.
     pub kind: ChangeKind,
-    /// Who joins, leaves or is removed.
+    /// The node that is joining, leaving or being removed.
     pub node: NodeId,
-    /// How far it is.
+    /// The current phase.
     pub phase: Phase,
 }
 
-/// One numbered state of the membership. Nodes adopt newer ones only.
+/// A numbered membership state. Nodes adopt only newer views.
 ///
-/// Views are compared, hashed and printed by what the steward decided; the tables behind them follow from that
-/// and from the [`Setup`], which is the same for all nodes of a run.
+/// Comparison, hashing and formatting use only the version and membership. The lookup tables are derived from
+/// those and the run's [`Params`].
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct View {
     version: u64,
@@ -62,36 +62,39 @@ pub struct View {
     tables: Memo<Tables>,
 }
 
-/// The first view of a run, once a node has worked it out: with its tables it takes longer than thousands of steps. It follows
-/// from the knobs beside it, and a copy, whose knobs may be changed, begins without.
+/// A cache of a run's initial view, which costs more to build than thousands of steps. A clone starts empty,
+/// since the parameters that the view derives from may then change.
 #[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct FirstView(Memo<OnceLock<Arc<View>>>);
+pub struct InitialViewCache(Memo<OnceLock<Arc<View>>>);
 
-impl Clone for FirstView {
+impl Clone for InitialViewCache {
     fn clone(&self) -> Self {
         Self::default()
     }
 }
 
-/// What the steward decides.
+/// The part of a view that the coordinator decides.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Membership {
-    /// The members before the change under way, in the order in which they joined.
+    /// The members before the pending change, in join order.
     pub members: Vec<NodeId>,
-    /// The members that were declared gone, and whose removal is not finished.
-    pub gone: Set<NodeId>,
-    /// Those who left, were removed, or were given up while they joined. Ids are never used again, so that a
-    /// request to join that comes very late lets nobody in again.
-    pub retired: Set<NodeId>,
-    /// The change under way.
+    /// The members declared dead whose removal is incomplete.
+    #[serde(rename = "gone")]
+    pub dead: VecSet<NodeId>,
+    /// The nodes that left, were removed or had their join aborted. IDs are never reused, so a delayed join
+    /// request cannot readmit them.
+    pub retired: VecSet<NodeId>,
+    /// The pending change, if any.
     pub change: Option<Change>,
-    /// Which member has which hash slots.
+    /// The assignment of hash slots to members.
     #[serde(skip_serializing_if = "SlotTable::is_empty")]
     pub slots: SlotTable,
 }
 
-/// The hash slots of the members: the last slot of each run, and whose it is. It is empty where there are no slots,
-/// and as long as they lie as they were dealt to the first members; then it leaves no trace in a run's fingerprint.
+/// The last slot and owner of each contiguous slot range.
+///
+/// Empty if the algorithm has no slots or the initial assignment still applies. An empty table does not
+/// affect a run's fingerprint.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct SlotTable(Vec<(u64, NodeId)>);
 
@@ -100,7 +103,7 @@ impl SlotTable {
         self.0.is_empty()
     }
 
-    fn of(placement: &Placement, members: &[NodeId]) -> Self {
+    fn from_placement(placement: &Placement, members: &[NodeId]) -> Self {
         if placement.scheme().algorithm != Algorithm::Slots {
             return Self::default();
         }
@@ -123,162 +126,172 @@ impl Hash for SlotTable {
     }
 }
 
-/// Where keys lie before and after the change under way.
+/// Key placement before and after the pending change.
 struct Tables {
     scheme: Scheme,
     replication_factor: u32,
-    /// Whether the replicas of a key lie on different nodes, and not just at the next points, whoever has them.
+    /// Whether replicas are the next distinct nodes rather than the owners of the next points.
     on_distinct_nodes: bool,
     /// Whether writes go to old and new replicas while keys are copied.
     writes_both: bool,
     /// Whether only the last member can leave or be removed.
-    only_last_can_go: bool,
+    only_last_can_leave: bool,
     keys: u32,
-    now: Placement,
+    current: Placement,
     next: Option<(Vec<NodeId>, Placement)>,
-    moves: OnceLock<Vec<Transferal>>,
-    /// The replicas of each preloaded key, before and after the change: every request asks for them.
+    moves: OnceLock<Vec<KeyTransfer>>,
+    /// Cached replicas of each preloaded key before and after the change, since every request needs them.
     replicas: [OnceLock<Vec<Vec<NodeId>>>; 2],
 }
 
-/// One copy of one key that a change makes necessary.
+/// One key copy required by a membership change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Transferal {
-    /// Which key.
+pub struct KeyTransfer {
+    /// The key to copy.
     pub key: u32,
-    /// Who sends it: the replica that gives its place up, or, where that one is gone, the first that is left.
+    /// The sender: the replica being replaced or, if it is dead, the first survivor.
     pub from: NodeId,
     /// The new replica.
     pub to: NodeId,
 }
 
 impl View {
-    /// The first view of a run: the members of the beginning, and no change.
-    pub fn initial(seat: &Seat<Setup>) -> Arc<Self> {
-        let count = if seat.setup.members == 0 { seat.servers.len() } else { seat.setup.members as usize };
-        let members = &seat.servers[..count.min(seat.servers.len())];
-        let new =
-            || Self::new(&seat.setup, 1, Membership { members: members.to_vec(), ..Membership::default() });
-        let known = seat.setup.first_view.0.0.get_or_init(new);
-        if known.members() == members { known.clone() } else { new() }
+    /// Returns the first view of a run, with the initial members and no pending change.
+    pub fn initial(node_config: &NodeConfig<Params>) -> Arc<Self> {
+        let count = if node_config.params.members == 0 {
+            node_config.servers.len()
+        } else {
+            node_config.params.members as usize
+        };
+        let members = &node_config.servers[..count.min(node_config.servers.len())];
+        let new = || {
+            Self::new(
+                &node_config.params,
+                1,
+                Membership { members: members.to_vec(), ..Membership::default() },
+            )
+        };
+        let cached = node_config.params.initial_view.0.0.get_or_init(new);
+        if cached.members() == members { cached.clone() } else { new() }
     }
 
-    /// A view with its tables.
-    pub(super) fn new(setup: &Setup, version: u64, membership: Membership) -> Arc<Self> {
-        let scheme = setup.scheme();
-        let keys = setup.key_count();
-        let place = |nodes: &[NodeId]| {
+    /// Creates a view and builds its lookup tables.
+    pub(super) fn new(params: &Params, version: u64, membership: Membership) -> Arc<Self> {
+        let scheme = params.scheme();
+        let keys = params.key_count();
+        let build_placement = |nodes: &[NodeId]| {
             let placement = Placement::new(scheme, nodes.iter().map(NodeId::to_string));
             if scheme.algorithm != Algorithm::BoundedLoad {
                 return placement;
             }
-            placement.holding(&(0..keys).map(|key| key_position(scheme, key)).collect::<Vec<_>>())
+            placement.with_keys(&(0..keys).map(|key| key_position(scheme, key)).collect::<Vec<_>>())
         };
         let members = &membership.members;
-        let now = if membership.slots.is_empty() {
-            place(members)
+        let current = if membership.slots.is_empty() {
+            build_placement(members)
         } else {
             membership.slots.placement(scheme, members)
         };
-        let next = membership.change.map(|change| changed(members, change));
+        let next = membership.change.map(|change| apply_change(members, change));
         let tables = Tables {
             scheme,
-            replication_factor: setup.replication_factor.max(1),
-            on_distinct_nodes: setup.keeps(Rule::DistinctNodes),
-            writes_both: setup.keeps(Rule::PendingRanges),
-            only_last_can_go: setup.only_last_can_go(),
+            replication_factor: params.replication_factor.max(1),
+            on_distinct_nodes: params.is_enabled(Rule::DistinctNodes),
+            writes_both: params.is_enabled(Rule::PendingRanges),
+            only_last_can_leave: params.only_last_can_leave(),
             keys,
-            next: next.map(|nodes| (nodes.clone(), now.followed_by(place(&nodes)))),
-            now,
+            next: next.map(|nodes| (nodes.clone(), current.rebalance_to(build_placement(&nodes)))),
+            current,
             moves: OnceLock::new(),
             replicas: Default::default(),
         };
         Arc::new(Self { version, membership, tables: Memo(tables) })
     }
 
-    /// Its number, from 1.
+    /// Returns the view number, starting at 1.
     pub fn version(&self) -> u64 {
         self.version
     }
 
-    /// What the steward decided.
+    /// Returns the membership that the coordinator decided.
     pub fn membership(&self) -> &Membership {
         &self.membership
     }
 
-    /// The members before the change under way, in the order in which they joined.
+    /// Returns the members before the pending change, in join order.
     pub fn members(&self) -> &[NodeId] {
         &self.membership.members
     }
 
-    /// The members after the change under way; without one, the members.
+    /// Returns the members after the pending change, or the current members if there is none.
     pub fn members_next(&self) -> &[NodeId] {
         self.tables.0.next.as_ref().map_or(self.members(), |(members, _)| members)
     }
 
-    /// The members that were declared gone, and whose removal is not finished.
-    pub fn gone(&self) -> &Set<NodeId> {
-        &self.membership.gone
+    /// Returns the members declared dead whose removal is incomplete.
+    pub fn dead(&self) -> &VecSet<NodeId> {
+        &self.membership.dead
     }
 
-    /// The change under way.
+    /// Returns the pending change, if any.
     pub fn change(&self) -> Option<Change> {
         self.membership.change
     }
 
-    /// Where keys lie before the change under way. Its nodes are [`View::members`], by index.
+    /// Returns the placement before the pending change. Node indices refer to [`View::members`].
     pub fn placement(&self) -> &Placement {
-        &self.tables.0.now
+        &self.tables.0.current
     }
 
-    /// Where keys lie after the change under way. Its nodes are [`View::members_next`], by index.
+    /// Returns the placement after the pending change. Node indices refer to [`View::members_next`].
     pub fn placement_next(&self) -> &Placement {
-        self.tables.0.next.as_ref().map_or(&self.tables.0.now, |(_, placement)| placement)
+        self.tables.0.next.as_ref().map_or(&self.tables.0.current, |(_, placement)| placement)
     }
 
-    /// The hash slots of the members after the change under way.
+    /// Returns the slot assignment after the pending change.
     pub(super) fn slots_next(&self) -> SlotTable {
-        SlotTable::of(self.placement_next(), self.members_next())
+        SlotTable::from_placement(self.placement_next(), self.members_next())
     }
 
-    /// Where `key` lies on the circle (or the number whose remainder counts).
+    /// Returns the ring position of `key`, or its dividend under a modulo algorithm.
     pub fn position(&self, key: u32) -> u64 {
         key_position(self.tables.0.scheme, key)
     }
 
-    /// The node that owns `key` for readers.
+    /// Returns the owner of `key` in the placement that reads use.
     pub fn owner(&self, key: u32) -> Option<NodeId> {
-        let (members, placement) = self.readable();
+        let (members, placement) = self.read_placement();
         members.get(placement.owner_of(u64::from(key), self.position(key))? as usize).copied()
     }
 
-    /// The replicas of `key` before the change under way, the owner first.
+    /// Returns the replicas of `key` before the pending change, owner first.
     pub fn replicas(&self, key: u32) -> Vec<NodeId> {
-        self.known_replicas(0, (self.members(), &self.tables.0.now), key).into_owned()
+        self.cached_replicas(0, (self.members(), &self.tables.0.current), key).into_owned()
     }
 
-    /// Whether `node` is one of the [`View::replicas`] of `key`.
+    /// Returns whether `node` is among the [`View::replicas`] of `key`.
     pub(super) fn is_replica(&self, node: NodeId, key: u32) -> bool {
-        self.known_replicas(0, (self.members(), &self.tables.0.now), key).contains(&node)
+        self.cached_replicas(0, (self.members(), &self.tables.0.current), key).contains(&node)
     }
 
-    /// The replicas of `key` after the change under way, the owner first.
+    /// Returns the replicas of `key` after the pending change, owner first.
     pub fn replicas_next(&self, key: u32) -> Vec<NodeId> {
         match &self.tables.0.next {
-            Some((members, placement)) => self.known_replicas(1, (members, placement), key).into_owned(),
+            Some((members, placement)) => self.cached_replicas(1, (members, placement), key).into_owned(),
             None => self.replicas(key),
         }
     }
 
-    /// The nodes that may answer a read of `key`, the owner first.
+    /// Returns the nodes that may serve a read of `key`, owner first.
     pub fn read_set(&self, key: u32) -> Vec<NodeId> {
-        self.without_gone(match self.phase() {
+        self.without_dead(match self.phase() {
             None | Some(Phase::Copy) => self.replicas(key),
             Some(Phase::Switch | Phase::Move) => self.replicas_next(key),
         })
     }
 
-    /// The nodes that must store a write of `key` before it is acknowledged: during a change, old and new ones.
+    /// Returns the nodes that must store a write of `key` before it is acknowledged. During a change, these
+    /// are both the old and the new replicas.
     pub fn write_set(&self, key: u32) -> Vec<NodeId> {
         let mut nodes = match self.phase() {
             None => self.replicas(key),
@@ -290,39 +303,39 @@ impl View {
                 both
             }
         };
-        let mut seen = Set::new();
+        let mut seen = VecSet::new();
         nodes.retain(|&node| seen.insert(node));
-        self.without_gone(nodes)
+        self.without_dead(nodes)
     }
 
-    /// The copies of `key` that the change under way makes necessary.
+    /// Returns the transfers of `key` that the pending change requires.
     ///
-    /// The i-th new replica gets the key from the i-th that gives it up, so that a leaver sends its own keys and
-    /// a newcomer is served by those whose place it takes. A copy whose replicas are all gone has no sender, and
-    /// is left out: that key is lost.
-    pub fn transferals(&self, key: u32) -> Vec<Transferal> {
+    /// The i-th new replica receives the key from the i-th departing one, so a leaving node sends its own
+    /// keys and a joining node receives from those it replaces. If all old replicas are dead, there is no
+    /// transfer and the key is lost.
+    pub fn key_transfers(&self, key: u32) -> Vec<KeyTransfer> {
         if self.change().is_none() {
             return Vec::new();
         }
         let (before, after) = (self.replicas(key), self.replicas_next(key));
-        let is_live = |node: &NodeId| !self.gone().contains(node);
+        let is_live = |node: &NodeId| !self.dead().contains(node);
         let survivor = before.iter().copied().find(is_live);
         let mut leaving = before.iter().copied().filter(|node| !after.contains(node));
-        let mut found = Vec::new();
+        let mut transfers = Vec::new();
         for &to in after.iter().filter(|node| !before.contains(node)) {
             let sender = leaving.next().filter(is_live).or(survivor);
-            found.extend(sender.filter(|_| is_live(&to)).map(|from| Transferal { key, from, to }));
+            transfers.extend(sender.filter(|_| is_live(&to)).map(|from| KeyTransfer { key, from, to }));
         }
-        found
+        transfers
     }
 
-    /// The copies of all preloaded keys that the change under way makes necessary, by key. Reckoned once a view.
-    pub fn moves(&self) -> &[Transferal] {
+    /// Returns the transfers of all preloaded keys, in key order. Computed once per view.
+    pub fn all_transfers(&self) -> &[KeyTransfer] {
         let tables = &self.tables.0;
-        tables.moves.get_or_init(|| (0..tables.keys).flat_map(|key| self.transferals(key)).collect())
+        tables.moves.get_or_init(|| (0..tables.keys).flat_map(|key| self.key_transfers(key)).collect())
     }
 
-    /// The preloaded keys whose owner for readers differs in `after`.
+    /// Returns the preloaded keys whose read owner differs in `after`.
     pub fn owners_changed(&self, after: &Self) -> Vec<Moved<u32, NodeId>> {
         let change = |key| {
             let (from, to) = (self.owner(key)?, after.owner(key)?);
@@ -331,18 +344,18 @@ impl View {
         (0..self.tables.0.keys).filter_map(change).collect()
     }
 
-    /// Whether `node` can go: where nodes are numbered buckets, only the last one can.
-    pub(super) fn can_go(&self, node: NodeId) -> bool {
-        !self.tables.0.only_last_can_go || self.members_next().last() == Some(&node)
+    /// Returns whether `node` may leave. With numbered buckets, only the last one may.
+    pub(super) fn can_leave(&self, node: NodeId) -> bool {
+        !self.tables.0.only_last_can_leave || self.members_next().last() == Some(&node)
     }
 
-    /// Whether `node` takes part: as a member, or as the one that joins.
+    /// Returns whether `node` is a member or is joining.
     pub fn involves(&self, node: NodeId) -> bool {
         self.members().contains(&node) || self.members_next().contains(&node)
     }
 
-    /// Whether keys are copied in this phase of the change under way.
-    pub fn copies(&self) -> bool {
+    /// Returns whether keys are copied in the current phase.
+    pub fn is_copying(&self) -> bool {
         self.phase().is_some_and(|phase| phase != Phase::Switch)
     }
 
@@ -350,25 +363,26 @@ impl View {
         self.change().map(|change| change.phase)
     }
 
-    fn readable(&self) -> (&[NodeId], &Placement) {
+    fn read_placement(&self) -> (&[NodeId], &Placement) {
         match self.phase() {
-            None | Some(Phase::Copy) => (self.members(), &self.tables.0.now),
+            None | Some(Phase::Copy) => (self.members(), &self.tables.0.current),
             Some(Phase::Switch | Phase::Move) => (self.members_next(), self.placement_next()),
         }
     }
 
-    fn known_replicas(
+    fn cached_replicas(
         &self,
         table: usize,
         (members, placement): (&[NodeId], &Placement),
         key: u32,
     ) -> Cow<'_, [NodeId]> {
-        let of = |key| self.replicas_in(members, placement, key);
-        let known = self.tables.0.replicas[table].get_or_init(|| (0..self.tables.0.keys).map(of).collect());
-        known.get(key as usize).map_or_else(|| of(key).into(), Cow::from)
+        let compute = |key| self.compute_replicas(members, placement, key);
+        let cached =
+            self.tables.0.replicas[table].get_or_init(|| (0..self.tables.0.keys).map(compute).collect());
+        cached.get(key as usize).map_or_else(|| compute(key).into(), Cow::from)
     }
 
-    fn replicas_in(&self, members: &[NodeId], placement: &Placement, key: u32) -> Vec<NodeId> {
+    fn compute_replicas(&self, members: &[NodeId], placement: &Placement, key: u32) -> Vec<NodeId> {
         let (position, count) = (self.position(key), self.tables.0.replication_factor as usize);
         let mut indices = if self.tables.0.on_distinct_nodes {
             placement.replicas(position, count)
@@ -385,14 +399,14 @@ impl View {
         indices.into_iter().filter_map(|index| members.get(index as usize).copied()).collect()
     }
 
-    fn without_gone(&self, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
-        nodes.retain(|node| !self.gone().contains(node));
+    fn without_dead(&self, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
+        nodes.retain(|node| !self.dead().contains(node));
         nodes
     }
 }
 
-/// The members once `change` is done.
-fn changed(members: &[NodeId], change: Change) -> Vec<NodeId> {
+/// Returns the members after `change` completes.
+fn apply_change(members: &[NodeId], change: Change) -> Vec<NodeId> {
     let mut members = members.to_vec();
     members.retain(|&member| member != change.node);
     if change.kind == ChangeKind::Join {
@@ -401,7 +415,7 @@ fn changed(members: &[NodeId], change: Change) -> Vec<NodeId> {
     members
 }
 
-/// A value that follows from the fields beside it: it takes no part in comparing, ordering, hashing or printing.
+/// A derived value that is ignored by comparison, hashing and formatting.
 #[derive(Default)]
 struct Memo<T>(T);
 
@@ -435,13 +449,13 @@ impl<T> Hash for Memo<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
-/// The position of the key with id `key`. Its name is `key` in decimal, and its index in the list of keys is `key`.
+/// Returns the position of a key ID, which serves as both its decimal name and its list index.
 ///
-/// A pure function of its arguments. The first ten thousand are remembered, in blocks, for the life of the
-/// process: nodes ask for them all the time, and a hash costs as much as a whole look-up.
+/// The function is pure. The first 10,000 positions are cached in blocks for the life of the process, because
+/// they are needed constantly and a hash costs as much as a lookup.
 fn key_position(scheme: Scheme, key: u32) -> u64 {
     const BLOCK: u32 = 256;
-    const BLOCKS: usize = Setup::KEYS_MAX.div_ceil(BLOCK) as usize;
+    const BLOCKS: usize = Params::MAX_KEYS.div_ceil(BLOCK) as usize;
     type Blocks = [OnceLock<Vec<u64>>; BLOCKS];
     static RING: Blocks = [const { OnceLock::new() }; BLOCKS];
     static KETAMA: Blocks = [const { OnceLock::new() }; BLOCKS];
@@ -451,7 +465,7 @@ fn key_position(scheme: Scheme, key: u32) -> u64 {
 
     let compute = |key: u32| scheme.position(&key.to_string(), u64::from(key));
     if scheme.proxy != Proxy::None {
-        return compute(key); // Cheap hashes, all of them.
+        return compute(key); // The proxy hashes are too cheap to cache.
     }
     let blocks = match scheme.algorithm {
         Algorithm::Ring
@@ -468,6 +482,6 @@ fn key_position(scheme: Scheme, key: u32) -> u64 {
     };
     let Some(block) = blocks.get((key / BLOCK) as usize) else { return compute(key) };
     let first = key - key % BLOCK;
-    let known = block.get_or_init(|| (first..first + BLOCK).map(compute).collect());
-    known.get((key % BLOCK) as usize).copied().unwrap_or_else(|| compute(key))
+    let cached = block.get_or_init(|| (first..first + BLOCK).map(compute).collect());
+    cached.get((key % BLOCK) as usize).copied().unwrap_or_else(|| compute(key))
 }

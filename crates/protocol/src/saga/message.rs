@@ -1,41 +1,41 @@
-//! What the nodes say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies for sagas.
 
+use faultscope_core::Outcome;
 use serde::Serialize;
 
 use super::{Order, State};
-use crate::Outcome;
 
-/// What a service can be asked to do for an order.
+/// An action requested of a service for an order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Act {
-    /// A transaction of a saga: it stands at once.
+pub enum StepAction {
+    /// Run a saga step as a local transaction that commits immediately.
     Execute,
-    /// Its compensating transaction.
+    /// Run the step's compensating transaction.
     Compensate,
-    /// Reserve what the order needs.
+    /// Reserve the resources the order needs.
     Try,
-    /// Use what is reserved.
+    /// Consume the reservation.
     Confirm,
-    /// Set it free.
+    /// Release the reservation.
     Cancel,
-    /// Nothing: the order service has told the first service of the order, and waits for the end.
+    /// Hand the order to the first service as an event and wait for the chain to finish.
     Publish,
 }
 
-impl Act {
-    /// Whether it takes something back.
-    pub const fn is_back(self) -> bool {
+impl StepAction {
+    /// Returns whether the action undoes an earlier one.
+    pub const fn is_rollback(self) -> bool {
         matches!(self, Self::Compensate | Self::Cancel)
     }
 
-    /// Whether all services are asked at once.
+    /// Returns whether the action is sent to all services at once.
     pub const fn is_parallel(self) -> bool {
         matches!(self, Self::Try | Self::Confirm | Self::Cancel)
     }
 
-    /// What a service takes for granted that does not look at its records.
-    pub(super) const fn expects(self) -> Option<State> {
+    /// Returns the prior state that a non-idempotent service assumes instead of checking its records.
+    pub(super) const fn assumed_state(self) -> Option<State> {
         match self {
             Self::Execute | Self::Try | Self::Publish => None,
             Self::Compensate => Some(State::Done),
@@ -43,8 +43,8 @@ impl Act {
         }
     }
 
-    /// The message that asks for it; `step` is its place in the order.
-    pub(super) const fn message(self, order: Order, step: u8) -> Message {
+    /// Builds the request for this action. `step` is the 1-based position in the order.
+    pub(super) const fn to_message(self, order: Order, step: u8) -> Message {
         match self {
             Self::Execute => Message::Execute { order, step },
             Self::Compensate => Message::Compensate { order, step },
@@ -56,52 +56,52 @@ impl Act {
     }
 }
 
-/// What a service answers.
+/// A service's response to an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Answer {
-    /// It is done.
+pub enum StepResult {
+    /// The action succeeded.
     Done,
-    /// It is not done, and never will be.
+    /// The action was rejected permanently.
     Refused,
-    /// It went wrong this time.
+    /// The action failed but may be retried.
     Failed,
 }
 
-/// A message.
+/// A message between nodes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "each names its order, and some the place of their step in it")]
+#[expect(missing_docs, reason = "the fields are self-explanatory")]
 pub enum Message {
-    /// A client wants something.
+    /// A client submits an order.
     Begin { order: Order },
-    /// How it ended.
+    /// The order service reports the outcome to the client.
     Ended { order: Order, is_done: bool },
-    /// The order service asks for a transaction.
+    /// Requests a local transaction.
     Execute { order: Order, step: u8 },
-    /// It asks for a compensating transaction.
+    /// Requests a compensating transaction.
     Compensate { order: Order, step: u8 },
-    /// It asks a service to reserve.
+    /// Requests a reservation.
     Try { order: Order },
-    /// It asks it to use what is reserved.
+    /// Confirms a reservation.
     Confirm { order: Order },
-    /// It asks it to set it free.
+    /// Cancels a reservation.
     Cancel { order: Order },
-    /// What was asked is done.
-    Done { order: Order, act: Act },
-    /// It is not, and never will be.
-    Refused { order: Order, act: Act },
-    /// It went wrong this time.
-    Failed { order: Order, act: Act },
+    /// The action succeeded.
+    Done { order: Order, act: StepAction },
+    /// The action was rejected permanently.
+    Refused { order: Order, act: StepAction },
+    /// The action failed but may be retried.
+    Failed { order: Order, act: StepAction },
     /// An event: the sender's step is done.
     StepDone { order: Order },
-    /// An event: the sender's step was refused or is undone.
+    /// An event: the sender's step was rejected or compensated.
     StepUndone { order: Order },
-    /// The event need not be told again.
+    /// Acknowledges an event, which stops its retries.
     Ack { order: Order },
 }
 
 impl Message {
-    /// The order that it is about.
+    /// Returns the order the message belongs to.
     pub const fn order(&self) -> Order {
         match *self {
             Self::Begin { order }
@@ -121,7 +121,7 @@ impl Message {
     }
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Begin { .. } => "Begin",
@@ -152,16 +152,16 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A per-order timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// What was asked or told for this order is asked or told again.
+    /// Resend the order's pending request or event.
     Retry(Order),
     /// Not all services have reserved in time.
     TryTimeout(Order),
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Retry(_) => "retry",
@@ -170,29 +170,29 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be asked of a client or a service.
+/// A command from the workload or the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// A client books a trip.
     Book,
-    /// It gives a trip back.
+    /// A client returns a trip for a refund.
     Return,
-    /// Somebody reads the account of a service.
+    /// Reads a service's balance.
     Read,
-    /// From now on a seller has so many places left.
+    /// Sets a seller's remaining stock.
     Places {
-        /// How many.
+        /// Number of seats or rooms available.
         count: u32,
     },
-    /// So many times a service fails to take something back.
+    /// Makes a service fail its next compensations or cancellations.
     Fail {
-        /// How many times.
+        /// Number of failures to inject.
         count: u32,
     },
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Book => "book",
@@ -204,25 +204,25 @@ impl crate::Command for Command {
     }
 }
 
-/// How a command ended.
+/// The result of a [`Command`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// The order is done.
+    /// The order succeeded.
     Done,
-    /// Nothing of it is left.
+    /// The order was rolled back.
     Undone,
-    /// There is no trip that could be given back.
+    /// The client has no trip to return.
     NoTrip,
-    /// What is on the account.
+    /// The service's current balance.
     Balance(i32),
-    /// It is set.
+    /// The new value was applied.
     Set,
-    /// This node does not do that.
+    /// The node's role does not support the command.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Done | Self::Balance(_) | Self::Set => Outcome::Ok,

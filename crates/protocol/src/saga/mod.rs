@@ -1,59 +1,57 @@
-//! Sagas and their kin: a trip is paid, and booked with several sellers, by steps that each stand for themselves.
+//! Sagas and related patterns: paying for a trip and booking it with several sellers through independent
+//! local transactions.
 //!
-//! No lock is held from one step to the next. If a step is refused, those before it are undone by compensating
-//! transactions. In between everybody sees what may yet be undone: what a saga gives up is isolation.
+//! No locks are held between steps. If a step is rejected, compensating transactions undo the earlier ones.
+//! Intermediate states are visible, so a saga gives up isolation.
 //!
-//! Who sees to it is the [`Style`]. An order service asks one service after the other (orchestrated), or each service
-//! hears of the step before its own (choreographed). Or all reserve first, and confirm or cancel then (try, confirm,
-//! cancel). Or nothing can be refused once the trip is paid, and the rest follows some time (outbox).
+//! [`Style`] selects how steps are coordinated: by a central order service (orchestration), by events between
+//! services (choreography), by reserving first (try-confirm-cancel, TCC), or by eventual delivery of steps
+//! that cannot be rejected after payment (outbox).
 //!
-//! Sources: Garcia-Molina and Salem, "Sagas", 1987; Pritchett, "BASE: An Acid Alternative", 2008; the documentation of
-//! Apache Seata (TCC mode).
+//! Sources: Garcia-Molina and Salem, "Sagas" (1987); Pritchett, "BASE: An Acid Alternative" (2008); the
+//! Apache Seata documentation (TCC mode).
 
 mod client;
 mod message;
 mod note;
-mod orders;
+mod order_service;
 mod service;
 #[cfg(test)]
 mod tests;
 
 use std::fmt;
 
-use serde::{Serialize, Serializer};
-
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
 pub use client::Client;
-pub use message::{Act, Answer, Command, Message, Reply, Timer};
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+pub use message::{Command, Message, Reply, StepAction, StepResult, Timer};
 pub use note::Note;
-pub use orders::{Orders, Progress};
-pub use service::{Entry, Row, Service, State};
+pub use order_service::{OrderService, Progress};
+use serde::{Serialize, Serializer};
+pub use service::{AccountEntry, OutboxEvent, Service, State};
 
-/// The role of the order service in [`crate::Seat::role`].
+/// The role of the order service in [`faultscope_core::NodeConfig::role`].
 pub const ORDERS: u8 = 1;
-/// The role of the service that has the travellers' money.
+/// The role of the payment service, which holds the travellers' money.
 pub const PAYMENT: u8 = 2;
-/// The role of a seller: an airline, a hotel.
+/// The role of a seller, such as an airline or a hotel.
 pub const SELLER: u8 = 3;
 
-/// The order service.
+/// The node that runs the order service.
 pub const ORDER_SERVICE: NodeId = NodeId::server(1);
-/// The payment service.
+/// The node that runs the payment service.
 pub const PAYMENT_SERVICE: NodeId = NodeId::server(2);
 
-/// What the sellers ask for their part of a trip, in their order.
+/// Each seller's price, in node order.
 const PRICES: [i32; 4] = [200, 100, 50, 50];
 
-/// What a trip costs that needs so many sellers.
+/// Returns the total price of a trip with the given number of sellers.
 pub fn price(sellers: u16) -> i32 {
     PRICES.iter().take(usize::from(sellers)).sum()
 }
 
 rules! {
     /// The rules of sagas.
-    demand {
+    switchable {
         Idempotence = "idempotence",
         LogOrder = "log-order",
         LogDecision = "log-decision",
@@ -63,7 +61,7 @@ rules! {
         EmptyCancel = "empty-cancel",
         LateTry = "late-try",
     }
-    name {
+    descriptive {
         Transaction = "transaction",
         Refusal = "refusal",
         Compensation = "compensation",
@@ -75,47 +73,47 @@ rules! {
     }
 }
 
-/// Who sees to it that all steps are done, or undone.
+/// The way an order's steps are coordinated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Style {
-    /// The order service asks for one step after the other.
+    /// The order service requests each step in turn.
     #[default]
     Orchestrated,
-    /// Each service hears of the step before its own, and tells the next one.
+    /// Each service reacts to the previous step's event and notifies the next service.
     Choreographed,
     /// All services reserve; then all confirm, or all cancel.
     Tcc,
-    /// The same as choreographed, but nobody refuses once the first step is done.
+    /// Like choreography, but only the first step can be rejected.
     Outbox,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// Who sees to it that all steps are done, or undone.
+pub struct Params {
+    /// The coordination pattern to run.
     pub style: Style,
-    /// The rules that are left out.
-    pub without: Without,
-    /// How many sellers a trip needs.
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// Number of sellers per trip.
     pub sellers: u16,
-    /// What the travellers have at the beginning.
+    /// The travellers' initial balance.
     pub money: i32,
-    /// How many seats the airline has, and each seller behind the hotel.
+    /// Initial stock of every seller except the hotel.
     pub seats: i32,
-    /// How many rooms the hotel has.
+    /// Initial stock of the hotel.
     pub rooms: i32,
-    /// After how long something is asked or told again.
+    /// Retry interval for requests and events.
     pub retry_us: u64,
-    /// How long all services may take to reserve.
+    /// Time allowed for all services to reserve in TCC.
     pub try_timeout_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
             style: Style::Orchestrated,
-            without: Without(0),
+            without: DisabledRules(0),
             sellers: 2,
             money: 900,
             seats: 3,
@@ -126,13 +124,13 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// The services that an order needs, in the order of its steps: who gives money comes first.
+    /// Returns the order's services in execution order, with debits before credits.
     pub fn steps(&self, order: Order) -> Vec<NodeId> {
         let mut steps: Vec<NodeId> = (2..self.sellers + 3).map(NodeId::server).collect();
         if order.is_return {
@@ -141,32 +139,32 @@ impl Setup {
         steps
     }
 
-    /// What an order adds to the account of a service.
+    /// Returns the change that `order` makes to the balance of `service`.
     pub fn amount(&self, order: Order, service: NodeId) -> i32 {
         let amount = match usize::from(service.number()).checked_sub(3) {
             None => -price(self.sellers),
-            Some(place) => PRICES.get(place).copied().unwrap_or(0),
+            Some(index) => PRICES.get(index).copied().unwrap_or(0),
         };
         if order.is_return { -amount } else { amount }
     }
 
-    /// From whom a service hears of an order's step before its own, and whom it tells of its own.
-    fn neighbours(&self, order: Order, service: NodeId) -> (NodeId, NodeId) {
+    /// Returns the nodes before and after `service` in the chain, which starts and ends at the order service.
+    fn neighbors(&self, order: Order, service: NodeId) -> (NodeId, NodeId) {
         let steps = self.steps(order);
-        let place = steps.iter().position(|&step| step == service).unwrap_or(0);
-        let at = |place: Option<usize>| place.and_then(|place| steps.get(place).copied());
-        (at(place.checked_sub(1)).unwrap_or(ORDER_SERVICE), at(Some(place + 1)).unwrap_or(ORDER_SERVICE))
+        let index = steps.iter().position(|&step| step == service).unwrap_or(0);
+        let at = |index: Option<usize>| index.and_then(|index| steps.get(index).copied());
+        (at(index.checked_sub(1)).unwrap_or(ORDER_SERVICE), at(Some(index + 1)).unwrap_or(ORDER_SERVICE))
     }
 }
 
-/// What a client wants, by a name that is used once: `c1.17` is the 17th order of `c1`.
+/// A uniquely identified booking or return. `c1.17` is the 17th order of `c1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Order {
-    /// The client.
+    /// The ordering client.
     pub client: NodeId,
-    /// Its number there, from 1.
+    /// Per-client sequence number, starting at 1.
     pub number: u32,
-    /// Whether a trip is given back, and not booked.
+    /// Whether the order returns a trip rather than booking one.
     pub is_return: bool,
 }
 
@@ -182,19 +180,19 @@ impl Serialize for Order {
     }
 }
 
-/// One node of the world. What a service and the order service know is on their disks, and all that they say waits for it.
+/// The state machine of one node, by role. It doubles as the persistent state, and outgoing messages wait for
+/// its forced writes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Saga {
     /// Takes orders.
-    Orders(Orders),
-    /// Has an account, and takes part in trips.
+    Orders(OrderService),
+    /// Holds an account and executes one step of each order.
     Service(Service),
-    /// Travels.
+    /// Books and returns trips.
     Client(Client),
 }
 
-/// The effects of these machines.
 type Fx<'a> = Effects<'a, Saga>;
 
 impl Protocol for Saga {
@@ -203,13 +201,13 @@ impl Protocol for Saga {
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Option<Self>;
 
     fn boot(stable: Option<Self>, fx: &mut Fx<'_>) -> Self {
-        let mut node = stable.unwrap_or_else(|| match fx.seat().role {
+        let mut node = stable.unwrap_or_else(|| match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::default()),
-            ORDERS => Self::Orders(Orders::default()),
+            ORDERS => Self::Orders(OrderService::default()),
             role => Self::Service(Service::new(role, fx)),
         });
         match &mut node {

@@ -1,39 +1,40 @@
-//! What the nodes remark, and the rules that they name.
+//! Notes emitted by sagas, and the rules each one cites.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
-use super::{Act, Order};
-use crate::NodeId;
+use super::{Order, StepAction};
 
-/// What a node remarks.
+/// An observable protocol event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "the lab says each in a sentence")]
+#[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Note {
-    /// The order service has written an order down.
+    /// The order service logged a new order.
     Began { order: Order },
-    /// It goes on with one after a crash.
+    /// The order service resumed an order after a crash.
     Resumed { order: Order },
-    /// It takes an order back, for this service has refused its part, or none has answered in time.
+    /// The order service began a rollback because `by` rejected its step or, if `None`, the try phase timed
+    /// out.
     TurnedBack { order: Order, by: Option<NodeId> },
-    /// All have reserved, so all shall confirm.
+    /// All services reserved, so the order will be confirmed.
     AllReserved { order: Order },
-    /// An order has ended.
+    /// An order completed or finished rolling back.
     Ended { order: Order, is_done: bool },
-    /// A service has done what it was asked for; `amount` is what came to its account, or what it holds or sets free.
-    Acted { order: Order, act: Act, amount: i32 },
-    /// It refuses its part: no money, or no place, is left.
+    /// A service performed an action. `amount` is the balance change it applied, reserved or released.
+    Acted { order: Order, act: StepAction, amount: i32 },
+    /// A service rejected its step for lack of funds or stock.
     Refused { order: Order },
-    /// It is asked again for what it has done already, and only answers.
-    Repeated { order: Order, act: Act },
-    /// It is asked to cancel what it never reserved.
+    /// A service answered a duplicate request without executing it again.
+    Repeated { order: Order, act: StepAction },
+    /// A service received Cancel without having reserved.
     EmptyCancel { order: Order },
-    /// It is asked to reserve for an order that is cancelled already.
+    /// A service received Try for an order that was already cancelled.
     LateTry { order: Order },
-    /// It fails to take something back.
+    /// A compensation or cancellation failed.
     Failed { order: Order },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Began { .. } => "began",
@@ -42,11 +43,11 @@ impl crate::Note for Note {
             Self::AllReserved { .. } => "all reserved",
             Self::Ended { .. } => "ended",
             Self::Acted { act, .. } => match act {
-                Act::Execute | Act::Publish => "executed",
-                Act::Compensate => "compensated",
-                Act::Try => "reserved",
-                Act::Confirm => "confirmed",
-                Act::Cancel => "cancelled",
+                StepAction::Execute | StepAction::Publish => "executed",
+                StepAction::Compensate => "compensated",
+                StepAction::Try => "reserved",
+                StepAction::Confirm => "confirmed",
+                StepAction::Cancel => "cancelled",
             },
             Self::Refused { .. } => "refused",
             Self::Repeated { .. } => "repeated",
@@ -64,11 +65,11 @@ impl crate::Note for Note {
             Self::TurnedBack { .. } | Self::AllReserved { .. } => &["log-decision"],
             Self::Ended { .. } => &["ended"],
             Self::Acted { act, .. } => match act {
-                Act::Execute | Act::Publish => &["transaction", "outbox"],
-                Act::Compensate => &["compensation", "retry-compensation"],
-                Act::Try => &["try"],
-                Act::Confirm => &["confirm"],
-                Act::Cancel => &["cancel"],
+                StepAction::Execute | StepAction::Publish => &["transaction", "outbox"],
+                StepAction::Compensate => &["compensation", "retry-compensation"],
+                StepAction::Try => &["try"],
+                StepAction::Confirm => &["confirm"],
+                StepAction::Cancel => &["cancel"],
             },
             Self::Refused { .. } => &["refusal"],
             Self::Repeated { .. } => &["idempotence"],

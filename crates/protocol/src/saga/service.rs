@@ -1,94 +1,95 @@
-//! A service: it has an account and, if it sells, so many places. It does its part of an order, once, and can undo it.
+//! A payment service or seller, which executes and compensates its step of each order idempotently.
 
+use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Act, Answer, Command, Message, Reply, Timer};
+use super::message::{Command, Message, Reply, StepAction, StepResult, Timer};
 use super::note::Note;
 use super::{Fx, ORDER_SERVICE, Order, PAYMENT, Rule, Saga, Style};
-use crate::ordered::{Map, Set, SharedMap};
-use crate::{Input, NodeId};
 
-/// How many entries of its account a service shows.
+/// Number of recent account entries kept for display.
 const ENTRIES_MAX: usize = 8;
 
-/// What a service has done for an order.
+/// The state of an order's step at one service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum State {
-    /// It has reserved what the order needs.
+    /// The resources are reserved.
     Held,
-    /// It has done its part.
+    /// The step has been applied.
     Done,
-    /// It has refused or undone it, and will not do it any more.
+    /// The step was rejected or undone and will not be applied again.
     Undone,
 }
 
-/// A line of an account.
+/// One debit or credit on a service's account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Entry {
-    /// The order that it is for.
+pub struct AccountEntry {
+    /// The order that caused the change.
     pub order: Order,
-    /// What came in, or went out.
+    /// The balance change; negative for a debit.
     pub amount: i32,
 }
 
-/// A message in the outbox: it is told until the receiver says that it need not be told again.
+/// An event in the outbox, resent until acknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Row {
+pub struct OutboxEvent {
     /// The receiver.
     pub to: NodeId,
-    /// Whether the step is done, and not undone.
+    /// True if the step was applied; false if it was rejected or compensated.
     pub is_done: bool,
 }
 
-/// A service's state, which is also what its disk holds: each change is one write.
+/// A service's state. Each change is persisted in one atomic write.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Service {
-    /// What is on the account.
+    /// The account balance.
     pub balance: i32,
-    /// The seats or rooms that are left.
-    pub places: i32,
-    /// Whether it has any to sell.
+    /// Number of seats or rooms available.
+    #[serde(rename = "places")]
+    pub stock: i32,
+    /// Whether this is a seller rather than the payment service.
     pub is_seller: bool,
-    /// The newest lines of the account.
-    pub entries: Vec<Entry>,
-    /// The orders for which something is reserved.
-    pub holds: Set<Order>,
-    /// The other orders that it knows, and whether its part stands.
-    pub records: SharedMap<Order, bool>,
-    /// What it has yet to tell.
-    pub outbox: Map<Order, Row>,
-    /// How many times it will fail to take something back.
+    /// The most recent account entries, oldest first.
+    pub entries: Vec<AccountEntry>,
+    /// Orders with an active reservation.
+    pub holds: VecSet<Order>,
+    /// All other known orders, mapped to whether their step is applied.
+    pub records: PersistentMap<Order, bool>,
+    /// Unacknowledged outgoing events.
+    pub outbox: VecMap<Order, OutboxEvent>,
+    /// Remaining number of injected rollback failures.
     pub failures: u32,
 }
 
 impl Service {
     pub(super) fn new(role: u8, fx: &Fx<'_>) -> Self {
-        let setup = fx.setup();
+        let params = fx.params();
         let is_seller = role != PAYMENT;
         let is_hotel = fx.id() == NodeId::server(4);
         Self {
-            balance: if is_seller { 0 } else { setup.money },
-            places: match is_seller {
-                true if is_hotel => setup.rooms,
-                true => setup.seats,
+            balance: if is_seller { 0 } else { params.money },
+            stock: match is_seller {
+                true if is_hotel => params.rooms,
+                true => params.seats,
                 false => 0,
             },
             is_seller,
             entries: Vec::new(),
-            holds: Set::new(),
-            records: SharedMap::new(),
-            outbox: Map::new(),
+            holds: VecSet::new(),
+            records: PersistentMap::new(),
+            outbox: VecMap::new(),
             failures: 0,
         }
     }
 
-    /// What it has done for an order; none if it has never heard of it.
+    /// Returns the state of this service's step, or `None` if the order is unknown.
     pub fn state(&self, order: Order) -> Option<State> {
         if self.holds.contains(&order) {
             return Some(State::Held);
         }
-        self.records.get(&order).map(|&stands| if stands { State::Done } else { State::Undone })
+        self.records.get(&order).map(|&is_applied| if is_applied { State::Done } else { State::Undone })
     }
 
     pub(super) fn resume(&mut self, fx: &mut Fx<'_>) {
@@ -97,24 +98,24 @@ impl Service {
 
     pub(super) fn handle(&mut self, input: Input<Saga>, fx: &mut Fx<'_>) {
         match input {
-            Input::Message { from, body } => self.handle_message(from, body, fx),
+            Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Retry(order)) => self.publish(order, fx),
             Input::Timer(Timer::TryTimeout(_)) => {}
-            Input::Command { op, body } => self.obey(op, body, fx),
+            Input::Command { op, body } => self.on_command(op, body, fx),
         }
     }
 
-    fn handle_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         let order = body.order();
         match body {
-            Message::Execute { .. } => self.serve(from, order, Act::Execute, fx),
-            Message::Compensate { .. } => self.serve(from, order, Act::Compensate, fx),
-            Message::Try { .. } => self.serve(from, order, Act::Try, fx),
-            Message::Confirm { .. } => self.serve(from, order, Act::Confirm, fx),
-            Message::Cancel { .. } => self.serve(from, order, Act::Cancel, fx),
-            Message::StepDone { .. } => self.follow(from, order, fx),
-            Message::StepUndone { .. } => self.fall_back(from, order, fx),
-            Message::Ack { .. } if self.outbox.get(&order).is_some_and(|row| row.to == from) => {
+            Message::Execute { .. } => self.on_request(from, order, StepAction::Execute, fx),
+            Message::Compensate { .. } => self.on_request(from, order, StepAction::Compensate, fx),
+            Message::Try { .. } => self.on_request(from, order, StepAction::Try, fx),
+            Message::Confirm { .. } => self.on_request(from, order, StepAction::Confirm, fx),
+            Message::Cancel { .. } => self.on_request(from, order, StepAction::Cancel, fx),
+            Message::StepDone { .. } => self.on_step_done(from, order, fx),
+            Message::StepUndone { .. } => self.on_step_undone(from, order, fx),
+            Message::Ack { .. } if self.outbox.get(&order).is_some_and(|event| event.to == from) => {
                 self.outbox.remove(&order);
                 fx.cancel_timer(Timer::Retry(order));
                 fx.persist_lazily(Some(Saga::Service(self.clone())));
@@ -123,10 +124,10 @@ impl Service {
         }
     }
 
-    fn obey(&mut self, op: u64, command: Command, fx: &mut Fx<'_>) {
+    fn on_command(&mut self, op: u64, command: Command, fx: &mut Fx<'_>) {
         match command {
             Command::Read => return fx.reply(op, Reply::Balance(self.balance)),
-            Command::Places { count } if self.is_seller => self.places = count as i32,
+            Command::Places { count } if self.is_seller => self.stock = count as i32,
             Command::Fail { count } => self.failures = count,
             _ => return fx.reply(op, Reply::WrongRole),
         }
@@ -134,173 +135,181 @@ impl Service {
         fx.reply(op, Reply::Set);
     }
 
-    // Asked by the order service.
+    // Orchestration and TCC.
 
-    fn serve(&mut self, from: NodeId, order: Order, act: Act, fx: &mut Fx<'_>) {
-        let (answer, note) = self.act(order, act, fx);
-        self.write(note, fx);
-        match answer {
-            Some(Answer::Done) => fx.send(from, Message::Done { order, act }),
-            Some(Answer::Refused) => fx.send(from, Message::Refused { order, act }),
-            Some(Answer::Failed) => fx.send(from, Message::Failed { order, act }),
+    fn on_request(&mut self, from: NodeId, order: Order, action: StepAction, fx: &mut Fx<'_>) {
+        let (result, note) = self.apply(order, action, fx);
+        self.persist_and_note(note, fx);
+        match result {
+            Some(StepResult::Done) => fx.send(from, Message::Done { order, act: action }),
+            Some(StepResult::Refused) => fx.send(from, Message::Refused { order, act: action }),
+            Some(StepResult::Failed) => fx.send(from, Message::Failed { order, act: action }),
             None => {}
         }
     }
 
-    /// Writes everything, what is to be told included, and remarks what has happened.
-    fn write(&self, note: Note, fx: &mut Fx<'_>) {
+    /// Persists any change, including the outbox, then emits `note`.
+    fn persist_and_note(&self, note: Note, fx: &mut Fx<'_>) {
         if !matches!(note, Note::Repeated { .. } | Note::LateTry { .. }) {
             fx.persist_forced(Some(Saga::Service(self.clone())));
         }
         fx.note(note);
     }
 
-    // Moved by events.
+    // Choreography.
 
-    /// The step before its own is done: now it does its own, and tells the next one.
-    fn follow(&mut self, from: NodeId, order: Order, fx: &mut Fx<'_>) {
-        let amount = fx.setup().amount(order, fx.id());
-        let must_wait = fx.setup().style == Style::Outbox && from != ORDER_SERVICE;
-        if must_wait && self.state(order).is_none() && !self.can(amount) {
-            // It is told again, until it can.
+    /// Executes this service's step and notifies the next service, or the previous one on rejection.
+    fn on_step_done(&mut self, from: NodeId, order: Order, fx: &mut Fx<'_>) {
+        let amount = fx.params().amount(order, fx.id());
+        let cannot_reject = fx.params().style == Style::Outbox && from != ORDER_SERVICE;
+        if cannot_reject && self.state(order).is_none() && !self.can_fulfill(amount) {
+            // Withhold the acknowledgement so that the event is retried.
             return;
         }
-        let (answer, note) = self.act(order, Act::Execute, fx);
-        let (previous, next) = fx.setup().neighbours(order, fx.id());
-        let is_done = answer == Some(Answer::Done);
-        self.enqueue(order, Row { to: if is_done { next } else { previous }, is_done }, note, fx);
-        // A refusal is an answer by itself.
+        let (result, note) = self.apply(order, StepAction::Execute, fx);
+        let (previous, next) = fx.params().neighbors(order, fx.id());
+        let is_done = result == Some(StepResult::Done);
+        self.enqueue(order, OutboxEvent { to: if is_done { next } else { previous }, is_done }, note, fx);
+        // On rejection, the StepUndone event serves as the response.
         if is_done {
             fx.send(from, Message::Ack { order });
         }
     }
 
-    /// The step behind its own was refused or is undone: it undoes its own, and tells the one before.
-    fn fall_back(&mut self, from: NodeId, order: Order, fx: &mut Fx<'_>) {
-        let (answer, note) = self.act(order, Act::Compensate, fx);
-        if answer != Some(Answer::Done) {
-            // It is told again.
-            return self.write(note, fx);
+    /// Compensates this service's step and notifies the previous service.
+    fn on_step_undone(&mut self, from: NodeId, order: Order, fx: &mut Fx<'_>) {
+        let (result, note) = self.apply(order, StepAction::Compensate, fx);
+        if result != Some(StepResult::Done) {
+            // Withhold the acknowledgement so that the event is retried.
+            return self.persist_and_note(note, fx);
         }
-        let (previous, _) = fx.setup().neighbours(order, fx.id());
-        self.enqueue(order, Row { to: previous, is_done: false }, note, fx);
+        let (previous, _) = fx.params().neighbors(order, fx.id());
+        self.enqueue(order, OutboxEvent { to: previous, is_done: false }, note, fx);
         fx.send(from, Message::Ack { order });
     }
 
-    /// Writes a change and the message about it in one, and sends the message. Without an outbox it is sent once.
-    fn enqueue(&mut self, order: Order, row: Row, note: Note, fx: &mut Fx<'_>) {
+    /// Persists a change and its event atomically, then sends the event. With the outbox disabled, the event
+    /// is sent only once.
+    fn enqueue(&mut self, order: Order, event: OutboxEvent, note: Note, fx: &mut Fx<'_>) {
         if matches!(note, Note::Repeated { .. }) {
-            self.write(note, fx);
-        } else if fx.setup().keeps(Rule::Outbox) {
-            self.outbox.insert(order, row);
-            self.write(note, fx);
+            self.persist_and_note(note, fx);
+        } else if fx.params().is_enabled(Rule::Outbox) {
+            self.outbox.insert(order, event);
+            self.persist_and_note(note, fx);
             self.publish(order, fx);
         } else {
-            self.write(note, fx);
-            fx.send(row.to, row.message(order));
+            self.persist_and_note(note, fx);
+            fx.send(event.to, event.to_message(order));
         }
     }
 
     fn publish(&self, order: Order, fx: &mut Fx<'_>) {
-        if let Some(row) = self.outbox.get(&order) {
-            fx.send(row.to, row.message(order));
-            fx.set_timer(Timer::Retry(order), fx.setup().retry_us);
+        if let Some(event) = self.outbox.get(&order) {
+            fx.send(event.to, event.to_message(order));
+            fx.set_timer(Timer::Retry(order), fx.params().retry_us);
         }
     }
 
-    // The account.
+    // Accounting.
 
-    /// Does what it is asked for, unless its records say that it has.
-    fn act(&mut self, order: Order, act: Act, fx: &Fx<'_>) -> (Option<Answer>, Note) {
-        let setup = fx.setup();
-        let amount = setup.amount(order, fx.id());
-        let known = if setup.keeps(Rule::Idempotence) { self.state(order) } else { act.expects() };
-        let acted = |amount| (Some(Answer::Done), Note::Acted { order, act, amount });
-        match (act, known) {
-            (Act::Execute | Act::Try, None) if !self.can(amount) => {
+    /// Applies an action unless the records show it is a duplicate.
+    fn apply(&mut self, order: Order, action: StepAction, fx: &Fx<'_>) -> (Option<StepResult>, Note) {
+        let params = fx.params();
+        let amount = params.amount(order, fx.id());
+        let state =
+            if params.is_enabled(Rule::Idempotence) { self.state(order) } else { action.assumed_state() };
+        let applied = |amount| (Some(StepResult::Done), Note::Acted { order, act: action, amount });
+        match (action, state) {
+            (StepAction::Execute | StepAction::Try, None) if !self.can_fulfill(amount) => {
                 self.records.insert(order, false);
-                (Some(Answer::Refused), Note::Refused { order })
+                (Some(StepResult::Refused), Note::Refused { order })
             }
-            (Act::Compensate, Some(State::Done)) | (Act::Cancel, Some(State::Held)) if self.failures > 0 => {
+            (StepAction::Compensate, Some(State::Done)) | (StepAction::Cancel, Some(State::Held))
+                if self.failures > 0 =>
+            {
                 self.failures -= 1;
-                (Some(Answer::Failed), Note::Failed { order })
+                (Some(StepResult::Failed), Note::Failed { order })
             }
-            (Act::Execute, None) => {
-                self.take(amount, 1);
-                self.give(amount, 1);
-                self.enter(order, amount, true);
-                acted(amount)
+            (StepAction::Execute, None) => {
+                self.debit(amount, 1);
+                self.credit(amount, 1);
+                self.record_entry(order, amount, true);
+                applied(amount)
             }
-            (Act::Compensate, Some(State::Done)) => {
-                self.give(amount, -1);
-                self.take(amount, -1);
-                self.enter(order, -amount, false);
-                acted(-amount)
+            (StepAction::Compensate, Some(State::Done)) => {
+                self.credit(amount, -1);
+                self.debit(amount, -1);
+                self.record_entry(order, -amount, false);
+                applied(-amount)
             }
-            (Act::Try, None) => {
-                self.take(amount, 1);
+            (StepAction::Try, None) => {
+                self.debit(amount, 1);
                 self.holds.insert(order);
-                acted(amount)
+                applied(amount)
             }
-            (Act::Confirm, Some(State::Held)) => {
-                self.give(amount, 1);
+            (StepAction::Confirm, Some(State::Held)) => {
+                self.credit(amount, 1);
                 self.holds.remove(&order);
-                self.enter(order, amount, true);
-                acted(amount)
+                self.record_entry(order, amount, true);
+                applied(amount)
             }
-            (Act::Cancel, Some(State::Held)) => {
-                self.take(amount, -1);
+            (StepAction::Cancel, Some(State::Held)) => {
+                self.debit(amount, -1);
                 self.holds.remove(&order);
                 self.records.insert(order, false);
-                acted(amount)
+                applied(amount)
             }
-            (Act::Cancel, None) if !setup.keeps(Rule::EmptyCancel) => (None, Note::EmptyCancel { order }),
-            (Act::Cancel, None) => {
-                if setup.keeps(Rule::LateTry) {
+            (StepAction::Cancel, None) if !params.is_enabled(Rule::EmptyCancel) => {
+                (None, Note::EmptyCancel { order })
+            }
+            (StepAction::Cancel, None) => {
+                if params.is_enabled(Rule::LateTry) {
                     self.records.insert(order, false);
                 }
-                (Some(Answer::Done), Note::EmptyCancel { order })
+                (Some(StepResult::Done), Note::EmptyCancel { order })
             }
-            (Act::Try, Some(State::Undone)) => (Some(Answer::Refused), Note::LateTry { order }),
-            (Act::Execute, Some(State::Undone)) => (Some(Answer::Refused), Note::Repeated { order, act }),
-            _ => (Some(Answer::Done), Note::Repeated { order, act }),
+            (StepAction::Try, Some(State::Undone)) => (Some(StepResult::Refused), Note::LateTry { order }),
+            (StepAction::Execute, Some(State::Undone)) => {
+                (Some(StepResult::Refused), Note::Repeated { order, act: action })
+            }
+            _ => (Some(StepResult::Done), Note::Repeated { order, act: action }),
         }
     }
 
-    /// Whether it has what an order takes.
-    fn can(&self, amount: i32) -> bool {
-        if amount < 0 { self.balance + amount >= 0 } else { !self.is_seller || self.places > 0 }
+    /// Returns whether there are enough funds or stock.
+    fn can_fulfill(&self, amount: i32) -> bool {
+        if amount < 0 { self.balance + amount >= 0 } else { !self.is_seller || self.stock > 0 }
     }
 
-    /// What an order takes: money from who pays, a place from who sells. Reserving does this much.
-    fn take(&mut self, amount: i32, times: i32) {
+    /// Deducts the payer's money or the seller's stock, as a reservation does. A `sign` of -1 reverses it.
+    fn debit(&mut self, amount: i32, sign: i32) {
         if amount < 0 {
-            self.balance += amount * times;
+            self.balance += amount * sign;
         } else if self.is_seller {
-            self.places -= times;
+            self.stock -= sign;
         }
     }
 
-    /// What it brings: money to who sells, a place to who gives money back.
-    fn give(&mut self, amount: i32, times: i32) {
+    /// Adds the payee's money, or restocks a refunding seller. A `sign` of -1 reverses it.
+    fn credit(&mut self, amount: i32, sign: i32) {
         if amount > 0 {
-            self.balance += amount * times;
+            self.balance += amount * sign;
         } else if self.is_seller {
-            self.places += times;
+            self.stock += sign;
         }
     }
 
-    fn enter(&mut self, order: Order, amount: i32, stands: bool) {
-        self.records.insert(order, stands);
-        self.entries.push(Entry { order, amount });
+    fn record_entry(&mut self, order: Order, amount: i32, is_applied: bool) {
+        self.records.insert(order, is_applied);
+        self.entries.push(AccountEntry { order, amount });
         if self.entries.len() > ENTRIES_MAX {
             self.entries.remove(0);
         }
     }
 }
 
-impl Row {
-    const fn message(self, order: Order) -> Message {
+impl OutboxEvent {
+    const fn to_message(self, order: Order) -> Message {
         if self.is_done { Message::StepDone { order } } else { Message::StepUndone { order } }
     }
 }

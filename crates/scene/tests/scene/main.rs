@@ -1,6 +1,6 @@
-//! Tests of the crate from outside: golden pictures, properties over drawn scenes, and the page's tokens.
+//! Integration tests: golden SVGs, properties of random scenes, and consistency with the CSS tokens.
 
-mod draw;
+mod generator;
 mod golden;
 mod properties;
 mod tokens;

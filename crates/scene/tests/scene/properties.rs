@@ -1,41 +1,44 @@
-//! What holds for every scene, tried on many.
+//! Property tests over random scenes.
 
-use faultscope_scene::{Ink, overlaps, svg};
-use faultscope_scene::{Layer, Lettering, Point, Rect, Scene, Shape, Style, Subject, SvgOptions, Theme};
+use faultscope_scene::{
+    ColorToken, HitTarget, Layer, Point, Rect, Scene, Shape, Style, SvgOptions, TextStyle, Theme, overlaps,
+    svg,
+};
 
-use crate::draw::Draw;
+use crate::generator::Generator;
 use crate::xml;
 
 const SEEDS: u64 = 300;
 
-fn for_each_scene(mut property: impl FnMut(u64, &mut Draw, &Scene)) {
+fn for_each_scene(mut property: impl FnMut(u64, &mut Generator, &Scene)) {
     for seed in 0..SEEDS {
-        let mut draw = Draw::seeded(seed);
-        let scene = draw.scene(40);
-        property(seed, &mut draw, &scene);
+        let mut generator = Generator::seeded(seed);
+        let scene = generator.scene(40);
+        property(seed, &mut generator, &scene);
     }
 }
 
 #[test]
-fn every_svg_is_well_formed_and_repeats() {
-    let mut subjects = 0;
-    for_each_scene(|seed, draw, scene| {
-        let id = draw.words();
-        let options = SvgOptions { tokens: seed % 2 == 0, id: &id, ..SvgOptions::default() };
+fn svg_is_well_formed_and_deterministic() {
+    let mut hit_targets = 0;
+    for_each_scene(|seed, generator, scene| {
+        let id = generator.string();
+        let options =
+            SvgOptions { use_css_variables: seed % 2 == 0, id_prefix: &id, ..SvgOptions::default() };
         let text = svg(scene, Theme::Dark, &options);
-        let counted = xml::check(&text).unwrap_or_else(|error| panic!("seed {seed}: {error}\n{text}"));
-        assert!(counted.elements <= 5 + 2 * scene.len(), "seed {seed}");
+        let counts = xml::check(&text).unwrap_or_else(|error| panic!("seed {seed}: {error}\n{text}"));
+        assert!(counts.elements <= 5 + 2 * scene.len(), "seed {seed}");
         assert_eq!(text, svg(&scene.clone(), Theme::Dark, &options), "seed {seed}");
-        subjects += counted.subjects;
+        hit_targets += counts.hit_targets;
     });
-    assert!(subjects > 1000, "too few marks were drawn to prove anything: {subjects}");
+    assert!(hit_targets > 1000, "too few marks were drawn to prove anything: {hit_targets}");
 }
 
-/// No mark lies farther from a point than the box around it: distance and bounds are two views of one shape.
+/// A mark is never closer to a point than its bounding box is.
 #[test]
 fn distance_and_bounds_agree() {
-    for_each_scene(|seed, draw, scene| {
-        let point = draw.point();
+    for_each_scene(|seed, generator, scene| {
+        let point = generator.point();
         for mark in scene.marks() {
             let bounds = mark.bounds();
             let nearest = Point::new(
@@ -50,19 +53,24 @@ fn distance_and_bounds_agree() {
 }
 
 #[test]
-fn a_hit_is_within_reach_and_a_miss_has_nothing_in_reach() {
+fn hit_test_respects_tolerance() {
     let (mut hits, mut misses) = (0, 0);
-    for_each_scene(|seed, draw, scene| {
-        let (point, reach) = (draw.point(), draw.between(0.0, 30.0));
-        let near =
-            |mark: &&faultscope_scene::Mark| mark.subject != Subject::None && mark.distance(point) <= reach;
-        match scene.hit(point, reach) {
-            Some(subject) => {
+    for_each_scene(|seed, generator, scene| {
+        let (point, tolerance) = (generator.point(), generator.between(0.0, 30.0));
+        let near = |mark: &&faultscope_scene::Mark| {
+            mark.hit_target != HitTarget::None && mark.distance(point) <= tolerance
+        };
+        match scene.hit_test(point, tolerance) {
+            Some(hit_target) => {
                 hits += 1;
-                let body = |subject| !matches!(subject, Subject::Link(..) | Subject::Cut(_));
-                assert!(scene.marks().filter(near).any(|mark| mark.subject == subject), "seed {seed}");
-                if matches!(subject, Subject::Link(..)) {
-                    assert!(!scene.marks().filter(near).any(|mark| body(mark.subject)), "seed {seed}");
+                let beats_links =
+                    |hit_target| !matches!(hit_target, HitTarget::Link(..) | HitTarget::Partition(_));
+                assert!(scene.marks().filter(near).any(|mark| mark.hit_target == hit_target), "seed {seed}");
+                if matches!(hit_target, HitTarget::Link(..)) {
+                    assert!(
+                        !scene.marks().filter(near).any(|mark| beats_links(mark.hit_target)),
+                        "seed {seed}"
+                    );
                 }
             }
             None => {
@@ -74,9 +82,8 @@ fn a_hit_is_within_reach_and_a_miss_has_nothing_in_reach() {
     assert!(hits > 50 && misses > 5, "both must be tried: {hits} hits, {misses} misses");
 }
 
-/// The sweep over sorted edges finds what comparing each with each finds.
 #[test]
-fn overlaps_are_all_found() {
+fn overlap_sweep_matches_brute_force() {
     let mut pairs = 0;
     for_each_scene(|seed, _, scene| {
         let texts: Vec<_> = scene
@@ -88,7 +95,7 @@ fn overlaps_are_all_found() {
         let mut expected = Vec::new();
         for (index, one) in texts.iter().enumerate() {
             for other in &texts[index + 1..] {
-                if one.bounds().grown(-0.25).intersects(other.bounds().grown(-0.25)) {
+                if one.bounds().inflated(-0.25).intersects(other.bounds().inflated(-0.25)) {
                     expected.push((one.content.to_string(), other.content.to_string()));
                 }
             }
@@ -99,27 +106,28 @@ fn overlaps_are_all_found() {
     assert!(pairs > 20, "too few texts overlapped to prove anything: {pairs}");
 }
 
-/// Shapes whose numbers make no sense are drawn as something or nothing, and break no document.
+/// Non-finite, huge and negative values may draw anything, but must not corrupt the document.
 #[test]
-fn senseless_numbers_do_no_harm() {
+fn invalid_numbers_produce_valid_svg() {
     for value in [f64::NAN, f64::INFINITY, f64::NEG_INFINITY, 1e300, -1.0] {
         let mut scene = Scene::new(value, value, "senseless");
         let at = Point::new(value, value);
-        let style = Style::fill(Ink::Ink).with_stroke(Ink::Ink, value as f32).hatched();
+        let style =
+            Style::fill(ColorToken::ColorToken).with_stroke(ColorToken::ColorToken, value as f32).hatched();
         scene
-            .pen(Layer::Nodes, Subject::Node(1))
+            .pen(Layer::Nodes, HitTarget::Node(1))
             .circle(at, value, style)
             .diamond(at, value, style)
             .arc(at, value, value, value, style)
             .arc(Point::default(), 1.0, value, 0.3, style)
             .rect(Rect::new(value, 0.0, value, value), value, style)
             .line(at, Point::default(), style)
-            .head(at, Point::default(), value as f32, 1.0, style)
-            .text(at, "x", Lettering::sans(value as f32), style);
+            .arrowhead(at, Point::default(), value as f32, 1.0, style)
+            .text(at, "x", TextStyle::sans(value as f32), style);
         let text = svg(&scene, Theme::Light, &SvgOptions::default());
         assert!(!text.contains("NaN") && !text.contains("inf"), "{text}");
         xml::check(&text).unwrap_or_else(|error| panic!("{value}: {error}\n{text}"));
-        let found = scene.hit(Point::default(), 22.0);
-        assert!(found.is_none() || found == Some(Subject::Node(1)));
+        let found = scene.hit_test(Point::default(), 22.0);
+        assert!(found.is_none() || found == Some(HitTarget::Node(1)));
     }
 }

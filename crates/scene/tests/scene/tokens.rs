@@ -1,27 +1,27 @@
-//! The page's style sheet and the table of inks are one table.
+//! Checks that `static/tokens.css` matches the Rust palette and font stacks.
 
 use std::collections::BTreeMap;
 
-use faultscope_scene::{Face, Theme, theme};
+use faultscope_scene::{FontFamily, Theme, theme};
 
 const TOKENS: &str = include_str!("../../../../static/tokens.css");
 
-/// The style sheet without its comments.
+/// Returns the style sheet without comments.
 fn declarations() -> String {
     let mut parts = TOKENS.split("/*");
     let mut plain = parts.next().unwrap_or_default().to_owned();
     for part in parts {
-        let (_, after) = part.split_once("*/").expect("a comment in tokens.css has no end");
+        let (_, after) = part.split_once("*/").expect("unterminated comment in tokens.css");
         plain.push_str(after);
     }
     plain
 }
 
-/// The custom properties between the braces behind `selector`, which must stand in `sheet` once.
+/// Returns the custom properties in the block for `selector`, which must occur exactly once.
 fn block<'a>(sheet: &'a str, selector: &str) -> BTreeMap<&'a str, &'a str> {
     let found: Vec<_> = sheet.split(selector).skip(1).collect();
-    let [after] = found[..] else { panic!("{selector} stands {} times in tokens.css", found.len()) };
-    let (body, _) = after.split_once('}').expect("a block in tokens.css has no end");
+    let [after] = found[..] else { panic!("{selector} occurs {} times in tokens.css", found.len()) };
+    let (body, _) = after.split_once('}').expect("unterminated block in tokens.css");
     body.split(';')
         .filter_map(|declaration| declaration.split_once(':'))
         .map(|(name, value)| (name.trim(), value.trim()))
@@ -32,28 +32,29 @@ fn block<'a>(sheet: &'a str, selector: &str) -> BTreeMap<&'a str, &'a str> {
 fn check_theme(selector: &str, theme: Theme) {
     let sheet = declarations();
     let found = block(&sheet, selector);
-    let expected: BTreeMap<_, _> =
-        theme::inks().map(|ink| (theme::token(ink), theme::hex(ink, theme))).collect();
+    let expected: BTreeMap<_, _> = theme::all_tokens()
+        .map(|color_token| (theme::css_variable(color_token), theme::hex(color_token, theme)))
+        .collect();
     assert_eq!(found, expected, "{selector}");
-    assert_eq!(expected.len(), 48, "every ink has its own token");
+    assert_eq!(expected.len(), 48, "every colour token should have its own CSS variable");
 }
 
 #[test]
-fn the_light_colours_agree() {
+fn light_colors_match_css() {
     check_theme(":root,\n[data-theme=\"light\"] {", Theme::Light);
 }
 
 #[test]
-fn the_dark_colours_agree_however_they_are_chosen() {
+fn dark_colors_match_css_under_both_selectors() {
     check_theme(":root:not([data-theme=\"light\"]) {", Theme::Dark);
     check_theme("\n[data-theme=\"dark\"] {", Theme::Dark);
 }
 
 #[test]
-fn the_faces_agree() {
+fn font_stacks_match_css() {
     let sheet = declarations();
     let base = block(&sheet, "\n:root {");
-    for face in [Face::Sans, Face::Serif, Face::Mono] {
-        assert_eq!(base.get(face.token()), Some(&face.families()), "{face:?}");
+    for family in [FontFamily::Sans, FontFamily::Serif, FontFamily::Mono] {
+        assert_eq!(base.get(family.css_variable()), Some(&family.css_font_stack()), "{family:?}");
     }
 }

@@ -1,57 +1,61 @@
-//! A checker of well-formed XML, as far as a scene uses it: elements, attributes, text and references.
+//! A well-formedness checker for the XML that scenes use: elements, attributes, text and references.
 
-/// What the checker counted in a document that is well formed.
+/// Counts collected from a well-formed document.
 #[derive(Debug, Default, PartialEq)]
-pub(crate) struct Counted {
+pub(crate) struct Counts {
     pub(crate) elements: usize,
-    pub(crate) subjects: usize,
+    pub(crate) hit_targets: usize,
 }
 
-/// Reads one document; the error says what is wrong and near which text.
-pub(crate) fn check(document: &str) -> Result<Counted, String> {
-    let mut counted = Counted::default();
+/// Checks a document, returning a description of the first error.
+pub(crate) fn check(document: &str) -> Result<Counts, String> {
+    let mut counts = Counts::default();
     let mut open: Vec<&str> = Vec::new();
     let mut rest = document.trim_end();
     while !rest.is_empty() {
         if let Some(after) = rest.strip_prefix("</") {
-            let (name, after) = after.split_once('>').ok_or("an end tag without an end")?;
+            let (name, after) = after.split_once('>').ok_or("unterminated end tag")?;
             if open.pop() != Some(name) {
-                return Err(format!("</{name}> closes something else"));
+                return Err(format!("mismatched end tag </{name}>"));
             }
             rest = after;
         } else if let Some(after) = rest.strip_prefix('<') {
-            rest = start_tag(after, &mut open, &mut counted)?;
+            rest = parse_start_tag(after, &mut open, &mut counts)?;
         } else {
             let (content, after) = rest.split_at(rest.find('<').unwrap_or(rest.len()));
             if open.is_empty() {
                 return Err(format!("text outside of the root: {content:?}"));
             }
-            characters(content)?;
+            check_characters(content)?;
             rest = after;
         }
     }
-    if open.is_empty() { Ok(counted) } else { Err(format!("{open:?} left open")) }
+    if open.is_empty() { Ok(counts) } else { Err(format!("{open:?} left open")) }
 }
 
-/// Reads a tag behind its `<`; gives what follows it.
-fn start_tag<'a>(tag: &'a str, open: &mut Vec<&'a str>, counted: &mut Counted) -> Result<&'a str, String> {
-    let (name, mut rest) = tag.split_at(tag.find([' ', '/', '>']).ok_or("a tag without an end")?);
-    if name.is_empty() || !name.bytes().all(|letter| letter.is_ascii_alphabetic()) {
-        return Err(format!("<{name}> is no name"));
+/// Parses a start tag after its `<` and returns the remaining input.
+fn parse_start_tag<'a>(
+    tag: &'a str,
+    open: &mut Vec<&'a str>,
+    counts: &mut Counts,
+) -> Result<&'a str, String> {
+    let (name, mut rest) = tag.split_at(tag.find([' ', '/', '>']).ok_or("unterminated start tag")?);
+    if name.is_empty() || !name.bytes().all(|byte| byte.is_ascii_alphabetic()) {
+        return Err(format!("invalid element name <{name}>"));
     }
-    if open.is_empty() && counted.elements > 0 {
+    if open.is_empty() && counts.elements > 0 {
         return Err("a second root".to_owned());
     }
-    counted.elements += 1;
+    counts.elements += 1;
     let mut names = Vec::new();
     while let Some(after) = rest.strip_prefix(' ') {
         let (attribute, after) = after.split_once("=\"").ok_or("an attribute without a value")?;
-        let (value, after) = after.split_once('"').ok_or("a value without an end")?;
+        let (value, after) = after.split_once('"').ok_or("unterminated attribute value")?;
         if names.contains(&attribute) || !attribute.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-') {
             return Err(format!("attribute {attribute:?} in <{name}>"));
         }
-        characters(value)?;
-        counted.subjects += usize::from(attribute == "data-subject");
+        check_characters(value)?;
+        counts.hit_targets += usize::from(attribute == "data-subject");
         names.push(attribute);
         rest = after;
     }
@@ -59,11 +63,11 @@ fn start_tag<'a>(tag: &'a str, open: &mut Vec<&'a str>, counted: &mut Counted) -
         return Ok(after);
     }
     open.push(name);
-    rest.strip_prefix('>').ok_or_else(|| format!("<{name} does not end"))
+    rest.strip_prefix('>').ok_or_else(|| format!("unterminated tag <{name}"))
 }
 
-/// Content and values may hold neither markup nor characters that XML 1.0 forbids, nor unknown references.
-fn characters(content: &str) -> Result<(), String> {
+/// Rejects markup, characters that XML 1.0 forbids and unknown references in content or an attribute value.
+fn check_characters(content: &str) -> Result<(), String> {
     let forbidden = |c: char| {
         matches!(c, '<' | '\u{fffe}' | '\u{ffff}') || (c.is_control() && !matches!(c, '\n' | '\t' | '\r'))
     };
@@ -80,8 +84,8 @@ fn characters(content: &str) -> Result<(), String> {
 }
 
 #[test]
-fn the_checker_can_fail() {
-    let broken = [
+fn rejects_malformed_documents() {
+    let malformed = [
         "<a>",
         "<a></b>",
         "<a x=\"1\" x=\"2\"/>",
@@ -91,9 +95,9 @@ fn the_checker_can_fail() {
         "a",
         "<a>\u{1}</a>",
     ];
-    for document in broken {
+    for document in malformed {
         assert!(check(document).is_err(), "{document:?} passed");
     }
-    let fine = check("<a x=\"1\"><b data-subject=\"n\"/>&amp;</a>\n");
-    assert_eq!(fine, Ok(Counted { elements: 2, subjects: 1 }));
+    let valid = check("<a x=\"1\"><b data-subject=\"n\"/>&amp;</a>\n");
+    assert_eq!(valid, Ok(Counts { elements: 2, hit_targets: 1 }));
 }

@@ -1,38 +1,38 @@
-//! How far a search may go.
+//! Bounds on a search.
 
-/// What a search may spend and where it ends. A budget of none is without limit.
+/// The fault budgets and resource limits of a search. `None` means unlimited.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bounds {
-    /// How many crashes there may be on one path.
+    /// The maximum number of crashes per path.
     pub crashes: Option<u32>,
-    /// How many nodes may be down at once.
-    pub most_down: u32,
-    /// How many messages may be lost on one path.
+    /// The maximum number of nodes down at once.
+    pub max_down: u32,
+    /// The maximum number of dropped messages per path.
     pub drops: Option<u32>,
-    /// How many messages may be delivered twice on one path.
+    /// The maximum number of duplicated messages per path.
     pub duplicates: Option<u32>,
-    /// How many times a node may be paused on one path.
+    /// The maximum number of pauses per path.
     pub pauses: Option<u32>,
-    /// How many timers may fire on one path.
+    /// The maximum number of timer firings per path.
     pub timers: Option<u32>,
-    /// How many commands of the clients' load may be given on one path.
+    /// The maximum number of workload commands per path.
     pub commands: Option<u32>,
-    /// The most choices on one path.
+    /// The maximum number of transitions per path.
     pub depth: Option<u32>,
-    /// The most messages in flight at once.
+    /// The maximum number of messages in flight at once.
     pub messages: Option<u32>,
-    /// The most unique states.
+    /// The maximum number of unique states.
     pub states: u64,
-    /// The most memory, in estimated bytes.
+    /// The memory limit, in estimated bytes.
     pub bytes: u64,
-    /// What disks do.
-    pub disks: Disks,
-    /// When the search is over before all is visited.
-    pub goal: Goal,
-    /// The ids of the properties to judge; all of them where it is empty. Fewer make the search smaller: the memory of
-    /// a monitor is a part of the state.
+    /// The durability model for writes.
+    pub disks: DiskModel,
+    /// The condition for stopping early.
+    pub stop_condition: StopCondition,
+    /// The ids of the properties to check, or empty for all. Monitors are part of the state, so checking
+    /// fewer shrinks the state space.
     pub properties: Vec<&'static str>,
-    /// Whether of states that differ only in which interchangeable node is which, one stands for all.
+    /// Whether to use symmetry reduction.
     pub symmetry: bool,
 }
 
@@ -40,7 +40,7 @@ impl Default for Bounds {
     fn default() -> Self {
         Self {
             crashes: Some(0),
-            most_down: 1,
+            max_down: 1,
             drops: Some(0),
             duplicates: Some(0),
             pauses: Some(0),
@@ -50,8 +50,8 @@ impl Default for Bounds {
             messages: None,
             states: 1_000_000,
             bytes: 1 << 29,
-            disks: Disks::Immediate,
-            goal: Goal::FirstBreak,
+            disks: DiskModel::Immediate,
+            stop_condition: StopCondition::FirstViolation,
             properties: Vec::new(),
             symmetry: true,
         }
@@ -59,44 +59,44 @@ impl Default for Bounds {
 }
 
 impl Bounds {
-    pub(crate) fn is_wanted(&self, id: &str) -> bool {
+    pub(crate) fn includes_property(&self, id: &str) -> bool {
         self.properties.is_empty() || self.properties.contains(&id)
     }
 }
 
-/// What disks do in a search.
+/// The durability model for writes during a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Disks {
-    /// Every write is durable at once, forced or not: a crash loses none.
+pub enum DiskModel {
+    /// Every write, forced or not, is durable immediately and survives crashes.
     Immediate,
-    /// A write waits until it is finished, which is a choice; a crash keeps or loses each that waits.
+    /// Completing a write is a separate transition, and a crash may keep or lose pending writes.
     Pending,
 }
 
-/// When a search is over before all is visited.
+/// The condition for stopping a search early.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Goal {
-    /// When an *always* property is broken.
-    FirstBreak,
-    /// When every *always* property is broken and every *sometimes* property seen.
-    Everything,
+pub enum StopCondition {
+    /// Stop when any *always* property is violated.
+    FirstViolation,
+    /// Stop when every *always* property is violated and every *sometimes* property has an example.
+    AllTriggered,
 }
 
-/// Why a search did not visit every state within its budgets.
+/// The reason a search did not visit every state within its budgets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Limit {
-    /// What was looked for was found.
+    /// The stop condition was met.
     Found,
-    /// Paths are longer than the bound.
+    /// A path reached the depth limit.
     Depth,
-    /// There are more messages in flight than the bound.
+    /// A state exceeded the limit on in-flight messages.
     Messages,
-    /// There are more unique states than the bound.
+    /// The limit on unique states was reached.
     States,
-    /// They need more memory than the bound.
+    /// The memory limit was reached.
     Memory,
-    /// A machine looks at its clock, which stands still.
+    /// A machine read its clock, which does not advance during a search.
     Clock,
-    /// Whoever called gave up.
+    /// The caller cancelled the search.
     Stopped,
 }

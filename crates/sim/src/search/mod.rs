@@ -1,69 +1,70 @@
-//! The search: breadth first over all that may happen from one moment of a run, within bounds.
+//! A bounded, breadth-first model checker that starts from any step of a run.
 //!
-//! A state is a real [`World`](crate::World) under a manual schedule, with the monitors of its properties and what is
-//! left of the fault budgets. It is expanded by the same [`Action`]s that a person may do: deliver, drop or duplicate a
-//! message, fire a timer, finish a write, crash with each number of kept writes, restart, pause, resume, give a client
-//! its next command. Each result of a machine's `choose` is a choice too. Answers to commands leave at once. So a path
-//! of the search is a run, and the first path that breaks a property is the shortest.
+//! A state consists of a manually scheduled [`World`](crate::World), its monitors and the remaining fault
+//! budgets. Transitions are ordinary [`Action`]s: deliver, drop or duplicate a message, fire a timer, finish
+//! a write, crash with each possible number of surviving writes, restart, pause, resume, or issue a client's
+//! next command. Each result of a machine's `choose` is also a branch. Replies to commands are emitted
+//! immediately. Every path is therefore a run, and the first counterexample found is a shortest one.
 //!
-//! **Time stands still.** Two states are the same if nodes, disks, the multiset of messages (or each link's queue,
-//! where links keep order), armed timers, open commands, monitors and budgets are the same, whatever the times and the
-//! order in which they came about. A timer may fire whenever it is armed, a message may take for ever. Hence a property
-//! of durations is not judged by a search, nor is *eventually*; and where a machine looks at its clock, nothing is
-//! called exhausted. A delay that a machine draws is not branched on: timers fire at any time anyway.
+//! **Time is abstracted away.** Two states are equal if their nodes, disks, message multisets (or per-link
+//! queues, for FIFO links), armed timers, pending commands, monitors and budgets are equal, regardless of
+//! timestamps and history. An armed timer may fire at any point, and a message may be delayed indefinitely.
+//! The search therefore checks neither real-time nor *eventually* properties, and is never reported as
+//! exhaustive if a machine reads its clock. Random delays are not branched on, since timers can fire at any
+//! point anyway.
 //!
-//! **A delivery without effect is no transition**: if it leaves the machine as it was, sends, sets and writes nothing,
-//! and tells no monitor anything, the message stays in flight, as in Stateright's actor models. Where links keep order
-//! it is one, for it makes way for the next message. A message to a node that is down waits until it is up again; to
-//! lose it is a drop.
+//! **A no-op delivery is not a transition.** If a delivery changes no machine or monitor state and causes no
+//! send, timer or write, the message stays in flight, as in Stateright's actor models. On FIFO links it does
+//! count, because it unblocks the next message. A message to a crashed node waits for the restart; losing it
+//! counts as a drop.
 //!
-//! States are told apart by a hash of 64 bits. Among n states the chance that two share one is about n² / 2⁶⁵:
-//! one in 74 million for a million states, one in 740,000 for ten million. Such a collision would hide a state.
+//! States are identified by a 64-bit hash. Among n states the probability of a collision, which would hide a
+//! state, is about n² / 2⁶⁵: one in 37 million for a million states, and one in 370,000 for ten million.
 //!
-//! **Symmetry.** Where a plan names interchangeable nodes, of states that differ only in which of them is which one stands
-//! for all ([`Symmetry`]). Verdicts and the depths of what is found stay the same.
+//! **Symmetry reduction.** If the config declares interchangeable nodes, only one of the states that differ
+//! by a permutation of them is explored ([`Symmetry`]). Verdicts and counterexample depths are unaffected.
 //!
-//! What is absent on purpose: threads, a clock, and any name of a protocol. Whoever calls decides how much to do at a
-//! time ([`Search::step`]).
+//! The search uses no threads or clock and is independent of any protocol. The caller drives it incrementally
+//! with [`Search::step`].
 
 mod bounds;
-mod names;
-mod path;
-mod proof;
-mod seen;
+mod counterexample;
+mod permuted_hashes;
 mod state;
 mod symmetry;
+mod symmetry_check;
+mod visited;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-pub use bounds::{Bounds, Disks, Goal, Limit};
-pub use path::Counterexample;
-pub use proof::{Classes, classes};
-pub use symmetry::{Asymmetry, Symmetry};
-
-use crate::action::{Action, Pinned};
-use crate::monitor::{Finding, Mode};
-use crate::run::{Plan, Run};
-use seen::Seen;
+pub use bounds::{Bounds, DiskModel, Limit, StopCondition};
+pub use counterexample::Counterexample;
 use state::{Expansion, State};
+pub use symmetry::{Asymmetry, Symmetry};
+pub use symmetry_check::{SymmetryCounts, count_symmetry_classes};
+use visited::VisitedSet;
 
-/// A search under way.
+use crate::action::{Action, ScheduledAction};
+use crate::monitor::{Evidence, PropertyKind};
+use crate::run::{Run, SimConfig};
+
+/// An incremental state-space search.
 pub struct Search {
-    plan: Arc<Plan>,
+    config: Arc<SimConfig>,
     bounds: Arc<Bounds>,
-    prefix: Vec<Pinned>,
-    /// What was done to the moment to make it the root, in order.
-    opening: Vec<(Action, u32)>,
-    /// The step after which it began, its time, and the steps at that instant.
+    prefix: Vec<ScheduledAction>,
+    /// The actions that turned the starting state into the root, in order.
+    root_actions: Vec<(Action, u32)>,
+    /// The step after which the search starts.
     start: u64,
     start_us: u64,
     root: State,
-    seen: Seen,
-    /// For each unique state, where it came from.
-    links: Vec<Link>,
-    frontier: VecDeque<Waiting>,
-    subjects: Vec<Subject>,
+    visited: VisitedSet,
+    /// The incoming edge of each unique state.
+    edges: Vec<Edge>,
+    frontier: VecDeque<FrontierEntry>,
+    properties: Vec<CheckedProperty>,
     generated: u64,
     expanded: u64,
     depth: u32,
@@ -75,114 +76,114 @@ pub struct Search {
     scratch: Expansion,
 }
 
-/// Where a state came from: a state before it, and which of its successors it is.
+/// An edge of the search tree: a parent state and the ordinal of one of its successors.
 #[derive(Clone, Copy, Debug)]
-struct Link {
+struct Edge {
     parent: u32,
     ordinal: u32,
 }
 
-/// A state that waits to be expanded.
-struct Waiting {
-    place: u32,
+/// A state awaiting expansion.
+struct FrontierEntry {
+    index: u32,
     depth: u32,
     bytes: u32,
     state: State,
 }
 
-/// A property under search.
-struct Subject {
+/// A property being checked.
+struct CheckedProperty {
     id: &'static str,
-    mode: Mode,
-    found: Option<Found>,
-    is_given_up: bool,
-    /// Whether its premise held in some state.
-    is_tried: bool,
+    kind: PropertyKind,
+    discovery: Option<Discovery>,
+    is_limit_exceeded: bool,
+    /// Whether the premise held in any state.
+    premise_held: bool,
 }
 
-/// A path on which a property struck.
+/// A path that ends in a violation or an example.
 #[derive(Clone)]
-struct Found {
-    /// None where it had struck before the search began.
-    edge: Option<Link>,
+struct Discovery {
+    /// The final edge, or `None` if the property triggered before the search started.
+    edge: Option<Edge>,
     depth: u32,
-    finding: Finding,
+    evidence: Evidence,
 }
 
-/// How far a search is.
+/// The progress counters of a search.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Progress {
-    /// States that were reached, each as often as it was, the root included.
+    /// The number of states generated, including duplicates and the root.
     pub generated: u64,
-    /// Unique states.
+    /// The number of unique states.
     pub unique: u64,
-    /// States whose successors are all known.
+    /// The number of fully expanded states.
     pub expanded: u64,
-    /// States that wait to be expanded.
-    pub waiting: u64,
-    /// The greatest number of choices behind a state that was reached.
+    /// The number of states awaiting expansion.
+    pub queued: u64,
+    /// The maximum depth reached, in transitions.
     pub depth: u32,
     /// Estimated bytes in use.
     pub bytes: u64,
-    /// Whether nothing is left to do.
+    /// Whether the search has finished.
     pub is_done: bool,
 }
 
-/// What a search says of a property.
+/// The search's verdict on a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Judgement {
-    /// *Always*: broken. *Sometimes*: seen. After so many choices, with these facts.
-    Struck {
-        /// Choices from the start of the search.
+pub enum SearchVerdict {
+    /// *Always*: a counterexample was found. *Sometimes*: an example was found.
+    Triggered {
+        /// The number of transitions from the root.
         depth: u32,
-        /// The facts.
-        finding: Finding,
+        /// The details of the violation or example.
+        evidence: Evidence,
     },
-    /// It had struck before the search began.
-    Before(Finding),
-    /// *Always*: it holds in every state within the bounds. *Sometimes*: no state within the bounds shows it.
+    /// The property had already triggered before the search started.
+    AlreadyTriggered(Evidence),
+    /// *Always*: holds in every state within the bounds. *Sometimes*: unreachable within the bounds.
     Exhausted,
-    /// Nobody knows: its monitor gave up on some path, where judging went beyond its bound; elsewhere it did not strike.
-    GaveUp,
+    /// Inconclusive: the monitor exceeded its work limit on some path and triggered on no other.
+    LimitExceeded,
     /// Not all states within the bounds were visited.
-    Open,
-    /// *Always*: its premise held in no state that was visited.
-    Untried,
-    /// *Eventually*: not a matter of states.
-    NotJudged,
+    Incomplete,
+    /// *Always*: the premise held in no visited state.
+    Vacuous,
+    /// *Eventually*: the search does not check liveness.
+    NotChecked,
 }
 
-/// A property, and what the search says of it.
+/// The result of a search for one property.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Judged {
+pub struct SearchResult {
     /// The property's id.
     pub id: &'static str,
-    /// When it must hold.
-    pub mode: Mode,
-    /// What the search says.
-    pub judgement: Judgement,
+    /// The property's temporal kind.
+    pub kind: PropertyKind,
+    /// The verdict so far.
+    pub verdict: SearchVerdict,
 }
 
-/// The start of every path among the links.
+/// The index of the root state.
 const ROOT: u32 = 0;
 
 impl Search {
-    /// A search from the moment after step `step` of `run`; from the end of the boots, if that is later.
+    /// Creates a search from the state after `step`, or after all nodes have booted if that is later.
     pub fn new(run: &Run, step: u64, bounds: Bounds) -> Self {
-        let (moment, prefix) = run.whole_moment(step);
-        let (start, start_us) = (moment.world.steps(), moment.world.now_us());
+        let (sim_state, prefix) = run.search_start_state(step);
+        let (start, start_us) = (sim_state.world.steps(), sim_state.world.now_us());
         let mut scratch = Expansion::default();
-        let (mut root, opening) = State::root(moment, &bounds, &mut scratch);
-        let symmetry = break_symmetry(&mut root, run, &bounds);
+        let (mut root, root_actions) = State::root(sim_state, &bounds, &mut scratch);
+        let symmetry = enable_symmetry(&mut root, run, &bounds);
         let mut search = Self {
-            plan: run.plan().clone(),
-            subjects: subjects_of(run, &root, &bounds),
+            config: run.config().clone(),
+            properties: checked_properties(run, &root, &bounds),
             prefix,
-            opening,
+            root_actions,
             start,
             start_us,
-            seen: Seen::default(),
-            links: vec![Link { parent: ROOT, ordinal: 0 }],
+            visited: VisitedSet::default(),
+            edges: vec![Edge { parent: ROOT, ordinal: 0 }],
             frontier: VecDeque::new(),
             generated: 1,
             expanded: 0,
@@ -196,114 +197,116 @@ impl Search {
             root: root.clone(),
             bounds: Arc::new(bounds),
         };
-        search.seen.insert(root.hash(&search.bounds));
-        search.push(ROOT, 0, root);
+        search.visited.insert(root.hash(&search.bounds));
+        search.enqueue(ROOT, 0, root);
         search
     }
 
-    /// Goes on until at least `most` more states were reached, or nothing is left to do.
-    pub fn step(&mut self, most: u64) -> Progress {
-        let target = self.generated.saturating_add(most);
+    /// Runs until at least `batch_size` more states have been generated or the search finishes.
+    pub fn step(&mut self, batch_size: u64) -> Progress {
+        let target = self.generated.saturating_add(batch_size);
         while self.generated < target && !self.is_done() {
             self.expand_next();
         }
         self.progress()
     }
 
-    /// Gives up: what is known stays.
+    /// Cancels the search, keeping its results.
     pub fn stop(&mut self) {
         if !self.is_done() {
             self.halt(Limit::Stopped);
         }
     }
 
-    /// How far it is.
+    /// Returns the progress counters.
     pub fn progress(&self) -> Progress {
         Progress {
             generated: self.generated,
-            unique: self.links.len() as u64,
+            unique: self.edges.len() as u64,
             expanded: self.expanded,
-            waiting: self.frontier.len() as u64,
+            queued: self.frontier.len() as u64,
             depth: self.depth,
-            bytes: self.bytes(),
+            bytes: self.estimated_bytes(),
             is_done: self.is_done(),
         }
     }
 
-    /// The bounds.
+    /// Returns the bounds of the search.
     pub fn bounds(&self) -> &Bounds {
         &self.bounds
     }
 
-    /// Whether it uses symmetry.
+    /// Returns whether symmetry reduction is in use.
     pub fn symmetry(&self) -> Symmetry {
         self.symmetry
     }
 
-    /// Why not all states within the budgets were visited; empty where they were, or where the search is not over.
+    /// Returns the limits hit so far that prevent the search from being exhaustive.
     pub fn limits(&self) -> &[Limit] {
         &self.limits
     }
 
-    /// Whether every state within the budgets was visited.
+    /// Returns whether every state within the budgets was visited.
     pub fn is_exhausted(&self) -> bool {
         self.frontier.is_empty() && self.limits.is_empty()
     }
 
-    /// What the search says of each property so far, in the variant's order.
-    pub fn judged(&self) -> Vec<Judged> {
-        self.subjects.iter().map(|subject| self.judge(subject)).collect()
+    /// Returns the current result for each property, in the variant's order.
+    pub fn results(&self) -> Vec<SearchResult> {
+        self.properties.iter().map(|checked| self.result_for(checked)).collect()
     }
 
-    fn judge(&self, subject: &Subject) -> Judged {
-        let judgement = match &subject.found {
-            Some(Found { edge: None, finding, .. }) => Judgement::Before(finding.clone()),
-            Some(found) => Judgement::Struck { depth: found.depth, finding: found.finding.clone() },
-            None if subject.mode == Mode::Eventually => Judgement::NotJudged,
-            None if subject.is_given_up => Judgement::GaveUp,
-            None if subject.mode == Mode::Always && !subject.is_tried => Judgement::Untried,
-            None if self.is_exhausted() => Judgement::Exhausted,
-            None => Judgement::Open,
+    fn result_for(&self, checked: &CheckedProperty) -> SearchResult {
+        let verdict = match &checked.discovery {
+            Some(Discovery { edge: None, evidence, .. }) => SearchVerdict::AlreadyTriggered(evidence.clone()),
+            Some(discovery) => {
+                SearchVerdict::Triggered { depth: discovery.depth, evidence: discovery.evidence.clone() }
+            }
+            None if checked.kind == PropertyKind::Eventually => SearchVerdict::NotChecked,
+            None if checked.is_limit_exceeded => SearchVerdict::LimitExceeded,
+            None if checked.kind == PropertyKind::Always && !checked.premise_held => SearchVerdict::Vacuous,
+            None if self.is_exhausted() => SearchVerdict::Exhausted,
+            None => SearchVerdict::Incomplete,
         };
-        Judged { id: subject.id, mode: subject.mode, judgement }
+        SearchResult { id: checked.id, kind: checked.kind, verdict }
     }
 
     fn is_done(&self) -> bool {
         self.is_stopped || self.frontier.is_empty()
     }
 
-    fn bytes(&self) -> u64 {
-        self.frontier_bytes + self.seen.bytes() + (self.links.capacity() * size_of::<Link>()) as u64
+    fn estimated_bytes(&self) -> u64 {
+        self.frontier_bytes + self.visited.bytes() + (self.edges.capacity() * size_of::<Edge>()) as u64
     }
 
-    fn limit(&mut self, limit: Limit) {
+    fn record_limit(&mut self, limit: Limit) {
         if !self.limits.contains(&limit) {
             self.limits.push(limit);
         }
     }
 
     fn halt(&mut self, limit: Limit) {
-        self.limit(limit);
+        self.record_limit(limit);
         self.is_stopped = true;
-        // Nothing is expanded any more, and whoever holds the search may want its memory back.
+        // Free the frontier, since the caller may keep the search for its results.
         self.frontier = VecDeque::new();
         self.frontier_bytes = 0;
     }
 
-    fn push(&mut self, place: u32, depth: u32, state: State) {
-        let bytes = state.bytes();
+    fn enqueue(&mut self, index: u32, depth: u32, state: State) {
+        let bytes = state.unshared_bytes();
         self.frontier_bytes += u64::from(bytes);
-        self.frontier.push_back(Waiting { place, depth, bytes, state });
+        self.frontier.push_back(FrontierEntry { index, depth, bytes, state });
     }
 
     fn expand_next(&mut self) {
-        let Some(waiting) = self.frontier.pop_front() else { return };
-        self.frontier_bytes -= u64::from(waiting.bytes);
+        let Some(entry) = self.frontier.pop_front() else { return };
+        self.frontier_bytes -= u64::from(entry.bytes);
         let mut scratch = std::mem::take(&mut self.scratch);
         let bounds = self.bounds.clone();
-        let mut successors = waiting.state.expand(&bounds);
+        let mut successors = entry.state.expand(&bounds);
         while let Some((ordinal, next)) = successors.next(&mut scratch) {
-            self.take_in(&waiting, ordinal, next, &scratch);
+            self.visit(&entry, ordinal, next, &scratch);
             if self.is_stopped {
                 break;
             }
@@ -312,102 +315,106 @@ impl Search {
         self.expanded += 1;
     }
 
-    /// Takes in a successor: findings, and the state itself if it is new.
-    fn take_in(&mut self, from: &Waiting, ordinal: u32, mut next: State, scratch: &Expansion) {
+    /// Records a successor's property results and enqueues it if it is new.
+    fn visit(&mut self, from: &FrontierEntry, ordinal: u32, mut next: State, scratch: &Expansion) {
         let depth = from.depth + 1;
-        let link = Link { parent: from.place, ordinal };
+        let edge = Edge { parent: from.index, ordinal };
         if scratch.reads_clock && !self.reads_clock {
             self.reads_clock = true;
-            self.limit(Limit::Clock);
+            self.record_limit(Limit::Clock);
         }
-        self.note_findings(&from.state, &next, link, depth);
-        if self.is_stopped || scratch.is_idle {
+        self.record_discoveries(&from.state, &next, edge, depth);
+        if self.is_stopped || scratch.is_no_op {
             return;
         }
         self.generated += 1;
-        if self.bounds.messages.is_some_and(|most| next.message_count() > most as usize) {
-            return self.limit(Limit::Messages);
+        if self.bounds.messages.is_some_and(|max| next.message_count() > max as usize) {
+            return self.record_limit(Limit::Messages);
         }
-        next.settle_names(&from.state);
-        if !self.seen.insert(next.hash(&self.bounds)) {
+        next.update_permuted_hashes(&from.state);
+        if !self.visited.insert(next.hash(&self.bounds)) {
             return;
         }
         self.depth = self.depth.max(depth);
-        let place = self.links.len() as u32;
-        self.links.push(link);
-        if self.bounds.depth.is_some_and(|most| depth >= most) {
-            self.limit(Limit::Depth);
+        let index = self.edges.len() as u32;
+        self.edges.push(edge);
+        if self.bounds.depth.is_some_and(|max| depth >= max) {
+            self.record_limit(Limit::Depth);
         } else {
-            self.push(place, depth, next);
+            self.enqueue(index, depth, next);
         }
         self.check_limits();
     }
 
     fn check_limits(&mut self) {
-        if self.links.len() as u64 >= self.bounds.states.min(u64::from(u32::MAX)) {
+        if self.edges.len() as u64 >= self.bounds.states.min(u64::from(u32::MAX)) {
             self.halt(Limit::States);
-        } else if self.bytes() > self.bounds.bytes {
+        } else if self.estimated_bytes() > self.bounds.bytes {
             self.halt(Limit::Memory);
         }
     }
 
-    fn note_findings(&mut self, before: &State, after: &State, edge: Link, depth: u32) {
-        if !after.has_news {
+    fn record_discoveries(&mut self, before: &State, after: &State, edge: Edge, depth: u32) {
+        if !after.has_property_update {
             return;
         }
-        for (id, finding) in after.news(before) {
-            let Some(subject) = self.subjects.iter_mut().find(|subject| subject.id == id) else { continue };
-            if subject.found.is_none() {
-                subject.found = Some(Found { edge: Some(edge), depth, finding });
+        for (id, evidence) in after.newly_triggered(before) {
+            let Some(checked) = self.properties.iter_mut().find(|checked| checked.id == id) else { continue };
+            if checked.discovery.is_none() {
+                checked.discovery = Some(Discovery { edge: Some(edge), depth, evidence });
             }
         }
-        for id in after.given_up() {
-            if let Some(subject) = self.subjects.iter_mut().find(|subject| subject.id == id) {
-                subject.is_given_up = true;
+        for id in after.limit_exceeded_ids() {
+            if let Some(checked) = self.properties.iter_mut().find(|checked| checked.id == id) {
+                checked.is_limit_exceeded = true;
             }
         }
-        for subject in self.subjects.iter_mut().filter(|subject| !subject.is_tried) {
-            subject.is_tried = after.is_tried(subject.id);
+        for checked in self.properties.iter_mut().filter(|checked| !checked.premise_held) {
+            checked.premise_held = after.premise_held(checked.id);
         }
-        if self.is_goal_reached() {
+        if self.should_stop() {
             self.depth = self.depth.max(depth);
             self.generated += 1;
             self.halt(Limit::Found);
         }
     }
 
-    fn is_goal_reached(&self) -> bool {
-        let is_found = |subject: &Subject| subject.found.is_some();
-        match self.bounds.goal {
-            Goal::FirstBreak => {
-                let is_new = |subject: &Subject| matches!(&subject.found, Some(Found { edge: Some(_), .. }));
-                self.subjects.iter().any(|subject| subject.mode == Mode::Always && is_new(subject))
+    fn should_stop(&self) -> bool {
+        let is_found = |checked: &CheckedProperty| checked.discovery.is_some();
+        match self.bounds.stop_condition {
+            StopCondition::FirstViolation => {
+                let is_new = |checked: &CheckedProperty| {
+                    matches!(&checked.discovery, Some(Discovery { edge: Some(_), .. }))
+                };
+                self.properties.iter().any(|checked| checked.kind == PropertyKind::Always && is_new(checked))
             }
-            Goal::Everything => {
-                self.subjects.iter().filter(|subject| subject.mode != Mode::Eventually).all(is_found)
-            }
+            StopCondition::AllTriggered => self
+                .properties
+                .iter()
+                .filter(|checked| checked.kind != PropertyKind::Eventually)
+                .all(is_found),
         }
     }
 }
 
-/// From here on one state stands for all that are the same up to names, if that is right.
-fn break_symmetry(root: &mut State, run: &Run, bounds: &Bounds) -> Symmetry {
-    match root.renamings(&run.plan().symmetry, bounds) {
-        Ok(renamings) => {
-            let count = renamings.count() as u32;
-            root.rename_by(Arc::new(renamings));
-            Symmetry::On { renamings: count }
+/// Enables symmetry reduction on the root state if it is sound.
+fn enable_symmetry(root: &mut State, run: &Run, bounds: &Bounds) -> Symmetry {
+    match root.permutations(&run.config().symmetry, bounds) {
+        Ok(permutations) => {
+            let count = permutations.count() as u32;
+            root.set_permutations(Arc::new(permutations));
+            Symmetry::On { permutations: count }
         }
-        Err(why) => Symmetry::Off(why),
+        Err(reason) => Symmetry::Off(reason),
     }
 }
 
-fn subjects_of(run: &Run, root: &State, bounds: &Bounds) -> Vec<Subject> {
-    let wanted = run.plan().properties.iter().filter(|property| bounds.is_wanted(property.id));
-    let subject = |id, mode| {
-        let found = root.finding(id).map(|finding| Found { edge: None, depth: 0, finding });
-        let is_given_up = root.given_up().any(|known| known == id);
-        Subject { id, mode, found, is_given_up, is_tried: root.is_tried(id) }
+fn checked_properties(run: &Run, root: &State, bounds: &Bounds) -> Vec<CheckedProperty> {
+    let selected = run.config().properties.iter().filter(|property| bounds.includes_property(property.id));
+    let checked = |id, kind| {
+        let discovery = root.evidence(id).map(|evidence| Discovery { edge: None, depth: 0, evidence });
+        let is_limit_exceeded = root.limit_exceeded_ids().any(|other| other == id);
+        CheckedProperty { id, kind, discovery, is_limit_exceeded, premise_held: root.premise_held(id) }
     };
-    wanted.map(|property| subject(property.id, property.mode)).collect()
+    selected.map(|property| checked(property.id, property.kind)).collect()
 }

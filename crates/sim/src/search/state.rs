@@ -1,57 +1,58 @@
-//! One state of a search, and what may happen to it.
+//! Search states and their transitions.
 
 use std::hash::Hasher;
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
 
-use super::bounds::{Bounds, Disks};
-use super::names::Names;
-use super::symmetry::{Asymmetry, Renamings};
-use crate::action::{Action, MessageName};
+use super::bounds::{Bounds, DiskModel};
+use super::permuted_hashes::PermutedHashes;
+use super::symmetry::{Asymmetry, Permutations};
+use crate::action::{Action, MessageId};
 use crate::hash::StableHasher;
-use crate::monitor::{Finding, Mode, Property, Verdict};
+use crate::monitor::{Evidence, MonitorStatus, Property, PropertyKind};
 use crate::node::{EffectList, Node, Status};
-use crate::run::Moment;
-use crate::world::{FlightDigest, Step, World};
+use crate::run::SimState;
+use crate::world::{MessageDigest, Step, World};
 
-/// A world that stands still, its monitors, and what was spent of the budgets.
+/// A world with frozen time, its monitors and the budgets used so far.
 #[derive(Clone)]
 pub(super) struct State {
     world: World,
-    watched: Vec<Watched>,
-    spent: Spent,
-    /// The canonical hash of each node; a successor makes only that of the node that it changed.
-    nodes: Vec<u64>,
-    flights: Vec<FlightDigest>,
-    /// The hashes under every renaming, where nodes are interchangeable.
-    names: Option<Names>,
-    /// How many bytes this state does not share with the one before it, as far as nodes go.
-    own_bytes: u32,
-    /// Whether a property struck, or its premise held for the first time, on the way from the state before it.
-    pub(super) has_news: bool,
+    properties: Vec<HashedProperty>,
+    budget_used: BudgetUsage,
+    /// The canonical hash of each node. A successor rehashes only the node that changed.
+    node_hashes: Vec<u64>,
+    message_digests: Vec<MessageDigest>,
+    /// The hashes under every permutation, if symmetry reduction is enabled.
+    permuted_hashes: Option<PermutedHashes>,
+    /// The estimated heap bytes not shared with the parent state.
+    unshared_heap_bytes: u32,
+    /// Whether the last transition changed a property's status or satisfied its premise for the first time.
+    pub(super) has_property_update: bool,
 }
 
-/// A property, shared with the state before as long as nothing changes it.
+/// A property, shared with the parent state until it changes.
 #[derive(Clone)]
-struct Watched {
+struct HashedProperty {
     property: Arc<Property>,
-    /// The hash of its monitor's memory and of its verdict.
+    /// The hash of the monitor's state and the status.
     hash: u64,
 }
 
-impl Watched {
+impl HashedProperty {
     fn new(property: Property) -> Self {
         Self { hash: property_hash(&property), property: Arc::new(property) }
     }
 
-    /// Brings the hash up to date, and shares with `before` what is the same again. Returns whether it is not.
-    fn settle(&mut self, before: &Self) -> bool {
+    /// Rehashes the property, and shares it with `before` again if it is unchanged. Returns whether it
+    /// changed.
+    fn rehash(&mut self, before: &Self) -> bool {
         if Arc::ptr_eq(&self.property, &before.property) {
             return false;
         }
         self.hash = property_hash(&self.property);
-        let is_same = self.hash == before.hash && self.property.verdict == before.property.verdict;
+        let is_same = self.hash == before.hash && self.property.status == before.property.status;
         if is_same {
             self.property = before.property.clone();
         }
@@ -59,9 +60,9 @@ impl Watched {
     }
 }
 
-/// What may be spent.
+/// The budget that a transition is charged to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Price {
+enum BudgetKind {
     Crash,
     Drop,
     Duplicate,
@@ -70,253 +71,272 @@ enum Price {
     Command,
 }
 
-/// How often each was done on a path, in the order of [`Price`].
-type Spent = [u32; 6];
+/// The budget used on a path, indexed by [`BudgetKind`].
+type BudgetUsage = [u32; 6];
 
 fn budgets(bounds: &Bounds) -> [Option<u32>; 6] {
     [bounds.crashes, bounds.drops, bounds.duplicates, bounds.pauses, bounds.timers, bounds.commands]
 }
 
-/// Something that may happen.
-struct Choice {
+/// An enabled transition.
+struct Transition {
     action: Action,
-    price: Option<Price>,
+    budget: Option<BudgetKind>,
 }
 
-/// What one successor took to make, and lists that are reused from one to the next.
+/// The details of the latest transition, and buffers reused between transitions.
 #[derive(Default)]
 pub(super) struct Expansion {
     step: Step,
     effects: EffectList,
-    /// Everything that was done, in order: the choice, the picks before it, the writes behind it.
-    /// Each with how many steps were played at the instant before it.
+    /// The actions applied, in order: forced choices, the transition itself, then write completions. Each has
+    /// the number of steps that preceded it at that instant.
     pub(super) actions: Vec<(Action, u32)>,
-    /// Whether it is no transition.
-    pub(super) is_idle: bool,
-    /// Whether a machine looked at its clock.
+    /// Whether the transition was a no-op delivery.
+    pub(super) is_no_op: bool,
+    /// Whether a machine read its clock.
     pub(super) reads_clock: bool,
     has_effects: bool,
 }
 
-/// The successors of a state, one at a time.
+/// A cursor over the successors of a state.
 pub(super) struct Successors<'a> {
-    from: &'a State,
+    parent: &'a State,
     bounds: &'a Bounds,
-    choices: Vec<Choice>,
-    at: usize,
+    transitions: Vec<Transition>,
+    cursor: usize,
     ordinal: u32,
-    /// What the machine is to choose, in order.
-    picks: Vec<u32>,
+    /// The results to force for the machine's choices, in order.
+    forced_choices: Vec<u32>,
 }
 
 impl State {
-    /// The state that a search from `moment` starts with, and the actions that led there.
+    /// Builds the root state and returns it with the actions applied to prepare it.
     pub(super) fn root(
-        moment: Moment,
+        sim_state: SimState,
         bounds: &Bounds,
         scratch: &mut Expansion,
     ) -> (Self, Vec<(Action, u32)>) {
-        let is_judged =
-            |property: &Property| property.mode != Mode::Eventually && bounds.is_wanted(property.id);
-        let mut state = Self {
-            world: moment.world,
-            watched: moment.properties.into_iter().filter(is_judged).map(Watched::new).collect(),
-            spent: Spent::default(),
-            nodes: Vec::new(),
-            flights: Vec::new(),
-            names: None,
-            own_bytes: 0,
-            has_news: false,
+        let is_checked = |property: &Property| {
+            property.kind != PropertyKind::Eventually && bounds.includes_property(property.id)
         };
-        scratch.begin();
+        let mut state = Self {
+            world: sim_state.world,
+            properties: sim_state
+                .properties
+                .into_iter()
+                .filter(is_checked)
+                .map(HashedProperty::new)
+                .collect(),
+            budget_used: BudgetUsage::default(),
+            node_hashes: Vec::new(),
+            message_digests: Vec::new(),
+            permuted_hashes: None,
+            unshared_heap_bytes: 0,
+            has_property_update: false,
+        };
+        scratch.reset();
         if !state.world.is_manual() {
-            state.act(&Action::Manual, scratch);
+            state.apply_action(&Action::Manual, scratch);
         }
         state.world.begin_search();
-        state.let_answers_out(scratch);
+        state.flush_replies(scratch);
         let ids: Vec<NodeId> = state.world.nodes().map(|node| node.id).collect();
         for &id in &ids {
-            state.close(id, bounds, scratch);
+            state.flush_writes(id, bounds, scratch);
         }
-        state.nodes = state.world.held_nodes().map(|node| node_hash(node, &state.world)).collect();
-        state.world.digest_flights(&mut state.flights);
-        for watched in &mut state.watched {
-            watched.hash = property_hash(&watched.property);
+        state.node_hashes = state.world.node_arcs().map(|node| node_hash(node, &state.world)).collect();
+        state.world.update_message_digests(&mut state.message_digests);
+        for hashed in &mut state.properties {
+            hashed.hash = property_hash(&hashed.property);
         }
-        state.has_news = false;
+        state.has_property_update = false;
         (state, scratch.actions.clone())
     }
 
-    /// Which nodes are interchangeable from here on, if any.
-    pub(super) fn renamings(&self, groups: &[Vec<NodeId>], bounds: &Bounds) -> Result<Renamings, Asymmetry> {
-        Renamings::of(groups, &self.world, self.watched.iter().map(|watched| &*watched.property), bounds)
+    /// Returns the node permutations that are valid from this state.
+    pub(super) fn permutations(
+        &self,
+        groups: &[Vec<NodeId>],
+        bounds: &Bounds,
+    ) -> Result<Permutations, Asymmetry> {
+        Permutations::new(groups, &self.world, self.properties.iter().map(|hashed| &*hashed.property), bounds)
     }
 
-    /// From here on states that differ only by these renamings are one.
-    pub(super) fn rename_by(&mut self, renamings: Arc<Renamings>) {
-        let mut names = Names::new(renamings);
-        for (place, node) in self.world.held_nodes().enumerate() {
-            names.set_node(place, node, &self.world);
+    /// Treats states that differ only by these permutations as equal from this state on.
+    pub(super) fn set_permutations(&mut self, permutations: Arc<Permutations>) {
+        let mut hashes = PermutedHashes::new(permutations);
+        for (index, node) in self.world.node_arcs().enumerate() {
+            hashes.set_node(index, node, &self.world);
         }
-        for (place, watched) in self.watched.iter().enumerate() {
-            names.set_property(place, &watched.property);
+        for (index, hashed) in self.properties.iter().enumerate() {
+            hashes.set_property(index, &hashed.property);
         }
-        names.settle(&self.world);
-        self.names = Some(names);
+        hashes.update_messages_and_commands(&self.world);
+        self.permuted_hashes = Some(hashes);
     }
 
-    /// Makes the hashes under every renaming of what changed since `before`.
-    pub(super) fn settle_names(&mut self, before: &Self) {
-        let Some(names) = &mut self.names else { return };
-        for (place, (now, was)) in self.world.held_nodes().zip(before.world.held_nodes()).enumerate() {
-            if !Arc::ptr_eq(now, was) {
-                names.set_node(place, now, &self.world);
+    /// Recomputes the permuted hashes of whatever changed since `before`.
+    pub(super) fn update_permuted_hashes(&mut self, before: &Self) {
+        let Some(hashes) = &mut self.permuted_hashes else { return };
+        for (index, (current, previous)) in self.world.node_arcs().zip(before.world.node_arcs()).enumerate() {
+            if !Arc::ptr_eq(current, previous) {
+                hashes.set_node(index, current, &self.world);
             }
         }
-        for (place, (now, was)) in self.watched.iter().zip(&before.watched).enumerate() {
-            if !Arc::ptr_eq(&now.property, &was.property) {
-                names.set_property(place, &now.property);
+        for (index, (current, previous)) in self.properties.iter().zip(&before.properties).enumerate() {
+            if !Arc::ptr_eq(&current.property, &previous.property) {
+                hashes.set_property(index, &current.property);
             }
         }
-        names.settle(&self.world);
+        hashes.update_messages_and_commands(&self.world);
     }
 
-    /// What may happen now.
+    /// Returns a cursor over the successors.
     pub(super) fn expand<'a>(&'a self, bounds: &'a Bounds) -> Successors<'a> {
-        let choices = self.choices(bounds);
-        Successors { from: self, bounds, choices, at: 0, ordinal: 0, picks: Vec::new() }
+        let transitions = self.transitions(bounds);
+        Successors { parent: self, bounds, transitions, cursor: 0, ordinal: 0, forced_choices: Vec::new() }
     }
 
-    /// The hash under which it is known; under symmetry, the least one that a renaming gives it.
+    /// Returns the state's hash; with symmetry reduction, the minimum over all permutations.
     pub(super) fn hash(&self, bounds: &Bounds) -> u64 {
-        match &self.names {
-            Some(names) => {
-                let mut hasher = StableHasher::new(names.least(&self.world));
-                self.hash_spent(bounds, &mut hasher);
+        match &self.permuted_hashes {
+            Some(hashes) => {
+                let mut hasher = StableHasher::new(hashes.min_hash(&self.world));
+                self.hash_budget_usage(bounds, &mut hasher);
                 hasher.finish()
             }
-            None => self.hash_as_it_is(bounds),
+            None => self.unpermuted_hash(bounds),
         }
     }
 
-    /// The hash that renames nothing.
-    pub(super) fn hash_as_it_is(&self, bounds: &Bounds) -> u64 {
+    /// Returns the state's hash without symmetry reduction.
+    pub(super) fn unpermuted_hash(&self, bounds: &Bounds) -> u64 {
         let mut hasher = StableHasher::new(0);
-        for &node in &self.nodes {
-            hasher.word(node);
+        for &node in &self.node_hashes {
+            hasher.write_word(node);
         }
-        hasher.word(self.world.messages_hash(&self.flights));
+        hasher.write_word(self.world.messages_hash(&self.message_digests));
         self.world.hash_commands(&mut hasher);
-        for watched in &self.watched {
-            hasher.word(watched.hash);
+        for hashed in &self.properties {
+            hasher.write_word(hashed.hash);
         }
-        self.hash_spent(bounds, &mut hasher);
+        self.hash_budget_usage(bounds, &mut hasher);
         hasher.finish()
     }
 
-    fn hash_spent(&self, bounds: &Bounds, hasher: &mut StableHasher) {
-        for (spent, budget) in self.spent.iter().zip(budgets(bounds)) {
-            // What has no limit does not tell states apart.
-            hasher.word(budget.map_or(0, |_| u64::from(*spent)));
+    fn hash_budget_usage(&self, bounds: &Bounds, hasher: &mut StableHasher) {
+        for (spent, budget) in self.budget_used.iter().zip(budgets(bounds)) {
+            // Usage of an unlimited budget must not distinguish states.
+            hasher.write_word(budget.map_or(0, |_| u64::from(*spent)));
         }
     }
 
-    /// The state behind some more actions, everything that follows from them included. What they cost is not counted.
-    pub(super) fn behind(&self, actions: &[Action]) -> Self {
+    /// Returns the state after `actions` and their immediate consequences, without charging budgets.
+    pub(super) fn after(&self, actions: &[Action]) -> Self {
         let (mut state, mut scratch) = (self.clone(), Expansion::default());
         for action in actions {
-            state.act(action, &mut scratch);
-            state.let_answers_out(&mut scratch);
+            state.apply_action(action, &mut scratch);
+            state.flush_replies(&mut scratch);
         }
-        state.digest(self);
-        state.settle_names(self);
+        state.rehash(self);
+        state.update_permuted_hashes(self);
         state
     }
 
-    /// An estimate of the memory that it takes, beside what it shares with others.
-    pub(super) fn bytes(&self) -> u32 {
-        let flights = self.world.flight_places() * World::FLIGHT_BYTES;
-        let nodes = self.nodes.len() * 2 * size_of::<u64>();
-        let digests = self.flights.capacity() * size_of::<FlightDigest>();
-        let properties = self.watched.capacity() * size_of::<Watched>();
-        let names = self.names.as_ref().map_or(0, Names::bytes);
-        let all = size_of::<Self>() + flights + nodes + digests + properties + names;
-        // The allocator takes a quarter more.
-        (all as u32).saturating_add(self.own_bytes) / 4 * 5
+    /// Estimates the bytes not shared with other states.
+    pub(super) fn unshared_bytes(&self) -> u32 {
+        let messages = self.world.message_slot_count() * World::MESSAGE_SLOT_BYTES;
+        let nodes = self.node_hashes.len() * 2 * size_of::<u64>();
+        let digests = self.message_digests.capacity() * size_of::<MessageDigest>();
+        let properties = self.properties.capacity() * size_of::<HashedProperty>();
+        let hashes = self.permuted_hashes.as_ref().map_or(0, PermutedHashes::unshared_bytes);
+        let all = size_of::<Self>() + messages + nodes + digests + properties + hashes;
+        // Add 25% for allocator overhead.
+        (all as u32).saturating_add(self.unshared_heap_bytes) / 4 * 5
     }
 
     pub(super) fn message_count(&self) -> usize {
-        self.world.flight_count()
+        self.world.in_flight_count()
     }
 
-    /// What is known against (or of) a property.
-    pub(super) fn finding(&self, id: &str) -> Option<Finding> {
-        let watched = self.watched.iter().find(|watched| watched.property.id == id)?;
-        finding_of(&watched.property)
+    /// Returns a property's evidence, if it has triggered.
+    pub(super) fn evidence(&self, id: &str) -> Option<Evidence> {
+        let hashed = self.properties.iter().find(|hashed| hashed.property.id == id)?;
+        property_evidence(&hashed.property)
     }
 
-    /// What struck on the way from `before`.
-    pub(super) fn news<'a>(&'a self, before: &'a Self) -> impl Iterator<Item = (&'static str, Finding)> + 'a {
-        let pairs = before.watched.iter().zip(&self.watched);
+    /// Returns the properties that have triggered since `before`.
+    pub(super) fn newly_triggered<'a>(
+        &'a self,
+        before: &'a Self,
+    ) -> impl Iterator<Item = (&'static str, Evidence)> + 'a {
+        let pairs = before.properties.iter().zip(&self.properties);
         pairs
-            .filter(|(before, _)| before.property.verdict == Verdict::Open)
-            .filter_map(|(_, after)| Some((after.property.id, finding_of(&after.property)?)))
+            .filter(|(before, _)| before.property.status == MonitorStatus::Undecided)
+            .filter_map(|(_, after)| Some((after.property.id, property_evidence(&after.property)?)))
     }
 
-    /// Whether the premise of a property held on the way here.
-    pub(super) fn is_tried(&self, id: &str) -> bool {
-        self.watched.iter().any(|watched| watched.property.id == id && watched.property.premises > 0)
+    /// Returns whether a property's premise held on the path to this state.
+    pub(super) fn premise_held(&self, id: &str) -> bool {
+        self.properties.iter().any(|hashed| hashed.property.id == id && hashed.property.premise_count > 0)
     }
 
-    /// The properties whose monitors have given up.
-    pub(super) fn given_up(&self) -> impl Iterator<Item = &'static str> {
-        let properties = self.watched.iter().map(|watched| &watched.property);
-        properties.filter(|property| property.is_given_up()).map(|property| property.id)
+    /// Returns the properties whose monitors exceeded their work limit.
+    pub(super) fn limit_exceeded_ids(&self) -> impl Iterator<Item = &'static str> {
+        let properties = self.properties.iter().map(|hashed| &hashed.property);
+        properties.filter(|property| property.is_limit_exceeded()).map(|property| property.id)
     }
 
-    fn choices(&self, bounds: &Bounds) -> Vec<Choice> {
+    fn transitions(&self, bounds: &Bounds) -> Vec<Transition> {
         let budgets = budgets(bounds);
-        let can_pay =
-            |price: Price| budgets[price as usize].is_none_or(|most| self.spent[price as usize] < most);
-        let mut choices = Vec::new();
-        let mut push = |action: Action, price: Option<Price>| {
-            if price.is_none_or(can_pay) {
-                choices.push(Choice { action, price });
+        let has_budget = |budget: BudgetKind| {
+            budgets[budget as usize].is_none_or(|max| self.budget_used[budget as usize] < max)
+        };
+        let mut transitions = Vec::new();
+        let mut push = |action: Action, budget: Option<BudgetKind>| {
+            if budget.is_none_or(has_budget) {
+                transitions.push(Transition { action, budget });
             }
         };
-        for (name, is_up) in self.world.open_messages(&self.flights) {
+        for (name, is_up) in self.world.deliverable_messages(&self.message_digests) {
             if is_up {
                 push(Action::Deliver(name), None);
             }
-            push(Action::Drop(name), Some(Price::Drop));
-            push(Action::Duplicate(name), Some(Price::Duplicate));
+            push(Action::Drop(name), Some(BudgetKind::Drop));
+            push(Action::Duplicate(name), Some(BudgetKind::Duplicate));
         }
         let down = self.world.nodes().filter(|node| node.status == Status::Down).count();
-        let may_crash = down < bounds.most_down as usize;
+        let may_crash = down < bounds.max_down as usize;
         for node in self.world.nodes() {
-            self.node_choices(node, may_crash, &mut push);
+            self.node_transitions(node, may_crash, &mut push);
         }
-        choices
+        transitions
     }
 
-    fn node_choices(&self, node: &Node, may_crash: bool, push: &mut impl FnMut(Action, Option<Price>)) {
+    fn node_transitions(
+        &self,
+        node: &Node,
+        may_crash: bool,
+        push: &mut impl FnMut(Action, Option<BudgetKind>),
+    ) {
         let id = node.id;
         if node.status == Status::Up {
             for index in 0..node.timers().len() as u32 {
-                push(Action::Fire { node: id, index }, Some(Price::Timer));
+                push(Action::Fire { node: id, index }, Some(BudgetKind::Timer));
             }
             if node.pending_writes().len() > 0 {
                 push(Action::FinishWrite(id), None);
             }
-            if self.world.may_load(node) {
-                push(Action::Load(id), Some(Price::Command));
+            if self.world.is_ready_for_workload(node) {
+                push(Action::Load(id), Some(BudgetKind::Command));
             }
-            push(Action::Pause(id), Some(Price::Pause));
+            push(Action::Pause(id), Some(BudgetKind::Pause));
         }
         match node.status {
             Status::Up | Status::Paused if may_crash => {
                 for keep in 0..=node.pending_writes().len() as u32 {
-                    push(Action::Crash { node: id, keep }, Some(Price::Crash));
+                    push(Action::Crash { node: id, keep }, Some(BudgetKind::Crash));
                 }
             }
             Status::Down => push(Action::Restart(id), None),
@@ -327,52 +347,52 @@ impl State {
         }
     }
 
-    /// Does a choice and all that follows from it at once. Returns what the machine chose, each with how many ways
-    /// there were.
-    fn take(
+    /// Applies a transition and its immediate consequences. Returns the machine's choices, each with its
+    /// number of alternatives.
+    fn apply_transition(
         &mut self,
-        choice: &Choice,
-        picks: &[u32],
+        transition: &Transition,
+        forced_choices: &[u32],
         bounds: &Bounds,
         scratch: &mut Expansion,
     ) -> Vec<(u32, u32)> {
-        scratch.begin();
-        self.has_news = false;
-        if let Some(price) = choice.price {
-            self.spent[price as usize] += 1;
+        scratch.reset();
+        self.has_property_update = false;
+        if let Some(budget) = transition.budget {
+            self.budget_used[budget as usize] += 1;
         }
-        let node = node_of(&choice.action);
+        let node = affected_node(&transition.action);
         if let Some(node) = node {
-            for &value in picks {
-                self.act(&Action::Pick { node, value }, scratch);
+            for &value in forced_choices {
+                self.apply_action(&Action::Pick { node, value }, scratch);
             }
         }
-        self.act(&choice.action, scratch);
+        self.apply_action(&transition.action, scratch);
         let Some(node) = node else { return Vec::new() };
-        self.let_answers_out(scratch);
-        self.close(node, bounds, scratch);
-        let (asked, reads_clock) = self.world.take_tape(node);
+        self.flush_replies(scratch);
+        self.flush_writes(node, bounds, scratch);
+        let (choices_made, reads_clock) = self.world.take_choice_log(node);
         scratch.reads_clock = reads_clock;
-        asked
+        choices_made
     }
 
-    fn act(&mut self, action: &Action, scratch: &mut Expansion) {
+    fn apply_action(&mut self, action: &Action, scratch: &mut Expansion) {
         let played = self.world.steps_at(self.world.now_us());
         scratch.actions.push((action.clone(), played));
-        self.world.search_act(action, &mut scratch.step, &mut scratch.effects);
+        self.world.apply_search_action(action, &mut scratch.step, &mut scratch.effects);
         self.observe(scratch);
     }
 
-    /// Writes are finished at once where disks are immediate.
-    fn close(&mut self, node: NodeId, bounds: &Bounds, scratch: &mut Expansion) {
-        while bounds.disks == Disks::Immediate && self.world.is_writing(node) {
-            self.act(&Action::FinishWrite(node), scratch);
-            self.let_answers_out(scratch);
+    /// Completes a node's pending writes if the disk model makes them immediate.
+    fn flush_writes(&mut self, node: NodeId, bounds: &Bounds, scratch: &mut Expansion) {
+        while bounds.disks == DiskModel::Immediate && self.world.has_pending_write(node) {
+            self.apply_action(&Action::FinishWrite(node), scratch);
+            self.flush_replies(scratch);
         }
     }
 
-    fn let_answers_out(&mut self, scratch: &mut Expansion) {
-        while self.world.search_answer(&mut scratch.step, &mut scratch.effects) {
+    fn flush_replies(&mut self, scratch: &mut Expansion) {
+        while self.world.emit_pending_reply(&mut scratch.step, &mut scratch.effects) {
             scratch.has_effects = true;
             self.observe(scratch);
         }
@@ -381,50 +401,56 @@ impl State {
     fn observe(&mut self, scratch: &mut Expansion) {
         let step = &scratch.step;
         scratch.has_effects |= !step.sent.is_empty() || step.writes > 0;
-        for watched in &mut self.watched {
-            let property = Arc::make_mut(&mut watched.property);
-            let (was_open, was_tried) = (property.verdict == Verdict::Open, property.premises > 0);
+        for hashed in &mut self.properties {
+            let property = Arc::make_mut(&mut hashed.property);
+            let (was_undecided, premise_had_held) =
+                (property.status == MonitorStatus::Undecided, property.premise_count > 0);
             property.observe(&self.world, step);
-            self.has_news |= was_open && property.verdict != Verdict::Open;
-            self.has_news |= !was_tried && property.premises > 0;
+            self.has_property_update |= was_undecided && property.status != MonitorStatus::Undecided;
+            self.has_property_update |= !premise_had_held && property.premise_count > 0;
         }
     }
 
-    /// Makes the digests of what changed since `before`.
-    fn digest(&mut self, before: &Self) {
-        self.own_bytes = 0;
-        let nodes = self.world.held_nodes().zip(before.world.held_nodes()).zip(&mut self.nodes);
-        for ((now, was), hash) in nodes {
-            if !Arc::ptr_eq(now, was) {
-                *hash = node_hash(now, &self.world);
-                self.own_bytes += now.bytes();
+    /// Rehashes whatever changed since `before`.
+    fn rehash(&mut self, before: &Self) {
+        self.unshared_heap_bytes = 0;
+        let nodes = self.world.node_arcs().zip(before.world.node_arcs()).zip(&mut self.node_hashes);
+        for ((current, previous), hash) in nodes {
+            if !Arc::ptr_eq(current, previous) {
+                *hash = node_hash(current, &self.world);
+                self.unshared_heap_bytes += current.estimated_bytes();
             }
         }
-        for (now, was) in self.watched.iter_mut().zip(&before.watched) {
-            if now.settle(was) {
-                self.own_bytes += WATCHED_BYTES;
+        for (current, previous) in self.properties.iter_mut().zip(&before.properties) {
+            if current.rehash(previous) {
+                self.unshared_heap_bytes += MONITOR_BYTES;
             }
         }
-        self.own_bytes += BODY_BYTES * self.world.digest_flights(&mut self.flights);
+        self.unshared_heap_bytes += BODY_BYTES * self.world.update_message_digests(&mut self.message_digests);
     }
 
-    /// Whether a delivery changed nothing but that the message is gone.
-    fn is_idle(&self, before: &Self, choice: &Choice, scratch: &Expansion) -> bool {
-        let Action::Deliver(MessageName { to, .. }) = choice.action else { return false };
+    /// Returns whether a delivery had no effect other than consuming the message.
+    fn is_no_op(&self, before: &Self, transition: &Transition, scratch: &Expansion) -> bool {
+        let Action::Deliver(MessageId { to, .. }) = transition.action else { return false };
         let timers_set = |state: &Self| state.world.node(to).map(|node| node.next_generation);
         !scratch.has_effects
-            && !self.world.keeps_order()
-            && self.nodes == before.nodes
+            && !self.world.is_fifo()
+            && self.node_hashes == before.node_hashes
             && timers_set(self) == timers_set(before)
-            && self.watched.iter().zip(&before.watched).all(|(now, was)| now.hash == was.hash)
+            && self
+                .properties
+                .iter()
+                .zip(&before.properties)
+                .all(|(current, previous)| current.hash == previous.hash)
     }
 }
 
-// What lies behind pointers cannot be seen from outside; these were fitted to what processes take under the labs.
+// Heap sizes cannot be measured through trait objects, so these estimates were fitted to the labs' process
+// memory.
 
-/// What the memory of a monitor takes, in bytes.
-const WATCHED_BYTES: u32 = 3_072;
-/// What the body of a message takes, in bytes.
+/// The estimated size of a monitor's state.
+const MONITOR_BYTES: u32 = 3_072;
+/// The estimated size of a message body.
 const BODY_BYTES: u32 = 192;
 
 fn property_hash(property: &Property) -> u64 {
@@ -439,15 +465,15 @@ fn node_hash(node: &Node, world: &World) -> u64 {
     hasher.finish()
 }
 
-fn finding_of(property: &Property) -> Option<Finding> {
-    match &property.verdict {
-        Verdict::Struck { finding, .. } => Some(finding.clone()),
+fn property_evidence(property: &Property) -> Option<Evidence> {
+    match &property.status {
+        MonitorStatus::Triggered { evidence, .. } => Some(evidence.clone()),
         _ => None,
     }
 }
 
-/// The node whose machine an action may wake.
-fn node_of(action: &Action) -> Option<NodeId> {
+/// Returns the node whose state machine the action may run.
+fn affected_node(action: &Action) -> Option<NodeId> {
     match action {
         Action::Deliver(name) => Some(name.to),
         action => action.node(),
@@ -455,44 +481,45 @@ fn node_of(action: &Action) -> Option<NodeId> {
 }
 
 impl Expansion {
-    fn begin(&mut self) {
+    fn reset(&mut self) {
         self.actions.clear();
-        self.is_idle = false;
+        self.is_no_op = false;
         self.reads_clock = false;
         self.has_effects = false;
     }
 }
 
 impl Successors<'_> {
-    /// The next successor, and which it is. What it took stands in `scratch`.
+    /// Returns the next successor and its ordinal, leaving the transition's details in `scratch`.
     pub(super) fn next(&mut self, scratch: &mut Expansion) -> Option<(u32, State)> {
         loop {
-            let choice = self.choices.get(self.at)?;
-            let mut next = self.from.clone();
-            let asked = next.take(choice, &self.picks, self.bounds, scratch);
-            if asked.len() > self.picks.len() {
-                // The machine chose more than was picked: once more, with the picks spelled out.
-                self.picks = asked.iter().map(|&(pick, _)| pick).collect();
+            let transition = self.transitions.get(self.cursor)?;
+            let mut next = self.parent.clone();
+            let choices_made = next.apply_transition(transition, &self.forced_choices, self.bounds, scratch);
+            if choices_made.len() > self.forced_choices.len() {
+                // The machine made choices that were not forced. Retry with all of them explicit.
+                self.forced_choices = choices_made.iter().map(|&(pick, _)| pick).collect();
                 continue;
             }
-            next.digest(self.from);
-            scratch.is_idle = next.is_idle(self.from, choice, scratch);
+            next.rehash(self.parent);
+            scratch.is_no_op = next.is_no_op(self.parent, transition, scratch);
             let ordinal = self.ordinal;
             self.ordinal += 1;
-            self.turn(asked);
+            self.advance(choices_made);
             return Some((ordinal, next));
         }
     }
 
-    /// On to the next picks, the last one turning fastest; after all of them, to the next choice.
-    fn turn(&mut self, mut asked: Vec<(u32, u32)>) {
-        while let Some((pick, ways)) = asked.pop() {
-            if pick + 1 < ways {
-                self.picks = asked.iter().map(|&(pick, _)| pick).chain([pick + 1]).collect();
+    /// Advances to the next combination of choices, varying the last one fastest, and then to the next
+    /// transition.
+    fn advance(&mut self, mut choices_made: Vec<(u32, u32)>) {
+        while let Some((pick, alternatives)) = choices_made.pop() {
+            if pick + 1 < alternatives {
+                self.forced_choices = choices_made.iter().map(|&(pick, _)| pick).chain([pick + 1]).collect();
                 return;
             }
         }
-        self.picks.clear();
-        self.at += 1;
+        self.forced_choices.clear();
+        self.cursor += 1;
     }
 }

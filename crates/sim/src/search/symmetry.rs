@@ -1,98 +1,98 @@
-//! Symmetry: of states that differ only in which interchangeable node is which, one stands for all.
+//! Symmetry reduction: explores only one of the states that differ by a permutation of interchangeable nodes.
 //!
-//! A state is hashed under every renaming of the interchangeable nodes, and known by the least of these hashes. What a
-//! renamed hash is made of is JSON: a text that is exactly a node's name is renamed, an object has no order, and a list
-//! of nothing but nodes is a set. Two states with one key are the same up to names (or collide, as any two hashes may);
-//! a list in another order only makes the search larger, never wrong. The states themselves are not renamed: a path of
-//! the search stays a run.
+//! A state is hashed under every permutation and identified by the minimum hash. These hashes are computed
+//! from JSON: a string that is exactly a node id is permuted, objects are unordered, and an array of only
+//! node ids is a set. States with the same key are equivalent, barring hash collisions. Any other array that
+//! differs only in order enlarges the search but does not make it unsound. States themselves are never
+//! permuted, so every path remains a valid run.
 
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
 use serde_json::Value;
 
 use super::bounds::Bounds;
-use crate::erased::RENAMES;
+use crate::erased::SYMMETRY_SUPPORTED;
 use crate::hash::{StableHasher, stable_hash};
 use crate::monitor::Property;
 use crate::world::World;
 
-/// More renamings than this cost more than they save.
-const RENAMINGS_MAX: usize = 24;
+/// The number of permutations beyond which the reduction costs more than it saves.
+const MAX_PERMUTATIONS: usize = 24;
 
-/// Whether a search uses symmetry.
+/// Whether a search uses symmetry reduction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Symmetry {
-    /// One state stands for all that so many renamings make of it; the renaming that changes nothing counts.
+    /// Symmetry reduction is enabled.
     On {
-        /// How many renamings there are.
-        renamings: u32,
+        /// The number of permutations, including the identity.
+        permutations: u32,
     },
-    /// It does not.
+    /// Symmetry reduction is disabled for the given reason.
     Off(Asymmetry),
 }
 
-/// Why a search uses no symmetry.
+/// The reason a search does not use symmetry reduction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Asymmetry {
-    /// The lab names no interchangeable nodes.
+    /// The lab declares no interchangeable nodes.
     Undeclared,
-    /// The bounds do not want it.
-    Unwanted,
-    /// Links keep order.
-    Ordered,
-    /// Cuts, links or processors with settings of their own, or picks that a text fixed, tell nodes apart.
-    Standing,
-    /// Clients have commands left in their load, which the run draws: it may name a node.
-    Load,
+    /// The bounds disable it.
+    Disabled,
+    /// Links are FIFO.
+    FifoLinks,
+    /// Partitions, link overrides, slow processors or forced choices distinguish the nodes.
+    NodeOverrides,
+    /// Clients have workload commands left, which are random and may refer to a node.
+    PendingWorkload,
     /// The nodes have different roles or zones.
-    Seats,
-    /// There are more than 24 renamings.
-    TooMany,
-    /// The monitor of this property does not tell its memory.
+    DifferentRoles,
+    /// There are more than 24 permutations.
+    TooManyPermutations,
+    /// This property's monitor cannot serialise its state.
     Property(&'static str),
-    /// In the browser nodes are not renamed, to keep the page small.
+    /// The browser build omits symmetry reduction to save code size.
     Browser,
 }
 
-/// A hash for each renaming.
-pub(super) type Row = Arc<[u64]>;
+/// One hash per permutation.
+pub(super) type HashRow = Arc<[u64]>;
 
-/// All renamings of the interchangeable nodes; the first changes nothing.
+/// All permutations of the interchangeable nodes, starting with the identity.
 #[derive(Debug)]
-pub(super) struct Renamings {
+pub(super) struct Permutations {
     /// The interchangeable nodes.
     nodes: Vec<NodeId>,
-    /// Each of them under each renaming, in the order of `nodes`.
+    /// The image of `nodes` under each permutation.
     images: Vec<Vec<NodeId>>,
 }
 
-impl Renamings {
-    /// The renamings for a search from this world.
-    pub(super) fn of<'a>(
+impl Permutations {
+    /// Returns the permutations that are valid for a search from `world`.
+    pub(super) fn new<'a>(
         groups: &[Vec<NodeId>],
         world: &World,
-        judged: impl Iterator<Item = &'a Property>,
+        properties: impl Iterator<Item = &'a Property>,
         bounds: &Bounds,
     ) -> Result<Self, Asymmetry> {
-        let is_there = |id: &NodeId| world.node(*id).is_some();
-        let groups = groups.iter().map(|group| group.iter().copied().filter(is_there).collect::<Vec<_>>());
+        let exists = |id: &NodeId| world.node(*id).is_some();
+        let groups = groups.iter().map(|group| group.iter().copied().filter(exists).collect::<Vec<_>>());
         let groups: Vec<Vec<NodeId>> = groups.filter(|group| group.len() > 1).collect();
         if groups.is_empty() {
             return Err(Asymmetry::Undeclared);
         }
         if !bounds.symmetry {
-            return Err(Asymmetry::Unwanted);
+            return Err(Asymmetry::Disabled);
         }
-        if bounds.commands != Some(0) && world.has_load() {
-            return Err(Asymmetry::Load);
+        if bounds.commands != Some(0) && world.has_workload() {
+            return Err(Asymmetry::PendingWorkload);
         }
-        check(&groups, world, judged)?;
-        Ok(Self { images: images_of(&groups)?, nodes: groups.concat() })
+        check_symmetric(&groups, world, properties)?;
+        Ok(Self { images: group_permutations(&groups)?, nodes: groups.concat() })
     }
 
-    /// The renaming that changes nothing, alone: its hashes tell apart what the plain hashes do.
-    pub(super) fn none() -> Self {
+    /// Returns only the identity, whose hashes distinguish the same states as the ordinary hash.
+    pub(super) fn identity() -> Self {
         Self { nodes: Vec::new(), images: vec![Vec::new()] }
     }
 
@@ -100,166 +100,167 @@ impl Renamings {
         self.images.len()
     }
 
-    /// The hash of a shape under each renaming.
-    pub(super) fn row(&self, shape: &Shape) -> Row {
-        self.images.iter().map(|image| self.hash(shape, image)).collect()
+    /// Hashes a tree under each permutation.
+    pub(super) fn hash_row(&self, tree: &HashTree) -> HashRow {
+        self.images.iter().map(|image| self.hash(tree, image)).collect()
     }
 
-    /// A value, with whatever names no interchangeable node already hashed.
-    pub(super) fn shape(&self, value: &Value) -> Shape {
+    /// Converts JSON to a tree, prehashing subtrees that contain no interchangeable node.
+    pub(super) fn tree(&self, value: &Value) -> HashTree {
         match value {
-            Value::String(text) => self.text(text),
+            Value::String(text) => self.string_leaf(text),
             Value::Array(items) => {
-                let shapes = items.iter().map(|item| self.shape(item)).collect();
-                if items.iter().all(is_name) { Shape::bag(shapes) } else { Shape::list(shapes) }
+                let children = items.iter().map(|item| self.tree(item)).collect();
+                if items.iter().all(is_node_id) { HashTree::bag(children) } else { HashTree::list(children) }
             }
             Value::Object(fields) => {
-                let pairs =
-                    fields.iter().map(|(key, value)| Shape::list(vec![self.text(key), self.shape(value)]));
-                Shape::bag(pairs.collect())
+                let pairs = fields
+                    .iter()
+                    .map(|(key, value)| HashTree::list(vec![self.string_leaf(key), self.tree(value)]));
+                HashTree::bag(pairs.collect())
             }
-            Value::Null => Shape::Known(stable_hash(&0_u8)),
-            Value::Bool(value) => Shape::Known(stable_hash(&(1_u8, value))),
-            Value::Number(number) => Shape::Known(stable_hash(&(2_u8, number.as_u64(), number.as_i64()))),
+            Value::Null => HashTree::Hashed(stable_hash(&0_u8)),
+            Value::Bool(value) => HashTree::Hashed(stable_hash(&(1_u8, value))),
+            Value::Number(number) => HashTree::Hashed(stable_hash(&(2_u8, number.as_u64(), number.as_i64()))),
         }
     }
 
-    /// A node's name.
-    pub(super) fn name(&self, id: NodeId) -> Shape {
-        if self.nodes.contains(&id) { Shape::Name(id) } else { Shape::Known(name_hash(id)) }
+    /// Returns the leaf for a node id.
+    pub(super) fn node_leaf(&self, id: NodeId) -> HashTree {
+        if self.nodes.contains(&id) { HashTree::Node(id) } else { HashTree::Hashed(node_id_hash(id)) }
     }
 
-    fn text(&self, text: &str) -> Shape {
+    fn string_leaf(&self, text: &str) -> HashTree {
         match text.parse() {
-            Ok(id) => self.name(id),
-            Err(_) => Shape::Known(stable_hash(&(3_u8, text))),
+            Ok(id) => self.node_leaf(id),
+            Err(_) => HashTree::Hashed(stable_hash(&(3_u8, text))),
         }
     }
 
-    fn hash(&self, shape: &Shape, image: &[NodeId]) -> u64 {
-        match shape {
-            Shape::Known(hash) => *hash,
-            Shape::Name(id) => {
-                let place = self.nodes.iter().position(|known| known == id);
-                name_hash(place.map_or(*id, |place| image[place]))
+    fn hash(&self, tree: &HashTree, image: &[NodeId]) -> u64 {
+        match tree {
+            HashTree::Hashed(hash) => *hash,
+            HashTree::Node(id) => {
+                let index = self.nodes.iter().position(|other| other == id);
+                node_id_hash(index.map_or(*id, |index| image[index]))
             }
-            Shape::List(items) => list_hash(items.iter().map(|item| self.hash(item, image))),
-            Shape::Bag(items) => bag_hash(items.iter().map(|item| self.hash(item, image))),
+            HashTree::List(items) => list_hash(items.iter().map(|item| self.hash(item, image))),
+            HashTree::Bag(items) => bag_hash(items.iter().map(|item| self.hash(item, image))),
         }
     }
 }
 
-/// What a renamed hash is made of.
+/// A partially hashed value in which node ids can still be permuted.
 #[derive(Clone, Debug)]
-pub(super) enum Shape {
-    /// The hash of what no renaming changes.
-    Known(u64),
-    /// The name of an interchangeable node.
-    Name(NodeId),
-    /// Shapes in order.
+pub(super) enum HashTree {
+    /// The hash of a subtree that no permutation changes.
+    Hashed(u64),
+    /// The id of an interchangeable node.
+    Node(NodeId),
+    /// An ordered sequence.
     List(Vec<Self>),
-    /// Shapes without order.
+    /// A multiset.
     Bag(Vec<Self>),
 }
 
-impl Shape {
+impl HashTree {
     pub(super) fn list(items: Vec<Self>) -> Self {
-        match known(&items) {
-            Some(hashes) => Self::Known(list_hash(hashes.into_iter())),
+        match all_hashed(&items) {
+            Some(hashes) => Self::Hashed(list_hash(hashes.into_iter())),
             None => Self::List(items),
         }
     }
 
     pub(super) fn bag(items: Vec<Self>) -> Self {
-        match known(&items) {
-            Some(hashes) => Self::Known(bag_hash(hashes.into_iter())),
+        match all_hashed(&items) {
+            Some(hashes) => Self::Hashed(bag_hash(hashes.into_iter())),
             None => Self::Bag(items),
         }
     }
 
     pub(super) fn number(number: u64) -> Self {
-        Self::Known(stable_hash(&(4_u8, number)))
+        Self::Hashed(stable_hash(&(4_u8, number)))
     }
 }
 
-fn known(items: &[Shape]) -> Option<Vec<u64>> {
-    let hash = |item: &Shape| if let Shape::Known(hash) = item { Some(*hash) } else { None };
+fn all_hashed(items: &[HashTree]) -> Option<Vec<u64>> {
+    let hash = |item: &HashTree| if let HashTree::Hashed(hash) = item { Some(*hash) } else { None };
     items.iter().map(hash).collect()
 }
 
-fn name_hash(id: NodeId) -> u64 {
+fn node_id_hash(id: NodeId) -> u64 {
     stable_hash(&(5_u8, id.code()))
 }
 
 fn list_hash(items: impl Iterator<Item = u64>) -> u64 {
     let mut hasher = StableHasher::new(6);
-    let count = items.map(|item| hasher.word(item)).count();
-    hasher.word(count as u64);
+    let count = items.map(|item| hasher.write_word(item)).count();
+    hasher.write_word(count as u64);
     std::hash::Hasher::finish(&hasher)
 }
 
-/// A sum has no order; each item is hashed once more before, so that sums of sums do not mix.
+/// Hashes a multiset by summing. Items are rehashed first so that nested sums do not merge.
 fn bag_hash(items: impl Iterator<Item = u64>) -> u64 {
     let (sum, count) = items
         .fold((0_u64, 0_u64), |(sum, count), item| (sum.wrapping_add(stable_hash(&(7_u8, item))), count + 1));
     stable_hash(&(8_u8, sum, count))
 }
 
-fn is_name(value: &Value) -> bool {
+fn is_node_id(value: &Value) -> bool {
     value.as_str().is_some_and(|text| text.parse::<NodeId>().is_ok())
 }
 
-fn check<'a>(
+fn check_symmetric<'a>(
     groups: &[Vec<NodeId>],
     world: &World,
-    judged: impl Iterator<Item = &'a Property>,
+    properties: impl Iterator<Item = &'a Property>,
 ) -> Result<(), Asymmetry> {
-    if !RENAMES {
+    if !SYMMETRY_SUPPORTED {
         return Err(Asymmetry::Browser);
     }
-    if world.keeps_order() {
-        return Err(Asymmetry::Ordered);
+    if world.is_fifo() {
+        return Err(Asymmetry::FifoLinks);
     }
-    if world.tells_nodes_apart() {
-        return Err(Asymmetry::Standing);
+    if world.has_node_overrides() {
+        return Err(Asymmetry::NodeOverrides);
     }
-    let seat = |id: NodeId| world.node(id).map(|node| (node.role(), node.zone));
-    if groups.iter().any(|group| group.iter().any(|&id| seat(id) != seat(group[0]))) {
-        return Err(Asymmetry::Seats);
+    let role_and_zone = |id: NodeId| world.node(id).map(|node| (node.role(), node.zone));
+    if groups.iter().any(|group| group.iter().any(|&id| role_and_zone(id) != role_and_zone(group[0]))) {
+        return Err(Asymmetry::DifferentRoles);
     }
-    match judged.into_iter().find(|property| property.plain().is_none()) {
+    match properties.into_iter().find(|property| property.symmetry_json().is_none()) {
         Some(property) => Err(Asymmetry::Property(property.id)),
         None => Ok(()),
     }
 }
 
-/// Every choice of one order for each group, all behind one another as the groups are.
-fn images_of(groups: &[Vec<NodeId>]) -> Result<Vec<Vec<NodeId>>, Asymmetry> {
+/// Returns the Cartesian product of the groups' permutations, each concatenated in group order.
+fn group_permutations(groups: &[Vec<NodeId>]) -> Result<Vec<Vec<NodeId>>, Asymmetry> {
     let mut images = vec![Vec::new()];
     for group in groups {
-        let ways = (1..=group.len()).try_fold(images.len(), usize::checked_mul);
-        if ways.is_none_or(|ways| ways > RENAMINGS_MAX) {
-            return Err(Asymmetry::TooMany);
+        let count = (1..=group.len()).try_fold(images.len(), usize::checked_mul);
+        if count.is_none_or(|count| count > MAX_PERMUTATIONS) {
+            return Err(Asymmetry::TooManyPermutations);
         }
-        let orders = orders_of(group);
-        let longer = |image: &Vec<NodeId>| -> Vec<Vec<NodeId>> {
+        let orders = permute(group);
+        let extend = |image: &Vec<NodeId>| -> Vec<Vec<NodeId>> {
             orders.iter().map(|order| [image.as_slice(), order].concat()).collect()
         };
-        images = images.iter().flat_map(longer).collect();
+        images = images.iter().flat_map(extend).collect();
     }
     Ok(images)
 }
 
-/// Every order of some nodes, the given one first.
-fn orders_of(nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
+/// Returns all permutations of `nodes`, starting with the given order.
+fn permute(nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
     if nodes.is_empty() {
         return vec![Vec::new()];
     }
-    let begin = |place: usize| {
-        let rest: Vec<NodeId> = [&nodes[..place], &nodes[place + 1..]].concat();
-        orders_of(&rest).into_iter().map(move |order| [&[nodes[place]], order.as_slice()].concat())
+    let starting_with = |index: usize| {
+        let rest: Vec<NodeId> = [&nodes[..index], &nodes[index + 1..]].concat();
+        permute(&rest).into_iter().map(move |order| [&[nodes[index]], order.as_slice()].concat())
     };
-    (0..nodes.len()).flat_map(begin).collect()
+    (0..nodes.len()).flat_map(starting_with).collect()
 }
 
 #[cfg(test)]
@@ -274,33 +275,33 @@ mod tests {
         (1..=count).map(NodeId::server).collect()
     }
 
-    fn renamings(groups: &[Vec<NodeId>]) -> Renamings {
-        Renamings { images: images_of(groups).unwrap(), nodes: groups.concat() }
+    fn permutations(groups: &[Vec<NodeId>]) -> Permutations {
+        Permutations { images: group_permutations(groups).unwrap(), nodes: groups.concat() }
     }
 
-    fn rows(value: &Value) -> Row {
-        let renamings = renamings(&[servers(3)]);
-        renamings.row(&renamings.shape(value))
+    fn hashes(value: &Value) -> HashRow {
+        let permutations = permutations(&[servers(3)]);
+        permutations.hash_row(&permutations.tree(value))
     }
 
     #[test]
-    fn there_are_as_many_renamings_as_orders_and_the_first_changes_nothing() {
+    fn enumerates_permutations_starting_with_identity() {
         let groups = [servers(3), vec![NodeId::client(1), NodeId::client(2)]];
-        let images = images_of(&groups).unwrap();
+        let images = group_permutations(&groups).unwrap();
         assert_eq!(images[0], groups.concat());
         assert_eq!(images.iter().collect::<BTreeSet<_>>().len(), 12);
-        assert_eq!(images_of(&[servers(4)]).unwrap().len(), 24);
-        assert_eq!(images_of(&[servers(5)]), Err(Asymmetry::TooMany));
-        assert_eq!(images_of(&[servers(4), servers(2)]), Err(Asymmetry::TooMany));
+        assert_eq!(group_permutations(&[servers(4)]).unwrap().len(), 24);
+        assert_eq!(group_permutations(&[servers(5)]), Err(Asymmetry::TooManyPermutations));
+        assert_eq!(group_permutations(&[servers(4), servers(2)]), Err(Asymmetry::TooManyPermutations));
     }
 
     #[test]
-    fn what_differs_in_names_alone_has_the_same_hashes_in_another_order() {
+    fn permuted_values_have_the_same_hash_set() {
         let (one, other) = (json!({"n1": 1, "n2": ["n3", 2]}), json!({"n3": 1, "n1": ["n2", 2]}));
-        let sorted = |row: Row| row.iter().copied().collect::<BTreeSet<u64>>();
-        assert_ne!(rows(&one)[0], rows(&other)[0]);
-        assert_eq!(sorted(rows(&one)), sorted(rows(&other)));
-        for stranger in [
+        let sorted = |row: HashRow| row.iter().copied().collect::<BTreeSet<u64>>();
+        assert_ne!(hashes(&one)[0], hashes(&other)[0]);
+        assert_eq!(sorted(hashes(&one)), sorted(hashes(&other)));
+        for inequivalent in [
             json!({"n1": 1, "n2": ["n1", 2]}),
             json!({"n1": 1, "n2": ["n2", 2]}),
             json!({"n1": 2, "n2": ["n3", 1]}),
@@ -308,23 +309,23 @@ mod tests {
             json!({"n1": 1, "n2": ["c1", 2]}),
             json!({"n1": 1, "n2": ["n31", 2]}),
         ] {
-            assert!(sorted(rows(&one)).is_disjoint(&sorted(rows(&stranger))), "{stranger}");
+            assert!(sorted(hashes(&one)).is_disjoint(&sorted(hashes(&inequivalent))), "{inequivalent}");
         }
     }
 
     #[test]
-    fn a_list_of_nodes_is_a_set_and_any_other_list_is_in_order() {
-        assert_eq!(rows(&json!(["n1", "c1"])), rows(&json!(["c1", "n1"])));
-        assert_ne!(rows(&json!(["n1", 1])), rows(&json!([1, "n1"])));
-        assert_ne!(rows(&json!(["n1"])), rows(&json!(["n1", "n1"])));
-        assert_ne!(rows(&json!([])), rows(&json!({"a": 1})));
+    fn only_node_arrays_are_unordered() {
+        assert_eq!(hashes(&json!(["n1", "c1"])), hashes(&json!(["c1", "n1"])));
+        assert_ne!(hashes(&json!(["n1", 1])), hashes(&json!([1, "n1"])));
+        assert_ne!(hashes(&json!(["n1"])), hashes(&json!(["n1", "n1"])));
+        assert_ne!(hashes(&json!([])), hashes(&json!({"a": 1})));
     }
 
     #[test]
-    fn numbers_of_all_kinds_differ() {
+    fn distinct_scalars_hash_differently() {
         let values =
             [json!(null), json!(0), json!(1), json!(-1), json!(u64::MAX), json!(true), json!("1"), json!([])];
-        let hashes: BTreeSet<u64> = values.iter().map(|value| rows(value)[0]).collect();
+        let hashes: BTreeSet<u64> = values.iter().map(|value| hashes(value)[0]).collect();
         assert_eq!(hashes.len(), values.len());
     }
 }

@@ -1,23 +1,23 @@
-//! What actions do to the world: faults, repairs, and everything else that a person or a script may do.
+//! Applies actions to the world and tracks active faults.
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::ordered::sort;
+use faultscope_core::NodeId;
+use faultscope_core::collections::sort;
 
-use super::{Step, What, World};
-use crate::Kind;
-use crate::action::{Action, Deed, MessageName};
-use crate::network::{Cut, Fate, Flight, LinkPlan, Links};
-use crate::node::{ArmedTimer, ClockSkew, Deferred, DiskPlan, EffectList, Node, PendingWrite, Status};
-use crate::run::SeatPlan;
+use super::{EventKind, Step, World};
+use crate::StepKind;
+use crate::action::{Action, MessageId, NodeAction};
+use crate::network::{DeliveryOutcome, InFlightMessage, LinkConfig, Links, NetworkPartition};
+use crate::node::{ArmedTimer, ClockSkew, DiskConfig, EffectList, Node, PendingWrite, QueuedInput, Status};
+use crate::run::NodeSpec;
 
-/// A fault that stands.
+/// A fault that is currently in effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Standing {
-    /// A cut, by its number.
-    Cut(u32),
-    /// The network as a whole is not as the plan has it.
+pub enum ActiveFault {
+    /// The partition with this id.
+    Partition(u32),
+    /// The network defaults differ from the run's config.
     Network,
-    /// A link is not as the network is.
+    /// A link differs from the network defaults.
     Link {
         /// The sender.
         from: NodeId,
@@ -25,24 +25,24 @@ pub enum Standing {
         to: NodeId,
     },
     /// A message is held.
-    Held(MessageName),
+    Held(MessageId),
     /// A node is down.
     Down(NodeId),
     /// A node is paused.
     Paused(NodeId),
-    /// A disk is not as the plan has it.
+    /// A disk differs from the run's config.
     Disk(NodeId),
-    /// A clock is wrong.
+    /// A clock is skewed.
     Clock(NodeId),
     /// A processor is slow.
     Processor(NodeId),
-    /// The run's settings lose messages: nothing undoes that.
+    /// The run's own config loses messages, which no repair undoes.
     Lossy,
 }
 
-impl Standing {
-    /// Whether [`Action::Restore`] undoes it.
-    const fn is_restored(&self) -> bool {
+impl ActiveFault {
+    /// Returns whether [`Action::Restore`] repairs this fault.
+    const fn is_fixed_by_restore(&self) -> bool {
         matches!(
             self,
             Self::Network | Self::Link { .. } | Self::Disk(_) | Self::Clock(_) | Self::Processor(_)
@@ -51,78 +51,85 @@ impl Standing {
 }
 
 impl World {
-    /// The actions that one action consists of, where it is about many things at once; none where it is one itself.
-    pub(crate) fn parts_of(&self, action: &Action) -> Option<Vec<Action>> {
+    /// Expands a compound action into simple ones. Returns `None` if the action is already simple.
+    pub(crate) fn expand_action(&self, action: &Action) -> Option<Vec<Action>> {
         match action {
-            Action::Zone { zone, deed: Deed::Cut { one_way } } => {
-                let from: Vec<NodeId> = self.nodes_of(*zone).map(|node| node.id).collect();
-                let is_apart = !from.is_empty() && from.len() < self.nodes().count();
-                Some(if is_apart {
-                    vec![Action::Cut { from, to: Vec::new(), one_way: *one_way }]
+            Action::Zone { zone, node_action: NodeAction::Partition { one_way } } => {
+                let from: Vec<NodeId> = self.nodes_in_zone(*zone).map(|node| node.id).collect();
+                let splits_cluster = !from.is_empty() && from.len() < self.nodes().count();
+                Some(if splits_cluster {
+                    vec![Action::Partition { from, to: Vec::new(), one_way: *one_way }]
                 } else {
                     Vec::new()
                 })
             }
-            Action::Zone { zone, deed } => Some(self.nodes_of(*zone).map(|node| deed.on(node.id)).collect()),
-            Action::Mend => Some(self.mending()),
+            Action::Zone { zone, node_action } => {
+                Some(self.nodes_in_zone(*zone).map(|node| node_action.for_node(node.id)).collect())
+            }
+            Action::RepairAll => Some(self.repair_actions()),
             _ => None,
         }
     }
 
-    /// The nodes of a zone, from 0.
-    pub fn nodes_of(&self, zone: u16) -> impl Iterator<Item = &Node> {
+    /// Returns the nodes in a 0-based zone.
+    pub fn nodes_in_zone(&self, zone: u16) -> impl Iterator<Item = &Node> {
         self.nodes().filter(move |node| node.zone == zone)
     }
 
-    /// What undoes every fault that stands, if anything does.
-    fn mending(&self) -> Vec<Action> {
+    /// Returns the actions that repair all repairable faults.
+    fn repair_actions(&self) -> Vec<Action> {
         let mut parts = Vec::new();
-        let standing = self.standing();
-        if standing.iter().any(|fault| matches!(fault, Standing::Cut(_))) {
+        let faults = self.active_faults();
+        if faults.iter().any(|fault| matches!(fault, ActiveFault::Partition(_))) {
             parts.push(Action::Heal);
         }
-        if standing.iter().any(Standing::is_restored) {
+        if faults.iter().any(ActiveFault::is_fixed_by_restore) {
             parts.push(Action::Restore);
         }
-        parts.extend(standing.iter().filter_map(|fault| match *fault {
-            Standing::Held(name) => Some(Action::Release(name)),
-            Standing::Paused(node) => Some(Action::Resume(node)),
-            Standing::Down(node) => Some(Action::Restart(node)),
+        parts.extend(faults.iter().filter_map(|fault| match *fault {
+            ActiveFault::Held(name) => Some(Action::Release(name)),
+            ActiveFault::Paused(node) => Some(Action::Resume(node)),
+            ActiveFault::Down(node) => Some(Action::Restart(node)),
             _ => None,
         }));
         parts
     }
 
-    /// Every fault that stands now, what the settings lose last: a run without any is healed.
-    pub fn standing(&self) -> Vec<Standing> {
-        let mut faults: Vec<Standing> = self.cuts.iter().map(|cut| Standing::Cut(cut.id)).collect();
-        if self.network != self.plan.network {
-            faults.push(Standing::Network);
+    /// Returns the active faults, with configured message loss last. The world is healed if there are none.
+    pub fn active_faults(&self) -> Vec<ActiveFault> {
+        let mut faults: Vec<ActiveFault> =
+            self.partitions.iter().map(|partition| ActiveFault::Partition(partition.id)).collect();
+        if self.network != self.config.network {
+            faults.push(ActiveFault::Network);
         }
-        let mut held: Vec<MessageName> =
-            self.flights().filter(|flight| flight.held).map(Flight::name).collect();
+        let mut held: Vec<MessageId> = self
+            .messages_in_flight()
+            .filter(|in_flight| in_flight.held)
+            .map(InFlightMessage::message_id)
+            .collect();
         sort(&mut held);
-        faults.extend(held.into_iter().map(Standing::Held));
+        faults.extend(held.into_iter().map(ActiveFault::Held));
         for node in self.nodes() {
             match node.status {
-                Status::Down => faults.push(Standing::Down(node.id)),
-                Status::Paused => faults.push(Standing::Paused(node.id)),
+                Status::Down => faults.push(ActiveFault::Down(node.id)),
+                Status::Paused => faults.push(ActiveFault::Paused(node.id)),
                 Status::Up | Status::Absent => {}
             }
-            let altered = node.own_links().filter(|(_, own)| own.differs_from(&self.network));
-            faults.extend(altered.map(|(to, _)| Standing::Link { from: node.id, to }));
-            if node.own_disk().is_some_and(|disk| *disk != self.plan.disk) {
-                faults.push(Standing::Disk(node.id));
+            let altered =
+                node.link_overrides().filter(|(_, overrides)| overrides.differs_from(&self.network));
+            faults.extend(altered.map(|(to, _)| ActiveFault::Link { from: node.id, to }));
+            if node.disk_override().is_some_and(|disk| *disk != self.config.disk) {
+                faults.push(ActiveFault::Disk(node.id));
             }
-            if node.clock.is_off() {
-                faults.push(Standing::Clock(node.id));
+            if node.clock.is_skewed() {
+                faults.push(ActiveFault::Clock(node.id));
             }
             if node.processor_us.is_some() {
-                faults.push(Standing::Processor(node.id));
+                faults.push(ActiveFault::Processor(node.id));
             }
         }
-        if self.network.loss_ppm.min(self.plan.network.loss_ppm) > 0 {
-            faults.push(Standing::Lossy);
+        if self.network.loss_ppm.min(self.config.network.loss_ppm) > 0 {
+            faults.push(ActiveFault::Lossy);
         }
         faults
     }
@@ -131,14 +138,14 @@ impl World {
         match action {
             Action::Crash { node, keep } => self.crash(*node, *keep, step),
             Action::Restart(node) if self.status(*node) == Status::Down => {
-                self.boot(*node, Kind::Restart, step, effects);
+                self.boot(*node, StepKind::Restart, step, effects);
             }
             Action::Pause(node) if self.status(*node) == Status::Up => self.pause(*node, step),
             Action::Resume(node) if self.status(*node) == Status::Paused => self.resume(*node, step),
             Action::Join(node) => self.join(*node, step, effects),
-            Action::Cut { from, to, one_way } => self.cut(from, to, *one_way),
+            Action::Partition { from, to, one_way } => self.partition(from, to, *one_way),
             Action::Heal => self.heal(|_| true),
-            Action::HealCut(id) => self.heal(|cut| cut.id == *id),
+            Action::HealPartition(id) => self.heal(|partition| partition.id == *id),
             Action::Latency { .. }
             | Action::Loss { .. }
             | Action::Duplication { .. }
@@ -163,26 +170,26 @@ impl World {
             Action::Manual => {
                 self.manual_since_us.get_or_insert(self.now_us);
             }
-            Action::Automatic if self.is_manual() => self.go_on_by_itself(),
+            Action::Automatic if self.is_manual() => self.resume_automatic_scheduling(),
             Action::Automatic => {}
-            Action::Load(node) => self.load_now(*node, step, effects),
-            Action::Drop(name) => self.on_flight(*name, |world, slot| world.lose(slot, step)),
-            Action::Hold(name) => self.on_flight(*name, |world, slot| {
-                if let Some(flight) = world.flights.get_mut(slot) {
-                    flight.held = true;
-                    world.flights.replan(slot);
+            Action::Load(node) => self.issue_workload_now(*node, step, effects),
+            Action::Drop(name) => self.with_message(*name, |world, slot| world.drop_message(slot, step)),
+            Action::Hold(name) => self.with_message(*name, |world, slot| {
+                if let Some(in_flight) = world.messages_in_flight.get_mut(slot) {
+                    in_flight.held = true;
+                    world.messages_in_flight.bump_generation(slot);
                 }
             }),
-            Action::Release(name) => self.on_flight(*name, Self::release),
+            Action::Release(name) => self.with_message(*name, Self::release),
             Action::Deliver(name) => {
-                self.on_flight(*name, |world, slot| world.deliver_now(slot, step, effects));
+                self.with_message(*name, |world, slot| world.deliver_now(slot, step, effects));
             }
             Action::Delay { message, by_us } => {
-                self.on_flight(*message, |world, slot| world.delay(slot, *by_us));
+                self.with_message(*message, |world, slot| world.delay(slot, *by_us));
             }
-            Action::Duplicate(name) => self.on_flight(*name, |world, slot| {
-                if let Some(flight) = world.flights.get_mut(slot).cloned() {
-                    world.fly_copy(&flight);
+            Action::Duplicate(name) => self.with_message(*name, |world, slot| {
+                if let Some(in_flight) = world.messages_in_flight.get_mut(slot).cloned() {
+                    world.transmit_duplicate(&in_flight);
                 }
             }),
             Action::Fire { node, index } => self.fire_now(*node, *index, step, effects),
@@ -195,18 +202,18 @@ impl World {
             }
             Action::Pick { node, value } => {
                 if let Some(node) = self.node_mut(*node) {
-                    node.picks.push_back(*value);
+                    node.forced_choices.push_back(*value);
                 }
             }
-            Action::First { node, first } => {
+            Action::SetInboxOrder { node, order } => {
                 if let Some(node) = self.node_mut(*node) {
-                    node.first = *first;
+                    node.inbox_order = *order;
                 }
             }
-            Action::Do { node, words } => self.do_words(*node, words, step, effects),
+            Action::Command { node, tokens } => self.parse_and_submit(*node, tokens, step, effects),
             Action::Restart(_) | Action::Pause(_) | Action::Resume(_) => {}
-            // Played as their parts; without any, there was nothing to do.
-            Action::Zone { .. } | Action::Mend => {}
+            // Compound actions reach this point only if they expanded to nothing.
+            Action::Zone { .. } | Action::RepairAll => {}
         }
     }
 
@@ -216,11 +223,12 @@ impl World {
         else {
             return;
         };
-        step.kind = Kind::Crash;
-        // A write that is through is through, even if the node was paused and could not see it. Where nothing happens
-        // by itself, no write is through before it is finished.
-        let through = node.writes.iter().take_while(|write| !is_manual && write.done_us <= now_us).count();
-        let kept = (keep as usize).clamp(through, node.writes.len());
+        step.kind = StepKind::Crash;
+        // A completed write survives even if the node was paused and never saw it complete. Under manual
+        // scheduling, writes complete only by action.
+        let completed =
+            node.writes.iter().take_while(|write| !is_manual && write.durable_at_us <= now_us).count();
+        let kept = (keep as usize).clamp(completed, node.writes.len());
         let lost = node.writes.split_off(kept);
         if let Some(last) = node.writes.pop_back() {
             node.durable = Some(last.stable);
@@ -232,21 +240,21 @@ impl World {
         node.incarnation += 1;
         node.status = Status::Down;
         node.since_us = now_us;
-        node.load_op = None;
-        node.will_work = false;
+        node.workload_op = None;
+        node.is_dequeue_scheduled = false;
         node.machine.crash();
-        for deferred in std::mem::take(&mut node.door) {
-            if let Deferred::Message { slot, plan } = deferred
-                && self.flights.planned(slot, plan)
+        for deferred in std::mem::take(&mut node.inbox) {
+            if let QueuedInput::Message { slot, generation } = deferred
+                && self.messages_in_flight.is_current(slot, generation)
             {
-                self.flights.remove(slot);
+                self.messages_in_flight.remove(slot);
                 self.messages_lost += 1;
             }
         }
     }
 
     fn pause(&mut self, id: NodeId, step: &mut Step) {
-        step.kind = Kind::Pause;
+        step.kind = StepKind::Pause;
         let now_us = self.now_us;
         if let Some(node) = self.node_mut(id) {
             node.status = Status::Paused;
@@ -255,166 +263,192 @@ impl World {
     }
 
     fn resume(&mut self, id: NodeId, step: &mut Step) {
-        step.kind = Kind::Resume;
+        step.kind = StepKind::Resume;
         let now_us = self.now_us;
         let Some(node) = self.node_mut(id) else { return };
         node.status = Status::Up;
         node.since_us = now_us;
-        let (incarnation, number, first) = (node.incarnation, node.loaded, node.first);
-        let door = std::mem::take(&mut node.door);
-        let (ahead, behind): (Vec<_>, Vec<_>) = door.into_iter().partition(|waiting| waiting.is_first(first));
-        for deferred in ahead.into_iter().chain(behind) {
-            self.schedule(now_us, deferred.revived(id, incarnation, number));
+        let (incarnation, number, order) = (node.incarnation, node.workload_issued, node.inbox_order);
+        let inbox = std::mem::take(&mut node.inbox);
+        let (prioritized, rest): (Vec<_>, Vec<_>) =
+            inbox.into_iter().partition(|queued| queued.has_priority(order));
+        for deferred in prioritized.into_iter().chain(rest) {
+            self.schedule(now_us, deferred.into_event(id, incarnation, number));
         }
     }
 
     fn join(&mut self, id: NodeId, step: &mut Step, effects: &mut EffectList) {
         let is_next = !id.is_client() && usize::from(id.number()) == self.servers.len() + 1;
-        if is_next && self.servers.len() < self.plan.max_servers {
-            self.seat(&SeatPlan { id, role: 0, zone: 0 });
+        if is_next && self.servers.len() < self.config.max_servers {
+            self.add_node(&NodeSpec { id, role: 0, zone: 0 });
             step.node = Some(id);
-            self.boot(id, Kind::Boot, step, effects);
+            self.boot(id, StepKind::Boot, step, effects);
         }
     }
 
-    fn cut(&mut self, from: &[NodeId], to: &[NodeId], one_way: bool) {
+    fn partition(&mut self, from: &[NodeId], to: &[NodeId], one_way: bool) {
         let to = if to.is_empty() {
             self.nodes().map(|node| node.id).filter(|id| !from.contains(id)).collect()
         } else {
             to.to_vec()
         };
-        let cut = Cut { id: self.next_cut, from: from.to_vec(), to, one_way, since_us: self.now_us };
-        self.next_cut += 1;
+        let partition = NetworkPartition {
+            id: self.next_partition_id,
+            from: from.to_vec(),
+            to,
+            one_way,
+            since_us: self.now_us,
+        };
+        self.next_partition_id += 1;
         let now_us = self.now_us;
-        let struck: Vec<u32> = self
-            .flights
+        let blocked: Vec<u32> = self
+            .messages_in_flight
             .slots_mut()
-            .filter(|(_, flight)| {
-                flight.fate == Fate::Arrive
-                    && flight.middle_us() > now_us
-                    && cut.stops(flight.from, flight.to)
+            .filter(|(_, in_flight)| {
+                in_flight.outcome == DeliveryOutcome::Arrive
+                    && in_flight.midpoint_us() > now_us
+                    && partition.blocks(in_flight.from, in_flight.to)
             })
             .map(|(slot, _)| slot)
             .collect();
-        self.cuts.push(cut);
-        for slot in struck {
-            self.replan(slot, Fate::Cut);
+        self.partitions.push(partition);
+        for slot in blocked {
+            self.reschedule(slot, DeliveryOutcome::Partitioned);
         }
     }
 
-    /// Takes cuts away. Messages that had not reached them, and that no other cut stops, pass.
-    fn heal(&mut self, is_healed: impl Fn(&Cut) -> bool) {
-        self.cuts.retain(|cut| !is_healed(cut));
-        let (now_us, cuts) = (self.now_us, &self.cuts);
-        let saved: Vec<u32> = self
-            .flights
+    /// Removes the matching partitions. Messages that have not reached the midpoint are delivered, unless
+    /// another partition blocks them.
+    fn heal(&mut self, is_healed: impl Fn(&NetworkPartition) -> bool) {
+        self.partitions.retain(|partition| !is_healed(partition));
+        let (now_us, partitions) = (self.now_us, &self.partitions);
+        let unblocked: Vec<u32> = self
+            .messages_in_flight
             .slots_mut()
-            .filter(|(_, flight)| {
-                flight.fate == Fate::Cut
-                    && flight.middle_us() >= now_us
-                    && !cuts.iter().any(|cut| cut.stops(flight.from, flight.to))
+            .filter(|(_, in_flight)| {
+                in_flight.outcome == DeliveryOutcome::Partitioned
+                    && in_flight.midpoint_us() >= now_us
+                    && !partitions.iter().any(|partition| partition.blocks(in_flight.from, in_flight.to))
             })
             .map(|(slot, _)| slot)
             .collect();
-        for slot in saved {
-            self.replan(slot, Fate::Arrive);
+        for slot in unblocked {
+            self.reschedule(slot, DeliveryOutcome::Arrive);
         }
     }
 
-    fn replan(&mut self, slot: u32, fate: Fate) {
-        let Some(flight) = self.flights.get_mut(slot) else { return };
-        flight.fate = fate;
-        if flight.held {
+    fn reschedule(&mut self, slot: u32, outcome: DeliveryOutcome) {
+        let Some(in_flight) = self.messages_in_flight.get_mut(slot) else { return };
+        in_flight.outcome = outcome;
+        if in_flight.held {
             return;
         }
-        let (arrives_us, middle_us) = (flight.arrives_us, flight.middle_us());
-        let plan = self.flights.replan(slot);
-        match fate {
-            Fate::Arrive => self.schedule(arrives_us.max(self.now_us), What::Deliver { slot, plan }),
-            Fate::Lost | Fate::Cut => {
-                self.schedule(middle_us.max(self.now_us), What::Vanish { slot, plan });
+        let (arrives_us, midpoint_us) = (in_flight.arrives_us, in_flight.midpoint_us());
+        let generation = self.messages_in_flight.bump_generation(slot);
+        match outcome {
+            DeliveryOutcome::Arrive => {
+                self.schedule(arrives_us.max(self.now_us), EventKind::Deliver { slot, generation })
+            }
+            DeliveryOutcome::Lost | DeliveryOutcome::Partitioned => {
+                self.schedule(midpoint_us.max(self.now_us), EventKind::Drop { slot, generation });
             }
         }
     }
 
-    /// All that somebody had to do by hand is on the agenda again, and what is overdue comes first.
-    fn go_on_by_itself(&mut self) {
+    /// Leaves manual scheduling and reschedules all outstanding events, with overdue ones due immediately.
+    fn resume_automatic_scheduling(&mut self) {
         self.manual_since_us = None;
-        // What was left of the time before may lie in the past.
-        self.agenda.queue.clear();
-        let slots = self.flights.places().len() as u32;
+        // Events queued before manual scheduling may lie in the past.
+        self.events.heap.clear();
+        let slots = self.messages_in_flight.slots().len() as u32;
         for slot in 0..slots {
-            if let Some(fate) = self.flights.get(slot).filter(|it| !it.waiting).map(|it| it.fate) {
-                self.replan(slot, fate);
+            if let Some(outcome) = self
+                .messages_in_flight
+                .get(slot)
+                .filter(|message| !message.waiting)
+                .map(|message| message.outcome)
+            {
+                self.reschedule(slot, outcome);
             }
         }
-        let mut due: Vec<(u64, What)> =
-            self.replies.keys().map(|&number| (0, What::Reply { number })).collect();
+        let mut due: Vec<(u64, EventKind)> =
+            self.replies.keys().map(|&number| (0, EventKind::Reply { number })).collect();
         for node in self.nodes() {
             let (id, incarnation) = (node.id, node.incarnation);
             let timer = |timer: &ArmedTimer| {
-                (timer.fires_us, What::Timer { node: id, slot: timer.slot, generation: timer.generation })
+                (
+                    timer.fires_us,
+                    EventKind::Timer { node: id, slot: timer.slot, generation: timer.generation },
+                )
             };
             due.extend(node.timers.iter().map(timer));
             let write = |write: &PendingWrite| {
-                (write.done_us, What::Durable { node: id, incarnation, write: write.id })
+                (write.durable_at_us, EventKind::Durable { node: id, incarnation, write: write.id })
             };
             due.extend(node.writes.iter().map(write));
-            if node.will_work {
-                due.push((node.busy_until_us, What::Work { node: id, incarnation }));
+            if node.is_dequeue_scheduled {
+                due.push((node.busy_until_us, EventKind::Dequeue { node: id, incarnation }));
             }
         }
-        let is_idle = |node: &&Node| node.status != Status::Down && node.load_op.is_none();
+        let is_idle = |node: &&Node| node.status != Status::Down && node.workload_op.is_none();
         let idle: Vec<NodeId> = self.nodes().filter(is_idle).map(|node| node.id).collect();
-        for (at_us, what) in due {
-            self.schedule(at_us.max(self.now_us), what);
+        for (at_us, kind) in due {
+            self.schedule(at_us.max(self.now_us), kind);
         }
-        idle.into_iter().for_each(|id| self.schedule_load(id));
+        idle.into_iter().for_each(|id| self.schedule_workload(id));
     }
 
     fn release(&mut self, slot: u32) {
-        let Some(flight) = self.flights.get_mut(slot).filter(|flight| flight.held) else { return };
-        flight.held = false;
-        let fate = flight.fate;
-        self.replan(slot, fate);
+        let Some(in_flight) = self.messages_in_flight.get_mut(slot).filter(|in_flight| in_flight.held) else {
+            return;
+        };
+        in_flight.held = false;
+        let outcome = in_flight.outcome;
+        self.reschedule(slot, outcome);
     }
 
-    /// Sets what an action says about links: for all that have nothing of their own, for one, or between zones.
+    /// Applies a link action to the network defaults, one link or the links between zones.
     fn set_links(&mut self, action: &Action) {
         match action {
             Action::Latency { links, latency } => match links {
                 Links::All => self.network.latency = latency.clone(),
-                some => self.each_link(*some, |own| own.latency = Some(latency.clone())),
+                selected => {
+                    self.update_links(*selected, |overrides| overrides.latency = Some(latency.clone()))
+                }
             },
-            Action::Loss { links: Links::All, parts_ppm } => self.network.loss_ppm = *parts_ppm,
-            Action::Loss { links, parts_ppm } => {
-                self.each_link(*links, |own| own.loss_ppm = Some(*parts_ppm));
+            Action::Loss { links: Links::All, probability_ppm } => self.network.loss_ppm = *probability_ppm,
+            Action::Loss { links, probability_ppm } => {
+                self.update_links(*links, |overrides| overrides.loss_ppm = Some(*probability_ppm));
             }
-            Action::Duplication { links: Links::All, parts_ppm } => self.network.duplicate_ppm = *parts_ppm,
-            Action::Duplication { links, parts_ppm } => {
-                self.each_link(*links, |own| own.duplicate_ppm = Some(*parts_ppm));
+            Action::Duplication { links: Links::All, probability_ppm } => {
+                self.network.duplicate_ppm = *probability_ppm
             }
-            Action::Reordering { links: Links::All, parts_ppm } => self.network.reorder_ppm = *parts_ppm,
-            Action::Reordering { links, parts_ppm } => {
-                self.each_link(*links, |own| own.reorder_ppm = Some(*parts_ppm));
+            Action::Duplication { links, probability_ppm } => {
+                self.update_links(*links, |overrides| overrides.duplicate_ppm = Some(*probability_ppm));
+            }
+            Action::Reordering { links: Links::All, probability_ppm } => {
+                self.network.reorder_ppm = *probability_ppm
+            }
+            Action::Reordering { links, probability_ppm } => {
+                self.update_links(*links, |overrides| overrides.reorder_ppm = Some(*probability_ppm));
             }
             _ => {}
         }
     }
 
-    fn each_link(&mut self, links: Links, set: impl Fn(&mut LinkPlan)) {
-        let ends: Vec<(NodeId, NodeId)> = match links {
+    fn update_links(&mut self, links: Links, set: impl Fn(&mut LinkConfig)) {
+        let endpoints: Vec<(NodeId, NodeId)> = match links {
             Links::All => Vec::new(),
             Links::One { from, to } => vec![(from, to)],
             Links::Zones { from, to } => {
-                let receivers: Vec<NodeId> = self.nodes_of(to).map(|node| node.id).collect();
-                let senders = self.nodes_of(from).map(|node| node.id);
+                let receivers: Vec<NodeId> = self.nodes_in_zone(to).map(|node| node.id).collect();
+                let senders = self.nodes_in_zone(from).map(|node| node.id);
                 senders.flat_map(|sender| receivers.iter().map(move |&to| (sender, to))).collect()
             }
         };
-        for (from, to) in ends {
+        for (from, to) in endpoints {
             if let Some(node) = self.node_mut(from).filter(|_| from != to) {
-                set(node.link(to).own.get_or_insert_default());
+                set(node.link(to).overrides.get_or_insert_default());
             }
         }
     }
@@ -423,17 +457,17 @@ impl World {
         let since_us = self.now_us;
         if let Some(node) = self.node_mut(id) {
             let skew = ClockSkew { offset_us, rate_ppm, since_us };
-            node.clock = if skew.is_off() { skew } else { ClockSkew::default() };
+            node.clock = if skew.is_skewed() { skew } else { ClockSkew::default() };
         }
     }
 
-    /// Puts links, disks, clocks and processors back to what the run's plan says.
+    /// Resets links, disks, clocks and processors to the run's config.
     fn restore(&mut self) {
-        self.network = self.plan.network.clone();
+        self.network = self.config.network.clone();
         let ids: Vec<NodeId> = self.nodes().map(|node| node.id).collect();
         for id in ids {
             let Some(node) = self.node_mut(id) else { continue };
-            node.links.clear_own();
+            node.links.clear_overrides();
             node.disk = None;
             node.clock = ClockSkew::default();
             node.processor_us = None;
@@ -441,22 +475,25 @@ impl World {
     }
 
     fn delay(&mut self, slot: u32, by_us: u64) {
-        let Some(flight) = self.flights.get_mut(slot).filter(|flight| !flight.waiting) else { return };
-        flight.arrives_us = flight.arrives_us.saturating_add(by_us);
-        flight.is_delayed = true;
-        let fate = flight.fate;
-        self.replan(slot, fate);
-    }
-
-    /// Gives a client the next command of its load, if it waits for none.
-    fn load_now(&mut self, id: NodeId, step: &mut Step, effects: &mut EffectList) {
-        let Some(node) = self.node(id).filter(|node| node.status == Status::Up && node.load_op.is_none())
+        let Some(in_flight) = self.messages_in_flight.get_mut(slot).filter(|in_flight| !in_flight.waiting)
         else {
             return;
         };
-        let number = node.loaded;
-        if self.plan.factory.load_after_us(number).is_some() {
-            self.load(id, number, step, effects);
+        in_flight.arrives_us = in_flight.arrives_us.saturating_add(by_us);
+        in_flight.is_delayed = true;
+        let outcome = in_flight.outcome;
+        self.reschedule(slot, outcome);
+    }
+
+    /// Issues a client's next workload command, unless one is pending.
+    fn issue_workload_now(&mut self, id: NodeId, step: &mut Step, effects: &mut EffectList) {
+        let Some(node) = self.node(id).filter(|node| node.status == Status::Up && node.workload_op.is_none())
+        else {
+            return;
+        };
+        let number = node.workload_issued;
+        if self.config.factory.workload_delay_us(number).is_some() {
+            self.issue_workload_command(id, number, step, effects);
         }
     }
 
@@ -467,32 +504,35 @@ impl World {
     }
 
     fn set_disk(&mut self, id: NodeId, low_us: u64, high_us: u64) {
-        let lazy_us = self.plan.disk.lazy_us;
+        let lazy_us = self.config.disk.lazy_us;
         if let Some(node) = self.node_mut(id) {
-            node.disk = Some(DiskPlan { force_us: low_us..high_us, lazy_us });
+            node.disk = Some(DiskConfig { force_us: low_us..high_us, lazy_us });
         }
     }
 
-    fn on_flight(&mut self, name: MessageName, act: impl FnOnce(&mut Self, u32)) {
-        if let Some(slot) = self.flights.find(name.from, name.to, name.ordinal) {
-            act(self, slot);
+    fn with_message(&mut self, name: MessageId, apply: impl FnOnce(&mut Self, u32)) {
+        if let Some(slot) = self.messages_in_flight.find(name.from, name.to, name.ordinal) {
+            apply(self, slot);
         }
     }
 
     fn deliver_now(&mut self, slot: u32, step: &mut Step, effects: &mut EffectList) {
-        let Some(flight) = self.flights.get_mut(slot) else { return };
-        let to = flight.to;
+        let Some(in_flight) = self.messages_in_flight.get_mut(slot) else { return };
+        let to = in_flight.to;
         match self.status(to) {
             Status::Paused => {
-                // It comes to the door at once, and waits there like any other.
-                let Some(flight) = self.flights.get_mut(slot).filter(|flight| !flight.waiting) else {
+                // The message arrives immediately and waits in the inbox.
+                let Some(in_flight) =
+                    self.messages_in_flight.get_mut(slot).filter(|in_flight| !in_flight.waiting)
+                else {
                     return;
                 };
-                flight.waiting = true;
-                flight.held = false;
-                let deferred = Deferred::Message { slot, plan: self.flights.replan(slot) };
+                in_flight.waiting = true;
+                in_flight.held = false;
+                let deferred =
+                    QueuedInput::Message { slot, generation: self.messages_in_flight.bump_generation(slot) };
                 if let Some(node) = self.node_mut(to) {
-                    node.door.push_back(deferred);
+                    node.inbox.push_back(deferred);
                 }
             }
             _ => self.deliver(slot, step, effects),
@@ -505,18 +545,18 @@ impl World {
         }
         let slot = self.node(id).and_then(|node| node.timers.get(index as usize)).map(|timer| timer.slot);
         if let Some(slot) = slot {
-            self.fire(id, slot, step, effects);
+            self.fire_timer(id, slot, step, effects);
         }
     }
 
-    fn do_words(&mut self, id: NodeId, words: &[String], step: &mut Step, effects: &mut EffectList) {
+    fn parse_and_submit(&mut self, id: NodeId, tokens: &[String], step: &mut Step, effects: &mut EffectList) {
         if self.status(id) != Status::Up {
             return;
         }
-        let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        // The words were checked when the action was taken in; words that do not fit are a step without effect.
-        if let Ok(body) = self.plan.factory.command(&words) {
-            self.command(id, body, step, effects);
+        let tokens: Vec<&str> = tokens.iter().map(String::as_str).collect();
+        // Commands are validated when the action is added. An invalid one is a no-op step.
+        if let Ok(body) = self.config.factory.parse_command(&tokens) {
+            self.submit_command(id, body, step, effects);
         }
     }
 }

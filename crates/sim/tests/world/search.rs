@@ -1,169 +1,181 @@
-//! The search under the toy: what may happen is all there, what it finds is a run, and what it did not visit it says.
+//! Tests that the search covers all transitions, yields replayable counterexamples and reports incomplete
+//! coverage.
 
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
 use faultscope_sim::{
-    Action, Asymmetry, Bounds, Counterexample, Disks, Draw, Goal, Judgement, Kind, Limit, Mode, Plan,
-    Property, Run, Search, Signal, Status, Step, Symmetry, TypedFactory, Verdict, Watch, World, classes,
+    Action, Asymmetry, Bounds, Counterexample, DiskModel, FnMonitor, KeyedRandom, Limit, MonitorStatus,
+    Observation, Property, PropertyKind, Run, Search, SearchVerdict, SimConfig, Status, Step, StepKind,
+    StopCondition, Symmetry, TypedFactory, World, count_symmetry_classes,
 };
 
-use super::{Do, HEEDS_THE_FIRST, LOOKS_AT_ITS_CLOCK, Say, Toy, at, plan};
+use super::{IGNORES_HIGHER_IDS, READS_CLOCK, Toy, ToyCommand, ToyMessage, at, toy_config};
 
 const N1: NodeId = NodeId::server(1);
 const N3: NodeId = NodeId::server(3);
 
-type Look = fn(&mut bool, &World, &Step) -> Signal;
+type ObserveFn = fn(&mut bool, &World, &Step) -> Observation;
 
-fn when(seen: bool) -> Signal {
-    if seen { Signal::Struck(Vec::new()) } else { Signal::Silent }
+fn trigger_if(seen: bool) -> Observation {
+    if seen { Observation::Triggered(Vec::new()) } else { Observation::NotApplicable }
 }
 
-/// A run of the toy in which one thing is to be seen.
-fn run_to_see(look: Look, actions: &[(u64, &str)]) -> Run {
-    let properties = vec![Property::new("seen", Mode::Sometimes, Watch::boxed(false, look))];
-    let plan = Plan { properties, ..plan(1, 3, 1_000..3_000) };
-    Run::new(Arc::new(plan), actions.iter().map(|&(at_us, action)| at(at_us, action)).collect())
+/// Returns a toy run with one reachability property.
+fn run_with_target(observe: ObserveFn, actions: &[(u64, &str)]) -> Run {
+    let properties = vec![Property::new("seen", PropertyKind::Sometimes, FnMonitor::boxed(false, observe))];
+    let config = SimConfig { properties, ..toy_config(1, 3, 1_000..3_000) };
+    Run::new(Arc::new(config), actions.iter().map(|&(at_us, action)| at(at_us, action)).collect())
 }
 
-fn searched(run: &Run, step: u64, bounds: Bounds) -> Search {
+fn run_search(run: &Run, step: u64, bounds: Bounds) -> Search {
     let mut search = Search::new(run, step, bounds);
     while !search.step(1_000).is_done {}
     search
 }
 
-fn small() -> Bounds {
-    Bounds { timers: Some(1), commands: Some(1), goal: Goal::Everything, ..Bounds::default() }
+fn small_bounds() -> Bounds {
+    Bounds {
+        timers: Some(1),
+        commands: Some(1),
+        stop_condition: StopCondition::AllTriggered,
+        ..Bounds::default()
+    }
 }
 
-/// What was found: after so many choices, and as a run that shows it.
-fn found(search: &Search) -> (u32, Counterexample) {
-    let judged = &search.judged()[0];
-    let Judgement::Struck { depth, .. } = judged.judgement else {
-        panic!("{judged:?} {:?}", search.limits())
+/// Returns the depth of the example found and the run that reproduces it.
+fn expect_example(search: &Search) -> (u32, Counterexample) {
+    let result = &search.results()[0];
+    let SearchVerdict::Triggered { depth, .. } = result.verdict else {
+        panic!("{result:?} {:?}", search.limits())
     };
     let run = search.counterexample("seen").expect("a run");
-    assert!(run.is_replayed, "{run:?}");
+    assert!(run.is_reproduced, "{run:?}");
     (depth, run)
 }
 
-fn words(found: &Counterexample) -> Vec<String> {
-    found.actions.iter().map(|pinned| pinned.action.to_string()).collect()
+fn action_strings(found: &Counterexample) -> Vec<String> {
+    found.actions.iter().map(|scheduled| scheduled.action.to_string()).collect()
 }
 
-fn is_unseen(search: &Search) -> bool {
-    search.is_exhausted() && search.judged()[0].judgement == Judgement::Exhausted
+fn is_unreachable(search: &Search) -> bool {
+    search.is_exhausted() && search.results()[0].verdict == SearchVerdict::Exhausted
 }
 
 #[test]
-fn every_choice_of_a_machine_is_tried() {
-    let asks_n3: Look = |_, _, step| {
-        let is_ask = step
+fn explores_every_machine_choice() {
+    let requests_n3: ObserveFn = |_, _, step| {
+        let is_request = step
             .body
             .as_ref()
-            .and_then(|body| body.get::<Say>())
-            .is_some_and(|say| matches!(say, Say::Ask { .. }));
-        when(is_ask && step.kind == Kind::Deliver && step.node == Some(N3))
+            .and_then(|body| body.get::<ToyMessage>())
+            .is_some_and(|message| matches!(message, ToyMessage::Ask { .. }));
+        trigger_if(is_request && step.kind == StepKind::Deliver && step.node == Some(N3))
     };
-    let (depth, run) = found(&searched(&run_to_see(asks_n3, &[]), 0, small()));
+    let (depth, run) = expect_example(&run_search(&run_with_target(requests_n3, &[]), 0, small_bounds()));
     assert_eq!(depth, 2);
-    assert_eq!(words(&run), ["manual", "pick.c1.2", "load.c1", "deliver.c1-n3.1"]);
+    assert_eq!(action_strings(&run), ["manual", "pick.c1.2", "load.c1", "deliver.c1-n3.1"]);
 }
 
 #[test]
-fn pending_writes_are_kept_or_lost_and_immediate_ones_kept() {
-    let remembers: Look = |_, world, step| {
+fn crash_loses_writes_only_in_pending_disk_model() {
+    let remembers: ObserveFn = |_, world, step| {
         let count = world.node(N1).and_then(|node| node.machine::<Toy>()).map_or(0, |toy| toy.count);
-        when(step.kind == Kind::Restart && step.node == Some(N1) && count == 1)
+        trigger_if(step.kind == StepKind::Restart && step.node == Some(N1) && count == 1)
     };
-    let forgets: Look = |beaten, world, step| {
-        // Every beat writes.
+    let forgets: ObserveFn = |has_fired, world, step| {
+        // Every heartbeat issues a write.
         let is_blank = world.node(N1).is_some_and(|node| node.durable::<u64>().is_none());
-        *beaten |= step.kind == Kind::Timer && step.node == Some(N1);
-        when(step.kind == Kind::Crash && step.node == Some(N1) && is_blank && *beaten)
+        *has_fired |= step.kind == StepKind::Timer && step.node == Some(N1);
+        trigger_if(step.kind == StepKind::Crash && step.node == Some(N1) && is_blank && *has_fired)
     };
-    let with = |disks| Bounds { crashes: Some(1), commands: Some(0), disks, ..small() };
-    let (depth, run) = found(&searched(&run_to_see(remembers, &[]), 0, with(Disks::Pending)));
+    let with = |disks| Bounds { crashes: Some(1), commands: Some(0), disks, ..small_bounds() };
+    let (depth, run) =
+        expect_example(&run_search(&run_with_target(remembers, &[]), 0, with(DiskModel::Pending)));
     assert_eq!(depth, 3);
-    assert_eq!(words(&run), ["manual", "fire.n1.0", "crash.n1.1", "restart.n1"]);
-    let (_, run) = found(&searched(&run_to_see(remembers, &[]), 0, with(Disks::Immediate)));
-    assert_eq!(words(&run), ["manual", "fire.n1.0", "finish.n1", "crash.n1", "restart.n1"]);
-    found(&searched(&run_to_see(forgets, &[]), 0, with(Disks::Pending)));
-    assert!(is_unseen(&searched(&run_to_see(forgets, &[]), 0, with(Disks::Immediate))));
+    assert_eq!(action_strings(&run), ["manual", "fire.n1.0", "crash.n1.1", "restart.n1"]);
+    let (_, run) =
+        expect_example(&run_search(&run_with_target(remembers, &[]), 0, with(DiskModel::Immediate)));
+    assert_eq!(action_strings(&run), ["manual", "fire.n1.0", "finish.n1", "crash.n1", "restart.n1"]);
+    expect_example(&run_search(&run_with_target(forgets, &[]), 0, with(DiskModel::Pending)));
+    assert!(is_unreachable(&run_search(&run_with_target(forgets, &[]), 0, with(DiskModel::Immediate))));
 }
 
 #[test]
-fn what_has_no_budget_does_not_happen() {
-    let loses: Look = |_, _, step| when(step.kind == Kind::Lost);
-    let pauses: Look = |_, world, _| when(world.nodes().any(|node| node.status == Status::Paused));
-    let doubles: Look = |_, world, step| {
-        when(matches!(step.action, Some(Action::Duplicate(_))) && world.flights().count() > 1)
+fn faults_require_a_budget() {
+    let loses: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Lost);
+    let pauses: ObserveFn = |_, world, _| trigger_if(world.nodes().any(|node| node.status == Status::Paused));
+    let duplicates_message: ObserveFn = |_, world, step| {
+        trigger_if(
+            matches!(step.action, Some(Action::Duplicate(_))) && world.messages_in_flight().count() > 1,
+        )
     };
-    for (look, bounds) in [
-        (loses, Bounds { drops: Some(1), ..small() }),
-        (pauses, Bounds { pauses: Some(1), ..small() }),
-        (doubles, Bounds { duplicates: Some(1), ..small() }),
+    for (observe, bounds) in [
+        (loses, Bounds { drops: Some(1), ..small_bounds() }),
+        (pauses, Bounds { pauses: Some(1), ..small_bounds() }),
+        (duplicates_message, Bounds { duplicates: Some(1), ..small_bounds() }),
     ] {
-        assert!(is_unseen(&searched(&run_to_see(look, &[]), 0, small())));
-        found(&searched(&run_to_see(look, &[]), 0, bounds));
+        assert!(is_unreachable(&run_search(&run_with_target(observe, &[]), 0, small_bounds())));
+        expect_example(&run_search(&run_with_target(observe, &[]), 0, bounds));
     }
 }
 
 #[test]
-fn it_starts_from_any_step_and_cuts_that_stand_hold() {
-    let n3_hears_n1: Look = |_, world, step| {
-        let is_from = step.kind == Kind::Deliver && step.from == Some(N1) && step.node == Some(N3);
-        when(is_from && !world.cuts().is_empty())
+fn starts_from_any_step_and_respects_partitions() {
+    let n3_receives_from_n1: ObserveFn = |_, world, step| {
+        let is_from = step.kind == StepKind::Deliver && step.from == Some(N1) && step.node == Some(N3);
+        trigger_if(is_from && !world.partitions().is_empty())
     };
     let actions = [(10_000, "oneway.n1.n3"), (90_000, "heal")];
-    let mut run = run_to_see(n3_hears_n1, &actions);
+    let mut run = run_with_target(n3_receives_from_n1, &actions);
     run.play_until(40_000, u64::MAX);
-    let cut = run.steps_until(10_000);
-    for step in [cut, cut + 3, run.len()] {
-        assert!(is_unseen(&searched(&run, step, small())), "{step}");
+    let partition_step = run.steps_until(10_000);
+    for step in [partition_step, partition_step + 3, run.len()] {
+        assert!(is_unreachable(&run_search(&run, step, small_bounds())), "{step}");
     }
-    // Before the cut nothing stands against it, but then there is no cut: the search does not cut by itself.
-    assert!(is_unseen(&searched(&run, cut - 1, small())));
-    let heard: Look =
-        |_, _, step| when(step.kind == Kind::Deliver && step.from == Some(N1) && step.node == Some(N3));
-    let mut run = run_to_see(heard, &[(10_000, "oneway.n1.n3"), (15_000, "heal")]);
+    // Before the partition the message can arrive, but the search never creates a partition itself.
+    assert!(is_unreachable(&run_search(&run, partition_step - 1, small_bounds())));
+    let received: ObserveFn = |_, _, step| {
+        trigger_if(step.kind == StepKind::Deliver && step.from == Some(N1) && step.node == Some(N3))
+    };
+    let mut run = run_with_target(received, &[(10_000, "oneway.n1.n3"), (15_000, "heal")]);
     run.play_until(16_000, u64::MAX);
-    let (_, counterexample) = found(&searched(&run, run.steps_until(15_000), small()));
-    assert_eq!(words(&counterexample)[..2], ["oneway.n1.n3", "heal"]);
+    let (_, counterexample) = expect_example(&run_search(&run, run.steps_until(15_000), small_bounds()));
+    assert_eq!(action_strings(&counterexample)[..2], ["oneway.n1.n3", "heal"]);
     assert_eq!(counterexample.start, run.steps_until(15_000));
 }
 
 #[test]
-fn it_goes_on_where_it_stopped() {
-    let never: Look = |_, _, _| Signal::Silent;
-    let run = run_to_see(never, &[]);
-    let whole = searched(&run, 0, small());
-    let mut parts = Search::new(&run, 0, small());
-    let mut last = parts.progress();
+fn incremental_search_matches_full_search() {
+    let never: ObserveFn = |_, _, _| Observation::NotApplicable;
+    let run = run_with_target(never, &[]);
+    let full = run_search(&run, 0, small_bounds());
+    let mut incremental = Search::new(&run, 0, small_bounds());
+    let mut last = incremental.progress();
     while !last.is_done {
-        let next = parts.step(7);
+        let next = incremental.step(7);
         assert!(next.generated > last.generated || next.is_done);
         last = next;
     }
-    assert_eq!(last, whole.progress());
+    assert_eq!(last, full.progress());
     assert!(last.unique > 100);
 }
 
 #[test]
-fn what_was_not_visited_is_not_called_exhausted() {
-    let never: Look = |_, _, _| Signal::Silent;
-    let run = run_to_see(never, &[]);
+fn limited_search_is_not_exhaustive() {
+    let never: ObserveFn = |_, _, _| Observation::NotApplicable;
+    let run = run_with_target(never, &[]);
     for (bounds, limit) in [
-        (Bounds { depth: Some(2), ..small() }, Limit::Depth),
-        (Bounds { states: 50, ..small() }, Limit::States),
-        (Bounds { bytes: 60_000, ..small() }, Limit::Memory),
-        (Bounds { messages: Some(1), ..small() }, Limit::Messages),
+        (Bounds { depth: Some(2), ..small_bounds() }, Limit::Depth),
+        (Bounds { states: 50, ..small_bounds() }, Limit::States),
+        (Bounds { bytes: 60_000, ..small_bounds() }, Limit::Memory),
+        (Bounds { messages: Some(1), ..small_bounds() }, Limit::Messages),
     ] {
-        let search = searched(&run, 0, bounds);
+        let search = run_search(&run, 0, bounds);
         assert_eq!((search.is_exhausted(), search.limits()), (false, &[limit][..]));
-        assert_eq!(search.judged()[0].judgement, Judgement::Open);
+        assert_eq!(search.results()[0].verdict, SearchVerdict::Incomplete);
     }
-    let mut stopped = Search::new(&run, 0, small());
+    let mut stopped = Search::new(&run, 0, small_bounds());
     stopped.step(10);
     stopped.stop();
     assert!(stopped.progress().is_done && !stopped.is_exhausted());
@@ -171,133 +183,146 @@ fn what_was_not_visited_is_not_called_exhausted() {
 }
 
 #[test]
-fn a_machine_that_looks_at_its_clock_is_found_out() {
-    let never: Look = |_, _, _| Signal::Silent;
-    let properties = vec![Property::new("seen", Mode::Sometimes, Watch::boxed(false, never))];
-    let factory =
-        TypedFactory::<Toy> { setup: Arc::new(LOOKS_AT_ITS_CLOCK), load: None, command: |_| Ok(Do::Add) };
-    let plan = Plan { properties, factory: Arc::new(factory), ..plan(1, 3, 1_000..3_000) };
-    let search = searched(&Run::new(Arc::new(plan), Vec::new()), 0, small());
+fn clock_read_makes_search_incomplete() {
+    let never: ObserveFn = |_, _, _| Observation::NotApplicable;
+    let properties = vec![Property::new("seen", PropertyKind::Sometimes, FnMonitor::boxed(false, never))];
+    let factory = TypedFactory::<Toy> {
+        params: Arc::new(READS_CLOCK),
+        workload: None,
+        parse_command: |_| Ok(ToyCommand::Add),
+    };
+    let config = SimConfig { properties, factory: Arc::new(factory), ..toy_config(1, 3, 1_000..3_000) };
+    let search = run_search(&Run::new(Arc::new(config), Vec::new()), 0, small_bounds());
     assert_eq!(search.limits(), [Limit::Clock]);
     assert!(!search.is_exhausted());
-    assert_eq!(search.judged()[0].judgement, Judgement::Open);
+    assert_eq!(search.results()[0].verdict, SearchVerdict::Incomplete);
 }
 
 #[test]
-fn an_eventually_is_not_judged_and_what_struck_before_is_known() {
-    let met: Look = |_, _, _| Signal::Held;
-    let booted: Look = |_, _, step| when(step.kind == Kind::Boot);
+fn skips_liveness_and_reports_earlier_triggers() {
+    let met: ObserveFn = |_, _, _| Observation::Held;
+    let booted: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Boot);
     let properties = vec![
-        Property::new("met", Mode::Eventually, Watch::boxed(false, met)),
-        Property::new("booted", Mode::Sometimes, Watch::boxed(false, booted)),
+        Property::new("met", PropertyKind::Eventually, FnMonitor::boxed(false, met)),
+        Property::new("booted", PropertyKind::Sometimes, FnMonitor::boxed(false, booted)),
     ];
-    let plan = Plan { properties, ..plan(1, 3, 0..0) };
-    let run = Run::new(Arc::new(plan), Vec::new());
-    let search = searched(&run, 0, small());
-    let judged: Vec<Judgement> = search.judged().into_iter().map(|judged| judged.judgement).collect();
-    assert_eq!(judged, [Judgement::NotJudged, Judgement::Before(Vec::new())]);
+    let config = SimConfig { properties, ..toy_config(1, 3, 0..0) };
+    let run = Run::new(Arc::new(config), Vec::new());
+    let search = run_search(&run, 0, small_bounds());
+    let result: Vec<SearchVerdict> = search.results().into_iter().map(|result| result.verdict).collect();
+    assert_eq!(result, [SearchVerdict::NotChecked, SearchVerdict::AlreadyTriggered(Vec::new())]);
     assert!(search.counterexample("booted").is_none());
 }
 
-/// The property strikes at the last step of the run that was found, and nowhere before.
 #[test]
-fn a_counterexample_ends_where_the_property_strikes() {
-    let hears: Look = |_, _, step| when(step.kind == Kind::Reply);
-    let run = run_to_see(hears, &[]);
-    let (_, found) = found(&searched(&run, 0, small()));
-    let mut replay = Run::new(run.plan().clone(), found.actions.clone());
+fn counterexample_ends_at_triggering_step() {
+    let replies: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Reply);
+    let run = run_with_target(replies, &[]);
+    let (_, found) = expect_example(&run_search(&run, 0, small_bounds()));
+    let mut replay = Run::new(run.config().clone(), found.actions.clone());
     replay.play_until(u64::MAX, 1_000);
     assert_eq!(replay.len(), found.step);
     assert!(
-        matches!(replay.head().properties[0].verdict, Verdict::Struck { step, .. } if step == found.step)
+        matches!(replay.head().properties[0].status, MonitorStatus::Triggered { step, .. } if step == found.step)
     );
 }
 
-/// Inside a manual run, and inside a run that was found before.
+/// A search can start partway through an earlier counterexample.
 #[test]
-fn it_starts_in_a_manual_run() {
-    let answers: Look = |_, _, step| when(step.kind == Kind::Reply);
-    let run = run_to_see(answers, &[]);
-    let (depth, first) = found(&searched(&run, 0, small()));
-    let mut again = Run::new(run.plan().clone(), first.actions[..first.actions.len() - 1].to_vec());
+fn starts_from_manual_run() {
+    let replies: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Reply);
+    let run = run_with_target(replies, &[]);
+    let (depth, first) = expect_example(&run_search(&run, 0, small_bounds()));
+    let mut again = Run::new(run.config().clone(), first.actions[..first.actions.len() - 1].to_vec());
     again.play_until(u64::MAX, 1_000);
-    let (rest, second) = found(&searched(&again, again.len(), small()));
+    let (rest, second) = expect_example(&run_search(&again, again.len(), small_bounds()));
     assert_eq!((depth, rest), (3, 1));
-    assert_eq!(words(&second).iter().filter(|word| *word == "manual").count(), 1);
+    assert_eq!(action_strings(&second).iter().filter(|word| *word == "manual").count(), 1);
 }
 
-/// What strikes only while time stands still is replayed with all its actions at one instant.
+/// If spacing the actions out would hide the result, they are all replayed at one instant.
 #[test]
-fn a_property_that_minds_the_time_is_replayed_without_a_pace() {
-    let early: Look = |_, _, step| when(step.kind == Kind::Reply && step.at_us < 1_000);
-    let (_, run) = found(&searched(&run_to_see(early, &[]), 0, small()));
-    assert!(run.actions.iter().all(|pinned| pinned.pin.at_us == 0));
-    let late: Look = |_, _, step| when(step.kind == Kind::Reply);
-    let (_, run) = found(&searched(&run_to_see(late, &[]), 0, small()));
-    assert!(run.actions.last().is_some_and(|pinned| pinned.pin.at_us > 2_000));
+fn time_dependent_example_replays_at_one_instant() {
+    let early: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Reply && step.at_us < 1_000);
+    let (_, run) = expect_example(&run_search(&run_with_target(early, &[]), 0, small_bounds()));
+    assert!(run.actions.iter().all(|scheduled| scheduled.time.at_us == 0));
+    let late: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Reply);
+    let (_, run) = expect_example(&run_search(&run_with_target(late, &[]), 0, small_bounds()));
+    assert!(run.actions.last().is_some_and(|scheduled| scheduled.time.at_us > 2_000));
 }
 
-/// A run of toys that say that their servers are interchangeable.
-fn alike(setup: u64, look: Option<Look>) -> Run {
-    let factory = TypedFactory::<Toy> { setup: Arc::new(setup), load: None, command: |_| Ok(Do::Add) };
-    let properties = look.map(|look| Property::new("seen", Mode::Sometimes, Watch::boxed(false, look)));
+/// Returns a toy run that declares its servers interchangeable.
+fn symmetric_run(params: u64, observe: Option<ObserveFn>) -> Run {
+    let factory = TypedFactory::<Toy> {
+        params: Arc::new(params),
+        workload: None,
+        parse_command: |_| Ok(ToyCommand::Add),
+    };
+    let properties = observe
+        .map(|observe| Property::new("seen", PropertyKind::Sometimes, FnMonitor::boxed(false, observe)));
     let symmetry = vec![(1..=3).map(NodeId::server).collect()];
     let (properties, factory) = (properties.into_iter().collect(), Arc::new(factory));
-    Run::new(Arc::new(Plan { properties, factory, symmetry, ..plan(1, 3, 0..0) }), Vec::new())
+    Run::new(Arc::new(SimConfig { properties, factory, symmetry, ..toy_config(1, 3, 0..0) }), Vec::new())
 }
 
-/// On how many of random paths it matters that the first and the last server exchange their names.
-fn odd_paths(setup: u64) -> usize {
-    let search = Search::new(&alike(setup, None), 0, Bounds { crashes: None, timers: None, ..small() });
-    assert_eq!(search.symmetry(), Symmetry::On { renamings: 6 });
-    let odd = (0..50).filter(|&seed| {
-        let mut drawn = 0;
-        let draw = |ways: u32| {
-            drawn += 1;
-            Draw::new(seed, "path", 0, drawn).below(ways)
+/// Counts the random walks whose final hash changes when n1 and n3 are swapped.
+fn count_asymmetric_walks(params: u64) -> usize {
+    let search = Search::new(
+        &symmetric_run(params, None),
+        0,
+        Bounds { crashes: None, timers: None, ..small_bounds() },
+    );
+    assert_eq!(search.symmetry(), Symmetry::On { permutations: 6 });
+    let asymmetric = (0..50).filter(|&seed| {
+        let mut counter = 0;
+        let choose = |alternatives: u32| {
+            counter += 1;
+            KeyedRandom::new(seed, "path", 0, counter).below(alternatives)
         };
-        let path = search.walk(draw, 20);
+        let path = search.random_walk(choose, 20);
         let exchange = |action: &Action| {
-            let words = action.to_string().replace("n1", "other").replace("n3", "n1").replace("other", "n3");
-            Action::from_words(&words).expect("an action")
+            let text = action.to_string().replace("n1", "other").replace("n3", "n1").replace("other", "n3");
+            Action::parse(&text).expect("an action")
         };
         let exchanged: Vec<Action> = path.iter().map(exchange).collect();
-        search.key_behind(&path) != search.key_behind(&exchanged)
+        search.hash_after(&path) != search.hash_after(&exchanged)
     });
-    odd.count()
+    asymmetric.count()
 }
 
 #[test]
-fn a_false_symmetry_is_found_out_by_random_paths_and_by_counting() {
-    assert_eq!(odd_paths(0), 0);
-    assert!(odd_paths(HEEDS_THE_FIRST) > 0);
-    let bounds = Bounds { timers: Some(3), crashes: Some(1), depth: Some(7), ..small() };
-    let count = |setup: u64| {
-        let run = alike(setup, None);
-        let found = classes(&run, 0, &bounds).expect("symmetry");
-        assert_eq!(found.told, found.states);
+fn false_symmetry_is_detected() {
+    assert_eq!(count_asymmetric_walks(0), 0);
+    assert!(count_asymmetric_walks(IGNORES_HIGHER_IDS) > 0);
+    let bounds = Bounds { timers: Some(3), crashes: Some(1), depth: Some(7), ..small_bounds() };
+    let count = |params: u64| {
+        let run = symmetric_run(params, None);
+        let found = count_symmetry_classes(&run, 0, &bounds).expect("symmetry");
+        assert_eq!(found.identity_hashes, found.states);
         assert!(found.classes < found.states);
-        (searched(&run, 0, bounds.clone()).progress().unique, found.classes)
+        (run_search(&run, 0, bounds.clone()).progress().unique, found.classes)
     };
     let (visited, all) = count(0);
     assert_eq!(visited, all);
-    let (visited, all) = count(HEEDS_THE_FIRST);
+    let (visited, all) = count(IGNORES_HIGHER_IDS);
     println!("falsely declared: {visited} visited of {all} classes");
     assert_ne!(visited, all);
 }
 
 #[test]
-fn a_monitor_that_does_not_tell_its_memory_means_no_symmetry() {
-    let search = Search::new(&alike(0, Some(|_, _, _| Signal::Silent)), 0, small());
+fn unserializable_monitor_disables_symmetry() {
+    let search =
+        Search::new(&symmetric_run(0, Some(|_, _, _| Observation::NotApplicable)), 0, small_bounds());
     assert_eq!(search.symmetry(), Symmetry::Off(Asymmetry::Property("seen")));
 }
 
-/// Who gave up on one path has not looked at all states, however many were visited.
+/// Exceeding the limit on one path makes the verdict inconclusive, even if every state was visited.
 #[test]
-fn a_monitor_that_gives_up_is_not_called_exhausted() {
-    let gives_up: Look =
-        |_, _, step| if step.kind == Kind::Reply { Signal::GaveUp(7) } else { Signal::Silent };
-    let search = searched(&run_to_see(gives_up, &[]), 0, small());
+fn monitor_limit_makes_verdict_inconclusive() {
+    let exceeds_limit: ObserveFn = |_, _, step| {
+        if step.kind == StepKind::Reply { Observation::LimitExceeded(7) } else { Observation::NotApplicable }
+    };
+    let search = run_search(&run_with_target(exceeds_limit, &[]), 0, small_bounds());
     assert!(search.is_exhausted());
-    assert_eq!(search.judged()[0].judgement, Judgement::GaveUp);
+    assert_eq!(search.results()[0].verdict, SearchVerdict::LimitExceeded);
 }

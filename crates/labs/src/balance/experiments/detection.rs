@@ -1,76 +1,87 @@
-//! How long a server that does not work is still given requests, by what is wrong with it and by what a check asks for.
+//! The time to detect a faulty server, by kind of fault and kind of health check.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::experiment::{
+    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::balance::Note;
-use faultscope_sim::{Action, Draw, Pinned, Run};
+use faultscope_sim::{Action, KeyedRandom, Run, ScheduledAction};
 
-use super::bad_server::flapping;
-use super::products::{HAPROXY, HTTP_CHECK, TCP_CHECK, run_of_product};
-use super::{at, command, crash, experiment, load, mean, setting, words};
-use crate::experiment::{Experiment, Line, Measure, Product, Sample, Statistic, Told};
-use crate::schema::Settings;
-use crate::words::Text;
+use super::bad_server::flapping_run;
+use super::products::{HAPROXY, HTTP_CHECK, TCP_CHECK, run_from_preset};
+use super::{at, command, crash, experiment, mean_with_reference, set_load, setting, words};
 
-/// How long a server that does not work is still taken for healthy.
+/// Measures the time until a faulty server is marked down.
 pub(in crate::balance) static DETECTION: Experiment =
-    experiment::BALANCE_DETECTION.of(40, || vec![setting::FALL.number(1..=10, 3)], lines);
+    experiment::BALANCE_DETECTION.build(40, || vec![setting::FALL.number(1..=10, 3)], build_series);
 
 const SECOND_US: f64 = 1e6;
-/// The interval of checks, and for how long one that gets no answer waits.
-const CHECK_S: f64 = 2.0;
-/// For so long nobody was marked down, where it is said that nobody ever was.
-const NEVER_US: u64 = 150_000_000;
-/// How many connections the host of a server that hangs takes for it.
+/// The interval between health checks, which is also their timeout.
+const CHECK_INTERVAL_S: f64 = 2.0;
+/// The time after which a fault counts as never detected.
+const OBSERVATION_LIMIT_US: u64 = 150_000_000;
+/// The number of connections that the host of a hung server accepts.
 const BACKLOG: f64 = 128.0;
 
-fn lines(settings: &Settings) -> Result<Vec<Line>, Text> {
+fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     let fall = settings.number("fall");
-    let line = |name: &str,
-                formula_s: Option<f64>,
-                measured_s: Option<f64>,
-                trial: Box<dyn Fn(u64) -> Sample + Send + Sync>| {
-        let mut told =
-            formula_s.map_or_else(Vec::new, |formula_s| mean(formula_s * SECOND_US, words::FORMULA));
+    let series = |name: &str,
+                  formula_s: Option<f64>,
+                  measured_s: Option<f64>,
+                  trial: Box<dyn Fn(u64) -> Sample + Send + Sync>| {
+        let mut statistics = formula_s
+            .map_or_else(Vec::new, |formula_s| mean_with_reference(formula_s * SECOND_US, words::FORMULA));
         if let Some(measured_s) = measured_s.filter(|_| fall == 3) {
-            told.push(Told::printed(Statistic::MEDIAN, measured_s * SECOND_US, words::HAPROXY));
-        } else if told.is_empty() {
-            told.push(Told::alone(Statistic::MEDIAN));
+            statistics.push(ReportedStatistic::with_reference(
+                Statistic::MEDIAN,
+                measured_s * SECOND_US,
+                words::HAPROXY,
+            ));
+        } else if statistics.is_empty() {
+            statistics.push(ReportedStatistic::new(Statistic::MEDIAN));
         }
-        Line { name: name.to_owned(), measure: Measure::Time, told, trial }
+        Series { name: name.to_owned(), measure: Measure::Time, statistics, trial }
     };
-    // Who is gone refuses at once; who hangs is waited for as long as two checks are apart.
-    let refused_s = (fall as f64 - 0.5) * CHECK_S;
-    let silent_s = refused_s + fall as f64 * CHECK_S;
-    let hang = |product, rate| Box::new(move |seed| hangs(seed, product, fall, rate));
-    // A third of the requests fills the queue first.
+    // A crashed server refuses immediately; each check of a hung server also waits for the timeout.
+    let refused_s = (fall as f64 - 0.5) * CHECK_INTERVAL_S;
+    let silent_s = refused_s + fall as f64 * CHECK_INTERVAL_S;
+    let hang = |product, rate| Box::new(move |seed| hang_trial(seed, product, fall, rate));
+    // The server's third of the requests must fill the backlog first.
     let full_s = |rate: f64| BACKLOG / (rate / 3.0) + silent_s;
     Ok(vec![
-        line("HAProxy, crash", Some(refused_s), Some(5.0), Box::new(move |seed| crashes(seed, fall))),
-        line(
+        series("HAProxy, crash", Some(refused_s), Some(5.0), Box::new(move |seed| crash_trial(seed, fall))),
+        series(
             "HAProxy, crash, just started",
-            Some(CHECK_S / 2.0),
+            Some(CHECK_INTERVAL_S / 2.0),
             Some(0.8),
-            Box::new(move |seed| was_gone(seed, fall)),
+            Box::new(move |seed| never_seen_trial(seed, fall)),
         ),
-        line("HAProxy, hang, HTTP check", Some(silent_s), Some(11.7), hang(HTTP_CHECK, 0)),
-        line("HAProxy, hang, TCP check, 30/s", Some(full_s(30.0)), Some(24.0), hang(TCP_CHECK, 30)),
-        line("HAProxy, hang, TCP check, 6/s", Some(full_s(6.0)), Some(78.0), hang(TCP_CHECK, 6)),
-        line("HAProxy, hang, TCP check, 0/s", None, Some(NEVER_US as f64 / SECOND_US), hang(TCP_CHECK, 0)),
-        line("HAProxy, flapping", None, None, Box::new(move |seed| flaps(seed, fall))),
+        series("HAProxy, hang, HTTP check", Some(silent_s), Some(11.7), hang(HTTP_CHECK, 0)),
+        series("HAProxy, hang, TCP check, 30/s", Some(full_s(30.0)), Some(24.0), hang(TCP_CHECK, 30)),
+        series("HAProxy, hang, TCP check, 6/s", Some(full_s(6.0)), Some(78.0), hang(TCP_CHECK, 6)),
+        series(
+            "HAProxy, hang, TCP check, 0/s",
+            None,
+            Some(OBSERVATION_LIMIT_US as f64 / SECOND_US),
+            hang(TCP_CHECK, 0),
+        ),
+        series("HAProxy, flapping", None, None, Box::new(move |seed| flapping_trial(seed, fall))),
     ])
 }
 
-/// By when every server has been checked.
+/// The earliest fault time, by which every server has been checked.
 const FAULT_US: u64 = 3_000_000;
 
-/// How long it takes from the fault until the third server is marked down.
-fn marked(mut run: Run, fault_us: u64) -> Sample {
+/// Returns the time from the fault until n3 is marked down.
+fn detection_time(mut run: Run, fault_us: u64) -> Sample {
     let server = NodeId::server(3);
     let mut marked_us = None;
-    for until_us in (fault_us..=fault_us + NEVER_US).step_by(1_000_000) {
-        run.play_seen(until_us, u64::MAX, |_, step| {
-            let is_it = |note: Option<&Note>| matches!(note, Some(Note::MarkedDown { server: down }) if *down == server);
-            if step.notes.iter().any(|note| is_it(note.get())) {
+    for until_us in (fault_us..=fault_us + OBSERVATION_LIMIT_US).step_by(1_000_000) {
+        run.play_with_observer(until_us, u64::MAX, |_, step| {
+            let is_marked_down = |note: Option<&Note>| matches!(note, Some(Note::MarkedDown { server: down }) if *down == server);
+            if step.notes.iter().any(|note| is_marked_down(note.get())) {
                 marked_us.get_or_insert(step.at_us);
             }
         });
@@ -78,55 +89,65 @@ fn marked(mut run: Run, fault_us: u64) -> Sample {
             break;
         }
     }
-    marked_us
-        .map_or(Sample::Beyond(NEVER_US as f64), |at_us| Sample::Value(at_us.saturating_sub(fault_us) as f64))
+    marked_us.map_or(Sample::Censored(OBSERVATION_LIMIT_US as f64), |at_us| {
+        Sample::Value(at_us.saturating_sub(fault_us) as f64)
+    })
 }
 
-fn trial(seed: u64, product: Product, fall: u64, fault: Action, more: Vec<Pinned>) -> Sample {
-    let fault_us = FAULT_US + Draw::new(seed, "fault", 0, 0).in_range(&(0..2_000_000));
-    let actions = more.into_iter().chain([at(fault_us, fault)]).collect();
-    marked(run_of_product(product, &[("fall", &fall.to_string())], seed, actions), fault_us)
+fn trial(
+    seed: u64,
+    product: ProductPreset,
+    fall: u64,
+    fault: Action,
+    extra_actions: Vec<ScheduledAction>,
+) -> Sample {
+    let fault_us = FAULT_US + KeyedRandom::new(seed, "fault", 0, 0).in_range(&(0..2_000_000));
+    let actions = extra_actions.into_iter().chain([at(fault_us, fault)]).collect();
+    detection_time(run_from_preset(product, &[("fall", &fall.to_string())], seed, actions), fault_us)
 }
 
-fn crashes(seed: u64, fall: u64) -> Sample {
+fn crash_trial(seed: u64, fall: u64) -> Sample {
     trial(seed, HAPROXY, fall, crash(3), Vec::new())
 }
 
-/// The balancer has never seen the server: it was gone before.
-fn was_gone(seed: u64, fall: u64) -> Sample {
-    marked(run_of_product(HAPROXY, &[("fall", &fall.to_string())], seed, vec![at(1_000, crash(3))]), 0)
+/// Measures detection of a server that crashed before its first check.
+fn never_seen_trial(seed: u64, fall: u64) -> Sample {
+    detection_time(
+        run_from_preset(HAPROXY, &[("fall", &fall.to_string())], seed, vec![at(1_000, crash(3))]),
+        0,
+    )
 }
 
-/// The server's process stands still, and its host goes on.
-fn hangs(seed: u64, product: Product, fall: u64, rate: u64) -> Sample {
+/// Measures detection of a hung process on a live host.
+fn hang_trial(seed: u64, product: ProductPreset, fall: u64, rate: u64) -> Sample {
     let hang = command(NodeId::server(3), "answer never");
-    trial(seed, product, fall, hang, vec![at(1_000_000, load("rate", rate))])
+    trial(seed, product, fall, hang, vec![at(1_000_000, set_load("rate", rate))])
 }
 
-fn flaps(seed: u64, fall: u64) -> Sample {
-    let (run, since_us) = flapping(seed, fall, NEVER_US);
-    marked(run, since_us)
+fn flapping_trial(seed: u64, fall: u64) -> Sample {
+    let (run, since_us) = flapping_run(seed, fall, OBSERVATION_LIMIT_US);
+    detection_time(run, since_us)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// Who hangs is found by who asks for an answer, or when its host can take no more.
+    /// A hang is detected by an HTTP check, or by a TCP check once the backlog is full.
     #[test]
-    fn a_check_finds_what_it_asks_for() {
-        let seconds = |sample: Sample| sample.least().unwrap() / SECOND_US;
-        assert!((9.9..12.1).contains(&seconds(hangs(1, HTTP_CHECK, 3, 0))));
-        assert!((22.0..26.0).contains(&seconds(hangs(1, TCP_CHECK, 3, 30))));
-        assert_eq!(hangs(1, TCP_CHECK, 3, 0), Sample::Beyond(NEVER_US as f64));
+    fn hang_detection_depends_on_check_kind() {
+        let seconds = |sample: Sample| sample.lower_bound().unwrap() / SECOND_US;
+        assert!((9.9..12.1).contains(&seconds(hang_trial(1, HTTP_CHECK, 3, 0))));
+        assert!((22.0..26.0).contains(&seconds(hang_trial(1, TCP_CHECK, 3, 30))));
+        assert_eq!(hang_trial(1, TCP_CHECK, 3, 0), Sample::Censored(OBSERVATION_LIMIT_US as f64));
     }
 
-    /// Failures must come in a row, but for a server that was never seen.
+    /// Failures must be consecutive, unless the server has never responded.
     #[test]
-    fn who_was_there_once_is_believed_longer() {
-        assert!(crashes(1, 3).least() > Some(3.9e6));
-        assert!(was_gone(1, 3).least() < Some(2.1e6));
-        assert_eq!(flaps(1, 3), Sample::Beyond(NEVER_US as f64));
-        assert!(matches!(flaps(1, 2), Sample::Value(_)), "two failures in a row are there");
+    fn fall_threshold_applies_after_first_success() {
+        assert!(crash_trial(1, 3).lower_bound() > Some(3.9e6));
+        assert!(never_seen_trial(1, 3).lower_bound() < Some(2.1e6));
+        assert_eq!(flapping_trial(1, 3), Sample::Censored(OBSERVATION_LIMIT_US as f64));
+        assert!(matches!(flapping_trial(1, 2), Sample::Value(_)), "two consecutive checks should fail");
     }
 }

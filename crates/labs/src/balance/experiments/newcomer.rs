@@ -1,56 +1,71 @@
-//! How many requests in a row go to a server that comes back.
+//! The burst of consecutive requests that a recovered server receives.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::experiment::{
+    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::balance::Note;
-use faultscope_sim::{Action, Draw};
+use faultscope_sim::{Action, KeyedRandom};
 
-use super::products::{HAPROXY, LEASTCONN, SLOWSTART, run_of_product};
-use super::{at, crash, experiment, load, mean, setting, words};
-use crate::experiment::{Experiment, Line, Measure, Product, Sample, Statistic, Told};
-use crate::schema::Settings;
-use crate::words::Text;
+use super::products::{HAPROXY, HAPROXY_LEASTCONN, SLOWSTART, run_from_preset};
+use super::{at, crash, experiment, mean_with_reference, set_load, setting, words};
 
-/// The longest row of requests to a server that comes back, while each request takes two seconds.
+/// Measures the longest streak of requests to a recovered server, with a service time of two seconds.
 pub(in crate::balance) static NEWCOMER: Experiment =
-    experiment::BALANCE_NEWCOMER.of(20, || vec![setting::RATE.number(10..=100, 50)], lines);
+    experiment::BALANCE_NEWCOMER.build(20, || vec![setting::RATE.number(10..=100, 50)], build_series);
 
 const SERVICE_S: f64 = 2.0;
 
-fn lines(settings: &Settings) -> Result<Vec<Line>, Text> {
+fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     let rate = settings.number("rate");
-    let measured = |value: f64| (rate == 50).then(|| Told::printed(Statistic::MEDIAN, value, words::HAPROXY));
-    let line = |name: &str, told: Vec<Told>, product| Line {
+    let measured = |value: f64| {
+        (rate == 50).then(|| ReportedStatistic::with_reference(Statistic::MEDIAN, value, words::HAPROXY))
+    };
+    let series = |name: &str, statistics: Vec<ReportedStatistic>, product| Series {
         name: name.to_owned(),
         measure: Measure::Count,
-        told: if told.is_empty() { vec![Told::alone(Statistic::MEDIAN)] } else { told },
-        trial: Box::new(move |seed| longest_row(seed, product, rate)),
+        statistics: if statistics.is_empty() {
+            vec![ReportedStatistic::new(Statistic::MEDIAN)]
+        } else {
+            statistics
+        },
+        trial: Box::new(move |seed| longest_streak(seed, product, rate)),
     };
-    // It is given all that comes, until it has a third of all that is open.
-    let mut slammed = mean(rate as f64 * SERVICE_S / 3.0, words::FORMULA);
-    slammed.extend(measured(31.0));
+    // The server receives every request until it has a third of those outstanding.
+    let mut without_slow_start = mean_with_reference(rate as f64 * SERVICE_S / 3.0, words::FORMULA);
+    without_slow_start.extend(measured(31.0));
     Ok(vec![
-        line("HAProxy, leastconn", slammed, LEASTCONN),
-        line("HAProxy, leastconn, slowstart", measured(7.0).into_iter().collect(), SLOWSTART),
-        line("HAProxy, roundrobin", Vec::new(), HAPROXY),
+        series("HAProxy, leastconn", without_slow_start, HAPROXY_LEASTCONN),
+        series("HAProxy, leastconn, slowstart", measured(7.0).into_iter().collect(), SLOWSTART),
+        series("HAProxy, roundrobin", Vec::new(), HAPROXY),
     ])
 }
 
-/// It was away from the beginning, so it is marked down after one check, and up again after two.
-fn longest_row(seed: u64, product: Product, rate: u64) -> Sample {
+/// Runs one trial. The server is down from the start, so one check marks it down and two mark it up again.
+fn longest_streak(seed: u64, product: ProductPreset, rate: u64) -> Sample {
     let newcomer = NodeId::server(4);
-    let back_us = 3_000_000 + Draw::new(seed, "back", 0, 0).in_range(&(0..1_000_000));
-    let actions =
-        vec![at(1_000, crash(4)), at(100_000, load("rate", rate)), at(back_us, Action::Restart(newcomer))];
-    let set = [("service_us", "2000000"), ("server_timeout_us", "10000000")];
-    let (mut row, mut longest) = (0_u32, 0);
-    run_of_product(product, &set, seed, actions).play_seen(back_us + 25_000_000, u64::MAX, |_, step| {
-        for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
-            if let Note::Picked { server, .. } = *note {
-                row = if server == newcomer && step.at_us > back_us { row + 1 } else { 0 };
-                longest = longest.max(row);
+    let restart_us = 3_000_000 + KeyedRandom::new(seed, "back", 0, 0).in_range(&(0..1_000_000));
+    let actions = vec![
+        at(1_000, crash(4)),
+        at(100_000, set_load("rate", rate)),
+        at(restart_us, Action::Restart(newcomer)),
+    ];
+    let overrides = [("service_us", "2000000"), ("server_timeout_us", "10000000")];
+    let (mut streak, mut longest) = (0_u32, 0);
+    run_from_preset(product, &overrides, seed, actions).play_with_observer(
+        restart_us + 25_000_000,
+        u64::MAX,
+        |_, step| {
+            for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+                if let Note::Picked { server, .. } = *note {
+                    streak = if server == newcomer && step.at_us > restart_us { streak + 1 } else { 0 };
+                    longest = longest.max(streak);
+                }
             }
-        }
-    });
+        },
+    );
     Sample::Value(longest.into())
 }
 
@@ -59,12 +74,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slow_start_spares_who_comes_back() {
-        let row = |product| longest_row(1, product, 50).least().unwrap();
-        let rows = [LEASTCONN, SLOWSTART, HAPROXY].map(row);
+    fn slow_start_shortens_streak_to_recovered_server() {
+        let streak = |product| longest_streak(1, product, 50).lower_bound().unwrap();
+        let streaks = [HAPROXY_LEASTCONN, SLOWSTART, HAPROXY].map(streak);
         assert!(
-            (28.0..=36.0).contains(&rows[0]) && (3.0..15.0).contains(&rows[1]) && rows[2] <= 2.0,
-            "{rows:?}"
+            (28.0..=36.0).contains(&streaks[0]) && (3.0..15.0).contains(&streaks[1]) && streaks[2] <= 2.0,
+            "{streaks:?}"
         );
     }
 }

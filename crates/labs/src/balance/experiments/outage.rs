@@ -1,75 +1,79 @@
-//! How long everybody gets errors though all servers are well, because nginx has taken them all out.
+//! Outages in which nginx has ejected every server although all are healthy.
 
-use faultscope_protocol::NodeId;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::experiment::{
+    Experiment, Measure, ReportedStatistic, Sample, Series, Statistic,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::balance::{Note, Status};
-use faultscope_sim::{Action, Draw, Pinned};
+use faultscope_sim::{Action, KeyedRandom, ScheduledAction};
 
-use super::products::{NGINX, run_of_product};
-use super::{at, command, crash, experiment, load, mean, words};
-use crate::experiment::{Experiment, Line, Measure, Sample, Statistic, Told};
-use crate::schema::Settings;
-use crate::words::Text;
+use super::products::{NGINX, run_from_preset};
+use super::{at, command, crash, experiment, mean_with_reference, set_load, words};
 
-/// How long everybody gets errors though all servers are well.
-pub(in crate::balance) static OUTAGE: Experiment = experiment::BALANCE_OUTAGE.of(40, Vec::new, lines);
+/// Measures how long all requests fail while every server is healthy.
+pub(in crate::balance) static OUTAGE: Experiment =
+    experiment::BALANCE_OUTAGE.build(40, Vec::new, build_series);
 
-fn lines(_: &Settings) -> Result<Vec<Line>, Text> {
-    let line = |name: &str, formula_us, worst_us, actions: fn(u64) -> (Vec<Pinned>, u64)| {
-        let mut told = mean(formula_us, words::FORMULA);
-        told.push(Told::printed(Statistic::Most, worst_us, words::NGINX));
+fn build_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
+    let series = |name: &str, formula_us, worst_us, actions: fn(u64) -> (Vec<ScheduledAction>, u64)| {
+        let mut statistics = mean_with_reference(formula_us, words::FORMULA);
+        statistics.push(ReportedStatistic::with_reference(Statistic::Max, worst_us, words::NGINX));
         let trial = Box::new(move |seed| {
-            let (actions, well_us) = actions(seed);
-            errors_us(seed, actions, well_us)
+            let (actions, healthy_at_us) = actions(seed);
+            outage_duration_us(seed, actions, healthy_at_us)
         });
-        Line { name: name.to_owned(), measure: Measure::Time, told, trial }
+        Series { name: name.to_owned(), measure: Measure::Time, statistics, trial }
     };
     Ok(vec![
-        // The first server is back ten seconds after it was given up, and the last one was given up two seconds later.
-        line("nginx, 1 slow GET", 8e6, 9e6, slow_request),
-        // They are given up at once, and the last of three is back 0.7 s later, on average.
-        line("nginx, 3 restarts, 1 GET", 9.3e6, 10.9e6, restarts),
+        // The first server returns ten seconds after its ejection, and the last was ejected two seconds after
+        // the first.
+        series("nginx, 1 slow GET", 8e6, 9e6, slow_request),
+        // All three are ejected together, and the last restarts 0.7 s later on average.
+        series("nginx, 3 restarts, 1 GET", 9.3e6, 10.9e6, restarts),
     ])
 }
 
-/// One request takes longer than nginx waits.
-fn slow_request(seed: u64) -> (Vec<Pinned>, u64) {
-    let slow_us = 1_000_000 + Draw::new(seed, "slow", 0, 0).in_range(&(0..1_000_000));
-    (vec![at(500_000, load("rate", 20)), at(slow_us, command(NodeId::client(1), "get slow"))], slow_us)
+/// Schedules one request that exceeds nginx's timeout.
+fn slow_request(seed: u64) -> (Vec<ScheduledAction>, u64) {
+    let slow_us = 1_000_000 + KeyedRandom::new(seed, "slow", 0, 0).in_range(&(0..1_000_000));
+    (vec![at(500_000, set_load("rate", 20)), at(slow_us, command(NodeId::client(1), "get slow"))], slow_us)
 }
 
-/// Every server is away for some time within one second, and a single request comes when all are.
-fn restarts(seed: u64) -> (Vec<Pinned>, u64) {
-    let asked_us = 1_000_000;
-    let draw = |place| Draw::new(seed, "restart", place, 0);
-    let mut actions = vec![at(asked_us, command(NodeId::client(1), "get usual"))];
-    let mut well_us = 0;
+/// Schedules overlapping restarts of all servers within one second, and one request while all are down.
+fn restarts(seed: u64) -> (Vec<ScheduledAction>, u64) {
+    let request_us = 1_000_000;
+    let draw = |index| KeyedRandom::new(seed, "restart", index, 0);
+    let mut actions = vec![at(request_us, command(NodeId::client(1), "get usual"))];
+    let mut healthy_at_us = 0;
     for server in 2..=4 {
-        let back_us = asked_us + draw(server.into()).in_range(&(100_000..900_000));
-        well_us = well_us.max(back_us);
-        actions.push(at(asked_us - 50_000, crash(server)));
-        actions.push(at(back_us, Action::Restart(NodeId::server(server))));
+        let restart_us = request_us + draw(server.into()).in_range(&(100_000..900_000));
+        healthy_at_us = healthy_at_us.max(restart_us);
+        actions.push(at(request_us - 50_000, crash(server)));
+        actions.push(at(restart_us, Action::Restart(NodeId::server(server))));
     }
-    actions.push(at(well_us + 1_000, load("rate", 20)));
-    (actions, well_us)
+    actions.push(at(healthy_at_us + 1_000, set_load("rate", 20)));
+    (actions, healthy_at_us)
 }
 
-/// From the first request that is turned away while all servers are well to the next one that is answered.
-fn errors_us(seed: u64, actions: Vec<Pinned>, well_us: u64) -> Sample {
-    let (mut since_us, mut lasted_us) = (None, None);
-    run_of_product(NGINX, &[], seed, actions).play_seen(20_000_000, u64::MAX, |_, step| {
+/// Returns the time from the first rejection after `healthy_at_us` to the next successful request.
+fn outage_duration_us(seed: u64, actions: Vec<ScheduledAction>, healthy_at_us: u64) -> Sample {
+    let (mut since_us, mut duration_us) = (None, None);
+    run_from_preset(NGINX, &[], seed, actions).play_with_observer(20_000_000, u64::MAX, |_, step| {
         for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
             match (note, since_us) {
-                (Note::Ended { status: Status::Unavailable, .. }, None) if step.at_us >= well_us => {
+                (Note::Ended { status: Status::Unavailable, .. }, None) if step.at_us >= healthy_at_us => {
                     since_us = Some(step.at_us);
                 }
                 (Note::Ended { status: Status::Ok, .. }, Some(since_us)) => {
-                    lasted_us.get_or_insert(step.at_us - since_us);
+                    duration_us.get_or_insert(step.at_us - since_us);
                 }
                 _ => {}
             }
         }
     });
-    lasted_us.map_or(Sample::Value(0.0), |lasted_us| Sample::Value(lasted_us as f64))
+    duration_us.map_or(Sample::Value(0.0), |duration_us| Sample::Value(duration_us as f64))
 }
 
 #[cfg(test)]
@@ -77,15 +81,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_request_takes_all_servers_out() {
-        let lasted = |(actions, well_us)| errors_us(1, actions, well_us).least().unwrap() / 1e6;
-        let slow = lasted(slow_request(1));
+    fn one_request_ejects_all_servers() {
+        let outage_s = |(actions, healthy_at_us)| {
+            outage_duration_us(1, actions, healthy_at_us).lower_bound().unwrap() / 1e6
+        };
+        let slow = outage_s(slow_request(1));
         assert!((7.9..8.1).contains(&slow), "{slow}");
-        let (mut actions, well_us) = restarts(1);
-        let restarted = lasted((actions.clone(), well_us));
+        let (mut actions, healthy_at_us) = restarts(1);
+        let restarted = outage_s((actions.clone(), healthy_at_us));
         assert!((9.0..10.0).contains(&restarted), "{restarted}");
-        // Where nobody asks meanwhile, nobody is taken out.
+        // Without a request during the restarts, no server is ejected.
         actions.remove(0);
-        assert_eq!(lasted((actions, well_us)), 0.0);
+        assert_eq!(outage_s((actions, healthy_at_us)), 0.0);
     }
 }

@@ -1,18 +1,21 @@
-//! Two real products as this lab plays them: what each sets, and a run in which one sees what was measured with it.
+//! Presets that model HAProxy and nginx, each with a run that demonstrates the measured behaviour.
 
-use faultscope_sim::{Pinned, Run};
+use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::experiment::ProductPreset;
+use faultscope_sim::{Run, ScheduledAction};
 
 use super::experiment::{
     BALANCE_BAD_SERVER, BALANCE_DETECTION, BALANCE_FAILOVER, BALANCE_NEWCOMER, BALANCE_OUTAGE,
 };
-use super::told;
+use super::with_base_settings;
 use crate::balance::LAB;
 use crate::balance::variants::ROUND_ROBIN;
-use crate::experiment::Product;
-use crate::recipe::{Set, run_of};
 
-/// HAProxy as it comes: a check every two seconds, which only connects, and three failures in a row. Where the process is
-/// gone, its host refuses at once. A request is tried again only while no connection was made (`retry-on conn-failure`).
+/// Builds a run spec with HAProxy's defaults: a connect-only check every two seconds and three consecutive
+/// failures.
+///
+/// The host of a dead process refuses immediately. Only connection failures are retried
+/// (`retry-on conn-failure`).
 macro_rules! haproxy {
     ($variant:literal, $more:literal) => {
         haproxy!($variant, "connection", $more)
@@ -30,8 +33,11 @@ macro_rules! haproxy {
     };
 }
 
-/// nginx as it comes: no checks, and one failure takes a server out for ten seconds. A request that only reads is tried
-/// elsewhere after any failure but an answer (`proxy_next_upstream error timeout`). `proxy_read_timeout` is a second.
+/// Builds a run spec with nginx's defaults: no active checks, and one failure ejects a server for ten
+/// seconds.
+///
+/// A read-only request is retried elsewhere unless a response arrived (`proxy_next_upstream error timeout`).
+/// `proxy_read_timeout` is one second.
 macro_rules! nginx {
     ($variant:literal, $more:literal) => {
         concat!(
@@ -45,28 +51,28 @@ macro_rules! nginx {
     };
 }
 
-/// Each of its tries goes to the same server, a second after the last one.
-pub(super) const HAPROXY: Product = Product {
+/// Default HAProxy, which retries on the same server at one-second intervals.
+pub(super) const HAPROXY: ProductPreset = ProductPreset {
     name: "HAProxy 2.6.12",
     run: haproxy!(
         "round-robin",
         "server_timeout_us=1000000;check_timeout_us=10000;retries=3;without=redispatch+retry-budget;\
          @1000000do.c1.rate.30;@3000000crash.n3"
     ),
-    shown: BALANCE_FAILOVER.id,
+    experiment_id: BALANCE_FAILOVER.id,
 };
-/// The same with `option redispatch`.
-pub(super) const REDISPATCH: Product = Product {
+/// HAProxy with `option redispatch`.
+pub(super) const REDISPATCH: ProductPreset = ProductPreset {
     name: "HAProxy 2.6.12, redispatch",
     run: haproxy!(
         "round-robin",
         "server_timeout_us=1000000;check_timeout_us=10000;retries=3;without=retry-budget;\
          @1000000do.c1.rate.30;@3000000crash.n3"
     ),
-    shown: BALANCE_FAILOVER.id,
+    experiment_id: BALANCE_FAILOVER.id,
 };
-/// One of two servers passes a check, and misses the next two.
-pub(super) const FLAPPING: Product = Product {
+/// One of two servers repeatedly passes one check and misses the next two.
+pub(super) const FLAPPING: ProductPreset = ProductPreset {
     name: "HAProxy 2.6.12, retries 0",
     run: haproxy!(
         "round-robin",
@@ -74,20 +80,20 @@ pub(super) const FLAPPING: Product = Product {
          latency_us=1000-1000;@500000do.c1.rate.30;@1150000crash.n3;@5785000restart.n3;@7172000crash.n3;\
          @11807000restart.n3;@13194000crash.n3;@17829000restart.n3;@19216000crash.n3;@23851000restart.n3"
     ),
-    shown: BALANCE_BAD_SERVER.id,
+    experiment_id: BALANCE_BAD_SERVER.id,
 };
-/// A server hangs, and its host answers the checks.
-pub(super) const TCP_CHECK: Product = Product {
+/// A server hangs while its host passes the TCP checks.
+pub(super) const TCP_CHECK: ProductPreset = ProductPreset {
     name: "HAProxy 2.6.12, TCP check",
     run: haproxy!(
         "round-robin",
         "server_timeout_us=1000000;check_timeout_us=2000000;queue=128;retries=3;\
          without=redispatch+retry-budget;@1000000do.c1.rate.30;@3000000do.n3.answer.never"
     ),
-    shown: BALANCE_DETECTION.id,
+    experiment_id: BALANCE_DETECTION.id,
 };
-/// The same with `option httpchk`.
-pub(super) const HTTP_CHECK: Product = Product {
+/// A server hangs under `option httpchk`.
+pub(super) const HTTP_CHECK: ProductPreset = ProductPreset {
     name: "HAProxy 2.6.12, HTTP check",
     run: haproxy!(
         "round-robin",
@@ -95,112 +101,121 @@ pub(super) const HTTP_CHECK: Product = Product {
         "server_timeout_us=1000000;check_timeout_us=2000000;queue=128;retries=3;\
          without=redispatch+retry-budget;@1000000do.c1.rate.30;@3000000do.n3.answer.never"
     ),
-    shown: BALANCE_DETECTION.id,
+    experiment_id: BALANCE_DETECTION.id,
 };
-/// A server comes back, while each request takes two seconds.
-pub(super) const LEASTCONN: Product = Product {
+/// A server recovers while each request takes two seconds.
+pub(super) const HAPROXY_LEASTCONN: ProductPreset = ProductPreset {
     name: "HAProxy 2.6.12, leastconn, redispatch",
     run: haproxy!(
         "least-connections",
         "server_timeout_us=10000000;connect_timeout_us=10000;check_timeout_us=10000;retries=3;without=retry-budget;\
          service_us=2000000;@1000crash.n4;@100000do.c1.rate.50;@3000000restart.n4"
     ),
-    shown: BALANCE_NEWCOMER.id,
+    experiment_id: BALANCE_NEWCOMER.id,
 };
-/// The same with `slowstart 20s`.
-pub(super) const SLOWSTART: Product = Product {
+/// `HAPROXY_LEASTCONN` with `slowstart 20s`.
+pub(super) const SLOWSTART: ProductPreset = ProductPreset {
     name: "HAProxy 2.6.12, leastconn, redispatch, slowstart 20s",
     run: haproxy!(
         "least-connections",
         "server_timeout_us=10000000;connect_timeout_us=10000;check_timeout_us=10000;retries=3;without=retry-budget;\
          slow_start_us=20000000;service_us=2000000;@1000crash.n4;@100000do.c1.rate.50;@3000000restart.n4"
     ),
-    shown: BALANCE_NEWCOMER.id,
+    experiment_id: BALANCE_NEWCOMER.id,
 };
 /// One of three servers crashes.
-pub(super) const NGINX: Product = Product {
+pub(super) const NGINX: ProductPreset = ProductPreset {
     name: "nginx 1.22.1",
     run: nginx!("round-robin", "@1000000do.c1.rate.30;@3000000crash.n3"),
-    shown: BALANCE_FAILOVER.id,
+    experiment_id: BALANCE_FAILOVER.id,
 };
-/// One of three servers answers every request with an error, at once.
-pub(super) const LEAST_CONN: Product = Product {
+/// One of three servers fails every request immediately.
+pub(super) const NGINX_LEAST_CONN: ProductPreset = ProductPreset {
     name: "nginx 1.22.1, least_conn",
     run: nginx!("least-connections", "service_us=100000;@500000do.n3.answer.errors;@1000000do.c1.users.30"),
-    shown: BALANCE_BAD_SERVER.id,
+    experiment_id: BALANCE_BAD_SERVER.id,
 };
-/// One request takes longer than a server is waited for.
-const SLOW_REQUEST: Product = Product {
+/// One request exceeds the server timeout.
+const SLOW_REQUEST: ProductPreset = ProductPreset {
     name: "nginx 1.22.1, proxy_read_timeout 1s",
     run: nginx!("round-robin", "@1000000do.c1.rate.30;@2000000do.c1.get.slow"),
-    shown: BALANCE_OUTAGE.id,
+    experiment_id: BALANCE_OUTAGE.id,
 };
-/// All servers restart together, and one request comes meanwhile.
-const RESTART: Product = Product {
+/// All servers restart together, and one request arrives while they are down.
+const RESTART: ProductPreset = ProductPreset {
     name: "nginx 1.22.1, 3 restarts",
     run: nginx!(
         "round-robin",
         "@1000000crash.n2;@1000000crash.n3;@1000000crash.n4;@1300000do.c1.get.usual;@1700000restart.n2;\
          @1800000restart.n3;@1900000restart.n4;@2000000do.c1.rate.30"
     ),
-    shown: BALANCE_OUTAGE.id,
+    experiment_id: BALANCE_OUTAGE.id,
 };
-/// The products whose settings are known here.
-pub(in crate::balance) const PRODUCTS: &[Product] = &[
+/// All product presets of this lab.
+pub(in crate::balance) const PRODUCTS: &[ProductPreset] = &[
     HAPROXY,
     REDISPATCH,
     FLAPPING,
     TCP_CHECK,
     HTTP_CHECK,
-    LEASTCONN,
+    HAPROXY_LEASTCONN,
     SLOWSTART,
     NGINX,
-    LEAST_CONN,
+    NGINX_LEAST_CONN,
     SLOW_REQUEST,
     RESTART,
 ];
 
-/// A run under a product's settings, some of them changed, with other actions than its own.
-pub(super) fn run_of_product(
-    product: Product,
-    more: &[(&'static str, &str)],
+/// Builds a run from a preset's settings, applying `overrides` and replacing the preset's actions.
+pub(super) fn run_from_preset(
+    product: ProductPreset,
+    overrides: &[(&'static str, &str)],
     seed: u64,
-    actions: Vec<Pinned>,
+    actions: Vec<ScheduledAction>,
 ) -> Run {
     let variant = product.run.split([':', ';']).nth(1).and_then(|id| LAB.variant(id)).unwrap_or(&ROUND_ROBIN);
-    let more = more.iter().map(|&(key, value)| (key, value.to_owned()));
-    let set: Set = told(&product.settings().collect::<Vec<_>>()).into_iter().chain(more).collect();
-    run_of(variant, &set, seed, actions)
+    let overrides = overrides.iter().map(|&(key, value)| (key, value.to_owned()));
+    let settings: SettingOverrides =
+        with_base_settings(&product.settings().collect::<Vec<_>>()).into_iter().chain(overrides).collect();
+    trial_run(variant, &settings, seed, actions)
 }
 
 #[cfg(test)]
 mod tests {
-    use faultscope_sim::Verdict;
+    use faultscope_sim::MonitorStatus;
 
     use super::*;
-    use crate::balance::state::{active, available};
+    use crate::balance::state::{active_balancer, available_count};
 
-    /// What was measured is there to be seen within the first seconds.
+    /// The measured behaviour appears within the first seconds of each run.
     #[test]
-    fn each_run_shows_what_is_measured() {
-        let seen = |product: Product, until_us: u64| {
-            let mut session = crate::open(product.run).expect("a run");
+    fn preset_runs_show_measured_behavior() {
+        let observe = |product: ProductPreset, until_us: u64| {
+            let mut session = crate::open(product.run).expect("the run spec should open");
             session.play_ahead(until_us, 200_000);
             session.seek_step(session.len());
-            let is_struck = |id: &str| {
+            let is_triggered = |id: &str| {
                 let property = session.properties().iter().find(|property| property.id == id);
-                matches!(property.expect("it").verdict, Verdict::Struck { .. })
+                matches!(property.expect("it").status, MonitorStatus::Triggered { .. })
             };
-            let up = active(session.world()).map_or(0, |(_, balancer)| available(balancer));
-            (up, is_struck("all-out"), is_struck("burst"))
+            let up = active_balancer(session.world()).map_or(0, |(_, balancer)| available_count(balancer));
+            (up, is_triggered("all-out"), is_triggered("burst"))
         };
-        assert_eq!(seen(FLAPPING, 24_000_000), (2, false, false), "it is never marked down");
-        assert_eq!(seen(TCP_CHECK, 16_000_000), (3, false, false), "nor is one that hangs");
-        assert_eq!(seen(HTTP_CHECK, 16_000_000), (2, false, false));
-        assert_eq!(seen(LEASTCONN, 9_000_000), (3, false, true));
-        assert_eq!(seen(SLOWSTART, 9_000_000), (3, false, false));
-        assert_eq!(seen(LEAST_CONN, 3_000_000), (3, false, true), "the fastest gets nearly all");
-        assert_eq!(seen(SLOW_REQUEST, 10_000_000), (0, true, false));
-        assert_eq!(seen(RESTART, 10_000_000), (0, true, false));
+        assert_eq!(
+            observe(FLAPPING, 24_000_000),
+            (2, false, false),
+            "a flapping server is never marked down"
+        );
+        assert_eq!(observe(TCP_CHECK, 16_000_000), (3, false, false), "a hung server passes TCP checks");
+        assert_eq!(observe(HTTP_CHECK, 16_000_000), (2, false, false));
+        assert_eq!(observe(HAPROXY_LEASTCONN, 9_000_000), (3, false, true));
+        assert_eq!(observe(SLOWSTART, 9_000_000), (3, false, false));
+        assert_eq!(
+            observe(NGINX_LEAST_CONN, 3_000_000),
+            (3, false, true),
+            "the fast-failing server gets nearly all requests"
+        );
+        assert_eq!(observe(SLOW_REQUEST, 10_000_000), (0, true, false));
+        assert_eq!(observe(RESTART, 10_000_000), (0, true, false));
     }
 }

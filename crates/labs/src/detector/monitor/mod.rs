@@ -1,99 +1,105 @@
-//! The variants with a monitor that pulls metrics, by a machine of their own, [`faultscope_protocol::detector::monitor`].
+//! The pull-based monitoring variants, which run [`faultscope_protocol::detector::monitor`].
 
 mod properties;
+mod strings;
 #[cfg(test)]
 mod tests;
-mod words;
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::detector::monitor::{
-    Command, Locate, MONITOR, Monitor, NOTIFIER, Notifier, OnCall, Rule, SERVICE, SERVICES, SHOP, Service,
-    Setup, Value as Seen, Watching,
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings, preset,
 };
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, TypedFactory, World};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant, VariantInfo, merge_fields};
+use faultscope_protocol::detector::monitor::{
+    Command, Localization, MONITOR, Monitor, MonitoringNode, NOTIFIER, Notifier, OnCall, Params, Rule,
+    SERVICE, SERVICE_COUNT, SHOP, SampleStatus as Seen, Service,
+};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
 use serde_json::{Map, Value, json};
 
-use self::words::{argument, command, setting, variant};
-use crate::lab::{About, Assumptions, Blueprint, Variant, fields};
-use crate::look::{Cell, Edge, Look, Tone};
-use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
-};
-use crate::words::{Lang, Text};
+use self::strings::{argument, command, setting, variant};
 
-/// A variant of the monitor.
-pub(super) struct Watched {
-    about: &'static About,
-    /// Its settings, where they differ from the others'.
+/// A preset of the monitoring protocol.
+pub(super) struct MonitorVariant {
+    about: &'static VariantInfo,
+    /// The settings that differ from the defaults.
     preset: &'static str,
 }
 
-const ASSUMES: Assumptions = Assumptions {
+const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
-    most_down_percent: 100,
-    words: &[words::ONE_FAULT, words::NOTIFIER_RUNS],
+    max_down_percent: 100,
+    other: &[strings::ONE_FAULT, strings::NOTIFIER_RUNS],
 };
 
-/// Products wait for minutes where this lab waits for seconds.
-const MINUTES_US: RangeInclusive<u64> = 1_000..=600_000_000;
+/// A range of up to ten minutes, because product defaults are minutes where this lab's are seconds.
+const LONG_DURATION_RANGE_US: RangeInclusive<u64> = 1_000..=600_000_000;
 
-const TOLD: &str = "on-call-knows";
-const CAUSE: &str = "root-cause";
+const ON_CALL_KNOWS: &str = "on-call-knows";
+const ROOT_CAUSE: &str = "root-cause";
 
-const DATABASE_DEAD: &str = "detector:locate-by-count;r1;s1;@1000000crash.n6";
+const DEAD_DATABASE_RUN: &str = "detector:locate-by-count;r1;s1;@1000000crash.n6";
 
-pub(super) static SCRAPE: Watched = Watched { about: &variant::SCRAPE.right(ASSUMES, &[TOLD]), preset: "" };
-pub(super) static BY_TRACE: Watched =
-    Watched { about: &variant::LOCATE_BY_TRACE.right(ASSUMES, &[TOLD, CAUSE]), preset: "locate=trace" };
-pub(super) static BY_SUSPICION: Watched =
-    Watched { about: &variant::SUSPICION.right(ASSUMES, &[TOLD, CAUSE]), preset: "locate=suspicion" };
-pub(super) static BY_COUNT: Watched = Watched {
-    about: &variant::LOCATE_BY_COUNT.naive(DATABASE_DEAD, ASSUMES, &[CAUSE]),
+pub(super) static SCRAPE: MonitorVariant =
+    MonitorVariant { about: &variant::SCRAPE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS]), preset: "" };
+pub(super) static BY_TRACE: MonitorVariant = MonitorVariant {
+    about: &variant::LOCATE_BY_TRACE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE]),
+    preset: "locate=trace",
+};
+pub(super) static BY_SUSPICION: MonitorVariant = MonitorVariant {
+    about: &variant::SUSPICION.correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE]),
+    preset: "locate=suspicion",
+};
+pub(super) static BY_COUNT: MonitorVariant = MonitorVariant {
+    about: &variant::LOCATE_BY_COUNT.naive(DEAD_DATABASE_RUN, ASSUMPTIONS, &[ROOT_CAUSE]),
     preset: "locate=trace;without=trace-calls",
 };
 
-const TARGET: &[Argument] = &[argument::TARGET.of(ArgumentKind::Role(SERVICE))];
+const TARGET_ARGUMENT: &[Argument] = &[argument::TARGET.argument(ArgumentKind::Role(SERVICE))];
 static COMMANDS: &[CommandSchema] = &[
-    command::SLOW.taken_by(Taker::Role(SERVICE), &[]),
-    command::USUAL.taken_by(Taker::Role(SERVICE), &[]),
-    command::REMOVE.taken_by(Taker::Role(MONITOR), TARGET),
-    command::DELETE.taken_by(Taker::Role(MONITOR), &[]),
+    command::SLOW.targeting(CommandTarget::Role(SERVICE), &[]),
+    command::USUAL.targeting(CommandTarget::Role(SERVICE), &[]),
+    command::REMOVE.targeting(CommandTarget::Role(MONITOR), TARGET_ARGUMENT),
+    command::DELETE.targeting(CommandTarget::Role(MONITOR), &[]),
 ];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let given = Given::read(COMMANDS, words)?;
-    Ok(match given.name {
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
+    Ok(match parsed.name {
         "slow" => Command::Slow,
         "usual" => Command::Usual,
-        "remove" => Command::Remove(given.node(0)),
+        "remove" => Command::Remove(parsed.node(0)),
         _ => Command::Delete,
     })
 }
 
-impl Variant for Watched {
-    fn about(&self) -> &'static About {
+impl Variant for MonitorVariant {
+    fn info(&self) -> &'static VariantInfo {
         self.about
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let mut settings = vec![
             setting::LOCATE.choice(),
             setting::SCRAPE_US.micros(defaults.scrape_us),
             setting::SCRAPE_TIMEOUT_US.micros(defaults.scrape_timeout_us),
             setting::HOLD_US.micros(defaults.hold_us),
             setting::RULES_US.micros(defaults.rules_us).within(0..=10_000_000),
-            setting::LOOKBACK_US.micros(defaults.lookback_us).within(MINUTES_US),
+            setting::LOOKBACK_US.micros(defaults.lookback_us).within(LONG_DURATION_RANGE_US),
             setting::STALE_ROUNDS.number(0..=10, defaults.stale_rounds.into()),
-            setting::GROUP_WAIT_US.micros(defaults.group_wait_us).within(MINUTES_US),
-            setting::GROUP_INTERVAL_US.micros(defaults.group_interval_us).within(MINUTES_US),
-            setting::RESOLVE_US.micros(defaults.resolve_us).within(MINUTES_US),
+            setting::GROUP_WAIT_US.micros(defaults.group_wait_us).within(LONG_DURATION_RANGE_US),
+            setting::GROUP_INTERVAL_US.micros(defaults.group_interval_us).within(LONG_DURATION_RANGE_US),
+            setting::RESOLVE_US.micros(defaults.resolve_us).within(LONG_DURATION_RANGE_US),
             setting::REQUEST_US.micros(defaults.request_us),
             setting::CALL_US.micros(defaults.call_us),
-            without(Rule::DEMANDS),
+            disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 4_000), (0, 1_000)));
         preset(settings, self.preset)
@@ -103,13 +109,13 @@ impl Variant for Watched {
         COMMANDS
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let setup = Setup {
-            without: settings.without(),
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let params = Params {
+            without: settings.disabled_rule_mask(),
             locate: match settings.choice("locate") {
-                "trace" => Locate::Trace,
-                "suspicion" => Locate::Suspicion,
-                _ => Locate::None,
+                "trace" => Localization::Trace,
+                "suspicion" => Localization::Suspicion,
+                _ => Localization::None,
             },
             scrape_us: settings.number("scrape_us"),
             scrape_timeout_us: settings.number("scrape_timeout_us"),
@@ -122,10 +128,14 @@ impl Variant for Watched {
             resolve_us: settings.number("resolve_us"),
             request_us: settings.number("request_us"),
             call_us: settings.number("call_us"),
-            ..Setup::default()
+            ..Params::default()
         };
-        let machine = TypedFactory::<Watching> { setup: Arc::new(setup), load: None, command: read_command };
-        Blueprint::of(&[(1, MONITOR), (1, NOTIFIER), (SERVICES, SERVICE)], 1, machine)
+        let machine = TypedFactory::<MonitoringNode> {
+            params: Arc::new(params),
+            workload: None,
+            parse_command: parse_command,
+        };
+        ClusterSpec::new(&[(1, MONITOR), (1, NOTIFIER), (SERVICE_COUNT, SERVICE)], 1, machine)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -133,66 +143,66 @@ impl Variant for Watched {
     }
 
     fn state(&self, node: &Node) -> Map<String, Value> {
-        let value = match node.machine::<Watching>() {
-            Some(Watching::Monitor(monitor)) => monitor_state(monitor),
-            Some(Watching::Notifier(notifier)) => json!({
+        let value = match node.machine::<MonitoringNode>() {
+            Some(MonitoringNode::Monitor(monitor)) => monitor_state(monitor),
+            Some(MonitoringNode::Notifier(notifier)) => json!({
                 "role": "notifier",
-                "firing": notifier.firing.iter().map(|alarm| words::alarms(&[*alarm])).collect::<Vec<_>>(),
+                "firing": notifier.firing.iter().map(|alert| strings::format_alerts(&[*alert])).collect::<Vec<_>>(),
                 "unwatched": notifier.is_unwatched,
             }),
-            Some(Watching::Service(service)) => json!({
+            Some(MonitoringNode::Service(service)) => json!({
                 "role": service_name(node.id, Lang::En),
-                "life": service.life,
+                "life": service.generation,
                 "slow": service.is_slow,
                 "ok": service.ok,
                 "failed": service.failed,
                 "open": service.open.len() as u64,
             }),
-            Some(Watching::OnCall(person)) => json!({
+            Some(MonitoringNode::OnCall(on_call)) => json!({
                 "role": "on call",
-                "pages": person.pages,
-                "firing": person.firing.iter().map(|alarm| words::alarms(&[*alarm])).collect::<Vec<_>>(),
-                "culprit": person.culprit,
-                "unwatched": person.is_unwatched,
+                "pages": on_call.pages,
+                "firing": on_call.firing.iter().map(|alert| strings::format_alerts(&[*alert])).collect::<Vec<_>>(),
+                "culprit": on_call.culprit,
+                "unwatched": on_call.is_unwatched,
             }),
             None => json!({}),
         };
-        fields([value])
+        merge_fields([value])
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn look(&self, _: &World, node: &Node, lang: Lang) -> Look {
-        match node.machine::<Watching>() {
-            Some(Watching::Monitor(monitor)) => monitor_look(monitor, lang),
-            Some(Watching::Notifier(notifier)) => notifier_look(notifier, lang),
-            Some(Watching::Service(service)) => service_look(node.id, service, lang),
-            Some(Watching::OnCall(person)) => on_call_look(person, lang),
-            None => Look::default(),
+    fn appearance(&self, _: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        match node.machine::<MonitoringNode>() {
+            Some(MonitoringNode::Monitor(monitor)) => monitor_appearance(monitor, lang),
+            Some(MonitoringNode::Notifier(notifier)) => notifier_appearance(notifier, lang),
+            Some(MonitoringNode::Service(service)) => service_appearance(node.id, service, lang),
+            Some(MonitoringNode::OnCall(on_call)) => on_call_appearance(on_call, lang),
+            None => NodeAppearance::default(),
         }
     }
 
-    /// The calls of the services; and whom the monitor asks.
+    /// Returns the service call graph and the path from the monitor to the on-call engineer.
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
         let [monitor, notifier] = [1, 2].map(NodeId::server);
         let n = NodeId::server;
         let calls = [(SHOP, n(4)), (SHOP, n(5)), (n(4), n(6)), (n(5), n(6)), (monitor, notifier)];
-        let people = world.clients().map(|person| (notifier, person.id));
-        calls.into_iter().chain(people).collect()
+        let pages = world.clients().map(|on_call| (notifier, on_call.id));
+        calls.into_iter().chain(pages).collect()
     }
 
-    /// How many alarms fire.
-    fn era(&self, world: &World) -> u64 {
-        let notifier = world.node(NodeId::server(2)).and_then(|node| node.machine::<Watching>());
-        if let Some(Watching::Notifier(notifier)) = notifier { notifier.firing.len() as u64 } else { 0 }
+    /// Returns the number of firing alerts.
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        let notifier = world.node(NodeId::server(2)).and_then(|node| node.machine::<MonitoringNode>());
+        if let Some(MonitoringNode::Notifier(notifier)) = notifier { notifier.firing.len() as u64 } else { 0 }
     }
 
-    fn era_words(&self, era: u64) -> String {
-        format!("{era} !")
+    fn epoch_label(&self, epoch: u64) -> String {
+        format!("{epoch} !")
     }
 }
 
-const fn value_word(value: Seen) -> &'static str {
+const fn sample_status_name(value: Seen) -> &'static str {
     match value {
         Seen::None => "none",
         Seen::Fresh => "fresh",
@@ -202,90 +212,106 @@ const fn value_word(value: Seen) -> &'static str {
 }
 
 fn monitor_state(monitor: &Monitor) -> Value {
-    let targets: Map<String, Value> =
-        monitor.targets.iter().map(|(id, known)| (id.to_string(), json!(value_word(known.value)))).collect();
-    let alarms = |fires: bool| -> Vec<String> {
-        let alarms = monitor.alarms.iter().filter(|(_, is_firing)| **is_firing == fires);
-        alarms.map(|(alarm, _)| words::alarms(&[*alarm])).collect()
+    let targets: Map<String, Value> = monitor
+        .targets
+        .iter()
+        .map(|(id, record)| (id.to_string(), json!(sample_status_name(record.value))))
+        .collect();
+    let alerts = |fires: bool| -> Vec<String> {
+        let alerts = monitor.alarms.iter().filter(|(_, is_firing)| **is_firing == fires);
+        alerts.map(|(alert, _)| strings::format_alerts(&[*alert])).collect()
     };
     json!({
         "role": "monitor",
         "targets": targets,
-        "pending": alarms(false),
-        "firing": alarms(true),
+        "pending": alerts(false),
+        "firing": alerts(true),
         "culprit": monitor.culprit,
     })
 }
 
-/// What a service does in the shop.
+/// Returns the display name of a service.
 fn service_name(id: NodeId, lang: Lang) -> &'static str {
     let name = match id.number() {
-        3 => words::SHOP,
-        4 => words::CART,
-        5 => words::SEARCH,
-        _ => words::DATABASE,
+        3 => strings::SHOP,
+        4 => strings::CART,
+        5 => strings::SEARCH,
+        _ => strings::DATABASE,
     };
     name.get(lang)
 }
 
-fn say(text: Text, lang: Lang, key: &str, value: &dyn ToString) -> String {
+fn fill_one(text: LocalizedText, lang: Lang, key: &str, value: &dyn ToString) -> String {
     text.fill(lang, &[(key, &value.to_string())])
 }
 
-/// A cell for each target whose numbers it has: dashed where these say that it is silent, tinted where they are old.
-fn monitor_look(monitor: &Monitor, lang: Lang) -> Look {
-    let targets = monitor.targets.iter().filter(|(_, known)| known.value != Seen::None);
-    let cells = targets.map(|(id, known)| Cell {
-        words: id.to_string(),
-        epoch: u64::from(known.value == Seen::Repeated),
-        is_tentative: known.value == Seen::Silent,
+/// Shows one cell per target with a sample: dashed if the scrape failed, tinted if the sample is carried
+/// forward.
+fn monitor_appearance(monitor: &Monitor, lang: Lang) -> NodeAppearance {
+    let targets = monitor.targets.iter().filter(|(_, record)| record.value != Seen::None);
+    let cells = targets.map(|(id, record)| Cell {
+        label: id.to_string(),
+        epoch: u64::from(record.value == Seen::Repeated),
+        is_tentative: record.value == Seen::Silent,
     });
-    let (remark, tone) = match monitor.culprit {
-        Some(culprit) => (say(words::AT_FAULT, lang, "who", &culprit), Tone::Danger),
-        None => (String::new(), Tone::Calm),
+    let (remark, severity) = match monitor.culprit {
+        Some(culprit) => (fill_one(strings::AT_FAULT, lang, "who", &culprit), Severity::Danger),
+        None => (String::new(), Severity::Normal),
     };
-    Look {
+    NodeAppearance {
         edge: Edge::Thick,
-        role: words::MONITOR.get(lang).to_owned(),
+        role: strings::MONITOR.get(lang).to_owned(),
         remark,
-        tone,
+        severity,
         cells: cells.collect(),
-        arc: Some("next scrape"),
-        ..Look::default()
+        timer_arc: Some("next scrape"),
+        ..NodeAppearance::default()
     }
 }
 
-fn notifier_look(notifier: &Notifier, lang: Lang) -> Look {
-    let (remark, tone) = match notifier.firing.len() {
-        _ if notifier.is_unwatched => (words::MONITOR_SILENT.get(lang).to_owned(), Tone::Danger),
-        0 => (String::new(), Tone::Calm),
-        count => (say(words::ALARMS, lang, "count", &count), Tone::Warn),
+fn notifier_appearance(notifier: &Notifier, lang: Lang) -> NodeAppearance {
+    let (remark, severity) = match notifier.firing.len() {
+        _ if notifier.is_unwatched => (strings::MONITOR_SILENT.get(lang).to_owned(), Severity::Danger),
+        0 => (String::new(), Severity::Normal),
+        count => (fill_one(strings::ALARMS, lang, "count", &count), Severity::Warn),
     };
-    Look { role: words::NOTIFIER.get(lang).to_owned(), remark, tone, arc: Some("group"), ..Look::default() }
+    NodeAppearance {
+        role: strings::NOTIFIER.get(lang).to_owned(),
+        remark,
+        severity,
+        timer_arc: Some("group"),
+        ..NodeAppearance::default()
+    }
 }
 
-fn service_look(id: NodeId, service: &Service, lang: Lang) -> Look {
-    let (remark, tone) = match service.failed {
-        _ if service.is_slow => (words::IS_SLOW.get(lang).to_owned(), Tone::Danger),
-        0 => (String::new(), Tone::Calm),
-        count => (say(words::FAILED, lang, "count", &count), Tone::Warn),
+fn service_appearance(id: NodeId, service: &Service, lang: Lang) -> NodeAppearance {
+    let (remark, severity) = match service.failed {
+        _ if service.is_slow => (strings::IS_SLOW.get(lang).to_owned(), Severity::Danger),
+        0 => (String::new(), Severity::Normal),
+        count => (fill_one(strings::FAILED, lang, "count", &count), Severity::Warn),
     };
-    Look {
-        epoch: u64::from(service.life),
+    NodeAppearance {
+        epoch: u64::from(service.generation),
         role: service_name(id, lang).to_owned(),
         remark,
-        tone,
-        ..Look::default()
+        severity,
+        ..NodeAppearance::default()
     }
 }
 
-fn on_call_look(person: &OnCall, lang: Lang) -> Look {
-    let (remark, tone) = match (&person.firing[..], person.culprit) {
-        _ if person.is_unwatched => (words::NOBODY_WATCHES.get(lang).to_owned(), Tone::Danger),
-        ([], _) => (words::ALL_WELL.get(lang).to_owned(), Tone::Calm),
-        (_, Some(culprit)) => (say(words::AT_FAULT, lang, "who", &culprit), Tone::Danger),
-        ([(cause, target)], None) => (format!("{} {target}", words::cause_word(*cause)), Tone::Danger),
-        (firing, None) => (say(words::ALARMS, lang, "count", &firing.len()), Tone::Danger),
+fn on_call_appearance(on_call: &OnCall, lang: Lang) -> NodeAppearance {
+    let (remark, severity) = match (&on_call.firing[..], on_call.culprit) {
+        _ if on_call.is_unwatched => (strings::NOBODY_WATCHES.get(lang).to_owned(), Severity::Danger),
+        ([], _) => (strings::ALL_WELL.get(lang).to_owned(), Severity::Normal),
+        (_, Some(culprit)) => (fill_one(strings::AT_FAULT, lang, "who", &culprit), Severity::Danger),
+        ([(cause, target)], None) => (format!("{} {target}", strings::alert_name(*cause)), Severity::Danger),
+        (firing, None) => (fill_one(strings::ALARMS, lang, "count", &firing.len()), Severity::Danger),
     };
-    Look { role: words::ON_CALL.get(lang).to_owned(), remark, tone, is_given: true, ..Look::default() }
+    NodeAppearance {
+        role: strings::ON_CALL.get(lang).to_owned(),
+        remark,
+        severity,
+        remark_is_input: true,
+        ..NodeAppearance::default()
+    }
 }

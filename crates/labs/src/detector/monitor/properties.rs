@@ -1,36 +1,42 @@
-//! What monitoring promises, checked from outside the nodes.
+//! Monitoring properties, checked against the global state.
 
-use faultscope_protocol::NodeId;
-use faultscope_protocol::detector::monitor::{Cause, Message, Note, Watching};
-use faultscope_sim::{Mode, Node, Property, Signal, Standing, Status, Step, Watch, World};
+use faultscope_core::NodeId;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_protocol::detector::monitor::{AlertKind, Message, MonitoringNode, Note};
+use faultscope_sim::{
+    ActiveFault, FnMonitor, Node, Observation, Property, PropertyKind, Status, Step, World,
+};
 
-use super::super::properties::Touched;
-use crate::schema::Settings;
+use super::super::properties::LastFault;
 
-/// Every property of these variants.
+/// Returns all properties of the monitoring variants.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let number = |key: &str| settings.number(key);
-    // Until an alarm fires, and until the notifier looks at it twice: its message may have been on the way to the one before.
-    let seen_us =
-        2 * number("scrape_us") + number("scrape_timeout_us") + 2 * number("rules_us") + settings.round_us();
-    let alarm_us = seen_us + number("hold_us") + number("group_wait_us") + 2 * number("group_interval_us");
-    let told_us = alarm_us.max(number("resolve_us") + number("group_interval_us")) + 2 * settings.round_us();
-    // Failed requests stand in the traces for a while.
-    let blamed_us = 2 * seen_us + 8 * number("request_us") + 4 * number("call_us");
+    // Allow for the alert to fire and for two group flushes, since it may just miss the first.
+    let detection_us = 2 * number("scrape_us")
+        + number("scrape_timeout_us")
+        + 2 * number("rules_us")
+        + settings.round_trip_us();
+    let alert_us =
+        detection_us + number("hold_us") + number("group_wait_us") + 2 * number("group_interval_us");
+    let page_deadline_us =
+        alert_us.max(number("resolve_us") + number("group_interval_us")) + 2 * settings.round_trip_us();
+    // Failed requests remain in the trace buffer for a while.
+    let blame_deadline_us = 2 * detection_us + 8 * number("request_us") + 4 * number("call_us");
     let mut properties = vec![
         Property::new(
             "on-call-knows",
-            Mode::Always,
-            Watch::boxed((told_us, Touched::default()), on_call_knows),
+            PropertyKind::Always,
+            FnMonitor::boxed((page_deadline_us, LastFault::default()), on_call_knows),
         ),
-        Property::new("false-all-clear", Mode::Sometimes, Watch::boxed((), false_all_clear)),
-        Property::new("three-alarms", Mode::Sometimes, Watch::boxed(Vec::new(), three_alarms)),
+        Property::new("false-all-clear", PropertyKind::Sometimes, FnMonitor::boxed((), false_all_clear)),
+        Property::new("three-alarms", PropertyKind::Sometimes, FnMonitor::boxed(Vec::new(), all_alert_kinds)),
     ];
     if settings.choice("locate") != "none" {
         properties.push(Property::new(
             "root-cause",
-            Mode::Always,
-            Watch::boxed((blamed_us, Touched::default()), root_cause),
+            PropertyKind::Always,
+            FnMonitor::boxed((blame_deadline_us, LastFault::default()), root_cause),
         ));
     }
     properties
@@ -40,90 +46,92 @@ const fn is_service(id: NodeId) -> bool {
     !id.is_client() && id.number() > 2
 }
 
-/// Whether nothing was done to the world for so long, and nothing is wrong but that nodes are down.
-fn is_steady(world: &World, (needed_us, touched): &(u64, Touched)) -> bool {
-    world.now_us() > touched.0 + needed_us
-        && world.standing().iter().all(|fault| matches!(fault, Standing::Down(_)))
+/// Returns whether no fault was injected for `needed_us` and the only active faults are crashed nodes.
+fn is_steady(world: &World, (needed_us, last_fault): &(u64, LastFault)) -> bool {
+    world.now_us() > last_fault.0 + needed_us
+        && world.active_faults().iter().all(|fault| matches!(fault, ActiveFault::Down(_)))
 }
 
-fn person(world: &World) -> Option<&faultscope_protocol::detector::monitor::OnCall> {
-    let person = world.clients().next()?.machine::<Watching>()?;
-    if let Watching::OnCall(person) = person { Some(person) } else { None }
+fn on_call_state(world: &World) -> Option<&faultscope_protocol::detector::monitor::OnCall> {
+    let on_call = world.clients().next()?.machine::<MonitoringNode>()?;
+    if let MonitoringNode::OnCall(on_call) = on_call { Some(on_call) } else { None }
 }
 
-/// When a service has been dead for long, whoever is on call knows, or knows at least that nobody watches.
-fn on_call_knows(calm: &mut (u64, Touched), world: &World, step: &Step) -> Signal {
-    calm.1.observe(step);
+/// Checks that the on-call engineer learns by the deadline that a service is dead, or that monitoring is
+/// down.
+fn on_call_knows(quiet: &mut (u64, LastFault), world: &World, step: &Step) -> Observation {
+    quiet.1.observe(step);
     if !matches!(step.timer, Some("group" | "next scrape" | "next request")) {
-        return Signal::Silent;
+        return Observation::NotApplicable;
     }
     let dead = |node: &&Node| is_service(node.id) && node.status == Status::Down;
-    let Some(dead) = world.servers().find(dead) else { return Signal::Held };
-    let is_told = world.node(NodeId::server(2)).is_some_and(|node| node.status == Status::Up);
-    let Some(person) = person(world).filter(|_| is_told && is_steady(world, calm)) else {
-        return Signal::Silent;
+    let Some(dead) = world.servers().find(dead) else { return Observation::Held };
+    let notifier_is_up = world.node(NodeId::server(2)).is_some_and(|node| node.status == Status::Up);
+    let Some(on_call) = on_call_state(world).filter(|_| notifier_is_up && is_steady(world, quiet)) else {
+        return Observation::NotApplicable;
     };
-    if person.is_unwatched || person.firing.contains(&(Cause::Down, dead.id)) {
-        return Signal::Held;
+    if on_call.is_unwatched || on_call.firing.contains(&(AlertKind::Down, dead.id)) {
+        return Observation::Held;
     }
     let ms = (world.now_us() - dead.since_us) / 1_000;
-    Signal::Struck(vec![("service", dead.id.to_string()), ("ms", ms.to_string())])
+    Observation::Triggered(vec![("service", dead.id.to_string()), ("ms", ms.to_string())])
 }
 
-/// The services that cannot do their work: dead, or slower than others wait.
-fn faulty(world: &World) -> Vec<NodeId> {
-    let is_faulty = |node: &&Node| match node.machine::<Watching>() {
-        Some(Watching::Service(service)) => service.is_slow,
+/// Returns the services that are down or slower than their callers' timeout.
+fn faulty_services(world: &World) -> Vec<NodeId> {
+    let is_faulty = |node: &&Node| match node.machine::<MonitoringNode>() {
+        Some(MonitoringNode::Service(service)) => service.is_slow,
         _ => is_service(node.id),
     };
     world.servers().filter(is_faulty).map(|node| node.id).collect()
 }
 
-/// Where one service is at fault, the monitor names no other one.
-fn root_cause(calm: &mut (u64, Touched), world: &World, step: &Step) -> Signal {
-    calm.1.observe(step);
+/// Checks that the monitor blames no other service when exactly one is faulty.
+fn root_cause(quiet: &mut (u64, LastFault), world: &World, step: &Step) -> Observation {
+    quiet.1.observe(step);
     if step.timer != Some("scrape timeout") {
-        return Signal::Silent;
+        return Observation::NotApplicable;
     }
-    let monitor = step.node.and_then(|id| world.node(id)).and_then(|node| node.machine::<Watching>());
-    let Some(Watching::Monitor(monitor)) = monitor else { return Signal::Silent };
-    match (&faulty(world)[..], monitor.culprit) {
-        ([], None) => Signal::Held,
-        ([service], Some(culprit)) if is_steady(world, calm) => {
+    let monitor = step.node.and_then(|id| world.node(id)).and_then(|node| node.machine::<MonitoringNode>());
+    let Some(MonitoringNode::Monitor(monitor)) = monitor else { return Observation::NotApplicable };
+    match (&faulty_services(world)[..], monitor.culprit) {
+        ([], None) => Observation::Held,
+        ([service], Some(culprit)) if is_steady(world, quiet) => {
             if *service == culprit {
-                return Signal::Held;
+                return Observation::Held;
             }
-            Signal::Struck(vec![("culprit", culprit.to_string()), ("service", service.to_string())])
+            Observation::Triggered(vec![("culprit", culprit.to_string()), ("service", service.to_string())])
         }
-        _ => Signal::Silent,
+        _ => Observation::NotApplicable,
     }
 }
 
-/// Seen when whoever is on call is told that all is well while a service is dead that was told dead before.
-fn false_all_clear((): &mut (), world: &World, step: &Step) -> Signal {
-    let told = step.sent.iter().find_map(|sent| match sent.body.get() {
+/// Triggers when a page resolves the alert for a service that is still down.
+fn false_all_clear((): &mut (), world: &World, step: &Step) -> Observation {
+    let paged = step.sent.iter().find_map(|sent| match sent.body.get() {
         Some(Message::Page { firing, is_watched: true, .. }) => Some(firing),
         _ => None,
     });
-    let Some((told, person)) = told.zip(person(world)) else { return Signal::Silent };
+    let Some((paged, on_call)) = paged.zip(on_call_state(world)) else { return Observation::NotApplicable };
     let is_dead = |id: NodeId| world.node(id).is_some_and(|node| node.status == Status::Down);
-    let mut taken_back = person.firing.iter().filter(|alarm| alarm.0 == Cause::Down && !told.contains(alarm));
-    taken_back
-        .find(|(_, id)| is_dead(*id))
-        .map_or(Signal::Silent, |(_, id)| Signal::Struck(vec![("service", id.to_string())]))
+    let mut resolved =
+        on_call.firing.iter().filter(|alert| alert.0 == AlertKind::Down && !paged.contains(alert));
+    resolved.find(|(_, id)| is_dead(*id)).map_or(Observation::NotApplicable, |(_, id)| {
+        Observation::Triggered(vec![("service", id.to_string())])
+    })
 }
 
-/// Seen when the monitor has raised alarms of all three kinds.
-fn three_alarms(kinds: &mut Vec<Cause>, _: &World, step: &Step) -> Signal {
+/// Triggers once alerts of all three kinds have fired.
+fn all_alert_kinds(kinds: &mut Vec<AlertKind>, _: &World, step: &Step) -> Observation {
     for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
         if let Note::Fires { cause, .. } = *note
             && !kinds.contains(&cause)
         {
             kinds.push(cause);
             if kinds.len() == 3 {
-                return Signal::Struck(Vec::new());
+                return Observation::Triggered(Vec::new());
             }
         }
     }
-    Signal::Silent
+    Observation::NotApplicable
 }

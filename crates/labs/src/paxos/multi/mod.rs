@@ -1,85 +1,86 @@
-//! The variant `multi`: Multi-Paxos, a replicated log of reads and writes under one leader at a time.
+//! The `multi` variant: Multi-Paxos, a leader-based replicated log of reads and writes.
 //!
-//! It runs a machine of its own, [`faultscope_protocol::paxos::multi`]; slots of its log are the lab's instances.
+//! It runs [`faultscope_protocol::paxos::multi`]. Log slots correspond to instances in the rest of the lab.
 
+mod appearance;
 mod ledger;
-mod looks;
 mod properties;
 mod state;
-mod words;
+mod strings;
 
 use std::sync::Arc;
 
-use faultscope_protocol::paxos::multi::{Command, Multi, Rule, Setup, key_name};
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings,
+};
+use faultscope_framework::lab::{ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_protocol::paxos::multi::{Command, MultiPaxosNode, Params, Rule, key_name};
 use faultscope_protocol::paxos::{ACCEPTOR, LEARNER, PROPOSER};
-use faultscope_protocol::{Door, NodeId};
-use faultscope_sim::{BadCommand, Node, Property, TypedFactory, World};
+use faultscope_sim::{Node, ParseCommandError, Property, TypedFactory, World};
 use serde_json::{Map, Value};
 
-use self::words::{argument, command, setting, variant};
-use super::state::PROPOSERS_MAX;
-use super::variants::{ASSUMES, ASSUMES_OF_SETTINGS, backoff_of, unanswered};
-use super::words::setting as shared;
-use crate::answered::Cause;
-use crate::lab::{About, Blueprint, SettingRule, Variant};
-use crate::look::Look;
-use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, without,
-};
-use crate::words::Lang;
+use self::strings::{argument, command, setting, variant};
+use super::state::MAX_PROPOSERS;
+use super::strings::setting as shared;
+use super::variants::{ASSUMPTIONS, SETTING_CONSTRAINTS, backoff_strategy, stall_reason};
 
-/// Multi-Paxos.
+/// The Multi-Paxos variant.
 pub(super) struct MultiPaxos;
 
-const CLAIMS: &[&str] = &["agreement", "validity", "learned-is-chosen", "promise-kept", "linearizable"];
+const GUARANTEES: &[&str] = &["agreement", "validity", "learned-is-chosen", "promise-kept", "linearizable"];
 
-static ABOUT: About = variant::MULTI.right(ASSUMES, CLAIMS);
+static INFO: VariantInfo = variant::MULTI.correct(ASSUMPTIONS, GUARANTEES);
 
 /// The keys of the replicated map.
 const KEYS: &[&str] = &["x", "y", "z"];
-/// How many commands a client may have.
-const COMMANDS_MAX: u64 = 1_000_000;
+/// The maximum number of commands per client.
+const MAX_COMMANDS: u64 = 1_000_000;
 
-const KEY: Argument = argument::KEY.of(ArgumentKind::Choice(KEYS));
+const KEY: Argument = argument::KEY.argument(ArgumentKind::Choice(KEYS));
 
 static COMMANDS: &[CommandSchema] = &[
-    command::WRITE.taken_by(
-        Taker::Client,
-        &[KEY, argument::VALUE.of(ArgumentKind::Number { min: 0, max: 999, default: 7 })],
+    command::WRITE.targeting(
+        CommandTarget::Client,
+        &[KEY, argument::VALUE.argument(ArgumentKind::Number { min: 0, max: 999, default: 7 })],
     ),
-    command::READ.taken_by(Taker::Client, &[KEY]),
+    command::READ.targeting(CommandTarget::Client, &[KEY]),
 ];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let given = Given::read(COMMANDS, words)?;
-    Ok(match given.name {
-        "write" => Command::Write { key: given.number(0) as u8, value: given.number(1) as u32 },
-        _ => Command::Read { key: given.number(0) as u8 },
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
+    Ok(match parsed.name {
+        "write" => Command::Write { key: parsed.number(0) as u8, value: parsed.number(1) as u32 },
+        _ => Command::Read { key: parsed.number(0) as u8 },
     })
 }
 
-/// Two writes to one read; no two writes have the same value.
-fn next_command(_: &Setup, client: NodeId, number: u64, door: &mut dyn Door) -> Command {
-    let key = door.choose("key", KEYS.len() as u32) as u8;
-    match door.choose("command", 3) {
+/// Generates the workload: two writes per read on average, each with a unique value.
+fn next_command(_: &Params, client: NodeId, number: u64, env: &mut dyn Environment) -> Command {
+    let key = env.choose("key", KEYS.len() as u32) as u8;
+    match env.choose("command", 3) {
         0 => Command::Read { key },
         _ => Command::Write { key, value: (number * 10) as u32 + u32::from(client.number()) },
     }
 }
 
 impl Variant for MultiPaxos {
-    fn about(&self) -> &'static About {
-        &ABOUT
+    fn info(&self) -> &'static VariantInfo {
+        &INFO
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let mut settings = vec![
-            setting::PROPOSERS.number(1..=PROPOSERS_MAX, 2),
+            setting::PROPOSERS.number(1..=MAX_PROPOSERS, 2),
             shared::ACCEPTORS.number(1..=7, 3),
             shared::LEARNERS.number(0..=3, 1),
             setting::CLIENTS.number(0..=3, 2),
-            setting::COMMANDS.number(0..=COMMANDS_MAX, COMMANDS_MAX),
+            setting::COMMANDS.number(0..=MAX_COMMANDS, MAX_COMMANDS),
             setting::PHASE_TIMEOUT_US.micros(defaults.phase_timeout_us),
             shared::BACKOFF.choice(),
             shared::BACKOFF_US.range(defaults.backoff_us),
@@ -88,7 +89,7 @@ impl Variant for MultiPaxos {
             setting::QUERY_US.micros(defaults.query_us),
             shared::CLIENT_RETRY_US.micros(defaults.client_retry_us),
             setting::THINK_US.range((5_000, 25_000)),
-            without(Rule::DEMANDS),
+            disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((5_000, 10_000), (1_000, 2_000)));
         settings
@@ -98,28 +99,31 @@ impl Variant for MultiPaxos {
         COMMANDS
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let setup = setup(settings);
-        let roles = [(setup.proposers, PROPOSER), (setup.acceptors, ACCEPTOR), (setup.learners, LEARNER)];
-        let machine = TypedFactory::<Multi> {
-            setup: Arc::new(setup),
-            load: Some(settings.load(5_000..15_000, settings.number("commands"), next_command)),
-            command: read_command,
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let params = build_params(settings);
+        let roles = [(params.proposers, PROPOSER), (params.acceptors, ACCEPTOR), (params.learners, LEARNER)];
+        let factory = TypedFactory::<MultiPaxosNode> {
+            params: Arc::new(params),
+            workload: Some(settings.workload(5_000..15_000, settings.number("commands"), next_command)),
+            parse_command: parse_command,
         };
-        Blueprint::of(&roles, settings.number("clients") as u16, machine)
+        ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
     }
 
-    /// What was asked before the world was healed may be overdue, and needs as long again.
-    fn settles_us(&self, settings: &Settings) -> u64 {
-        properties::patience_us(settings).saturating_mul(2).max(crate::lab::QUIET_US)
+    /// Allows twice the progress timeout, because a request made before the faults healed may already be
+    /// overdue.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        properties::progress_timeout_us(settings)
+            .saturating_mul(2)
+            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn assumes_of_settings(&self) -> &'static [SettingRule] {
-        ASSUMES_OF_SETTINGS
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+        SETTING_CONSTRAINTS
     }
 
-    fn unanswered(&self, world: &World, _: &Settings) -> Option<Cause> {
-        unanswered(world)
+    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+        stall_reason(world)
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {
@@ -130,33 +134,33 @@ impl Variant for MultiPaxos {
         state::state(node)
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn look(&self, world: &World, node: &Node, lang: Lang) -> Look {
-        looks::look(world, node, lang)
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance::appearance(world, node, lang)
     }
 
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
         super::variants::links(world)
     }
 
-    fn era(&self, world: &World) -> u64 {
-        looks::era(world)
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        appearance::timeline_epoch(world)
     }
 
-    fn era_words(&self, era: u64) -> String {
-        super::state::era_words(era)
+    fn epoch_label(&self, epoch: u64) -> String {
+        super::state::epoch_label(epoch)
     }
 }
 
-fn setup(settings: &Settings) -> Setup {
-    Setup {
-        without: settings.without(),
+fn build_params(settings: &Settings) -> Params {
+    Params {
+        without: settings.disabled_rule_mask(),
         proposers: settings.number("proposers") as u16,
         acceptors: settings.number("acceptors") as u16,
         learners: settings.number("learners") as u16,
         phase_timeout_us: settings.number("phase_timeout_us"),
-        backoff: backoff_of(settings),
+        backoff: backoff_strategy(settings),
         backoff_us: settings.range("backoff_us"),
         alive_us: settings.number("alive_us"),
         suspect_us: settings.number("suspect_us"),

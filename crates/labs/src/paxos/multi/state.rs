@@ -1,34 +1,33 @@
-//! A node's state as traces print it and the inspector shows it.
+//! Node state as shown in traces and in the inspector.
 //!
-//! Logs are long: of each only the newest slots are listed. What stands in a slot of a log never changes, so whoever
-//! reads all states has all of it. An acceptor's slots are what a restart would find.
+//! Only the latest slots of a log are listed. Chosen entries never change, so the full log can be
+//! reconstructed from the sequence of states. An acceptor's slots are those it would recover after a restart.
 
+use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::paxos::multi::{
-    Acceptor, BySlot, Client, Command, Entry, Learner, Multi, Proposer, Replica, Stable, Vote,
+    Acceptor, BySlot, Client, Command, Entry, Learner, MultiPaxosNode, Proposer, Replica, Stable, Vote,
 };
 use faultscope_protocol::paxos::{Ballot, LEARNER, PROPOSER};
 use faultscope_sim::Node;
 use serde_json::{Map, Value, json};
 
 use super::key_name;
-use crate::lab::fields;
 
-/// How many slots are listed.
-const LISTED: usize = 24;
+const MAX_LISTED_SLOTS: usize = 24;
 
-/// The state of a node.
+/// Returns a node's state as JSON fields.
 pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match node.machine::<Multi>() {
-        Some(Multi::Proposer(proposer)) => proposer_state(node, proposer),
-        Some(Multi::Acceptor(acceptor)) => acceptor_state(node, acceptor),
-        Some(Multi::Learner(learner)) => replica_state(&learner.replica, Some(learner)),
-        Some(Multi::Client(client)) => client_state(client),
+    let value = match node.machine::<MultiPaxosNode>() {
+        Some(MultiPaxosNode::Proposer(proposer)) => proposer_state(node, proposer),
+        Some(MultiPaxosNode::Acceptor(acceptor)) => acceptor_state(node, acceptor),
+        Some(MultiPaxosNode::Learner(learner)) => replica_state(&learner.replica, Some(learner)),
+        Some(MultiPaxosNode::Client(client)) => client_state(client),
         None => node.durable::<Stable>().map_or_else(|| json!({}), |stable| disk_state(node, stable)),
     };
-    fields([json!({ "role": role_word(node) }), value])
+    merge_fields([json!({ "role": role_name(node) }), value])
 }
 
-fn role_word(node: &Node) -> &'static str {
+fn role_name(node: &Node) -> &'static str {
     match node.role() {
         _ if node.id.is_client() => "client",
         PROPOSER => "proposer",
@@ -37,12 +36,14 @@ fn role_word(node: &Node) -> &'static str {
     }
 }
 
-/// What an acceptor goes by after a restart: while a forced write is under way, the disk's.
-pub(super) fn held(node: &Node) -> Option<(Option<Ballot>, &BySlot<Vote>)> {
+/// Returns an acceptor's promise and votes, taken from disk while it is down or a forced write is pending.
+pub(super) fn durable_acceptor_state(node: &Node) -> Option<(Option<Ballot>, &BySlot<Vote>)> {
     let is_writing = node.pending_writes().any(|write| write.force);
-    match node.machine::<Multi>() {
-        Some(Multi::Acceptor(acceptor)) if !is_writing => Some((acceptor.promised, &acceptor.accepted)),
-        Some(Multi::Acceptor(_)) | None => {
+    match node.machine::<MultiPaxosNode>() {
+        Some(MultiPaxosNode::Acceptor(acceptor)) if !is_writing => {
+            Some((acceptor.promised, &acceptor.accepted))
+        }
+        Some(MultiPaxosNode::Acceptor(_)) | None => {
             node.durable::<Stable>().map(|stable| (stable.promised, &stable.accepted))
         }
         Some(_) => None,
@@ -51,19 +52,19 @@ pub(super) fn held(node: &Node) -> Option<(Option<Ballot>, &BySlot<Vote>)> {
 
 fn proposer_state(node: &Node, proposer: &Proposer) -> Value {
     let mut state = replica_state(&proposer.replica, None);
-    let own = json!({
+    let proposer_fields = json!({
         "phase": proposer.phase,
         "ballot": (proposer.ballot.round > 0).then_some(proposer.ballot),
         "round": proposer.round,
-        "leader": proposer.leader_of(node.id),
+        "leader": proposer.presumed_leader(node.id),
         "up": proposer.up.iter().collect::<Vec<_>>(),
         "promises": proposer.promises.keys().collect::<Vec<_>>(),
         "next_slot": proposer.next_slot,
         "open": proposer.proposals.keys().collect::<Vec<_>>(),
         "waiting": proposer.waiting.len() as u64,
     });
-    if let (Value::Object(state), Value::Object(own)) = (&mut state, own) {
-        state.extend(own);
+    if let (Value::Object(state), Value::Object(proposer_fields)) = (&mut state, proposer_fields) {
+        state.extend(proposer_fields);
     }
     state
 }
@@ -73,36 +74,37 @@ fn replica_state(replica: &Replica, learner: Option<&Learner>) -> Value {
         replica.keys.iter().map(|(&key, value)| (key_name(key), json!(value))).collect();
     json!({
         "chosen_below": replica.chosen_below,
-        "log": log_value(&replica.log),
+        "log": log_json(&replica.log),
         "keys": keys,
         "open": learner.map_or(json!([]), |learner| json!(learner.open.keys().collect::<Vec<_>>())),
     })
 }
 
-fn log_value(log: &BySlot<Entry>) -> Value {
-    let newest = log.iter().rev().take(LISTED);
-    newest.map(|(slot, &entry)| (slot.to_string(), entry_value(entry))).collect::<Map<_, _>>().into()
+fn log_json(log: &BySlot<Entry>) -> Value {
+    let newest = log.iter().rev().take(MAX_LISTED_SLOTS);
+    newest.map(|(slot, &entry)| (slot.to_string(), entry_json(entry))).collect::<Map<_, _>>().into()
 }
 
 fn acceptor_state(node: &Node, acceptor: &Acceptor) -> Value {
-    let (promised, accepted) = held(node).unwrap_or((acceptor.promised, &acceptor.accepted));
-    accepted_value(promised, accepted)
+    let (promised, accepted) =
+        durable_acceptor_state(node).unwrap_or((acceptor.promised, &acceptor.accepted));
+    accepted_json(promised, accepted)
 }
 
-fn accepted_value(promised: Option<Ballot>, accepted: &BySlot<Vote>) -> Value {
+fn accepted_json(promised: Option<Ballot>, accepted: &BySlot<Vote>) -> Value {
     let slots: Map<String, Value> = accepted
         .iter()
         .rev()
-        .take(LISTED)
+        .take(MAX_LISTED_SLOTS)
         .map(|(slot, vote)| {
-            (slot.to_string(), json!({ "ballot": vote.ballot, "value": entry_value(vote.entry) }))
+            (slot.to_string(), json!({ "ballot": vote.ballot, "value": entry_json(vote.entry) }))
         })
         .collect();
     json!({ "promised": promised, "accepted": slots })
 }
 
-/// `noop`, or whose command it is and what it asks.
-fn entry_value(entry: Entry) -> Value {
+/// Returns `noop`, or the command's client, id and operation.
+fn entry_json(entry: Entry) -> Value {
     match entry {
         Entry::Noop => json!("noop"),
         Entry::Command { client, op, body: Command::Read { key } } => {
@@ -124,8 +126,8 @@ fn client_state(client: &Client) -> Value {
 
 fn disk_state(node: &Node, stable: &Stable) -> Value {
     match node.role() {
-        PROPOSER => json!({ "round": stable.round, "log": log_value(&stable.log) }),
-        LEARNER => json!({ "log": log_value(&stable.log) }),
-        _ => accepted_value(stable.promised, &stable.accepted),
+        PROPOSER => json!({ "round": stable.round, "log": log_json(&stable.log) }),
+        LEARNER => json!({ "log": log_json(&stable.log) }),
+        _ => accepted_json(stable.promised, &stable.accepted),
     }
 }

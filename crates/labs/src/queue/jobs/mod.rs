@@ -1,114 +1,118 @@
-//! The variants without a log: a work queue after RabbitMQ, by a machine of its own, [`faultscope_protocol::queue::jobs`].
+//! The RabbitMQ-style work queue variants, which run [`faultscope_protocol::queue::jobs`].
 
 mod properties;
-mod words;
+mod strings;
 
 use std::sync::Arc;
 
-use faultscope_protocol::ordered::SharedMap;
-use faultscope_protocol::queue::jobs::{BROKER, Command, Item, Rule, Setup, Stable, WORKER, Work};
-use faultscope_protocol::{Door, NodeId};
-use faultscope_sim::{BadCommand, FaultKind, Node, Property, Status, TypedFactory, World};
+use faultscope_core::collections::PersistentMap;
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, NodeLayout, Severity};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings, preset,
+};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo, merge_fields,
+};
+use faultscope_protocol::queue::jobs::{
+    BROKER, Command, Params, QueuedMessage, Rule, Stable, WORKER, WorkQueueNode,
+};
+use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, Status, TypedFactory, World};
 use serde_json::{Map, Value, json};
 
-use self::words::{argument, command, setting, variant};
-use super::words::{DISKS_KEEP, setting as shared};
-use crate::answered::Cause;
-use crate::lab::{About, Assumptions, Blueprint, SettingRule, Variant, fields};
-use crate::look::{Arrangement, Cell, Edge, Look, Tone};
-use crate::schema::{
-    Argument, ArgumentKind, CommandSchema, Given, Setting, Settings, Taker, engine_settings, preset, without,
-};
-use crate::words::Lang;
+use self::strings::{argument, command, setting, variant};
+use super::strings::{DISKS_KEEP, setting as shared};
 
-/// A variant of the work queue.
-pub(super) struct WorkQueue {
-    about: &'static About,
-    /// Its settings, where they differ from the others'.
+pub(super) struct WorkQueueVariant {
+    about: &'static VariantInfo,
+    /// Overrides of the default settings.
     preset: &'static str,
-    assumes_of_settings: &'static [SettingRule],
+    setting_constraints: &'static [SettingConstraint],
 }
 
-const ASSUMES: Assumptions =
-    Assumptions { faults: &FaultKind::CRASH_RECOVERY, most_down_percent: 100, words: &[DISKS_KEEP] };
+const ASSUMPTIONS: Assumptions =
+    Assumptions { faults: &FaultKind::CRASH_RECOVERY, max_down_percent: 100, other: &[DISKS_KEEP] };
 
-/// n2 dies with three messages in its hands.
-const FORGOTTEN: &str = "queue:auto-ack;r1;s1;publishes=0;workers=1;latency_us=2000-2000;\
+/// Counterexample: n2 crashes while holding three auto-acknowledged messages.
+const LOST_AFTER_AUTO_ACK: &str = "queue:auto-ack;r1;s1;publishes=0;workers=1;latency_us=2000-2000;\
     @50000do.c1.publish.1.3;@60000crash.n2;@200000restart.n2";
 
-/// The broker dies before it has written anything.
-const UNWRITTEN: &str = "queue:persistent-only;r1;s1;publishes=0;latency_us=2000-2000;\
+/// Counterexample: the broker crashes before writing anything.
+const LOST_BEFORE_FLUSH: &str = "queue:persistent-only;r1;s1;publishes=0;latency_us=2000-2000;\
     @50000do.c1.publish.1.3;@60000crash.n1;@100000restart.n1";
 
-const KEPT: &str = "confirmed-kept";
-const DONE: &str = "work-done";
+const CONFIRMED_KEPT: &str = "confirmed-kept";
+const WORK_DONE: &str = "work-done";
 
-pub(super) static WORK_QUEUE: WorkQueue = WorkQueue {
-    about: &variant::WORK_QUEUE.right(ASSUMES, &[KEPT, DONE]),
+pub(super) static WORK_QUEUE: WorkQueueVariant = WorkQueueVariant {
+    about: &variant::WORK_QUEUE.correct(ASSUMPTIONS, &[CONFIRMED_KEPT, WORK_DONE]),
     preset: "",
-    assumes_of_settings: &[SettingRule {
-        words: words::NEVER_DROPPED,
+    setting_constraints: &[SettingConstraint {
+        description: strings::NEVER_DROPPED,
         holds: |settings| settings.number("delivery_limit") == 0,
     }],
 };
-pub(super) static AUTO_ACK: WorkQueue = WorkQueue {
-    about: &variant::AUTO_ACK.naive(FORGOTTEN, ASSUMES, &[DONE]),
+pub(super) static AUTO_ACK: WorkQueueVariant = WorkQueueVariant {
+    about: &variant::AUTO_ACK.naive(LOST_AFTER_AUTO_ACK, ASSUMPTIONS, &[WORK_DONE]),
     preset: "without=acknowledge",
-    assumes_of_settings: &[],
+    setting_constraints: &[],
 };
-pub(super) static CONFIRMS: WorkQueue = WorkQueue {
-    about: &variant::CONFIRMS.right(ASSUMES, &[KEPT]),
+pub(super) static CONFIRMS: WorkQueueVariant = WorkQueueVariant {
+    about: &variant::CONFIRMS.correct(ASSUMPTIONS, &[CONFIRMED_KEPT]),
     preset: "workers=1;publishers=2;work_us=200000",
-    // It does not claim that all work gets done.
-    assumes_of_settings: &[],
+    // A delivery limit is allowed, since this variant does not claim `work-done`.
+    setting_constraints: &[],
 };
-pub(super) static PERSISTENT_ONLY: WorkQueue = WorkQueue {
-    about: &variant::PERSISTENT_ONLY.naive(UNWRITTEN, ASSUMES, &[KEPT]),
+pub(super) static PERSISTENT_ONLY: WorkQueueVariant = WorkQueueVariant {
+    about: &variant::PERSISTENT_ONLY.naive(LOST_BEFORE_FLUSH, ASSUMPTIONS, &[CONFIRMED_KEPT]),
     preset: "workers=1;publishers=2;work_us=200000;without=confirm;flush_us=1000000",
-    assumes_of_settings: &[],
+    setting_constraints: &[],
 };
 
-const VALUE_MAX: u64 = 999_999;
-const COUNT_MAX: u64 = 50;
+const MAX_VALUE: u64 = 999_999;
+const MAX_COUNT: u64 = 50;
 
 const ARGUMENTS: &[Argument] = &[
-    argument::VALUE.of(ArgumentKind::Number { min: 1, max: VALUE_MAX, default: 1 }),
-    argument::COUNT.of(ArgumentKind::Number { min: 1, max: COUNT_MAX, default: 1 }),
+    argument::VALUE.argument(ArgumentKind::Number { min: 1, max: MAX_VALUE, default: 1 }),
+    argument::COUNT.argument(ArgumentKind::Number { min: 1, max: MAX_COUNT, default: 1 }),
 ];
-static COMMANDS: &[CommandSchema] = &[command::PUBLISH.taken_by(Taker::Client, ARGUMENTS)];
+static COMMANDS: &[CommandSchema] = &[command::PUBLISH.targeting(CommandTarget::Client, ARGUMENTS)];
 
-fn read_command(words: &[&str]) -> Result<Command, BadCommand> {
-    let given = Given::read(COMMANDS, words)?;
-    Ok(Command::Publish { value: given.number(0) as u32, count: given.number(1) as u32 })
+fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
+    let parsed = ParsedCommand::parse(COMMANDS, args)?;
+    Ok(Command::Publish { value: parsed.number(0) as u32, count: parsed.number(1) as u32 })
 }
 
-fn next_command(_: &Setup, _: NodeId, number: u64, _: &mut dyn Door) -> Command {
-    Command::Publish { value: (number % (VALUE_MAX / 2)) as u32 * 2 + 1, count: 2 }
+fn next_command(_: &Params, _: NodeId, number: u64, _: &mut dyn Environment) -> Command {
+    Command::Publish { value: (number % (MAX_VALUE / 2)) as u32 * 2 + 1, count: 2 }
 }
 
-/// What the broker has, in memory or on its disk.
-fn items(node: &Node) -> Option<&SharedMap<u64, Item>> {
-    match (node.machine::<Work>(), node.durable::<Stable>()) {
-        (Some(Work::Broker(broker)), _) => Some(&broker.items),
+/// Returns the broker's queue, from disk if the broker is down.
+fn queued_messages(node: &Node) -> Option<&PersistentMap<u64, QueuedMessage>> {
+    match (node.machine::<WorkQueueNode>(), node.durable::<Stable>()) {
+        (Some(WorkQueueNode::Broker(broker)), _) => Some(&broker.items),
         (None, Some(Stable::Broker(items, _))) => Some(items),
         _ => None,
     }
 }
 
-impl Variant for WorkQueue {
-    fn about(&self) -> &'static About {
+impl Variant for WorkQueueVariant {
+    fn info(&self) -> &'static VariantInfo {
         self.about
     }
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Setup::default();
+        let defaults = Params::default();
         let mut settings = vec![
             setting::PUBLISHERS.number(0..=3, 1),
             setting::WORKERS.number(0..=5, 3),
             setting::PUBLISHES.number(0..=1_000_000, 1_000_000),
             setting::PREFETCH.number(1..=20, u64::from(defaults.prefetch)),
             setting::DELIVERY_LIMIT.number(0..=20, 0),
-            setting::POISON.number(0..=VALUE_MAX, 0),
+            setting::POISON.number(0..=MAX_VALUE, 0),
             setting::DUPLICATES_US.micros(0).within(0..=600_000_000),
             setting::IDLE_US.micros(0).within(0..=60_000_000),
             shared::WORK_US.micros(defaults.work_us).within(0..=10_000_000),
@@ -117,7 +121,7 @@ impl Variant for WorkQueue {
             shared::SESSION_US.micros(defaults.session_us),
             shared::REQUEST_US.micros(defaults.request_us),
             shared::THINK_US.range((30_000, 50_000)),
-            without(Rule::DEMANDS),
+            disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (500, 1_500)));
         preset(preset(settings, "fifo=kept"), self.preset)
@@ -127,9 +131,9 @@ impl Variant for WorkQueue {
         COMMANDS
     }
 
-    fn blueprint(&self, settings: &Settings) -> Blueprint {
-        let setup = Setup {
-            without: settings.without(),
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let params = Params {
+            without: settings.disabled_rule_mask(),
             prefetch: settings.number("prefetch") as u16,
             delivery_limit: settings.number("delivery_limit") as u32,
             poison: settings.number("poison") as u32,
@@ -140,23 +144,26 @@ impl Variant for WorkQueue {
             session_us: settings.number("session_us"),
             request_us: settings.number("request_us"),
         };
-        let machine = TypedFactory::<Work> {
-            setup: Arc::new(setup),
-            load: Some(settings.load(5_000..15_000, settings.number("publishes"), next_command)),
-            command: read_command,
+        let machine = TypedFactory::<WorkQueueNode> {
+            params: Arc::new(params),
+            workload: Some(settings.workload(5_000..15_000, settings.number("publishes"), next_command)),
+            parse_command: parse_command,
         };
         let roles = [(1, BROKER), (settings.number("workers") as u16, WORKER)];
         let clients = settings.number("publishers") as u16;
-        Blueprint { lazy_us: settings.number("flush_us"), ..Blueprint::of(&roles, clients, machine) }
+        ClusterSpec {
+            writeback_delay_us: settings.number("flush_us"),
+            ..ClusterSpec::new(&roles, clients, machine)
+        }
     }
 
-    fn assumes_of_settings(&self) -> &'static [SettingRule] {
-        self.assumes_of_settings
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+        self.setting_constraints
     }
 
-    fn unanswered(&self, world: &World, _: &Settings) -> Option<Cause> {
+    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
         let is_up = world.servers().next()?.status == Status::Up;
-        (!is_up).then(|| Cause::new(words::BROKER_DOWN, &[]))
+        (!is_up).then(|| StallReason::new(strings::BROKER_DOWN, &[]))
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -164,34 +171,34 @@ impl Variant for WorkQueue {
     }
 
     fn state(&self, node: &Node) -> Map<String, Value> {
-        let value = match node.machine::<Work>() {
-            Some(Work::Worker(worker)) => json!({
+        let value = match node.machine::<WorkQueueNode>() {
+            Some(WorkQueueNode::Worker(worker)) => json!({
                 "role": "worker",
                 "held": worker.held.iter().map(|it| it.2).collect::<Vec<_>>(),
                 "processed": worker.processed,
                 "connection": worker.connection,
             }),
-            Some(Work::Publisher(publisher)) => json!({
+            Some(WorkQueueNode::Publisher(publisher)) => json!({
                 "role": "publisher",
                 "unconfirmed": publisher.unconfirmed.iter().map(|it| it.1).collect::<Vec<_>>(),
             }),
             broker => json!({
                 "role": "broker",
-                "queue": items(node).map(|items| items.values().map(|item| item.value).collect::<Vec<_>>()),
-                "dropped": if let Some(Work::Broker(broker)) = broker { broker.dropped } else { 0 },
+                "queue": queued_messages(node).map(|items| items.values().map(|item| item.value).collect::<Vec<_>>()),
+                "dropped": if let Some(WorkQueueNode::Broker(broker)) = broker { broker.dropped } else { 0 },
             }),
         };
-        fields([value])
+        merge_fields([value])
     }
 
-    crate::lab::say_by_words!();
+    faultscope_framework::lab::impl_descriptions!();
 
-    fn arrangement(&self, world: &World) -> Arrangement {
-        Arrangement::Star(world.servers().next().map_or(NodeId::server(1), |node| node.id))
+    fn layout(&self, world: &World) -> NodeLayout {
+        NodeLayout::Star(world.servers().next().map_or(NodeId::server(1), |node| node.id))
     }
 
-    fn look(&self, _: &World, node: &Node, lang: Lang) -> Look {
-        look(node, lang)
+    fn appearance(&self, _: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        appearance(node, lang)
     }
 
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
@@ -199,69 +206,70 @@ impl Variant for WorkQueue {
         ids.iter().skip(1).map(|worker| (ids[0], *worker)).collect()
     }
 
-    fn era(&self, _: &World) -> u64 {
+    fn timeline_epoch(&self, _: &World) -> u64 {
         0
     }
 
-    fn era_words(&self, _: u64) -> String {
+    fn epoch_label(&self, _: u64) -> String {
         String::new()
     }
 }
 
-/// At the most so many cells: the first ones and the last, and a gap where some are left out.
-fn ends(mut all: impl DoubleEndedIterator<Item = Cell>, most: usize) -> Vec<Cell> {
-    let mut cells: Vec<Cell> = all.by_ref().take(most - 1).collect();
+/// Returns at most `max_cells` cells: the first ones and the last, with an ellipsis for any omitted.
+fn elide_middle(mut all: impl DoubleEndedIterator<Item = Cell>, max_cells: usize) -> Vec<Cell> {
+    let mut cells: Vec<Cell> = all.by_ref().take(max_cells - 1).collect();
     let Some(last) = all.next_back() else { return cells };
     if all.next().is_some() {
         cells.pop();
-        cells.push(Cell { words: "…".to_owned(), ..last.clone() });
+        cells.push(Cell { label: "…".to_owned(), ..last.clone() });
     }
     cells.push(last);
     cells
 }
 
-/// The broker shows what it keeps, dashed while a worker has it; a worker what it has in hand.
-fn look(node: &Node, lang: Lang) -> Look {
-    let cell = |value: u32, is_tentative| Cell { words: value.to_string(), epoch: 0, is_tentative };
-    let say = |text: crate::words::Text, count: u64| match count {
+/// Shows the broker's queue, with unacknowledged deliveries dashed, or the messages that a worker or
+/// publisher holds.
+fn appearance(node: &Node, lang: Lang) -> NodeAppearance {
+    let cell = |value: u32, is_tentative| Cell { label: value.to_string(), epoch: 0, is_tentative };
+    let count_label = |text: faultscope_framework::lab::i18n::LocalizedText, count: u64| match count {
         0 => String::new(),
         count => text.fill(lang, &[("count", &count.to_string())]),
     };
-    match node.machine::<Work>() {
-        Some(Work::Worker(worker)) => Look {
-            role: words::WORKER.get(lang).to_owned(),
-            remark: say(words::IN_HAND, worker.held.len() as u64),
-            cells: ends(worker.held.iter().map(|it| cell(it.2, false)), 3),
-            arc: Some("work"),
-            ..Look::default()
+    match node.machine::<WorkQueueNode>() {
+        Some(WorkQueueNode::Worker(worker)) => NodeAppearance {
+            role: strings::WORKER.get(lang).to_owned(),
+            remark: count_label(strings::IN_HAND, worker.held.len() as u64),
+            cells: elide_middle(worker.held.iter().map(|it| cell(it.2, false)), 3),
+            timer_arc: Some("work"),
+            ..NodeAppearance::default()
         },
-        Some(Work::Publisher(publisher)) => Look {
-            role: words::PUBLISHER.get(lang).to_owned(),
+        Some(WorkQueueNode::Publisher(publisher)) => NodeAppearance {
+            role: strings::PUBLISHER.get(lang).to_owned(),
             cells: publisher.unconfirmed.iter().take(2).map(|it| cell(it.1, true)).collect(),
-            ..Look::default()
+            ..NodeAppearance::default()
         },
         broker => {
-            let Some(items) = items(node) else { return Look::default() };
-            let (mut is_out, mut dropped) = (SharedMap::new(), 0);
-            if let Some(Work::Broker(broker)) = broker {
-                let places = broker.channels.values().flat_map(|channel| channel.unacked.iter());
-                is_out.extend(places.map(|place| (*place, ())));
+            let Some(items) = queued_messages(node) else { return NodeAppearance::default() };
+            let (mut unacked, mut dropped) = (PersistentMap::new(), 0);
+            if let Some(WorkQueueNode::Broker(broker)) = broker {
+                let positions = broker.channels.values().flat_map(|channel| channel.unacked.iter());
+                unacked.extend(positions.map(|position| (*position, ())));
                 dropped = broker.dropped;
             }
-            Look {
-                role: words::BROKER.get(lang).to_owned(),
+            NodeAppearance {
+                role: strings::BROKER.get(lang).to_owned(),
                 edge: Edge::Thick,
                 remark: if dropped > 0 {
-                    say(words::DROPPED, dropped)
+                    count_label(strings::DROPPED, dropped)
                 } else {
-                    say(words::QUEUED, items.len() as u64)
+                    count_label(strings::QUEUED, items.len() as u64)
                 },
-                tone: if dropped > 0 { Tone::Danger } else { Tone::Calm },
-                cells: ends(
-                    items.iter().map(|(place, item)| cell(item.value, is_out.contains_key(place))),
+                severity: if dropped > 0 { Severity::Danger } else { Severity::Normal },
+                cells: elide_middle(
+                    items.iter().map(|(position, item)| cell(item.value, unacked.contains_key(position))),
                     5,
                 ),
-                ..Look::default()
+                ..NodeAppearance::default()
             }
         }
     }

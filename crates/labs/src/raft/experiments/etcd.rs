@@ -1,50 +1,53 @@
-//! What etcd did when its leader was gone, and when a follower came back, beside what Raft does here with its settings.
+//! An experiment that compares measured etcd outages, after a leader failure or a follower's return, with
+//! simulated Raft under the same settings.
 
-use faultscope_protocol::NodeId;
-use faultscope_sim::{Action, Draw, Kind, Pin, Pinned, Run};
+use faultscope_core::NodeId;
+use faultscope_framework::lab::Variant;
+use faultscope_framework::lab::builder::trial_run;
+use faultscope_framework::lab::experiment::{
+    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, StepKind};
 
-use super::words::{self, experiment};
-use crate::experiment::{Experiment, Line, Measure, Product, Sample, Statistic, Told};
-use crate::lab::Variant;
+use super::strings::{self, experiment};
 use crate::raft::elections;
 use crate::raft::variants::{CHECK_QUORUM, CHECK_QUORUM_PREVOTE};
-use crate::recipe::run_of;
-use crate::schema::Settings;
-use crate::words::Text;
 
-/// For how long no write succeeds.
-pub(in crate::raft) static OUTAGE: Experiment = experiment::RAFT_ETCD.of(40, Vec::new, lines);
+/// The time during which no write succeeds.
+pub(in crate::raft) static OUTAGE: Experiment = experiment::RAFT_ETCD.build(40, Vec::new, all_series);
 
-/// etcd as it comes: a heartbeat every 100 ms, and a follower that stands for election after 10 to 19 ticks of 100 ms. The
-/// first tick is cut short, for it does not begin with the heartbeat.
-const ETCD: Product = Product {
+/// etcd's defaults: a heartbeat every 100 ms and an election timeout of 10 to 19 ticks of 100 ms. The first
+/// tick is partial, because ticks are not aligned with heartbeats.
+const ETCD: ProductPreset = ProductPreset {
     name: "etcd 3.4.23",
     run: "raft:check-quorum;r1;s1;servers=3;clients=1;election_timeout_us=900000-1900000;heartbeat_us=100000;\
           client_retry_us=100000;newer_term=restarts;think_us=100000-100000;@10000fire.n1.0;@3000000crash.n1",
-    shown: experiment::RAFT_ETCD.id,
+    experiment_id: experiment::RAFT_ETCD.id,
 };
-/// The same with `--pre-vote`.
-const PRE_VOTE: Product = Product {
+/// etcd's defaults with `--pre-vote`.
+const PRE_VOTE: ProductPreset = ProductPreset {
     name: "etcd 3.4.23, pre-vote",
     run: "raft:check-quorum-prevote;r1;s1;servers=3;clients=1;election_timeout_us=900000-1900000;heartbeat_us=100000;\
           client_retry_us=100000;newer_term=restarts;think_us=100000-100000;@10000fire.n1.0;@1000000cut.n3;@6000000heal",
-    shown: experiment::RAFT_ETCD.id,
+    experiment_id: experiment::RAFT_ETCD.id,
 };
-/// The products whose settings are known here.
-pub(in crate::raft) const PRODUCTS: &[Product] = &[ETCD, PRE_VOTE];
+/// The product presets of this lab.
+pub(in crate::raft) const PRODUCTS: &[ProductPreset] = &[ETCD, PRE_VOTE];
 
 const SECOND_US: u64 = 1_000_000;
-/// When the first fault comes: n1 leads, and answers its client.
-const FAULT_US: u64 = SECOND_US;
-/// For how long a follower is cut off.
-const AWAY_US: u64 = 30 * SECOND_US;
-/// How long a trial looks for an outage: longer than the longest that was measured.
-const WATCHED_US: u64 = 10 * SECOND_US;
-/// A silence of this length is an outage: no server stands for election sooner. Any shorter one is none, for the client itself
-/// waits between two commands.
-const OUTAGE_US: u64 = 800_000;
+/// The earliest fault time, by which n1 is leader and serving the client.
+const FAULT_AT_US: u64 = SECOND_US;
+/// The duration of the follower's partition.
+const PARTITION_US: u64 = 30 * SECOND_US;
+/// The observation window, which exceeds the longest measured outage.
+const OBSERVATION_US: u64 = 10 * SECOND_US;
+/// The shortest gap between responses that counts as an outage. No election starts sooner, and shorter gaps
+/// arise from the client's think time.
+const MIN_OUTAGE_US: u64 = 800_000;
 
-/// What happens to n1, the leader, or to n3, a follower.
+/// The fault injected at leader n1 or follower n3.
 #[derive(Clone, Copy)]
 enum Fault {
     LeaderKilled,
@@ -52,31 +55,35 @@ enum Fault {
     FollowerReturns,
 }
 
-fn lines(_: &Settings) -> Result<Vec<Line>, Text> {
-    let seconds = |statistic, seconds: f64| Told::printed(statistic, seconds * 1e6, words::ETCD);
-    let without_leader = || vec![seconds(Statistic::MEDIAN, 1.25), seconds(Statistic::Most, 4.4)];
-    let line = |name: &str, told, product, fault| Line {
+fn all_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
+    let seconds =
+        |statistic, seconds: f64| ReportedStatistic::with_reference(statistic, seconds * 1e6, strings::ETCD);
+    let without_leader = || vec![seconds(Statistic::MEDIAN, 1.25), seconds(Statistic::Max, 4.4)];
+    let series = |name: &str, statistics, product, fault| Series {
         name: name.to_owned(),
         measure: Measure::Time,
-        told,
-        trial: Box::new(move |seed| outage(seed, product, fault).0),
+        statistics,
+        trial: Box::new(move |seed| measure_outage(seed, product, fault).0),
     };
-    let terms = Line {
+    let terms = Series {
         name: "etcd, follower returns: terms".to_owned(),
         measure: Measure::Count,
-        told: vec![Told::alone(Statistic::MEDIAN), Told::printed(Statistic::Most, 25.0, words::ETCD)],
-        trial: Box::new(|seed| outage(seed, ETCD, Fault::FollowerReturns).1),
+        statistics: vec![
+            ReportedStatistic::new(Statistic::MEDIAN),
+            ReportedStatistic::with_reference(Statistic::Max, 25.0, strings::ETCD),
+        ],
+        trial: Box::new(|seed| measure_outage(seed, ETCD, Fault::FollowerReturns).1),
     };
     Ok(vec![
-        line("etcd, leader killed", without_leader(), ETCD, Fault::LeaderKilled),
-        line("etcd, leader hangs", without_leader(), ETCD, Fault::LeaderHangs),
-        line(
+        series("etcd, leader killed", without_leader(), ETCD, Fault::LeaderKilled),
+        series("etcd, leader hangs", without_leader(), ETCD, Fault::LeaderHangs),
+        series(
             "etcd, follower returns",
-            vec![Told::alone(Statistic::MEDIAN), seconds(Statistic::Most, 4.8)],
+            vec![ReportedStatistic::new(Statistic::MEDIAN), seconds(Statistic::Max, 4.8)],
             ETCD,
             Fault::FollowerReturns,
         ),
-        line(
+        series(
             "etcd, follower returns, pre-vote",
             vec![seconds(Statistic::MEDIAN, 0.0)],
             PRE_VOTE,
@@ -86,12 +93,12 @@ fn lines(_: &Settings) -> Result<Vec<Line>, Text> {
     ])
 }
 
-/// The longest time without an answer to the client, and by how many terms the cluster is further then.
-fn outage(seed: u64, product: Product, fault: Fault) -> (Sample, Sample) {
+/// Returns the duration of the client-visible outage and the number of terms that the cluster advanced.
+fn measure_outage(seed: u64, product: ProductPreset, fault: Fault) -> (Sample, Sample) {
     let node = |number| NodeId::server(number);
-    let at = |at_us, action| Pinned { pin: Pin { at_us, after_steps: 0 }, action };
-    // Anywhere between two heartbeats.
-    let fault_us = FAULT_US + Draw::new(seed, "fault", 0, 0).in_range(&(0..100_000));
+    let at = |at_us, action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };
+    // Inject the fault at a random point between two heartbeats.
+    let fault_us = FAULT_AT_US + KeyedRandom::new(seed, "fault", 0, 0).in_range(&(0..100_000));
     let mut actions = vec![at(10_000, Action::Fire { node: node(1), index: 0 })];
     let from_us = match fault {
         Fault::LeaderKilled => {
@@ -103,70 +110,70 @@ fn outage(seed: u64, product: Product, fault: Fault) -> (Sample, Sample) {
             fault_us
         }
         Fault::FollowerReturns => {
-            let away = Action::Cut { from: vec![node(3)], to: Vec::new(), one_way: false };
-            actions.extend([at(fault_us, away), at(fault_us + AWAY_US, Action::Heal)]);
-            fault_us + AWAY_US
+            let partition = Action::Partition { from: vec![node(3)], to: Vec::new(), one_way: false };
+            actions.extend([at(fault_us, partition), at(fault_us + PARTITION_US, Action::Heal)]);
+            fault_us + PARTITION_US
         }
     };
-    let asks_first = product.name == PRE_VOTE.name;
-    let variant: &dyn Variant = if asks_first { &CHECK_QUORUM_PREVOTE } else { &CHECK_QUORUM };
-    // Measured over loopback.
+    let uses_pre_vote = product.name == PRE_VOTE.name;
+    let variant: &dyn Variant = if uses_pre_vote { &CHECK_QUORUM_PREVOTE } else { &CHECK_QUORUM };
+    // The reference was measured over loopback.
     let loopback = ("latency_us", "100-200");
-    let set: Vec<_> =
+    let overrides: Vec<_> =
         product.settings().chain([loopback]).map(|(key, value)| (key, value.to_owned())).collect();
-    let mut run = run_of(variant, &set, seed, actions);
+    let mut run = trial_run(variant, &overrides, seed, actions);
     run.play_until(from_us, u64::MAX);
-    let silence = silence(&mut run, from_us);
-    let terms = elections::leader(&run.head().world).map_or(Sample::Nothing, |(_, term)| {
+    let outage = first_outage(&mut run, from_us);
+    let terms = elections::leader(&run.head().world).map_or(Sample::Discarded, |(_, term)| {
         // n1 led term 1.
         Sample::Value(term.saturating_sub(1) as f64)
     });
-    (silence, terms)
+    (outage, terms)
 }
 
-/// The first silence that is an outage; 0 without one.
-fn silence(run: &mut Run, from_us: u64) -> Sample {
+/// Returns the duration of the first outage after `from_us`, or 0 if there is none.
+fn first_outage(run: &mut Run, from_us: u64) -> Sample {
     let (mut last_us, mut outage_us) = (from_us, None);
-    let until_us = from_us + WATCHED_US;
+    let until_us = from_us + OBSERVATION_US;
     while outage_us.is_none() {
-        let played = run.play_seen(until_us, 64, |_, step| {
-            if step.kind == Kind::Reply && outage_us.is_none() {
-                outage_us = Some(step.at_us - last_us).filter(|&silent_us| silent_us >= OUTAGE_US);
+        let played = run.play_with_observer(until_us, 64, |_, step| {
+            if step.kind == StepKind::Reply && outage_us.is_none() {
+                outage_us = Some(step.at_us - last_us).filter(|&gap_us| gap_us >= MIN_OUTAGE_US);
                 last_us = step.at_us;
             }
         });
         if played == 0 {
-            let silent_us = until_us - last_us;
-            return if silent_us < OUTAGE_US { Sample::Value(0.0) } else { Sample::Beyond(silent_us as f64) };
+            let gap_us = until_us - last_us;
+            return if gap_us < MIN_OUTAGE_US { Sample::Value(0.0) } else { Sample::Censored(gap_us as f64) };
         }
     }
-    outage_us.map_or(Sample::Nothing, |silent_us| Sample::Value(silent_us as f64))
+    outage_us.map_or(Sample::Discarded, |gap_us| Sample::Value(gap_us as f64))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn silent_s(seed: u64, product: Product, fault: Fault) -> f64 {
-        outage(seed, product, fault).0.least().unwrap() / 1e6
+    fn outage_s(seed: u64, product: ProductPreset, fault: Fault) -> f64 {
+        measure_outage(seed, product, fault).0.lower_bound().unwrap() / 1e6
     }
 
     #[test]
-    fn a_lost_leader_costs_a_time_out_and_a_hang_as_much() {
+    fn leader_crash_and_hang_both_cost_an_election_timeout() {
         for seed in 0..5 {
-            let killed = silent_s(seed, ETCD, Fault::LeaderKilled);
+            let killed = outage_s(seed, ETCD, Fault::LeaderKilled);
             assert!(killed > 0.8, "{seed}: {killed}");
-            let hangs = silent_s(seed, ETCD, Fault::LeaderHangs);
+            let hangs = outage_s(seed, ETCD, Fault::LeaderHangs);
             assert!((killed - hangs).abs() < 0.2, "{seed}: {killed} {hangs}");
         }
     }
 
     #[test]
-    fn a_follower_that_returns_stops_writes_unless_it_asks_first() {
+    fn rejoining_follower_causes_outage_without_pre_vote() {
         for seed in 0..2 {
-            assert!(silent_s(seed, ETCD, Fault::FollowerReturns) > 0.8, "{seed}");
-            let (silence, terms) = outage(seed, PRE_VOTE, Fault::FollowerReturns);
-            assert_eq!((silence, terms), (Sample::Value(0.0), Sample::Value(0.0)), "{seed}");
+            assert!(outage_s(seed, ETCD, Fault::FollowerReturns) > 0.8, "{seed}");
+            let (outage, terms) = measure_outage(seed, PRE_VOTE, Fault::FollowerReturns);
+            assert_eq!((outage, terms), (Sample::Value(0.0), Sample::Value(0.0)), "{seed}");
         }
     }
 }

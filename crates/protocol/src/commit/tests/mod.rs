@@ -1,27 +1,28 @@
-//! Tests of atomic commit: one scenario each, then long runs, then random runs with faults.
+//! Scenario, long-running and randomised tests for atomic commit.
 
 mod random;
 mod world;
 
-use super::*;
-use crate::table::n;
-use crate::{Message as _, Outcome, Reply as _};
+use faultscope_core::{Message as _, Outcome, Reply as _};
 use world::{CLIENT, World, t, transfer, without};
 
-type Letter = crate::table::Letter<Message>;
+use super::*;
+use crate::test_cluster::n;
 
-fn named(name: &'static str) -> impl Fn(&Letter) -> bool {
-    move |letter| letter.body.name() == name
+type Envelope = crate::test_cluster::Envelope<Message>;
+
+fn named(name: &'static str) -> impl Fn(&Envelope) -> bool {
+    move |envelope| envelope.body.name() == name
 }
 
 fn states(world: &World, participants: impl Iterator<Item = u16>, serial: u32) -> Vec<Option<State>> {
     participants.map(|number| world.node(n(number)).state(t(serial))).collect()
 }
 
-/// A transfer over n2, n3, n4, played until its messages of this kind would be delivered; these are lost.
-fn played_but(world: &mut World, lost: &'static str) {
+/// Runs a transfer across n2, n3 and n4, dropping all messages named `lost`.
+fn run_transfer_dropping(world: &mut World, lost: &'static str) {
     world.transfer(&[2, 3, 4], 10);
-    world.settle_but(named(lost));
+    world.settle_dropping(named(lost));
 }
 
 #[test]
@@ -34,11 +35,11 @@ fn all_yes_commits_everywhere_at_the_textbook_cost() {
         assert_eq!(world.replies[&op], Reply::Committed { transaction: t(1) });
         let nodes = numbers.iter().map(|&it| n(it)).chain([n(1)]);
         let forced = nodes.map(|id| world.nodes[&id].disk.forced_writes(t(1))).sum();
-        let cost = Cost { forced_writes: forced, ..world.seen.costs[&t(1)] };
-        assert_eq!(cost, Cost::of_commit(participants.into()));
+        let cost = Cost { forced_writes: forced, ..world.oracle.costs[&t(1)] };
+        assert_eq!(cost, Cost::for_commit(participants.into()));
         assert_eq!(cost.messages + cost.acks, 4 * u32::from(participants));
         assert!(numbers.iter().all(|&it| world.node(n(it)).state(t(1)) == Some(State::Committed)));
-        assert_eq!(world.seen.decisions(t(1)).len(), usize::from(participants) + 1, "AC4, AC5");
+        assert_eq!(world.oracle.decisions(t(1)).len(), usize::from(participants) + 1, "AC4, AC5");
         world.heal_and_check();
     }
 }
@@ -51,16 +52,16 @@ fn one_no_aborts_everywhere() {
     world.settle();
     assert_eq!(world.replies[&refused], Reply::Aborted { transaction: t(1) });
     assert_eq!(states(&world, 2..5, 1), [Some(State::Aborted); 3]);
-    assert!(world.has_noted(n(3), Note::VotedNo { transaction: t(1), refusal: Refusal::Asked }));
-    assert!(world.nodes[&n(1)].disk.decision(t(1)).is_none(), "no record of an abort");
+    assert!(world.has_note(n(3), Note::VotedNo { transaction: t(1), refusal: Refusal::Asked }));
+    assert!(world.nodes[&n(1)].disk.decision(t(1)).is_none(), "the abort should not be logged");
     let next = world.transfer(&[2, 3, 4], 10);
     world.settle();
-    assert_eq!(world.replies[&next].outcome(), Outcome::Ok, "it refuses once");
+    assert_eq!(world.replies[&next].outcome(), Outcome::Ok, "only one vote should be refused");
     world.heal_and_check();
 }
 
 #[test]
-fn money_and_accounts_are_looked_at_before_the_vote() {
+fn invalid_account_or_balance_votes_no() {
     let cases = [
         (transfer(&[2, 3], 101), Refusal::InsufficientFunds),
         (transfer(&[2, 3], i64::MAX), Refusal::InsufficientFunds),
@@ -78,30 +79,30 @@ fn money_and_accounts_are_looked_at_before_the_vote() {
         let op = world.command(CLIENT, Command::Transfer { parts });
         world.settle();
         assert_eq!(world.replies[&op], Reply::Aborted { transaction: t(1) });
-        assert!(world.has_noted(n(2), Note::VotedNo { transaction: t(1), refusal }));
+        assert!(world.has_note(n(2), Note::VotedNo { transaction: t(1), refusal }));
         world.heal_and_check();
     }
 }
 
-fn part(number: u16, account: u32, amount: i64) -> Part {
-    Part { participant: n(number), account, amount }
+fn part(number: u16, account: u32, amount: i64) -> TransferPart {
+    TransferPart { participant: n(number), account, amount }
 }
 
 #[test]
-fn a_lock_conflict_is_a_no() {
+fn lock_conflict_votes_no() {
     let mut world = World::two_phase(3);
     world.transfer(&[2, 3], 10);
-    world.settle_but(named("Yes"));
+    world.settle_dropping(named("Yes"));
     let op = world.transfer(&[3, 4], 10);
     world.settle();
     assert_eq!(world.replies[&op], Reply::Aborted { transaction: t(2) });
     let note = Note::VotedNo { transaction: t(2), refusal: Refusal::LockConflict };
-    assert!(world.has_noted(n(3), note));
+    assert!(world.has_note(n(3), note));
     world.heal_and_check();
 }
 
 #[test]
-fn malformed_transfers_are_not_begun() {
+fn malformed_transfers_are_rejected() {
     let mut world = World::two_phase(2);
     let cases = [
         (vec![], BadTransfer::Empty),
@@ -111,32 +112,32 @@ fn malformed_transfers_are_not_begun() {
         (vec![part(2, 1, -1), part(3, 1, 2)], BadTransfer::NotBalanced),
         (vec![part(2, 1, i64::MAX), part(3, 1, i64::MAX)], BadTransfer::NotBalanced),
     ];
-    for (parts, bad) in cases {
+    for (parts, error) in cases {
         let op = world.command(CLIENT, Command::Transfer { parts });
-        assert_eq!(world.replies[&op], Reply::Malformed(bad));
+        assert_eq!(world.replies[&op], Reply::Malformed(error));
     }
     for (id, command) in [(n(1), Command::RefuseNext), (n(2), Command::Transfer { parts: vec![] })] {
         let op = world.command(id, command);
         assert_eq!(world.replies[&op], Reply::WrongRole);
     }
-    assert!(world.mail.is_empty());
+    assert!(world.in_flight.is_empty());
 }
 
 #[test]
-fn missing_votes_end_in_abort() {
+fn vote_timeout_aborts() {
     let mut world = World::two_phase(3);
     world.transfer(&[2, 3, 4], 10);
-    world.settle_but(|letter| letter.to == n(4));
+    world.settle_dropping(|envelope| envelope.to == n(4));
     assert_eq!(world.node(n(1)).state(t(1)), Some(State::Working));
     world.fire(n(1), Timer::Votes(t(1)));
     world.settle();
-    assert_eq!(states(&world, 1..5, 1), [Some(State::Aborted); 4], "n4 only ever heard of ABORT");
+    assert_eq!(states(&world, 1..5, 1), [Some(State::Aborted); 4], "n4 should abort without a PREPARE");
     world.heal_and_check();
 }
 
 #[test]
 fn work_before_the_vote_holds_locks_and_can_be_aborted() {
-    let mut world = World::of(2, 1, Setup { prepare_work_us: 50_000, ..Setup::default() });
+    let mut world = World::with_participants(2, 1, Params { prepare_work_us: 50_000, ..Params::default() });
     world.transfer(&[2, 3], 10);
     world.settle();
     assert_eq!(states(&world, 2..4, 1), [Some(State::Working); 2]);
@@ -152,77 +153,78 @@ fn work_before_the_vote_holds_locks_and_can_be_aborted() {
 }
 
 #[test]
-fn coordinator_dies_before_the_votes() {
+fn coordinator_crash_before_votes_blocks_no_one() {
     let mut world = World::two_phase(3);
     let op = world.transfer(&[2, 3, 4], 10);
-    world.settle_but(named("Prepare"));
+    world.settle_dropping(named("Prepare"));
     world.crash(n(1));
     world.settle();
-    assert_eq!(states(&world, 2..5, 1), [None; 3], "nobody is blocked");
+    assert_eq!(states(&world, 2..5, 1), [None; 3], "no participant should be blocked");
     world.heal_and_check();
     assert_eq!(world.replies[&op], Reply::Aborted { transaction: t(1) });
 }
 
 #[test]
-fn coordinator_dies_between_the_votes() {
+fn coordinator_crash_during_voting_blocks_then_aborts() {
     let mut world = World::two_phase(3);
     world.transfer(&[2, 3, 4], 10);
-    world.settle_but(|letter| letter.from == n(4));
+    world.settle_dropping(|envelope| envelope.from == n(4));
     world.crash(n(1));
     for number in 2..5 {
         world.fire(n(number), Timer::Inquire(t(1)));
     }
     world.settle();
-    assert_eq!(states(&world, 2..5, 1), [Some(State::Prepared); 3], "blocked, all of them");
+    assert_eq!(states(&world, 2..5, 1), [Some(State::Prepared); 3], "all participants should be blocked");
     world.heal_and_check();
     assert_eq!(states(&world, 2..5, 1), [Some(State::Aborted); 3]);
-    assert!(world.has_noted(n(1), Note::PresumedAbort { transaction: t(1), asker: n(4) }));
+    assert!(world.has_note(n(1), Note::PresumedAbort { transaction: t(1), asker: n(4) }));
 }
 
-/// The commit record is logged, but nobody has been told: the case that blocks, and that the log resolves.
+/// The coordinator crashes while writing the commit record. Participants block until it recovers, and its log
+/// determines the outcome.
 #[test]
-fn coordinator_dies_after_the_votes() {
-    for kept in [true, false] {
+fn coordinator_crash_after_votes_recovers_from_log() {
+    for write_survives in [true, false] {
         let mut world = World::two_phase(3);
         world.transfer(&[2, 3, 4], 10);
         while !matches!(world.node(n(1)).state(t(1)), Some(State::Committed)) {
-            let letter = world.mail.remove(0);
-            let to_coordinator = letter.to == n(1);
-            world.deliver(letter);
+            let envelope = world.in_flight.remove(0);
+            let to_coordinator = envelope.to == n(1);
+            world.deliver(envelope);
             if !to_coordinator {
                 world.finish_writes();
             }
         }
-        assert!(world.mail.is_empty(), "COMMIT waits behind the commit record");
-        world.crash_keeping(n(1), usize::from(kept));
-        for asked in 1..=3 {
+        assert!(world.in_flight.is_empty(), "COMMIT should wait for the commit record");
+        world.crash_keeping(n(1), usize::from(write_survives));
+        for inquiries in 1..=3 {
             world.fire(n(2), Timer::Inquire(t(1)));
             world.settle();
             let participant = world.node(n(2)).as_participant().unwrap();
             assert!(participant.transactions[&t(1)].is_blocked());
-            assert_eq!(participant.transactions[&t(1)].asked, asked);
+            assert_eq!(participant.transactions[&t(1)].inquiries, inquiries);
             assert_eq!(participant.locked_by(t(1)), [1]);
         }
         world.heal_and_check();
-        let expected = if kept { State::Committed } else { State::Aborted };
+        let expected = if write_survives { State::Committed } else { State::Aborted };
         assert_eq!(states(&world, 2..5, 1), [Some(expected); 3]);
     }
 }
 
 #[test]
-fn participant_dies_after_yes_and_asks() {
+fn prepared_participant_inquires_after_restart() {
     for committed in [true, false] {
         let mut world = World::two_phase(3);
         world.transfer(&[2, 3, 4], 10);
-        world.settle_but(|letter| {
-            let unheard = letter.to == n(3) && letter.body.name() != "Prepare";
-            unheard || (!committed && letter.from == n(4))
+        world.settle_dropping(|envelope| {
+            let is_dropped = envelope.to == n(3) && envelope.body.name() != "Prepare";
+            is_dropped || (!committed && envelope.from == n(4))
         });
         world.crash(n(3));
         world.restart(n(3));
         assert_eq!(world.node(n(3)).state(t(1)), Some(State::Prepared));
         assert_eq!(world.node(n(3)).as_participant().unwrap().locked_by(t(1)), [1]);
-        assert!(world.has_noted(n(3), Note::ParticipantRecovered { uncertain: vec![t(1)] }));
+        assert!(world.has_note(n(3), Note::ParticipantRecovered { uncertain: vec![t(1)] }));
         if !committed {
             world.fire(n(1), Timer::Votes(t(1)));
         }
@@ -234,32 +236,32 @@ fn participant_dies_after_yes_and_asks() {
 }
 
 #[test]
-fn participant_dies_before_its_prepared_record_is_durable() {
+fn participant_crash_before_durable_prepare_aborts() {
     let mut world = World::two_phase(2);
     world.transfer(&[2, 3], 10);
-    world.carry(0);
-    for letter in std::mem::take(&mut world.mail) {
-        world.deliver(letter);
+    world.deliver_at(0);
+    for envelope in std::mem::take(&mut world.in_flight) {
+        world.deliver(envelope);
     }
     world.crash(n(2));
     world.restart(n(2));
-    assert_eq!(world.node(n(2)).state(t(1)), None, "it promised nothing");
+    assert_eq!(world.node(n(2)).state(t(1)), None, "the unsent vote should be lost");
     world.heal_and_check();
-    assert!(!world.seen.is_committed(t(1)));
+    assert!(!world.oracle.is_committed(t(1)));
 }
 
 #[test]
-fn a_lost_commit_is_sent_again_until_all_acknowledge() {
+fn commit_is_resent_until_acknowledged() {
     let mut world = World::two_phase(3);
     let op = world.transfer(&[2, 3, 4], 10);
-    let lost = |letter: &Letter| letter.to == n(4) && letter.body.name() == "Commit";
-    world.settle_but(lost);
+    let lost = |envelope: &Envelope| envelope.to == n(4) && envelope.body.name() == "Commit";
+    world.settle_dropping(lost);
     assert_eq!(world.replies[&op].outcome(), Outcome::Ok);
     assert_eq!(states(&world, 2..5, 1)[2], Some(State::Prepared));
     for _ in 0..3 {
         world.fire(n(1), Timer::Resend(t(1)));
-        assert_eq!(world.mail.len(), 1, "only to the one that has not acknowledged");
-        world.settle_but(lost);
+        assert_eq!(world.in_flight.len(), 1, "COMMIT should be resent only to n4");
+        world.settle_dropping(lost);
     }
     world.fire(n(1), Timer::Resend(t(1)));
     world.settle();
@@ -269,9 +271,9 @@ fn a_lost_commit_is_sent_again_until_all_acknowledge() {
 }
 
 #[test]
-fn a_lost_ack_is_given_again() {
+fn resent_commit_is_acknowledged_again() {
     let mut world = World::two_phase(3);
-    played_but(&mut world, "Ack");
+    run_transfer_dropping(&mut world, "Ack");
     assert_eq!(world.node(n(1)).as_coordinator().unwrap().transactions[&t(1)].phase, Phase::Committing);
     world.fire(n(1), Timer::Resend(t(1)));
     world.settle();
@@ -280,53 +282,53 @@ fn a_lost_ack_is_given_again() {
 }
 
 #[test]
-fn a_lost_end_record_costs_one_more_round() {
+fn lost_end_record_causes_commit_resend() {
     let mut world = World::two_phase(3);
     world.transfer(&[2, 3, 4], 10);
     while world.node(n(1)).as_coordinator().unwrap().transactions.values().all(|it| it.phase != Phase::Ended)
     {
         world.finish_writes();
-        world.carry(0);
+        world.deliver_at(0);
     }
     world.crash(n(1));
     world.restart(n(1));
     world.finish_writes();
     let recovered = Note::CoordinatorRecovered { incarnation: 2, committing: 1 };
-    assert!(world.has_noted(n(1), recovered));
+    assert!(world.has_note(n(1), recovered));
     world.heal_and_check();
 }
 
 #[test]
-fn a_late_yes_to_a_restarted_coordinator_is_answered_abort() {
+fn restarted_coordinator_answers_late_yes_with_abort() {
     let mut world = World::two_phase(3);
-    played_but(&mut world, "Yes");
+    run_transfer_dropping(&mut world, "Yes");
     world.crash(n(1));
     world.restart(n(1));
     world.finish_writes();
-    world.tell(n(2), n(1), Message::Yes { transaction: t(1) });
-    assert!(world.has_noted(n(1), Note::PresumedAbort { transaction: t(1), asker: n(2) }));
+    world.inject_message(n(2), n(1), Message::Yes { transaction: t(1) });
+    assert!(world.has_note(n(1), Note::PresumedAbort { transaction: t(1), asker: n(2) }));
     world.settle();
     assert_eq!(world.node(n(2)).state(t(1)), Some(State::Aborted));
     world.heal_and_check();
 }
 
 #[test]
-fn a_repeated_begin_is_answered_from_memory() {
+fn duplicate_begin_is_answered_from_memory() {
     let mut world = World::two_phase(2);
     let op = world.transfer(&[2, 3], 10);
-    world.settle_but(named("Outcome"));
+    world.settle_dropping(named("Outcome"));
     world.fire(CLIENT, Timer::Begin(t(1)));
     world.settle();
     assert_eq!(world.replies[&op], Reply::Committed { transaction: t(1) });
-    assert_eq!(world.seen.costs[&t(1)].messages, 6, "and not run again");
+    assert_eq!(world.oracle.costs[&t(1)].messages, 6, "the transaction should not run again");
     world.heal_and_check();
 }
 
 #[test]
-fn a_repeated_begin_is_answered_from_the_log_after_a_crash() {
+fn duplicate_begin_is_answered_from_log_after_crash() {
     let mut world = World::two_phase(2);
     let op = world.transfer(&[2, 3], 10);
-    world.settle_but(named("Outcome"));
+    world.settle_dropping(named("Outcome"));
     world.crash(n(1));
     world.restart(n(1));
     world.settle();
@@ -337,11 +339,11 @@ fn a_repeated_begin_is_answered_from_the_log_after_a_crash() {
 }
 
 #[test]
-fn what_was_presumed_aborted_is_never_committed() {
+fn presumed_aborted_transaction_never_commits() {
     let mut world = World::two_phase(2);
     let op = world.transfer(&[2, 3], 10);
-    let begin = world.mail[0].clone();
-    world.settle_but(named("Yes"));
+    let begin = world.in_flight[0].clone();
+    world.settle_dropping(named("Yes"));
     world.crash(n(1));
     world.restart(n(1));
     world.finish_writes();
@@ -351,54 +353,58 @@ fn what_was_presumed_aborted_is_never_committed() {
     }
     assert_eq!(world.replies[&op], Reply::Aborted { transaction: t(1) });
     world.heal_and_check();
-    assert!(!world.seen.is_committed(t(1)));
+    assert!(!world.oracle.is_committed(t(1)));
     let next = world.transfer(&[2, 3], 10);
     world.settle();
-    assert_eq!(world.replies[&next], Reply::Committed { transaction: t(2) }, "the client knows the new life");
+    assert_eq!(
+        world.replies[&next],
+        Reply::Committed { transaction: t(2) },
+        "the client should use the new incarnation"
+    );
 }
 
 #[test]
-fn a_no_survives_a_crash_and_a_repeated_prepare() {
-    for kept in [true, false] {
+fn durable_no_vote_survives_crash_and_duplicate_prepare() {
+    for write_survives in [true, false] {
         let mut world = World::two_phase(2);
         world.command(n(2), Command::RefuseNext);
         world.transfer(&[2, 3], 10);
-        let prepare = world.settle_but(|it| it.to == n(2) && it.body.name() == "Prepare").remove(0);
+        let prepare = world.settle_dropping(|it| it.to == n(2) && it.body.name() == "Prepare").remove(0);
         world.deliver(prepare.clone());
-        assert!(world.mail.is_empty(), "NO waits behind the record");
-        world.crash_keeping(n(2), usize::from(kept));
+        assert!(world.in_flight.is_empty(), "NO should wait for the abort record");
+        world.crash_keeping(n(2), usize::from(write_survives));
         world.restart(n(2));
         world.deliver(prepare);
         world.settle();
-        assert_eq!(world.seen.is_committed(t(1)), !kept, "a vote that nobody heard can still be cast");
+        assert_eq!(world.oracle.is_committed(t(1)), !write_survives, "only a durable NO should be binding");
         world.heal_and_check();
     }
 }
 
 #[test]
-fn names_and_lives_are_on_disk_before_anyone_hears_of_them() {
+fn serials_and_incarnations_are_durable_before_use() {
     let mut world = World::two_phase(2);
     world.crash(CLIENT);
     world.restart(CLIENT);
     world.transfer(&[2, 3], 10);
-    assert!(world.mail.is_empty(), "BEGIN waits behind the reserved serials");
+    assert!(world.in_flight.is_empty(), "BEGIN should wait for the serial reservation");
     world.finish_writes();
     world.crash(n(1));
     world.restart(n(1));
-    world.carry(0);
-    assert!(world.mail.is_empty(), "the answer waits behind the incarnation");
+    world.deliver_at(0);
+    assert!(world.in_flight.is_empty(), "the response should wait for the incarnation write");
     world.heal_and_check();
 }
 
 #[test]
-fn an_old_prepare_cannot_bring_a_transaction_back() {
+fn stale_prepare_does_not_revive_transaction() {
     let mut world = World::two_phase(2);
     let mut prepares = Vec::new();
     for _ in 0..5 {
         world.transfer(&[2, 3], 10);
-        world.settle_but(|letter| {
-            if letter.body.name() == "Prepare" {
-                prepares.push(letter.clone());
+        world.settle_dropping(|envelope| {
+            if envelope.body.name() == "Prepare" {
+                prepares.push(envelope.clone());
             }
             false
         });
@@ -410,15 +416,15 @@ fn an_old_prepare_cannot_bring_a_transaction_back() {
         world.settle();
     }
     let stale = world.notes.iter().filter(|(_, note)| matches!(note, Note::StalePrepare { .. })).count();
-    assert_eq!(stale, 8, "four closed ones at each; the last is remembered");
+    assert_eq!(stale, 8, "each participant should ignore four of five");
     world.heal_and_check();
 }
 
 #[test]
-fn a_prepare_after_its_abort_locks_nothing() {
+fn prepare_after_abort_takes_no_locks() {
     let mut world = World::two_phase(2);
     world.transfer(&[2, 3], 10);
-    let prepare = world.settle_but(|it| it.to == n(2) && it.body.name() == "Prepare").remove(0);
+    let prepare = world.settle_dropping(|it| it.to == n(2) && it.body.name() == "Prepare").remove(0);
     world.fire(n(1), Timer::Votes(t(1)));
     world.settle();
     world.deliver(prepare);
@@ -428,14 +434,14 @@ fn a_prepare_after_its_abort_locks_nothing() {
     world.heal_and_check();
 }
 
-/// The participant lost its memory of the abort, so the old PREPARE prepares it once more: it asks, and is
-/// told.
+/// The participant has lost its abort record, so a stale PREPARE prepares it again until it learns the
+/// outcome.
 #[test]
-fn a_zombie_learns_that_it_was_aborted() {
+fn wiped_participant_relearns_abort() {
     let mut world = World::two_phase(2);
     world.command(n(3), Command::RefuseNext);
     world.transfer(&[2, 3], 10);
-    let prepare = world.settle_but(|it| it.to == n(2) && it.body.name() == "Prepare").remove(0);
+    let prepare = world.settle_dropping(|it| it.to == n(2) && it.body.name() == "Prepare").remove(0);
     world.crash(n(2));
     world.nodes.get_mut(&n(2)).unwrap().disk = Stable::Blank;
     world.restart(n(2));
@@ -447,13 +453,13 @@ fn a_zombie_learns_that_it_was_aborted() {
 }
 
 #[test]
-fn a_client_gives_up_and_says_that_it_does_not_know() {
+fn client_reports_unknown_after_max_attempts() {
     let mut world = World::two_phase(2);
     let op = world.transfer(&[2, 3], 10);
-    world.settle_but(named("Outcome"));
-    for _ in 0..world.setup.begin_attempts {
+    world.settle_dropping(named("Outcome"));
+    for _ in 0..world.params.begin_attempts {
         world.fire(CLIENT, Timer::Begin(t(1)));
-        world.settle_but(named("Outcome"));
+        world.settle_dropping(named("Outcome"));
     }
     assert_eq!(world.replies[&op], Reply::Unknown { transaction: t(1) });
     assert_eq!(world.replies[&op].outcome(), Outcome::Info);
@@ -461,7 +467,7 @@ fn a_client_gives_up_and_says_that_it_does_not_know() {
 }
 
 #[test]
-fn a_client_never_uses_a_name_twice() {
+fn client_never_reuses_transaction_id() {
     let mut world = World::two_phase(2);
     world.transfer(&[2, 3], 10);
     world.settle();
@@ -475,38 +481,47 @@ fn a_client_never_uses_a_name_twice() {
 }
 
 #[test]
-fn an_impatient_participant_splits_the_decision() {
-    let mut world = World::of(3, 1, without(Rule::UncertainAsks));
+fn unilateral_abort_violates_atomicity() {
+    let mut world = World::with_participants(3, 1, without(Rule::UncertainAsks));
     world.transfer(&[2, 3, 4], 10);
-    world.settle_but(|letter| letter.to == n(4) && letter.body.name() == "Commit");
+    world.settle_dropping(|envelope| envelope.to == n(4) && envelope.body.name() == "Commit");
     world.fire(n(4), Timer::Inquire(t(1)));
     world.settle();
-    assert!(world.seen.violations.iter().any(|it| it.starts_with("AC1")), "{:?}", world.seen.violations);
+    assert!(world.oracle.violations.iter().any(|it| it.starts_with("AC1")), "{:?}", world.oracle.violations);
     world.heal();
-    assert!(world.has_noted(n(4), Note::HeuristicDamage { transaction: t(1) }));
-    world.check_end();
-    assert!(world.seen.violations.iter().any(|it| it.starts_with("money")), "{:?}", world.seen.violations);
+    assert!(world.has_note(n(4), Note::HeuristicDamage { transaction: t(1) }));
+    world.check_final_state();
+    assert!(
+        world.oracle.violations.iter().any(|it| it.starts_with("money")),
+        "{:?}",
+        world.oracle.violations
+    );
 }
 
 #[test]
-fn a_forgetful_coordinator_contradicts_itself() {
-    let mut world = World::of(2, 1, without(Rule::ForceCommit));
+fn unforced_commit_record_violates_agreement() {
+    let mut world = World::with_participants(2, 1, without(Rule::ForceCommit));
     world.transfer(&[2, 3], 10);
-    world.settle_but(named("Yes"));
+    world.settle_dropping(named("Yes"));
     for voter in [2, 3] {
-        world.tell(n(voter), n(1), Message::Yes { transaction: t(1) });
+        world.inject_message(n(voter), n(1), Message::Yes { transaction: t(1) });
     }
-    let told = world.mail.iter().find(|letter| letter.to == n(2)).expect("COMMIT before its record").clone();
-    world.mail.clear();
-    world.deliver(told);
+    let commit = world
+        .in_flight
+        .iter()
+        .find(|envelope| envelope.to == n(2))
+        .expect("COMMIT should precede its record")
+        .clone();
+    world.in_flight.clear();
+    world.deliver(commit);
     world.finish_write(n(2));
     world.crash(n(1));
     world.restart(n(1));
     world.settle();
     world.fire(n(3), Timer::Inquire(t(1)));
     world.settle();
-    assert!(world.has_noted(n(1), Note::PresumedAbort { transaction: t(1), asker: n(3) }));
-    assert!(world.seen.violations.iter().any(|it| it.starts_with("AC1")), "{:?}", world.seen.violations);
+    assert!(world.has_note(n(1), Note::PresumedAbort { transaction: t(1), asker: n(3) }));
+    assert!(world.oracle.violations.iter().any(|it| it.starts_with("AC1")), "{:?}", world.oracle.violations);
 }
 
 fn longest_log(world: &World) -> usize {
@@ -519,7 +534,7 @@ fn longest_log(world: &World) -> usize {
 }
 
 #[test]
-fn memory_and_logs_stay_short_in_long_runs() {
+fn logs_stay_bounded_in_long_runs() {
     let mut world = World::two_phase(3);
     for round in 0..3_000_u16 {
         if round % 10 == 3 {
@@ -536,14 +551,14 @@ fn memory_and_logs_stay_short_in_long_runs() {
 }
 
 #[test]
-fn logs_stay_short_while_one_participant_is_away() {
+fn logs_stay_bounded_with_unreachable_participant() {
     let mut world = World::two_phase(3);
     world.transfer(&[2, 3, 4], 10);
-    let away = |letter: &Letter| letter.to == n(4) && letter.body.name() != "Prepare";
-    world.settle_but(away);
+    let unreachable = |envelope: &Envelope| envelope.to == n(4) && envelope.body.name() != "Prepare";
+    world.settle_dropping(unreachable);
     for _ in 0..500 {
         world.command(CLIENT, Command::Transfer { parts: vec![part(2, 2, -1), part(3, 2, 1)] });
-        world.settle_but(away);
+        world.settle_dropping(unreachable);
         assert!(longest_log(&world) <= 6);
     }
     world.fire(n(1), Timer::Resend(t(1)));
@@ -553,25 +568,25 @@ fn logs_stay_short_while_one_participant_is_away() {
 }
 
 #[test]
-fn messages_are_named_as_they_are_written() {
+fn message_names_match_variant_names() {
     let mut world = World::two_phase(2);
     world.transfer(&[2, 3], 10);
     let mut names = std::collections::BTreeSet::new();
-    world.settle_but(|letter| {
-        let written = format!("{:?}", letter.body);
-        assert!(written.starts_with(letter.body.name()), "{written}");
-        names.insert(letter.body.name());
+    world.settle_dropping(|envelope| {
+        let debug = format!("{:?}", envelope.body);
+        assert!(debug.starts_with(envelope.body.name()), "{debug}");
+        names.insert(envelope.body.name());
         false
     });
     assert_eq!(Vec::from_iter(names), ["Ack", "Begin", "Commit", "Outcome", "Prepare", "Yes"]);
 }
 
-/// Everybody but n4 has heard COMMIT, and n1 is dead: n4's question to the others ends its doubt.
+/// Only n4 misses COMMIT before n1 crashes.
 #[test]
-fn a_peer_that_has_decided_ends_the_doubt() {
-    let mut world = World::playing(Variant::Cooperative, 3);
+fn decided_peer_unblocks_participant() {
+    let mut world = World::for_variant(Variant::Cooperative, 3);
     world.transfer(&[2, 3, 4], 10);
-    world.settle_but(|letter| letter.to == n(4) && letter.body.name() == "Commit");
+    world.settle_dropping(|envelope| envelope.to == n(4) && envelope.body.name() == "Commit");
     world.crash_keeping(n(1), usize::MAX);
     world.fire(n(4), Timer::Inquire(t(1)));
     world.settle();
@@ -579,28 +594,27 @@ fn a_peer_that_has_decided_ends_the_doubt() {
     world.heal_and_check();
 }
 
-/// n4 has not voted: asked by the others it aborts, for it still may.
+/// n4 has not voted, so it aborts when a peer inquires.
 #[test]
-fn a_peer_that_has_not_voted_ends_the_doubt() {
-    let mut world = World::playing(Variant::Cooperative, 3);
+fn peer_that_has_not_voted_unblocks_participant() {
+    let mut world = World::for_variant(Variant::Cooperative, 3);
     world.transfer(&[2, 3, 4], 10);
-    world.settle_but(|letter| letter.to == n(4));
+    world.settle_dropping(|envelope| envelope.to == n(4));
     world.crash(n(1));
     world.fire(n(2), Timer::Inquire(t(1)));
     world.settle();
     assert_eq!(states(&world, 2..5, 1), [Some(State::Aborted), Some(State::Prepared), Some(State::Aborted)]);
     let refused = Note::VotedNo { transaction: t(1), refusal: Refusal::AskedByPeer };
-    assert!(world.has_noted(n(4), refused));
+    assert!(world.has_note(n(4), refused));
     world.heal_and_check();
     assert_eq!(states(&world, 2..5, 1), [Some(State::Aborted); 3]);
 }
 
-/// All are uncertain: they know it of each other, and are blocked.
 #[test]
-fn peers_that_are_all_uncertain_are_blocked() {
-    let mut world = World::playing(Variant::Cooperative, 3);
+fn cooperative_termination_blocks_if_all_are_uncertain() {
+    let mut world = World::for_variant(Variant::Cooperative, 3);
     world.transfer(&[2, 3, 4], 10);
-    world.settle_but(named("Yes"));
+    world.settle_dropping(named("Yes"));
     world.crash(n(1));
     for number in 2..5 {
         world.fire(n(number), Timer::Inquire(t(1)));
@@ -612,15 +626,15 @@ fn peers_that_are_all_uncertain_are_blocked() {
     world.heal_and_check();
 }
 
-/// n1 dies before, between and after PreCommit: the backup ends it each time, and all end alike.
+/// n1 crashes before, during or after the pre-commit phase.
 #[test]
-fn a_backup_ends_three_phase_commit() {
+fn backup_terminates_three_phase_commit() {
     for (lost, expected) in
         [("PreCommit", State::Aborted), ("Ack", State::Committed), ("DoCommit", State::Committed)]
     {
-        let mut world = World::playing(Variant::ThreePhase, 3);
+        let mut world = World::for_variant(Variant::ThreePhase, 3);
         world.transfer(&[2, 3, 4], 10);
-        world.settle_but(named(lost));
+        world.settle_dropping(named(lost));
         world.crash_keeping(n(1), usize::MAX);
         for _ in 0..8 {
             for (id, timer) in world.timers() {
@@ -638,73 +652,73 @@ fn a_backup_ends_three_phase_commit() {
     }
 }
 
-/// Those that have heard PreCommit take the others for dead, and the other way round.
+/// Only one side receives PreCommit, and each side assumes the other is down.
 #[test]
-fn a_partition_splits_three_phase_commit() {
-    let mut world = World::playing(Variant::ThreePhase, 4);
+fn partition_violates_three_phase_agreement() {
+    let mut world = World::for_variant(Variant::ThreePhase, 4);
     world.transfer(&[2, 3, 4, 5], 10);
     let side = |id: NodeId| id.is_client() || id.number() <= 3;
-    let mut is_cut = false;
-    let mut lost = move |letter: &Letter| {
-        is_cut |= letter.body.name() == "PreCommit";
-        is_cut && side(letter.from) != side(letter.to)
+    let mut is_partitioned = false;
+    let mut lost = move |envelope: &Envelope| {
+        is_partitioned |= envelope.body.name() == "PreCommit";
+        is_partitioned && side(envelope.from) != side(envelope.to)
     };
     for _ in 0..6 {
-        world.settle_but(&mut lost);
+        world.settle_dropping(&mut lost);
         for (id, timer) in world.timers() {
             world.fire(id, timer);
         }
     }
-    assert!(world.seen.violations.iter().any(|it| it.starts_with("AC1")), "{:?}", world.seen.violations);
+    assert!(world.oracle.violations.iter().any(|it| it.starts_with("AC1")), "{:?}", world.oracle.violations);
 }
 
-/// With F = 1 any one acceptor may be away: n1, that leads, or another. The outcome is the one that was chosen.
+/// With F = 1, any single acceptor may crash, including the leader n1.
 #[test]
 fn paxos_commit_needs_only_a_majority_of_the_acceptors() {
-    for away in [1, 5, 6] {
-        let mut world = World::playing(Variant::PaxosCommit, 3);
+    for unreachable in [1, 5, 6] {
+        let mut world = World::for_variant(Variant::PaxosCommit, 3);
         world.transfer(&[2, 3, 4], 10);
-        world.settle_but(|letter| letter.to == n(away) && letter.body.name() == "Phase2a");
-        world.crash(n(away));
+        world.settle_dropping(|envelope| envelope.to == n(unreachable) && envelope.body.name() == "Phase2a");
+        world.crash(n(unreachable));
         for _ in 0..8 {
             for (id, timer) in world.timers() {
                 world.fire(id, timer);
             }
             world.settle();
         }
-        assert_eq!(states(&world, 2..5, 1), [Some(State::Committed); 3], "n{away} away");
+        assert_eq!(states(&world, 2..5, 1), [Some(State::Committed); 3], "n{unreachable} crashed");
         world.heal_and_check();
     }
 }
 
-/// A leader of a higher ballot may propose only Aborted for a participant whose vote no acceptor has.
+/// A higher ballot must propose Aborted for a participant whose vote no acceptor holds.
 #[test]
-fn a_silent_participant_is_aborted_in_a_higher_ballot() {
-    let mut world = World::playing(Variant::PaxosCommit, 3);
+fn higher_ballot_aborts_unresponsive_participant() {
+    let mut world = World::for_variant(Variant::PaxosCommit, 3);
     world.transfer(&[2, 3, 4], 10);
-    world.settle_but(|letter| letter.from == n(4));
+    world.settle_dropping(|envelope| envelope.from == n(4));
     world.fire(n(1), Timer::Votes(t(1)));
     world.settle();
     assert_eq!(states(&world, 2..5, 1), [Some(State::Aborted); 3]);
     world.heal_and_check();
 }
 
-/// n1 knows the outcome, but neither the client nor n4 does; n5 ends it for n4, and all forget. A BEGIN that comes again
-/// has n1 begin it anew, and no acceptor helps it to an end.
+/// n1 decides, but the client and n4 miss the outcome. n5 finishes the transaction for n4 and the acceptors
+/// discard it. If a retried BEGIN restarted it, it could never finish.
 #[test]
-fn what_is_over_is_not_begun_again() {
-    let mut world = World::playing(Variant::PaxosCommit, 3);
+fn forgotten_transaction_is_not_restarted() {
+    let mut world = World::for_variant(Variant::PaxosCommit, 3);
     world.transfer(&[2, 3, 4], 10);
-    let lost = |it: &Letter| match it.body.name() {
+    let lost = |it: &Envelope| match it.body.name() {
         "Outcome" => true,
         "Commit" => it.from == n(1) && it.to == n(4),
         "Ack" => it.to == n(1),
         _ => false,
     };
-    world.settle_but(lost);
+    world.settle_dropping(lost);
     for _ in 0..3 {
         world.fire(n(4), Timer::Inquire(t(1)));
-        world.settle_but(lost);
+        world.settle_dropping(lost);
     }
     assert_eq!(world.node(n(4)).state(t(1)), Some(State::Committed));
     world.fire(CLIENT, Timer::Begin(t(1)));

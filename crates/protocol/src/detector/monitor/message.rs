@@ -1,58 +1,57 @@
-//! What the nodes say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies of the monitoring protocol.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
-use crate::{NodeId, Outcome};
-
-/// What an alarm is about.
+/// The condition that an alert reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Cause {
-    /// A state: the target does not answer.
+pub enum AlertKind {
+    /// A state: the target does not respond to scrapes.
     Down,
-    /// A rule over numbers: most of its requests fail.
+    /// A threshold: at least half of the target's recent requests failed.
     Errors,
-    /// An event: it has started anew.
+    /// An event: the target restarted.
     Restart,
 }
 
-/// An alarm: what, and where.
-pub type Alarm = (Cause, NodeId);
+/// An alert, identified by its kind and target.
+pub type Alert = (AlertKind, NodeId);
 
-/// What a trace tells of one service.
+/// The outcome of one service's part of a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Span {
-    /// It has answered, and all that it asked had answered it.
+pub enum SpanStatus {
+    /// The service and all its downstream calls responded.
     Ok,
-    /// It has answered, but had no answer itself.
+    /// The service responded, but a downstream call failed.
     Failed,
-    /// Whoever asked it had no answer.
+    /// The call to this service timed out.
     Silent,
 }
 
-/// The way of a request, from the last service to the first.
-pub type Trace = Vec<(NodeId, Span)>;
+/// The spans of a request, from the deepest service to the front end.
+pub type Trace = Vec<(NodeId, SpanStatus)>;
 
-/// A message.
+/// A message between services, the monitor, the notifier and the on-call engineer.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "`number` pairs a question with its answer")]
+#[expect(missing_docs, reason = "`number` matches a response to its request")]
 pub enum Message {
-    /// A service asks another one for its part of a request.
+    /// A call to the next service on a route.
     Request { number: u64, route: u8 },
-    /// It is done, or not.
+    /// The response to a call, with the trace so far.
     Response { number: u64, trace: Trace },
-    /// The monitor asks for metrics.
+    /// The monitor's request for metrics.
     Scrape { number: u64 },
-    /// Requests so far, and the last ways that they took.
+    /// A service's cumulative request counters and recent traces.
     Metrics { number: u64, life: u32, ok: u32, failed: u32, traces: Vec<Trace> },
-    /// All alarms that fire now, and who is at fault.
-    Alarms { number: u64, firing: Vec<Alarm>, culprit: Option<NodeId> },
-    /// Whoever is on call is told of them.
-    Page { firing: Vec<Alarm>, culprit: Option<NodeId>, is_watched: bool },
+    /// All firing alerts and the suspected root cause.
+    Alarms { number: u64, firing: Vec<Alert>, culprit: Option<NodeId> },
+    /// A notification to the on-call engineer.
+    Page { firing: Vec<Alert>, culprit: Option<NodeId>, is_watched: bool },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Request { .. } => "Request",
@@ -69,34 +68,34 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A timer of a service, the monitor or the notifier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A user asks the shop.
+    /// The next user request arrives at the shop.
     User,
-    /// A service is done with its part of this request.
+    /// A service finishes processing this request.
     Work(u64),
-    /// The service that was asked for this request does not answer.
+    /// The downstream call for this request times out.
     Call(u64),
-    /// Metrics are due.
+    /// The next scrape is due.
     Scrape,
-    /// Who has not sent them does not answer.
+    /// The current scrape times out.
     ScrapeTimeout,
-    /// The condition of an alarm has held for long enough.
-    Hold(Cause, NodeId),
-    /// The last value of a target counts no more.
+    /// An alert's hold period ends.
+    Hold(AlertKind, NodeId),
+    /// A target's last sample leaves the lookback window.
     Lookback(NodeId),
-    /// The notifier looks at its alarms.
+    /// The notifier flushes its alert group.
     Group,
-    /// The monitor is silent, so alarms are not renewed.
+    /// Alerts expire because the monitor has stopped refreshing them.
     Resolve,
-    /// The monitor looks which conditions hold.
+    /// The monitor evaluates its alert rules.
     Rules,
-    /// The values of a target that was taken off the list end.
+    /// A removed target goes stale.
     Stale(NodeId),
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::User => "next request",
@@ -114,21 +113,21 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be asked of a node.
+/// A command for a service or the monitor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// From now on a service takes longer than others wait.
+    /// Makes a service slower than its callers' timeout.
     Slow,
-    /// It works as usual again.
+    /// Restores a service's normal speed.
     Usual,
-    /// The monitor takes one service off its list of targets.
+    /// Removes one target from the monitor's scrape job.
     Remove(NodeId),
-    /// It takes the whole list away.
+    /// Deletes the whole scrape job.
     Delete,
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Slow => "slow",
@@ -139,17 +138,17 @@ impl crate::Command for Command {
     }
 }
 
-/// How that ended.
+/// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
-    /// It is done.
+    /// The command was applied.
     Done,
-    /// This node does not do that.
+    /// The command does not apply to this node's role.
     Refused,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         if *self == Self::Done { Outcome::Ok } else { Outcome::Fail }
     }

@@ -1,34 +1,32 @@
-//! A monitor that pulls metrics from services, raises alarms, and names the service at fault.
+//! Pull-based monitoring: scraping, alerting and fault localisation.
 //!
-//! After Prometheus 2.42 and Alertmanager 0.25: the monitor scrapes its targets, and a rule fires once its condition has held
-//! for some time. The notifier looks at alarms on a clock of its own, and tells whoever is on call what has changed. An alarm
-//! that nobody renews is over.
+//! Modelled on Prometheus 2.42 and Alertmanager 0.25. The monitor scrapes its targets, and an alert fires
+//! once its condition has held for some time. The notifier groups alerts on its own timer and pages the
+//! on-call engineer. An alert that is not refreshed is resolved.
 //!
-//! Whom a fault lies with is another question. Errors are counted where they are seen, and one that is dead sees none. So
-//! the shop keeps a trace of each request: which services took part, and who had no answer of whom.
+//! Error counts cannot locate a fault, because errors are counted by callers and a dead service reports none.
+//! The shop therefore records a trace of each request, showing which services took part and which call timed
+//! out.
 //!
-//! What it promises: whoever is on call learns of a dead service, or learns that nobody watches any more.
+//! The on-call engineer is guaranteed to learn either that a service is dead or that monitoring has stopped.
 
 mod message;
 mod note;
 mod notifier;
+mod scraper;
 mod service;
 #[cfg(test)]
 mod tests;
-mod watch;
 
-use serde::Serialize;
-
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
-pub use message::{Alarm, Cause, Command, Message, Reply, Span, Timer, Trace};
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+pub use message::{Alert, AlertKind, Command, Message, Reply, SpanStatus, Timer, Trace};
 pub use note::Note;
 pub use notifier::{Notifier, OnCall};
-pub use service::{Call, ROUTES, Service};
-pub use watch::{Monitor, Target, Value, blame};
+pub use scraper::{Monitor, SampleStatus, Target, blame};
+use serde::Serialize;
+pub use service::{PendingRequest, ROUTES, Service};
 
-/// The role of the monitor in [`crate::Seat::role`].
+/// The role of the monitor in [`faultscope_core::NodeConfig::role`].
 pub const MONITOR: u8 = 1;
 /// The role of the notifier.
 pub const NOTIFIER: u8 = 2;
@@ -36,18 +34,18 @@ pub const NOTIFIER: u8 = 2;
 pub const SERVICE: u8 = 3;
 
 const NOTIFIER_ID: NodeId = NodeId::server(2);
-/// The service that users ask, and that asks the others.
+/// The front-end service, which receives user requests and calls the others.
 pub const SHOP: NodeId = NodeId::server(3);
-/// How many services there are.
-pub const SERVICES: u16 = 4;
+/// The number of services.
+pub const SERVICE_COUNT: u16 = 4;
 
 rules! {
     /// The rules of monitoring.
-    demand {
+    switchable {
         DeadMansSwitch = "dead-mans-switch",
         TraceCalls = "trace-calls",
     }
-    name {
+    descriptive {
         Scrape = "scrape",
         Hold = "hold",
         Event = "event",
@@ -59,57 +57,57 @@ rules! {
     }
 }
 
-/// How the monitor finds out who is at fault.
+/// The strategy for locating the faulty service.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Locate {
-    /// It does not.
+pub enum Localization {
+    /// Performs no localisation.
     #[default]
     None,
-    /// By the last call of each trace that failed.
+    /// Blames the deepest failed call of the failed traces.
     Trace,
-    /// By who takes part in traces that fail, and seldom in those that do not.
+    /// Blames the service that appears often in failed traces and rarely in successful ones.
     Suspicion,
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// How the monitor finds out who is at fault.
-    pub locate: Locate,
-    /// How often it asks its targets.
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The fault localisation strategy.
+    pub locate: Localization,
+    /// The interval between scrapes.
     pub scrape_us: u64,
-    /// How long the answer may take.
+    /// The timeout of a scrape.
     pub scrape_timeout_us: u64,
-    /// How long the condition of an alarm must hold.
+    /// The time for which an alert's condition must hold before it fires.
     pub hold_us: u64,
-    /// How often it looks which conditions hold; 0 for after each round of questions.
+    /// The rule evaluation interval, or 0 to evaluate after every scrape.
     pub rules_us: u64,
-    /// How long the last value of a target counts that nobody asks any more.
+    /// The time for which the last sample of a target remains valid once it is no longer scraped.
     pub lookback_us: u64,
-    /// After so many more rounds the values of a target that was taken off the list end; 0 for at once.
+    /// The number of scrape rounds until a removed target goes stale, or 0 for immediately.
     pub stale_rounds: u32,
-    /// How long the notifier waits for more before its first message.
+    /// The notifier's delay before the first page, during which it collects further alerts.
     pub group_wait_us: u64,
-    /// How long it waits before the next one.
+    /// The interval between subsequent pages.
     pub group_interval_us: u64,
-    /// After how long an alarm is over that nobody renews.
+    /// The time after which an alert that is not refreshed is resolved.
     pub resolve_us: u64,
-    /// How often a user asks the shop.
+    /// The interval between user requests.
     pub request_us: u64,
-    /// How long a service works on a request.
+    /// The processing time of a request at each service.
     pub service_us: u64,
-    /// How long one waits for another.
+    /// The timeout of a call between services.
     pub call_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
-            locate: Locate::None,
+            without: DisabledRules(0),
+            locate: Localization::None,
             scrape_us: 200_000,
             scrape_timeout_us: 60_000,
             hold_us: 500_000,
@@ -126,57 +124,57 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 }
 
-/// All that survives a crash: how often a node has started.
+/// Durable state: a boot counter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// Its lives so far.
-    pub lives: u32,
+    /// The number of times the node has booted.
+    #[serde(rename = "lives")]
+    pub boot_count: u32,
 }
 
-/// So many numbers a life has for its questions: none of an earlier one is used again.
-const NUMBERS: u64 = 1_000_000;
+/// The size of the range of request numbers reserved for each boot, so that none is reused.
+const REQUEST_NUMBERS_PER_BOOT: u64 = 1_000_000;
 
-/// One node of the world.
+/// The state machine of a node, by role.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Watching {
-    /// Asks for metrics.
+pub enum MonitoringNode {
+    /// Scrapes metrics and evaluates alert rules.
     Monitor(Monitor),
-    /// Tells people.
+    /// Groups alerts and sends pages.
     Notifier(Notifier),
-    /// Works, and counts.
+    /// Serves requests and exposes metrics.
     Service(Service),
-    /// Is told.
+    /// Receives pages.
     OnCall(OnCall),
 }
 
-/// The effects of these machines.
-type Fx<'a> = Effects<'a, Watching>;
+type Fx<'a> = Effects<'a, MonitoringNode>;
 
-impl Protocol for Watching {
+impl Protocol for MonitoringNode {
     type Message = Message;
     type Timer = Timer;
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        let lives = stable.lives.saturating_add(1);
-        fx.persist_forced(Stable { lives });
-        match fx.seat().role {
+        let boot_count = stable.boot_count.saturating_add(1);
+        fx.persist_forced(Stable { boot_count });
+        match fx.node_config().role {
             _ if fx.id().is_client() => Self::OnCall(OnCall::default()),
-            MONITOR => Self::Monitor(Monitor::boot(lives, fx)),
+            MONITOR => Self::Monitor(Monitor::boot(boot_count, fx)),
             NOTIFIER => Self::Notifier(Notifier::boot(fx)),
-            _ => Self::Service(Service::boot(lives, fx)),
+            _ => Self::Service(Service::boot(boot_count, fx)),
         }
     }
 
@@ -185,7 +183,7 @@ impl Protocol for Watching {
             Self::Monitor(monitor) => monitor.handle(input, fx),
             Self::Notifier(notifier) => notifier.handle(input, fx),
             Self::Service(service) => service.handle(input, fx),
-            Self::OnCall(person) => person.handle(input, fx),
+            Self::OnCall(on_call) => on_call.handle(input, fx),
         }
     }
 }

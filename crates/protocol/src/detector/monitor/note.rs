@@ -1,35 +1,35 @@
-//! What the nodes remark, and the rules that they name.
+//! Trace notes of the monitoring protocol and the rules that they cite.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
-use super::message::Cause;
-use crate::NodeId;
+use super::message::AlertKind;
 
-/// What a node remarks.
+/// An event reported by a monitoring node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "the lab says each in a sentence")]
+#[expect(missing_docs, reason = "the lab's strings describe each field")]
 pub enum Note {
-    /// The monitor has the first answer of a target since it was away.
+    /// A target started or resumed responding to scrapes.
     Answers { target: NodeId },
-    /// A target does not answer.
+    /// A target stopped responding to scrapes.
     Silent { target: NodeId },
-    /// A target was taken off the list: its values end here.
+    /// A removed target was marked stale.
     WentStale { target: NodeId },
-    /// Its last value was repeated for long enough.
+    /// A target's last sample left the lookback window.
     Forgotten { target: NodeId },
-    /// An alarm fires.
-    Fires { cause: Cause, target: NodeId },
-    /// The monitor names the service at fault.
+    /// An alert started firing.
+    Fires { cause: AlertKind, target: NodeId },
+    /// The monitor identified a root cause.
     Blames { target: NodeId },
-    /// The notifier has heard nothing of the monitor for too long.
+    /// The notifier's dead man's switch fired because the monitor is silent.
     NobodyWatches,
-    /// It takes alarms for over, since nobody renewed them.
+    /// The notifier resolved alerts that were not refreshed.
     TakenForOver,
-    /// Whoever is on call is told so many alarms.
+    /// The on-call engineer received a page with this many alerts.
     Told { alarms: u32 },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Answers { .. } => "answers",
@@ -49,7 +49,7 @@ impl crate::Note for Note {
             Self::Answers { .. } | Self::Silent { .. } => &["scrape"],
             Self::WentStale { .. } => &["stale"],
             Self::Forgotten { .. } => &["lookback"],
-            Self::Fires { cause: Cause::Restart, .. } => &["event"],
+            Self::Fires { cause: AlertKind::Restart, .. } => &["event"],
             Self::Fires { .. } => &["hold"],
             Self::Blames { .. } => &["blame", "trace-calls"],
             Self::NobodyWatches => &["dead-mans-switch"],

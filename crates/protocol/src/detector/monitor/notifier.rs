@@ -1,105 +1,107 @@
-//! The notifier, which looks at alarms on a clock of its own, and whoever is on call.
+//! The notifier, which groups alerts on its own timer, and the on-call engineer whom it pages.
 
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Alarm, Message, Reply, Timer};
+use super::message::{Alert, Message, Reply, Timer};
 use super::note::Note;
-use super::{Fx, Rule, Watching};
-use crate::{Input, NodeId};
+use super::{Fx, MonitoringNode, Rule};
 
 /// The notifier's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Notifier {
-    /// The number of the newest alarms.
+    /// The sequence number of the latest update from the monitor.
     pub number: u64,
-    /// What fires.
-    pub firing: Vec<Alarm>,
-    /// What was told last.
-    pub told: Vec<Alarm>,
-    /// Who is at fault.
+    /// The alerts currently firing.
+    pub firing: Vec<Alert>,
+    /// The alerts in the last page.
+    #[serde(rename = "told")]
+    pub last_paged: Vec<Alert>,
+    /// The suspected root cause.
     pub culprit: Option<NodeId>,
-    /// Whether it waits for its next look.
-    pub waits: bool,
-    /// Whether the monitor has fallen silent.
+    /// Whether the group timer is running.
+    #[serde(rename = "waits")]
+    pub is_flush_scheduled: bool,
+    /// Whether the monitor has stopped sending updates.
     pub is_unwatched: bool,
 }
 
 impl Notifier {
     pub(super) fn boot(fx: &mut Fx<'_>) -> Self {
-        fx.set_timer(Timer::Resolve, fx.setup().resolve_us);
+        fx.set_timer(Timer::Resolve, fx.params().resolve_us);
         Self::default()
     }
 
-    pub(super) fn handle(&mut self, input: Input<Watching>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { body: Message::Alarms { number, firing, culprit }, .. }
                 if number > self.number =>
             {
                 (self.number, self.firing, self.culprit) = (number, firing, culprit);
-                fx.set_timer(Timer::Resolve, fx.setup().resolve_us);
+                fx.set_timer(Timer::Resolve, fx.params().resolve_us);
                 if std::mem::take(&mut self.is_unwatched) {
-                    self.page(fx);
+                    self.send_page(fx);
                 }
-                self.wait(fx.setup().group_wait_us, fx);
+                self.schedule_flush(fx.params().group_wait_us, fx);
             }
-            Input::Timer(Timer::Resolve) if fx.setup().keeps(Rule::DeadMansSwitch) => {
+            Input::Timer(Timer::Resolve) if fx.params().is_enabled(Rule::DeadMansSwitch) => {
                 self.is_unwatched = true;
                 fx.note(Note::NobodyWatches);
-                self.page(fx);
-                self.wait(fx.setup().group_interval_us, fx);
+                self.send_page(fx);
+                self.schedule_flush(fx.params().group_interval_us, fx);
             }
             Input::Timer(Timer::Resolve) if !self.firing.is_empty() => {
                 self.firing.clear();
                 fx.note(Note::TakenForOver);
             }
             Input::Timer(Timer::Group) => {
-                self.waits = false;
-                if self.has_news() {
-                    self.page(fx);
+                self.is_flush_scheduled = false;
+                if self.should_page() {
+                    self.send_page(fx);
                 }
-                self.wait(fx.setup().group_interval_us, fx);
+                self.schedule_flush(fx.params().group_interval_us, fx);
             }
             Input::Command { op, .. } => fx.reply(op, Reply::Refused),
             Input::Message { .. } | Input::Timer(_) => {}
         }
     }
 
-    /// What still fires is told again, for a message may be lost.
-    fn has_news(&self) -> bool {
-        self.is_unwatched || !self.firing.is_empty() || !self.told.is_empty()
+    /// Returns whether a page is due. Firing alerts are repeated because pages can be lost.
+    fn should_page(&self) -> bool {
+        self.is_unwatched || !self.firing.is_empty() || !self.last_paged.is_empty()
     }
 
-    fn wait(&mut self, after_us: u64, fx: &mut Fx<'_>) {
-        if !self.waits && self.has_news() {
-            self.waits = true;
+    fn schedule_flush(&mut self, after_us: u64, fx: &mut Fx<'_>) {
+        if !self.is_flush_scheduled && self.should_page() {
+            self.is_flush_scheduled = true;
             fx.set_timer(Timer::Group, after_us);
         }
     }
 
-    fn page(&mut self, fx: &mut Fx<'_>) {
-        self.told.clone_from(&self.firing);
+    fn send_page(&mut self, fx: &mut Fx<'_>) {
+        self.last_paged.clone_from(&self.firing);
         let (firing, culprit, is_watched) = (self.firing.clone(), self.culprit, !self.is_unwatched);
-        for person in fx.seat().clients.iter() {
-            fx.send(*person, Message::Page { firing: firing.clone(), culprit, is_watched });
+        for recipient in fx.node_config().clients.iter() {
+            fx.send(*recipient, Message::Page { firing: firing.clone(), culprit, is_watched });
         }
     }
 }
 
-/// What whoever is on call was told last.
+/// The on-call engineer's knowledge, as of the last page.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct OnCall {
-    /// How often it was told something.
+    /// The number of pages received.
     pub pages: u32,
-    /// What fires.
-    pub firing: Vec<Alarm>,
-    /// Who is at fault.
+    /// The alerts reported as firing.
+    pub firing: Vec<Alert>,
+    /// The reported root cause.
     pub culprit: Option<NodeId>,
-    /// Whether nobody watches.
+    /// Whether the monitor was reported to be down.
     pub is_unwatched: bool,
 }
 
 impl OnCall {
-    pub(super) fn handle(&mut self, input: Input<Watching>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { body: Message::Page { firing, culprit, is_watched }, .. } => {
                 fx.note(Note::Told { alarms: firing.len() as u32 });

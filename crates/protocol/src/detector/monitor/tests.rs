@@ -1,145 +1,147 @@
-//! A monitor, its notifier and the shop on a table: who learns what, when, and who is blamed.
+//! Unit tests of alert timing, staleness and fault localisation.
 
 use super::*;
-use crate::table::{self, c, n};
+use crate::test_cluster::{self, c, n};
 
-type Table = table::Table<Watching>;
+type Cluster = test_cluster::TestCluster<MonitoringNode>;
 
-fn shop(locate: Locate, without: &[Rule]) -> Table {
-    let without = Without(without.iter().fold(0, |all, rule| all | 1 << *rule as u64));
-    shop_with(Setup { locate, without, ..Setup::default() })
+fn new_cluster(locate: Localization, without: &[Rule]) -> Cluster {
+    let without = DisabledRules(without.iter().fold(0, |mask, rule| mask | 1 << *rule as u64));
+    cluster_with_params(Params { locate, without, ..Params::default() })
 }
 
-fn shop_with(setup: Setup) -> Table {
-    let roles = [(1, MONITOR), (1, NOTIFIER), (SERVICES, SERVICE)];
-    let mut table = Table::new(setup, &roles, 1);
-    table.pass(2_000_000);
-    table
+fn cluster_with_params(params: Params) -> Cluster {
+    let roles = [(1, MONITOR), (1, NOTIFIER), (SERVICE_COUNT, SERVICE)];
+    let mut cluster = Cluster::new(params, &roles, 1);
+    cluster.advance_by(2_000_000);
+    cluster
 }
 
-impl Table {
+impl Cluster {
     fn monitor(&self) -> &Monitor {
-        let Watching::Monitor(monitor) = self.node(n(1)) else { panic!("n1 is no monitor") };
+        let MonitoringNode::Monitor(monitor) = self.node(n(1)) else { panic!("n1 is not the monitor") };
         monitor
     }
 
     fn on_call(&self) -> &OnCall {
-        let Watching::OnCall(person) = self.node(c(1)) else { panic!("c1 is a person") };
-        person
+        let MonitoringNode::OnCall(on_call) = self.node(c(1)) else {
+            panic!("c1 is not the on-call engineer")
+        };
+        on_call
     }
 }
 
 #[test]
-fn each_way_of_blaming_has_its_answer() {
+fn traces_locate_fault_but_error_counts_blame_caller() {
     for (locate, without, blamed) in [
-        (Locate::Trace, &[][..], n(6)),
-        (Locate::Suspicion, &[][..], n(6)),
-        // The dead database has no errors; those who ask it have.
-        (Locate::Trace, &[Rule::TraceCalls][..], n(3)),
+        (Localization::Trace, &[][..], n(6)),
+        (Localization::Suspicion, &[][..], n(6)),
+        // The dead database reports no errors, but its callers do.
+        (Localization::Trace, &[Rule::TraceCalls][..], n(3)),
     ] {
         for slow in [false, true] {
-            let mut table = shop(locate, without);
-            assert_eq!(table.monitor().culprit, None);
+            let mut cluster = new_cluster(locate, without);
+            assert_eq!(cluster.monitor().culprit, None);
             if slow {
-                table.command(n(6), Command::Slow);
+                cluster.command(n(6), Command::Slow);
             } else {
-                table.crash(n(6));
+                cluster.crash(n(6));
             }
-            table.pass(2_000_000);
-            assert_eq!(table.monitor().culprit, Some(blamed), "{locate:?} {without:?} {slow}");
+            cluster.advance_by(2_000_000);
+            assert_eq!(cluster.monitor().culprit, Some(blamed), "{locate:?} {without:?} {slow}");
         }
     }
 }
 
-/// Each service in turn is dead.
 #[test]
-fn whoever_is_dead_is_blamed() {
-    for locate in [Locate::Trace, Locate::Suspicion] {
+fn any_crashed_service_is_blamed() {
+    for locate in [Localization::Trace, Localization::Suspicion] {
         for service in 3..=6 {
-            let mut table = shop(locate, &[]);
-            table.crash(n(service));
-            table.pass(2_000_000);
-            assert_eq!(table.monitor().culprit, Some(n(service)), "{locate:?}");
+            let mut cluster = new_cluster(locate, &[]);
+            cluster.crash(n(service));
+            cluster.advance_by(2_000_000);
+            assert_eq!(cluster.monitor().culprit, Some(n(service)), "{locate:?}");
         }
     }
 }
 
 #[test]
-fn an_alarm_is_told_on_the_clock_of_the_notifier() {
-    let mut table = shop(Locate::None, &[]);
-    table.crash(n(5));
-    table.pass(600_000);
-    assert_eq!(table.on_call().pages, 0, "it has not held for long enough");
-    table.pass(900_000);
-    assert!(table.on_call().firing.contains(&(Cause::Down, n(5))));
-    table.restart(n(5));
-    table.pass(4_000_000);
-    assert!(!table.on_call().firing.contains(&(Cause::Down, n(5))));
+fn page_follows_hold_and_group_wait() {
+    let mut cluster = new_cluster(Localization::None, &[]);
+    cluster.crash(n(5));
+    cluster.advance_by(600_000);
+    assert_eq!(cluster.on_call().pages, 0, "the hold period has not elapsed");
+    cluster.advance_by(900_000);
+    assert!(cluster.on_call().firing.contains(&(AlertKind::Down, n(5))));
+    cluster.restart(n(5));
+    cluster.advance_by(4_000_000);
+    assert!(!cluster.on_call().firing.contains(&(AlertKind::Down, n(5))));
 }
 
-/// Dead, taken off the list, and the whole list gone.
+/// Covers a crashed target, a removed target and a deleted job.
 #[test]
-fn absence_has_three_faces() {
-    let value = |table: &Table, target: u16| table.monitor().targets[&n(target)].value;
-    let mut table = shop(Locate::None, &[]);
-    table.crash(n(4));
-    table.command(n(1), Command::Remove(n(5)));
-    table.pass(500_000);
+fn crashed_removed_and_deleted_targets_differ() {
+    let value = |cluster: &Cluster, target: u16| cluster.monitor().targets[&n(target)].value;
+    let mut cluster = new_cluster(Localization::None, &[]);
+    cluster.crash(n(4));
+    cluster.command(n(1), Command::Remove(n(5)));
+    cluster.advance_by(500_000);
     assert_eq!(
-        (value(&table, 4), value(&table, 5), value(&table, 6)),
-        (Value::Silent, Value::None, Value::Fresh)
+        (value(&cluster, 4), value(&cluster, 5), value(&cluster, 6)),
+        (SampleStatus::Silent, SampleStatus::None, SampleStatus::Fresh)
     );
-    table.command(n(1), Command::Delete);
-    table.crash(n(6));
-    table.pass(2_500_000);
-    assert_eq!(value(&table, 6), Value::Repeated, "it is dead, and looks well");
-    table.pass(1_000_000);
-    assert_eq!(value(&table, 6), Value::None);
+    cluster.command(n(1), Command::Delete);
+    cluster.crash(n(6));
+    cluster.advance_by(2_500_000);
+    assert_eq!(value(&cluster, 6), SampleStatus::Repeated, "the dead target should still appear healthy");
+    cluster.advance_by(1_000_000);
+    assert_eq!(value(&cluster, 6), SampleStatus::None);
 }
 
-/// A target that is taken off the list keeps its last numbers for some rounds: it may soon be on another one.
+/// A removed target keeps its last sample for a few rounds, since it may move to another job.
 #[test]
-fn values_end_some_rounds_after_the_target_is_removed() {
-    let mut table = shop_with(Setup { stale_rounds: 2, ..Setup::default() });
-    table.command(n(1), Command::Remove(n(5)));
-    let value = |table: &Table| table.monitor().targets[&n(5)].value;
-    table.pass(200_000);
-    assert_eq!(value(&table), Value::Repeated, "two rounds have not passed");
-    table.pass(240_000);
-    assert_eq!(value(&table), Value::None);
+fn removed_target_goes_stale_after_configured_rounds() {
+    let mut cluster = cluster_with_params(Params { stale_rounds: 2, ..Params::default() });
+    cluster.command(n(1), Command::Remove(n(5)));
+    let value = |cluster: &Cluster| cluster.monitor().targets[&n(5)].value;
+    cluster.advance_by(200_000);
+    assert_eq!(value(&cluster), SampleStatus::Repeated, "two rounds have not passed");
+    cluster.advance_by(240_000);
+    assert_eq!(value(&cluster), SampleStatus::None);
 }
 
-/// What is wrong is known after the next scrape, and no alarm begins to hold before somebody looks.
+/// The next scrape sees the failure, but the hold period starts only at the next rule evaluation.
 #[test]
-fn rules_are_looked_at_on_their_own_clock() {
-    let mut table = shop_with(Setup { rules_us: 4_000_000, hold_us: 1_000, ..Setup::default() });
-    let pass_until_next_look = |table: &mut Table| {
-        let looks = table.monitor().looks;
-        while table.monitor().looks == looks {
-            table.pass(10_000);
+fn rules_are_evaluated_on_their_own_interval() {
+    let mut cluster =
+        cluster_with_params(Params { rules_us: 4_000_000, hold_us: 1_000, ..Params::default() });
+    let run_until_evaluation = |cluster: &mut Cluster| {
+        let evaluations = cluster.monitor().evaluations;
+        while cluster.monitor().evaluations == evaluations {
+            cluster.advance_by(10_000);
         }
     };
-    pass_until_next_look(&mut table);
-    table.crash(n(5));
-    table.pass(3_000_000);
-    let monitor = table.monitor();
-    assert!(monitor.targets[&n(5)].value == Value::Silent && monitor.alarms.is_empty());
-    pass_until_next_look(&mut table);
-    table.pass(10_000);
-    assert_eq!(table.monitor().alarms.get(&(Cause::Down, n(5))), Some(&true));
+    run_until_evaluation(&mut cluster);
+    cluster.crash(n(5));
+    cluster.advance_by(3_000_000);
+    let monitor = cluster.monitor();
+    assert!(monitor.targets[&n(5)].value == SampleStatus::Silent && monitor.alarms.is_empty());
+    run_until_evaluation(&mut cluster);
+    cluster.advance_by(10_000);
+    assert_eq!(cluster.monitor().alarms.get(&(AlertKind::Down, n(5))), Some(&true));
 }
 
 #[test]
-fn a_dead_monitor_is_an_alarm_or_an_all_clear() {
-    let told = |without: &[Rule]| {
-        let mut table = shop(Locate::None, without);
-        table.crash(n(6));
-        table.pass(2_000_000);
-        assert!(!table.on_call().firing.is_empty());
-        table.crash(n(1));
-        table.pass(4_000_000);
-        (table.on_call().is_unwatched, table.on_call().firing.is_empty())
+fn dead_mans_switch_prevents_false_all_clear() {
+    let last_page = |without: &[Rule]| {
+        let mut cluster = new_cluster(Localization::None, without);
+        cluster.crash(n(6));
+        cluster.advance_by(2_000_000);
+        assert!(!cluster.on_call().firing.is_empty());
+        cluster.crash(n(1));
+        cluster.advance_by(4_000_000);
+        (cluster.on_call().is_unwatched, cluster.on_call().firing.is_empty())
     };
-    assert_eq!(told(&[]), (true, false));
-    assert_eq!(told(&[Rule::DeadMansSwitch]), (false, true), "all is well, it seems");
+    assert_eq!(last_page(&[]), (true, false));
+    assert_eq!(last_page(&[Rule::DeadMansSwitch]), (false, true), "expected a false all-clear");
 }

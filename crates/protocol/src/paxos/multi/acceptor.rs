@@ -1,18 +1,18 @@
-//! An acceptor: one promise for all slots, and what it accepted in each; on its disk before it says so.
+//! The acceptor, which keeps one promise for all slots and persists its state before it responds.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::message::{Message, Vote};
 use super::note::Note;
 use super::{Ballot, BySlot, Fx, Rule, Stable};
-use crate::NodeId;
 
 /// An acceptor's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Acceptor {
-    /// It accepts nothing below, in any slot (persistent).
+    /// The highest promised ballot, which covers all slots (persistent).
     pub promised: Option<Ballot>,
-    /// What it accepted last in each slot (persistent).
+    /// The latest accepted proposal in each slot (persistent).
     pub accepted: BySlot<Vote>,
 }
 
@@ -21,21 +21,21 @@ impl Acceptor {
         Self { promised: stable.promised, accepted: stable.accepted }
     }
 
-    pub(super) fn hear(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    pub(super) fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
-            Message::Prepare { ballot, from_slot } => self.prepare(from, ballot, from_slot, fx),
-            Message::Accept { ballot, slot, entry } => self.accept(from, slot, Vote { ballot, entry }, fx),
+            Message::Prepare { ballot, from_slot } => self.on_prepare(from, ballot, from_slot, fx),
+            Message::Accept { ballot, slot, entry } => self.on_accept(from, slot, Vote { ballot, entry }, fx),
             _ => {}
         }
     }
 
-    /// Phase 1b. The same ballot again was answered already.
-    fn prepare(&mut self, from: NodeId, ballot: Ballot, from_slot: u64, fx: &mut Fx<'_>) {
+    /// Phase 1b: promises a ballot that is higher than all earlier ones. Duplicates are ignored.
+    fn on_prepare(&mut self, from: NodeId, ballot: Ballot, from_slot: u64, fx: &mut Fx<'_>) {
         match self.promised {
-            Some(promised) if promised > ballot => refuse(from, ballot, promised, fx),
+            Some(promised) if promised > ballot => reject(from, ballot, promised, fx),
             Some(promised) if promised == ballot => {}
             _ => {
-                if fx.setup().keeps(Rule::Phase1b) {
+                if fx.params().is_enabled(Rule::Phase1b) {
                     self.promised = Some(ballot);
                     self.persist(fx);
                 }
@@ -46,13 +46,13 @@ impl Acceptor {
         }
     }
 
-    /// Phase 2b.
-    fn accept(&mut self, from: NodeId, slot: u64, vote: Vote, fx: &mut Fx<'_>) {
+    /// Phase 2b: accepts the proposal unless a higher ballot was promised.
+    fn on_accept(&mut self, from: NodeId, slot: u64, vote: Vote, fx: &mut Fx<'_>) {
         let Vote { ballot, entry } = vote;
         if let Some(promised) = self.promised.filter(|&promised| promised > ballot)
-            && fx.setup().keeps(Rule::Phase2b)
+            && fx.params().is_enabled(Rule::Phase2b)
         {
-            return refuse(from, ballot, promised, fx);
+            return reject(from, ballot, promised, fx);
         }
         if self.accepted.get(&slot) != Some(&vote) {
             self.promised = Some(ballot);
@@ -60,22 +60,22 @@ impl Acceptor {
             self.persist(fx);
             fx.note(Note::Accepted { slot, ballot });
         }
-        for hearer in std::iter::once(from).chain(fx.setup().learners()) {
-            fx.send(hearer, Message::Accepted { ballot, slot, entry });
+        for recipient in std::iter::once(from).chain(fx.params().learners()) {
+            fx.send(recipient, Message::Accepted { ballot, slot, entry });
         }
     }
 
     fn persist(&self, fx: &mut Fx<'_>) {
-        if fx.setup().keeps(Rule::StableStorage) {
+        if fx.params().is_enabled(Rule::StableStorage) {
             let (promised, accepted) = (self.promised, self.accepted.clone());
             fx.persist_forced(Stable { promised, accepted, ..Stable::default() });
         }
     }
 }
 
-fn refuse(from: NodeId, ballot: Ballot, promised: Ballot, fx: &mut Fx<'_>) {
+fn reject(from: NodeId, ballot: Ballot, promised: Ballot, fx: &mut Fx<'_>) {
     fx.note(Note::Refused { ballot, promised });
-    if fx.setup().keeps(Rule::Nack) {
+    if fx.params().is_enabled(Rule::Nack) {
         fx.send(from, Message::Nack { ballot, promised });
     }
 }

@@ -1,98 +1,100 @@
-//! A client: one command at a time, asked for until it is answered.
+//! The client, which sends one command at a time and retries until it gets a response.
 
 use std::collections::VecDeque;
 
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer, Value};
 use super::note::Note;
-use super::{Fx, Multi, Rule};
-use crate::{Input, NodeId};
+use super::{Fx, MultiPaxosNode, Rule};
 
-/// The command that a client waits for.
+/// A client's outstanding request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Call {
-    /// The command's number in the run.
+pub struct PendingRequest {
+    /// The operation id of the command.
     pub op: u64,
-    /// What is asked.
+    /// The requested operation.
     pub body: Command,
-    /// How often it has asked.
+    /// The number of times the request has been sent.
     pub attempts: u32,
 }
 
-/// A client's state. It keeps nothing on disk: the numbers of commands are never used twice.
+/// A client's state. Nothing is persisted, because operation ids are never reused.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
-    /// The command that it waits for.
-    pub call: Option<Call>,
-    /// Commands that wait for their turn, oldest first.
+    /// The outstanding request, if any.
+    pub call: Option<PendingRequest>,
+    /// The commands not yet started, oldest first.
     pub queue: VecDeque<(u64, Command)>,
-    /// The proposer that it asks, counted from 0.
-    pub turn: u16,
+    /// The 0-based index of the proposer to contact, modulo the number of proposers.
+    #[serde(rename = "turn")]
+    pub proposer_index: u16,
 }
 
 impl Client {
-    pub(super) fn handle(&mut self, input: Input<Multi>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MultiPaxosNode>, fx: &mut Fx<'_>) {
         match input {
             Input::Command { op, body } => {
                 self.queue.push_back((op, body));
-                self.next_call(fx);
+                self.start_next_request(fx);
             }
-            Input::Message { body: Message::Answer { op, value }, .. } => self.take_answer(op, value, fx),
+            Input::Message { body: Message::Answer { op, value }, .. } => self.on_response(op, value, fx),
             Input::Message { from, body: Message::NotLeader { op, leader } } => {
-                self.follow(from, op, leader, fx);
+                self.on_not_leader(from, op, leader, fx);
             }
-            Input::Timer(Timer::Retry) if fx.setup().keeps(Rule::ClientRetry) => self.retry(fx),
+            Input::Timer(Timer::Retry) if fx.params().is_enabled(Rule::ClientRetry) => self.retry(fx),
             Input::Message { .. } | Input::Timer(_) => {}
         }
     }
 
-    fn next_call(&mut self, fx: &mut Fx<'_>) {
+    fn start_next_request(&mut self, fx: &mut Fx<'_>) {
         if self.call.is_some() {
             return;
         }
         let Some((op, body)) = self.queue.pop_front() else { return };
-        self.call = Some(Call { op, body, attempts: 0 });
-        self.ask(fx);
+        self.call = Some(PendingRequest { op, body, attempts: 0 });
+        self.send_request(fx);
     }
 
-    fn ask(&mut self, fx: &mut Fx<'_>) -> Option<NodeId> {
+    fn send_request(&mut self, fx: &mut Fx<'_>) -> Option<NodeId> {
         let call = self.call.as_mut()?;
-        let place = self.turn.checked_rem(fx.setup().proposers)?;
-        let proposer = fx.setup().proposers().nth(usize::from(place))?;
+        let index = self.proposer_index.checked_rem(fx.params().proposers)?;
+        let proposer = fx.params().proposers().nth(usize::from(index))?;
         call.attempts = call.attempts.saturating_add(1);
         fx.send(proposer, Message::Request { op: call.op, body: call.body });
-        fx.set_timer(Timer::Retry, fx.setup().client_retry_us);
+        fx.set_timer(Timer::Retry, fx.params().client_retry_us);
         Some(proposer)
     }
 
     fn retry(&mut self, fx: &mut Fx<'_>) {
-        self.turn = self.turn.wrapping_add(1);
-        if let Some(proposer) = self.ask(fx) {
+        self.proposer_index = self.proposer_index.wrapping_add(1);
+        if let Some(proposer) = self.send_request(fx) {
             fx.note(Note::ClientRetried { proposer });
         }
     }
 
-    /// Another proposer leads. An answer of one that it no longer asks is old.
-    fn follow(&mut self, from: NodeId, op: u64, leader: NodeId, fx: &mut Fx<'_>) {
-        let proposers: Vec<NodeId> = fx.setup().proposers().collect();
-        let asked = proposers.get(usize::from(self.turn) % proposers.len().max(1)).copied();
-        let place = proposers.iter().position(|&proposer| proposer == leader);
-        let place = place.and_then(|place| u16::try_from(place).ok());
-        let is_current = self.call.is_some_and(|call| call.op == op) && asked == Some(from);
-        if let Some(place) = place.filter(|_| is_current && leader != from) {
-            self.turn = place;
-            self.ask(fx);
+    /// Follows a redirect to the leader. Redirects from any proposer but the current one are stale and
+    /// ignored.
+    fn on_not_leader(&mut self, from: NodeId, op: u64, leader: NodeId, fx: &mut Fx<'_>) {
+        let proposers: Vec<NodeId> = fx.params().proposers().collect();
+        let contacted = proposers.get(usize::from(self.proposer_index) % proposers.len().max(1)).copied();
+        let index = proposers.iter().position(|&proposer| proposer == leader);
+        let index = index.and_then(|index| u16::try_from(index).ok());
+        let is_current = self.call.is_some_and(|call| call.op == op) && contacted == Some(from);
+        if let Some(index) = index.filter(|_| is_current && leader != from) {
+            self.proposer_index = index;
+            self.send_request(fx);
         }
     }
 
-    fn take_answer(&mut self, op: u64, value: Value, fx: &mut Fx<'_>) {
+    fn on_response(&mut self, op: u64, value: Value, fx: &mut Fx<'_>) {
         if self.call.is_none_or(|call| call.op != op) {
             return;
         }
         self.call = None;
         fx.cancel_timer(Timer::Retry);
         fx.reply(op, Reply::Done(value));
-        self.next_call(fx);
+        self.start_next_request(fx);
     }
 }

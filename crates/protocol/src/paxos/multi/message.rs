@@ -1,31 +1,31 @@
-//! What the nodes of a Multi-Paxos world say to each other, their timers, and what is asked of them.
+//! Messages, timers, commands and replies of Multi-Paxos.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::{Serialize, Serializer};
 
 use super::Ballot;
-use crate::{NodeId, Outcome};
 
-/// What can be asked of a client: to read or write a key of the replicated map.
+/// A client operation on the replicated map.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// The value of a key. It goes through the log like a write.
+    /// Reads a key. Reads go through the log, like writes.
     Read {
-        /// The key, from 0; written by its name.
+        /// The 0-based key index, serialised by name.
         #[serde(serialize_with = "by_name")]
         key: u8,
     },
-    /// The key shall hold this value.
+    /// Sets a key.
     Write {
-        /// The key, from 0; written by its name.
+        /// The 0-based key index, serialised by name.
         #[serde(serialize_with = "by_name")]
         key: u8,
-        /// The value.
+        /// The new value.
         value: u32,
     },
 }
 
-/// What a key is called: `x`, `y`, `z`, then `k3` and so on.
+/// Returns a key's display name: `x`, `y`, `z`, then `k3` and so on.
 pub fn key_name(key: u8) -> String {
     match key {
         0..=2 => char::from(b'x' + key).to_string(),
@@ -37,7 +37,7 @@ fn by_name<S: Serializer>(key: &u8, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(&key_name(*key))
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         match self {
             Self::Read { .. } => "read",
@@ -46,125 +46,125 @@ impl crate::Command for Command {
     }
 }
 
-/// What stands in a slot of the log.
+/// The content of a log slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Entry {
-    /// Nothing: it fills a gap.
+    /// A no-op that fills a gap.
     Noop,
-    /// A client's command. Client and number name it; a number is never used twice.
+    /// A client command, uniquely identified by client and operation id.
     Command {
-        /// Whose it is.
+        /// The issuing client.
         client: NodeId,
-        /// Its number.
+        /// The operation id.
         op: u64,
-        /// What is asked.
+        /// The requested operation.
         body: Command,
     },
 }
 
-/// An entry in a ballot.
+/// A proposal: an entry and its ballot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Vote {
-    /// The ballot.
+    /// The ballot in which the entry was proposed.
     pub ballot: Ballot,
-    /// The entry.
+    /// The proposed entry.
     pub entry: Entry,
 }
 
-/// What a command gave.
+/// The result of applying a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Value {
     /// The write took effect.
     Written,
-    /// The key holds this; none where it was never written.
+    /// The value read, or `None` if the key was never written.
     Read(Option<u32>),
 }
 
-/// A message.
+/// A Multi-Paxos message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Message {
-    /// Phase 1a, for all slots from this one on.
+    /// Phase 1a: requests a promise for all slots from `from_slot` on.
     Prepare {
-        /// The ballot that begins.
+        /// The new ballot.
         ballot: Ballot,
-        /// The first slot that the proposer does not know.
+        /// The first slot that the proposer has not learned.
         from_slot: u64,
     },
-    /// Phase 1b: the acceptor will accept nothing below the ballot, in any slot.
+    /// Phase 1b: promises to reject lower ballots in every slot.
     Promise {
         /// The ballot of the request.
         ballot: Ballot,
-        /// What it has accepted in the slots asked for, in order.
+        /// The accepted proposals in the requested slots, in slot order.
         accepted: Vec<(u64, Vote)>,
     },
-    /// Phase 2a.
+    /// Phase 2a: asks an acceptor to accept an entry.
     Accept {
-        /// The ballot.
+        /// The leader's ballot.
         ballot: Ballot,
-        /// The slot.
+        /// The target slot.
         slot: u64,
-        /// The entry.
+        /// The proposed entry.
         entry: Entry,
     },
-    /// Phase 2b.
+    /// Phase 2b: reports an acceptance to the leader and the learners.
     Accepted {
-        /// The ballot.
+        /// The ballot of the proposal.
         ballot: Ballot,
-        /// The slot.
+        /// The slot of the entry.
         slot: u64,
-        /// The entry.
+        /// The accepted entry.
         entry: Entry,
     },
     /// The acceptor has promised a higher ballot.
     Nack {
         /// The ballot of the request.
         ballot: Ballot,
-        /// What it has promised.
+        /// The higher ballot that the acceptor promised.
         promised: Ballot,
     },
-    /// A proposer is up, and knows the entries of all slots below.
+    /// A proposer's heartbeat, which also advertises its log position.
     Alive {
-        /// The first slot that it does not know.
+        /// The first slot that the sender has not learned.
         chosen_below: u64,
     },
     /// Asks a proposer for the chosen entries from a slot on.
     Fetch {
-        /// The slot.
+        /// The first slot to return.
         slot: u64,
     },
-    /// The entry of this slot is chosen.
+    /// Announces a chosen entry.
     Chosen {
-        /// The slot.
+        /// The slot of the entry.
         slot: u64,
-        /// The entry.
+        /// The chosen entry.
         entry: Entry,
     },
-    /// A client asks a proposer to have its command done.
+    /// Submits a client command to a proposer.
     Request {
-        /// The command's number.
+        /// The operation id.
         op: u64,
-        /// What is asked.
+        /// The requested operation.
         body: Command,
     },
-    /// The command is done.
+    /// Returns the result of an applied command to the client.
     Answer {
-        /// The command's number.
+        /// The operation id of the request.
         op: u64,
-        /// What it gave.
+        /// The result of the command.
         value: Value,
     },
-    /// The proposer does not lead.
+    /// Redirects a client to the leader.
     NotLeader {
-        /// The command's number.
+        /// The operation id of the request.
         op: u64,
-        /// Who leads, as far as it knows.
+        /// The leader according to the sender.
         leader: NodeId,
     },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Prepare { .. } => "Prepare",
@@ -193,24 +193,24 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A Multi-Paxos timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A proposer waits no longer for promises, or repeats what was not accepted.
+    /// The phase 1 deadline, or the leader's next retransmission.
     Phase,
-    /// A proposer has waited long enough to try again.
+    /// The end of a proposer's backoff.
     Backoff,
-    /// A proposer says that it is up.
+    /// A proposer's next heartbeat.
     Alive,
-    /// This proposer was not heard for too long.
+    /// The deadline for the given proposer's next heartbeat.
     Suspect(NodeId),
-    /// Ask for what was missed.
+    /// The next fetch of missing entries.
     CatchUp,
-    /// A client asks another proposer.
+    /// A client's deadline for retrying with another proposer.
     Retry,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Phase => "phase timeout",
@@ -223,17 +223,17 @@ impl crate::Timer for Timer {
     }
 }
 
-/// How a command ended.
+/// The response to a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// It is done, and gave this.
+    /// The command was applied, with this result.
     Done(Value),
-    /// Only clients take commands.
+    /// The node is not a client and does not accept commands.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Done(_) => Outcome::Ok,

@@ -1,12 +1,13 @@
-//! Multi-Paxos: a log of decisions, with one first phase for all of them (Lamport 2001, §3).
+//! Multi-Paxos: a replicated log that shares one phase 1 across all slots (Lamport 2001, §3).
 //!
-//! Each *slot* of the log is one decision of Paxos. One proposer leads: it runs phase 1 once for all slots from the first
-//! that it does not know, proposes again what the promises report, fills the gaps with no-ops, and from then on needs one
-//! round trip to the acceptors for each command. The commands read and write keys; whoever has learned all slots below
-//! one applies it, so all proposers hold the same keys, and a command that stands in two slots counts once.
+//! Each log *slot* is one Paxos instance. The leader runs phase 1 once, for all slots from the first that it
+//! has not learned. It re-proposes the entries reported in the promises and fills gaps with no-ops. After
+//! that, each command takes one round trip to the acceptors. Commands read and write keys. Replicas apply
+//! them in slot order, and apply a command only once even if it appears in two slots.
 //!
-//! Who leads is found by a simple leader detector: the first proposer that is heard. It may be wrong, and two may lead
-//! at once: that costs progress and never safety, for the acceptors keep to their promises.
+//! A simple leader detector picks the lowest-numbered proposer that is not suspected. It can be wrong, so two
+//! proposers may lead at once. This affects liveness but never safety, because acceptors honour their
+//! promises.
 
 mod acceptor;
 mod client;
@@ -18,28 +19,25 @@ mod replica;
 #[cfg(test)]
 mod tests;
 
-use crate::ordered::SharedMap;
-use crate::ordered::{Map, Set};
-use serde::Serialize;
-
-use super::{Backoff, Ballot, LEARNER, PROPOSER};
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
 pub use acceptor::Acceptor;
-pub use client::{Call, Client};
+pub use client::{Client, PendingRequest};
+use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use learner::Learner;
 pub use message::{Command, Entry, Message, Reply, Timer, Value, Vote, key_name};
 pub use note::Note;
 pub use proposer::{Phase, Proposer};
 pub use replica::Replica;
+use serde::Serialize;
 
-/// Something about each slot, from 1. Copies share all that they have in common.
-pub type BySlot<T> = SharedMap<u64, T>;
+use super::{Backoff, Ballot, LEARNER, PROPOSER};
+
+/// A map keyed by 1-based slot. Clones share structure.
+pub type BySlot<T> = PersistentMap<u64, T>;
 
 rules! {
-    /// The rules of Multi-Paxos: those of single-decree Paxos that it shares, and its own.
-    demand {
+    /// The rules of Multi-Paxos, including those shared with single-decree Paxos.
+    switchable {
         Phase1a = "phase-1a",
         Phase1b = "phase-1b",
         Phase2aBound = "phase-2a-bound",
@@ -55,43 +53,43 @@ rules! {
         StepDown = "step-down",
         CatchUp = "catch-up",
     }
-    name {
+    descriptive {
         OnePhase1 = "one-phase-1",
         Silence = "silence",
     }
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// How many proposers there are: the first servers.
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The number of proposers, which have the lowest server ids.
     pub proposers: u16,
-    /// How many acceptors there are: the servers after them.
+    /// The number of acceptors, whose ids follow the proposers'.
     pub acceptors: u16,
-    /// How many learners there are: the servers after those.
+    /// The number of learners, whose ids follow the acceptors'.
     pub learners: u16,
-    /// How long a proposer waits for the promises of a majority, and a leader before it repeats what was not accepted.
+    /// The phase 1 timeout, and the leader's retransmission interval in phase 2.
     pub phase_timeout_us: u64,
-    /// What a proposer does before it tries again.
+    /// The proposers' backoff strategy.
     pub backoff: Backoff,
-    /// The range (half open) from which a random backoff is drawn.
+    /// The half-open range of the random backoff.
     pub backoff_us: (u64, u64),
-    /// How often a proposer says that it is up.
+    /// The interval between a proposer's heartbeats.
     pub alive_us: u64,
-    /// How long a proposer that is not heard counts as up.
+    /// The time without a heartbeat after which a proposer is suspected.
     pub suspect_us: u64,
-    /// How long a node that knows of a gap in its log waits before it asks for what it missed.
+    /// The time a node waits before it fetches entries missing from its log.
     pub query_us: u64,
-    /// How long a client waits before it asks another proposer.
+    /// The time a client waits before it retries with another proposer.
     pub client_retry_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
+            without: DisabledRules(0),
             proposers: 2,
             acceptors: 3,
             learners: 1,
@@ -106,79 +104,78 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 
-    /// The proposers, in order.
+    /// Returns the proposers in id order.
     pub fn proposers(&self) -> impl Iterator<Item = NodeId> + use<> {
-        super::servers(0, self.proposers)
+        super::server_range(0, self.proposers)
     }
 
-    /// The acceptors, in order.
+    /// Returns the acceptors in id order.
     pub fn acceptors(&self) -> impl Iterator<Item = NodeId> + use<> {
-        super::servers(self.proposers, self.acceptors)
+        super::server_range(self.proposers, self.acceptors)
     }
 
-    /// The learners, in order.
+    /// Returns the learners in id order.
     pub fn learners(&self) -> impl Iterator<Item = NodeId> + use<> {
-        super::servers(self.proposers.saturating_add(self.acceptors), self.learners)
+        super::server_range(self.proposers.saturating_add(self.acceptors), self.learners)
     }
 
-    /// Whether so many acceptors are a majority.
+    /// Returns whether `count` acceptors form a majority.
     pub fn is_majority(&self, count: usize) -> bool {
         count * 2 > usize::from(self.acceptors)
     }
 
-    /// Whether what so many acceptors have accepted in one ballot counts as chosen.
+    /// Returns whether `count` acceptances in one ballot choose an entry under the enabled rules.
     fn is_chosen(&self, count: usize) -> bool {
-        self.is_majority(count) || !self.keeps(Rule::Chosen)
+        self.is_majority(count) || !self.is_enabled(Rule::Chosen)
     }
 }
 
-/// All that survives a crash; each role uses its own part.
+/// The durable state. Each role uses only its own fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// A proposer's: the highest round that it has begun.
+    /// Proposer: the highest round started.
     pub round: u32,
-    /// A proposer's or a learner's: what it has learned. Lazily written: what a crash takes can be asked for again.
+    /// Proposer and learner: the chosen entries. Persisted lazily, because lost entries can be fetched again.
     pub log: BySlot<Entry>,
-    /// An acceptor's: it accepts nothing below.
+    /// Acceptor: the highest promised ballot.
     pub promised: Option<Ballot>,
-    /// An acceptor's: what it accepted last in each slot.
+    /// Acceptor: the latest accepted proposal in each slot.
     pub accepted: BySlot<Vote>,
 }
 
-/// One node of a Multi-Paxos world.
+/// The state machine of one Multi-Paxos node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Multi {
-    /// A proposer.
+pub enum MultiPaxosNode {
+    /// A replica that can become leader.
     Proposer(Proposer),
-    /// An acceptor.
+    /// A node that votes on proposals.
     Acceptor(Acceptor),
-    /// A learner.
+    /// A replica that only follows the log.
     Learner(Learner),
-    /// A client.
+    /// A node that submits reads and writes.
     Client(Client),
 }
 
-/// The effects of these machines.
-type Fx<'a> = Effects<'a, Multi>;
+type Fx<'a> = Effects<'a, MultiPaxosNode>;
 
-impl Protocol for Multi {
+impl Protocol for MultiPaxosNode {
     type Message = Message;
     type Timer = Timer;
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        match fx.seat().role {
+        match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::default()),
             PROPOSER => Self::Proposer(Proposer::boot(stable, fx)),
             LEARNER => Self::Learner(Learner::boot(stable)),
@@ -191,15 +188,15 @@ impl Protocol for Multi {
             (Self::Client(client), input) => client.handle(input, fx),
             (_, Input::Command { op, .. }) => fx.reply(op, Reply::WrongRole),
             (Self::Proposer(proposer), input) => proposer.handle(input, fx),
-            (Self::Acceptor(acceptor), Input::Message { from, body }) => acceptor.hear(from, body, fx),
+            (Self::Acceptor(acceptor), Input::Message { from, body }) => acceptor.on_message(from, body, fx),
             (Self::Learner(learner), input) => learner.handle(input, fx),
             (Self::Acceptor(_), _) => {}
         }
     }
 }
 
-impl Multi {
-    /// What this node has learned, if it learns.
+impl MultiPaxosNode {
+    /// Returns the node's replica, or `None` for acceptors and clients.
     pub fn replica(&self) -> Option<&Replica> {
         match self {
             Self::Proposer(proposer) => Some(&proposer.replica),
@@ -209,5 +206,5 @@ impl Multi {
     }
 }
 
-/// The acceptances of one ballot: by slot, who has said so.
-type Tally = Map<u64, Set<NodeId>>;
+/// The acceptors that have accepted each slot in one ballot.
+type Tally = VecMap<u64, VecSet<NodeId>>;

@@ -1,109 +1,109 @@
-//! What the nodes of a Multi-Paxos world remark, and the rules that they name beside those of single-decree Paxos.
+//! Trace events of Multi-Paxos, and the rules that each refers to.
 
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::{Ballot, Entry};
-use crate::NodeId;
 
-/// What a node remarks.
+/// A trace event of a Multi-Paxos node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Note {
-    /// A proposer begins a ballot, for all slots from this one on.
+    /// A proposer started phase 1.
     BeganBallot {
-        /// The ballot.
+        /// The new ballot.
         ballot: Ballot,
-        /// The slot.
+        /// The first slot that the ballot covers.
         from_slot: u64,
     },
-    /// An acceptor promised.
+    /// An acceptor promised to reject lower ballots.
     Promised {
-        /// The ballot.
+        /// The promised ballot.
         ballot: Ballot,
     },
-    /// A majority has promised: from now on a command costs one round trip.
+    /// A proposer collected a majority of promises, so further commands need only phase 2.
     BecameLeader {
-        /// The ballot.
+        /// The leader's ballot.
         ballot: Ballot,
-        /// The slot of its next command.
+        /// The slot for the next command.
         next_slot: u64,
     },
-    /// The leader proposes a client's command.
+    /// The leader proposed a client command.
     Proposed {
-        /// The slot.
+        /// The target slot.
         slot: u64,
-        /// The entry.
+        /// The proposed entry.
         entry: Entry,
     },
-    /// The leader proposes again what a promise reported.
+    /// The leader re-proposed an entry reported in a promise.
     TookOver {
-        /// The slot.
+        /// The slot of the entry.
         slot: u64,
-        /// The ballot in which it was accepted.
+        /// The ballot in which the entry was accepted.
         ballot: Ballot,
-        /// The entry.
+        /// The reported entry.
         entry: Entry,
     },
-    /// No promise reported anything for a slot below others: the leader proposes a no-op.
+    /// The leader proposed a no-op for a gap that no promise reported an entry for.
     FilledGap {
-        /// The slot.
+        /// The empty slot.
         slot: u64,
     },
-    /// An acceptor accepted.
+    /// An acceptor accepted a proposal.
     Accepted {
-        /// The slot.
+        /// The slot of the proposal.
         slot: u64,
-        /// The ballot.
+        /// The ballot of the proposal.
         ballot: Ballot,
     },
-    /// An acceptor refused: it has promised a higher ballot.
+    /// An acceptor rejected a request because it has promised a higher ballot.
     Refused {
         /// The ballot of the request.
         ballot: Ballot,
-        /// What it has promised.
+        /// The higher ballot that the acceptor promised.
         promised: Ballot,
     },
-    /// A proposer heard that its ballot was overtaken.
+    /// A proposer learned that it was preempted.
     Overtaken {
-        /// Its ballot.
+        /// The preempted ballot.
         ballot: Ballot,
-        /// The higher one.
+        /// The higher ballot that preempted it.
         promised: Ballot,
     },
-    /// A proposer heard from too few acceptors in time.
+    /// A proposer timed out waiting for a majority.
     TimedOut {
-        /// Its ballot.
+        /// The abandoned ballot.
         ballot: Ballot,
     },
-    /// A node knows that the entry of a slot is chosen.
+    /// A node learned a chosen entry.
     Learned {
-        /// The slot.
+        /// The slot of the entry.
         slot: u64,
-        /// The entry.
+        /// The chosen entry.
         entry: Entry,
     },
-    /// A proposer was not heard for too long.
+    /// Another proposer's heartbeats timed out.
     Suspected {
-        /// Which.
+        /// The suspected proposer.
         node: NodeId,
     },
-    /// A proposer that led hears one before it, and follows.
+    /// A proposer stepped down because a lower-numbered one is alive.
     SteppedDown {
-        /// Whom.
+        /// The new leader.
         leader: NodeId,
     },
-    /// A node asks for what it missed.
+    /// A node requested missing entries.
     Asked {
-        /// The slot.
+        /// The first missing slot.
         slot: u64,
     },
-    /// A client had no answer and asks another proposer.
+    /// A client timed out and retried with another proposer.
     ClientRetried {
-        /// Whom it asks now.
+        /// The recipient of the retry.
         proposer: NodeId,
     },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::BeganBallot { .. } => "began ballot",

@@ -1,100 +1,100 @@
-//! A proposer: it follows the first proposer that is up, or leads.
+//! The proposer, which leads if it is the lowest-numbered live proposer and follows otherwise.
 
 use std::collections::VecDeque;
 
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Command, Entry, Message, Timer, Vote};
 use super::note::Note;
-use super::{Backoff, Ballot, Fx, Multi, Replica, Rule, Stable, Tally};
-use crate::ordered::{Map, Set};
-use crate::{Input, NodeId};
+use super::{Backoff, Ballot, Fx, MultiPaxosNode, Replica, Rule, Stable, Tally};
 
-/// The most entries that one Fetch brings.
-const FETCHED_MAX: usize = 20;
-/// The most requests that wait for a leader to be ready.
-const WAITING_MAX: usize = 64;
+/// The maximum number of entries returned for one `Fetch`.
+const MAX_FETCH_ENTRIES: usize = 20;
+/// The maximum number of requests queued until phase 1 completes.
+const MAX_QUEUED_REQUESTS: usize = 64;
 
-/// Where a proposer stands.
+/// The phase of a proposer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
-    /// One before it is up.
+    /// A lower-numbered proposer is alive.
     Following,
-    /// Phase 1: it waits for the promises of a majority.
+    /// Phase 1: waiting for promises from a majority.
     Preparing,
-    /// Phase 2, for one command after the other.
+    /// Phase 2: proposing commands as they arrive.
     Leading,
-    /// It was overtaken or heard too little, and waits before it tries again.
+    /// Backing off after being preempted or timing out.
     Waiting,
 }
 
 /// A proposer's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Proposer {
-    /// The highest round that it has begun (persistent).
+    /// The highest round started (persistent).
     pub round: u32,
-    /// What it has learned.
+    /// The learned log and the state derived from it.
     pub replica: Replica,
-    /// Where it stands.
+    /// The current phase.
     pub phase: Phase,
-    /// Its ballot, of phases 1 and 2.
+    /// The ballot used in phases 1 and 2.
     pub ballot: Ballot,
-    /// The highest ballot that it has heard of.
+    /// The highest ballot seen.
     pub highest: Ballot,
-    /// The other proposers that it takes to be up.
-    pub up: Set<NodeId>,
-    /// The promises for its ballot, each with what its acceptor had accepted.
-    pub promises: Map<NodeId, Vec<(u64, Vote)>>,
-    /// The slot of its next command.
+    /// The other proposers that are not suspected.
+    pub up: VecSet<NodeId>,
+    /// The promises for the current ballot, each with the proposals it reported.
+    pub promises: VecMap<NodeId, Vec<(u64, Vote)>>,
+    /// The slot for the next command.
     pub next_slot: u64,
-    /// What it has proposed in its ballot and does not know to be chosen.
-    pub proposals: Map<u64, Entry>,
-    /// Who has accepted that.
+    /// The entries proposed in the current ballot and not yet known to be chosen.
+    pub proposals: VecMap<u64, Entry>,
+    /// The acceptances received for `proposals`.
     pub tally: Tally,
-    /// Requests that wait until it leads.
+    /// The requests queued until this proposer becomes leader.
     pub waiting: VecDeque<(NodeId, u64, Command)>,
 }
 
 impl Proposer {
     pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        let nothing = Ballot { round: 0, proposer: fx.id() };
-        let others: Set<NodeId> = others(fx).collect();
+        let zero_ballot = Ballot { round: 0, proposer: fx.id() };
+        let others: VecSet<NodeId> = other_proposers(fx).collect();
         for &other in &others {
-            fx.set_timer(Timer::Suspect(other), fx.setup().suspect_us);
+            fx.set_timer(Timer::Suspect(other), fx.params().suspect_us);
         }
         let mut proposer = Self {
             round: stable.round,
             replica: Replica::new(stable.log),
             phase: Phase::Following,
-            ballot: nothing,
-            highest: nothing,
+            ballot: zero_ballot,
+            highest: zero_ballot,
             up: others,
-            promises: Map::new(),
+            promises: VecMap::new(),
             next_slot: 1,
-            proposals: Map::new(),
+            proposals: VecMap::new(),
             tally: Tally::new(),
             waiting: VecDeque::new(),
         };
-        proposer.say_alive(fx);
+        proposer.send_heartbeats(fx);
         if proposer.leader(fx) == fx.id() {
             proposer.begin_ballot(fx);
         }
         proposer
     }
 
-    pub(super) fn handle(&mut self, input: Input<Multi>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MultiPaxosNode>, fx: &mut Fx<'_>) {
         match input {
-            Input::Message { from, body } => self.hear(from, body, fx),
-            Input::Timer(Timer::Phase) => self.time_out(fx),
-            Input::Timer(Timer::Backoff) => self.try_again(fx),
-            Input::Timer(Timer::Alive) => self.say_alive(fx),
+            Input::Message { from, body } => self.on_message(from, body, fx),
+            Input::Timer(Timer::Phase) => self.on_phase_timeout(fx),
+            Input::Timer(Timer::Backoff) => self.retry(fx),
+            Input::Timer(Timer::Alive) => self.send_heartbeats(fx),
             Input::Timer(Timer::Suspect(node)) => self.suspect(node, fx),
             Input::Timer(Timer::CatchUp | Timer::Retry) | Input::Command { .. } => {}
         }
     }
 
-    fn hear(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
             Message::Request { op, body } => self.on_request(from, op, body, fx),
             Message::Promise { ballot, accepted } => self.on_promise(from, ballot, accepted, fx),
@@ -107,42 +107,41 @@ impl Proposer {
         }
     }
 
-    // -----------------------------------------------------------------------------------------------------------
-    // Who leads
+    // Leader detection.
 
-    /// The first proposer that is up, as far as this node knows.
-    pub fn leader_of(&self, own: NodeId) -> NodeId {
-        self.up.first().copied().map_or(own, |first| first.min(own))
+    /// Returns the lowest-numbered unsuspected proposer, given this node's id.
+    pub fn presumed_leader(&self, own_id: NodeId) -> NodeId {
+        self.up.first().copied().map_or(own_id, |first| first.min(own_id))
     }
 
     fn leader(&self, fx: &Fx<'_>) -> NodeId {
-        self.leader_of(fx.id())
+        self.presumed_leader(fx.id())
     }
 
-    fn say_alive(&mut self, fx: &mut Fx<'_>) {
+    fn send_heartbeats(&mut self, fx: &mut Fx<'_>) {
         let chosen_below = self.replica.chosen_below;
-        for other in others(fx).chain(fx.setup().learners()) {
+        for other in other_proposers(fx).chain(fx.params().learners()) {
             fx.send(other, Message::Alive { chosen_below });
         }
-        fx.set_timer(Timer::Alive, fx.setup().alive_us);
+        fx.set_timer(Timer::Alive, fx.params().alive_us);
     }
 
     fn on_alive(&mut self, from: NodeId, chosen_below: u64, fx: &mut Fx<'_>) {
         self.up.insert(from);
-        fx.set_timer(Timer::Suspect(from), fx.setup().suspect_us);
+        fx.set_timer(Timer::Suspect(from), fx.params().suspect_us);
         let slot = self.replica.chosen_below;
-        if chosen_below > slot && fx.setup().keeps(Rule::CatchUp) {
+        if chosen_below > slot && fx.params().is_enabled(Rule::CatchUp) {
             fx.note(Note::Asked { slot });
             fx.send(from, Message::Fetch { slot });
         }
-        let is_second = self.phase != Phase::Following && self.leader(fx) != fx.id();
-        if is_second && fx.setup().keeps(Rule::StepDown) {
+        let is_outranked = self.phase != Phase::Following && self.leader(fx) != fx.id();
+        if is_outranked && fx.params().is_enabled(Rule::StepDown) {
             self.step_down(fx);
         }
     }
 
     fn suspect(&mut self, node: NodeId, fx: &mut Fx<'_>) {
-        if !fx.setup().keeps(Rule::LeaderDetector) || !self.up.remove(&node) {
+        if !fx.params().is_enabled(Rule::LeaderDetector) || !self.up.remove(&node) {
             return;
         }
         fx.note(Note::Suspected { node });
@@ -162,10 +161,9 @@ impl Proposer {
         }
     }
 
-    // -----------------------------------------------------------------------------------------------------------
-    // Phase 1, once for all slots
+    // Phase 1, run once for all slots.
 
-    /// The round is on disk before anybody hears of it.
+    /// Starts phase 1, persisting the new round before sending it.
     fn begin_ballot(&mut self, fx: &mut Fx<'_>) {
         self.round = self.round.max(self.highest.round).saturating_add(1);
         self.ballot = Ballot { round: self.round, proposer: fx.id() };
@@ -174,14 +172,14 @@ impl Proposer {
         self.proposals.clear();
         self.tally.clear();
         let (ballot, from_slot) = (self.ballot, self.replica.chosen_below);
-        if fx.setup().keeps(Rule::Phase1a) {
+        if fx.params().is_enabled(Rule::Phase1a) {
             fx.persist_forced(self.stable());
         }
         fx.note(Note::BeganBallot { ballot, from_slot });
-        for acceptor in fx.setup().acceptors() {
+        for acceptor in fx.params().acceptors() {
             fx.send(acceptor, Message::Prepare { ballot, from_slot });
         }
-        fx.set_timer(Timer::Phase, fx.setup().phase_timeout_us);
+        fx.set_timer(Timer::Phase, fx.params().phase_timeout_us);
     }
 
     fn on_promise(&mut self, from: NodeId, ballot: Ballot, accepted: Vec<(u64, Vote)>, fx: &mut Fx<'_>) {
@@ -189,17 +187,17 @@ impl Proposer {
             return;
         }
         self.promises.insert(from, accepted);
-        if fx.setup().is_majority(self.promises.len()) {
-            self.lead(fx);
+        if fx.params().is_majority(self.promises.len()) {
+            self.become_leader(fx);
         }
     }
 
-    /// What the promises report is proposed again, and a gap is filled with a no-op.
-    fn lead(&mut self, fx: &mut Fx<'_>) {
-        let mut reported: Map<u64, Vote> = Map::new();
+    /// Re-proposes the entries reported in the promises and fills gaps with no-ops.
+    fn become_leader(&mut self, fx: &mut Fx<'_>) {
+        let mut reported: VecMap<u64, Vote> = VecMap::new();
         for (slot, vote) in self.promises.values().flatten() {
-            let known = reported.entry(*slot).or_insert(*vote);
-            *known = (*known).max(*vote);
+            let highest = reported.entry(*slot).or_insert(*vote);
+            *highest = (*highest).max(*vote);
         }
         let last = reported.last_key_value().map_or(0, |(&slot, _)| slot).max(self.replica.last_slot());
         self.phase = Phase::Leading;
@@ -209,12 +207,12 @@ impl Proposer {
             if self.replica.log.contains_key(&slot) {
                 continue;
             }
-            let entry = match reported.get(&slot).filter(|_| fx.setup().keeps(Rule::Phase2aBound)) {
+            let entry = match reported.get(&slot).filter(|_| fx.params().is_enabled(Rule::Phase2aBound)) {
                 Some(&Vote { ballot, entry }) => {
                     fx.note(Note::TookOver { slot, ballot, entry });
                     entry
                 }
-                None if !fx.setup().keeps(Rule::GapNoOp) => continue,
+                None if !fx.params().is_enabled(Rule::GapNoOp) => continue,
                 None => {
                     fx.note(Note::FilledGap { slot });
                     Entry::Noop
@@ -225,21 +223,21 @@ impl Proposer {
         for (client, op, body) in std::mem::take(&mut self.waiting) {
             self.on_request(client, op, body, fx);
         }
-        fx.set_timer(Timer::Phase, fx.setup().phase_timeout_us);
+        fx.set_timer(Timer::Phase, fx.params().phase_timeout_us);
     }
 
-    // -----------------------------------------------------------------------------------------------------------
-    // Phase 2, one round trip for each command
+    // Phase 2, one round trip per command.
 
     fn on_request(&mut self, client: NodeId, op: u64, body: Command, fx: &mut Fx<'_>) {
-        if let Some(value) = self.replica.answer(client, op) {
+        if let Some(value) = self.replica.cached_result(client, op) {
             return fx.send(client, Message::Answer { op, value });
         }
         match self.phase {
             Phase::Following => fx.send(client, Message::NotLeader { op, leader: self.leader(fx) }),
             Phase::Preparing | Phase::Waiting => {
-                let is_known = self.waiting.iter().any(|&(other, number, _)| (other, number) == (client, op));
-                if !is_known && self.waiting.len() < WAITING_MAX {
+                let is_queued =
+                    self.waiting.iter().any(|&(other, other_op, _)| (other, other_op) == (client, op));
+                if !is_queued && self.waiting.len() < MAX_QUEUED_REQUESTS {
                     self.waiting.push_back((client, op, body));
                 }
             }
@@ -247,7 +245,7 @@ impl Proposer {
                 let entry = Entry::Command { client, op, body };
                 if !self.proposals.values().any(|other| *other == entry) {
                     let slot = self.next_slot;
-                    self.next_slot += u64::from(fx.setup().keeps(Rule::SteadyState));
+                    self.next_slot += u64::from(fx.params().is_enabled(Rule::SteadyState));
                     fx.note(Note::Proposed { slot, entry });
                     self.propose(slot, entry, fx);
                 }
@@ -257,36 +255,36 @@ impl Proposer {
 
     fn propose(&mut self, slot: u64, entry: Entry, fx: &mut Fx<'_>) {
         self.proposals.insert(slot, entry);
-        self.ask_to_accept(slot, entry, fx);
+        self.send_accepts(slot, entry, fx);
     }
 
-    fn ask_to_accept(&self, slot: u64, entry: Entry, fx: &mut Fx<'_>) {
-        for acceptor in fx.setup().acceptors() {
+    fn send_accepts(&self, slot: u64, entry: Entry, fx: &mut Fx<'_>) {
+        for acceptor in fx.params().acceptors() {
             fx.send(acceptor, Message::Accept { ballot: self.ballot, slot, entry });
         }
     }
 
     fn on_accepted(&mut self, from: NodeId, ballot: Ballot, slot: u64, entry: Entry, fx: &mut Fx<'_>) {
-        let is_own = self.phase == Phase::Leading && self.ballot == ballot;
-        if !is_own || self.proposals.get(&slot) != Some(&entry) {
+        let is_current_ballot = self.phase == Phase::Leading && self.ballot == ballot;
+        if !is_current_ballot || self.proposals.get(&slot) != Some(&entry) {
             return;
         }
         let acceptors = self.tally.entry(slot).or_default();
         acceptors.insert(from);
-        if !fx.setup().is_chosen(acceptors.len()) {
+        if !fx.params().is_chosen(acceptors.len()) {
             return;
         }
         self.learn(slot, entry, fx);
-        for other in others(fx) {
+        for other in other_proposers(fx) {
             fx.send(other, Message::Chosen { slot, entry });
         }
     }
 
-    /// It knows that the entry is chosen. A leader answers whoever waits for what is applied now.
+    /// Records a chosen entry. A leader also responds to the clients whose commands this applies.
     fn learn(&mut self, slot: u64, entry: Entry, fx: &mut Fx<'_>) {
         self.proposals.remove(&slot);
         self.tally.remove(&slot);
-        let before = self.replica.chosen_below;
+        let first_unapplied = self.replica.chosen_below;
         if !self.replica.learn(slot, entry) {
             return;
         }
@@ -295,9 +293,9 @@ impl Proposer {
         if self.phase != Phase::Leading {
             return;
         }
-        for applied in before..self.replica.chosen_below {
+        for applied in first_unapplied..self.replica.chosen_below {
             if let Some(&Entry::Command { client, op, .. }) = self.replica.log.get(&applied)
-                && let Some(value) = self.replica.answer(client, op)
+                && let Some(value) = self.replica.cached_result(client, op)
             {
                 fx.send(client, Message::Answer { op, value });
             }
@@ -305,51 +303,52 @@ impl Proposer {
     }
 
     fn on_fetch(&mut self, from: NodeId, slot: u64, fx: &mut Fx<'_>) {
-        for (&slot, &entry) in self.replica.log.range(slot..).take(FETCHED_MAX) {
+        for (&slot, &entry) in self.replica.log.range(slot..).take(MAX_FETCH_ENTRIES) {
             fx.send(from, Message::Chosen { slot, entry });
         }
     }
 
-    // -----------------------------------------------------------------------------------------------------------
-    // When it fails
+    // Rejections and timeouts.
 
     fn on_nack(&mut self, ballot: Ballot, promised: Ballot, fx: &mut Fx<'_>) {
         self.highest = self.highest.max(promised);
-        let is_at_work = matches!(self.phase, Phase::Preparing | Phase::Leading);
-        if is_at_work && self.ballot == ballot {
+        let is_active = matches!(self.phase, Phase::Preparing | Phase::Leading);
+        if is_active && self.ballot == ballot {
             fx.note(Note::Overtaken { ballot, promised });
-            self.step_back(fx);
+            self.back_off(fx);
         }
     }
 
-    fn time_out(&mut self, fx: &mut Fx<'_>) {
+    fn on_phase_timeout(&mut self, fx: &mut Fx<'_>) {
         match self.phase {
             Phase::Preparing => {
                 fx.note(Note::TimedOut { ballot: self.ballot });
-                self.step_back(fx);
+                self.back_off(fx);
             }
             Phase::Leading => {
-                let open: Vec<(u64, Entry)> = self.proposals.iter().map(|(&slot, &it)| (slot, it)).collect();
-                for (slot, entry) in open {
-                    self.ask_to_accept(slot, entry, fx);
+                let pending: Vec<(u64, Entry)> =
+                    self.proposals.iter().map(|(&slot, &entry)| (slot, entry)).collect();
+                for (slot, entry) in pending {
+                    self.send_accepts(slot, entry, fx);
                 }
-                fx.set_timer(Timer::Phase, fx.setup().phase_timeout_us);
+                fx.set_timer(Timer::Phase, fx.params().phase_timeout_us);
             }
             Phase::Following | Phase::Waiting => {}
         }
     }
 
-    fn step_back(&mut self, fx: &mut Fx<'_>) {
+    fn back_off(&mut self, fx: &mut Fx<'_>) {
         self.phase = Phase::Waiting;
         fx.cancel_timer(Timer::Phase);
-        let backoff = if fx.setup().keeps(Rule::OneProposer) { fx.setup().backoff } else { Backoff::None };
-        match super::super::backoff_us(backoff, fx.setup().backoff_us, fx) {
+        let backoff =
+            if fx.params().is_enabled(Rule::OneProposer) { fx.params().backoff } else { Backoff::None };
+        match super::super::backoff_us(backoff, fx.params().backoff_us, fx) {
             Some(after_us) => fx.set_timer(Timer::Backoff, after_us),
-            None => self.try_again(fx),
+            None => self.retry(fx),
         }
     }
 
-    fn try_again(&mut self, fx: &mut Fx<'_>) {
+    fn retry(&mut self, fx: &mut Fx<'_>) {
         if self.leader(fx) == fx.id() {
             self.begin_ballot(fx);
         } else {
@@ -362,7 +361,7 @@ impl Proposer {
     }
 }
 
-fn others(fx: &Fx<'_>) -> impl Iterator<Item = NodeId> + use<> {
-    let own = fx.id();
-    fx.setup().proposers().filter(move |&proposer| proposer != own)
+fn other_proposers(fx: &Fx<'_>) -> impl Iterator<Item = NodeId> + use<> {
+    let own_id = fx.id();
+    fx.params().proposers().filter(move |&proposer| proposer != own_id)
 }

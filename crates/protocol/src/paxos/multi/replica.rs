@@ -1,33 +1,33 @@
-//! The log as one node knows it, and the keys that its entries made.
+//! A node's copy of the log, and the key-value state machine that it drives.
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
 use serde::Serialize;
 
 use super::BySlot;
 use super::message::{Command, Entry, Value};
-use crate::NodeId;
-use crate::ordered::Map;
 
-/// What a node has learned. Entries are applied in the order of slots, without a gap.
+/// A replica of the log. Entries are applied in slot order, up to the first gap.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Replica {
-    /// The chosen entries that it knows.
+    /// The entries known to be chosen.
     pub log: BySlot<Entry>,
-    /// The first slot that it does not know: all below are applied.
+    /// The first slot not yet learned. All earlier slots are applied.
     pub chosen_below: u64,
-    /// The keys.
-    pub keys: Map<u8, u32>,
-    /// Each client's newest command that was applied, and what it gave. The same command again counts once.
-    pub sessions: Map<NodeId, (u64, Value)>,
+    /// The current value of each key.
+    pub keys: VecMap<u8, u32>,
+    /// The id and result of each client's latest applied command, used for deduplication.
+    pub sessions: VecMap<NodeId, (u64, Value)>,
 }
 
 impl Replica {
     pub(super) fn new(log: BySlot<Entry>) -> Self {
-        let mut replica = Self { log, chosen_below: 1, keys: Map::new(), sessions: Map::new() };
+        let mut replica = Self { log, chosen_below: 1, keys: VecMap::new(), sessions: VecMap::new() };
         replica.apply();
         replica
     }
 
-    /// Takes in a chosen entry; returns whether it is new.
+    /// Records a chosen entry and returns whether it is new.
     pub(super) fn learn(&mut self, slot: u64, entry: Entry) -> bool {
         if self.log.contains_key(&slot) {
             return false;
@@ -37,13 +37,13 @@ impl Replica {
         true
     }
 
-    /// The highest slot that it knows; 0 for none.
+    /// Returns the highest learned slot, or 0 if the log is empty.
     pub fn last_slot(&self) -> u64 {
         self.log.iter().next_back().map_or(0, |(&slot, _)| slot)
     }
 
-    /// What the client's command gave, if it was applied and is the newest of its client.
-    pub fn answer(&self, client: NodeId, op: u64) -> Option<Value> {
+    /// Returns the result of `op` if it is the client's latest applied command.
+    pub fn cached_result(&self, client: NodeId, op: u64) -> Option<Value> {
         self.sessions.get(&client).filter(|(newest, _)| *newest == op).map(|&(_, value)| value)
     }
 

@@ -1,29 +1,30 @@
-//! What the nodes of a work queue say to each other, by RabbitMQ's names; what they remark, and what is asked of them.
+//! Messages (named as in RabbitMQ), timers, commands, replies and notes of the work queue.
 
+use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 
-use super::super::log::Stamp;
-use crate::{NodeId, Outcome};
+use super::super::log::RecordId;
 
-/// A message.
+/// A message to or from the broker. `stamp` is a message ID, `place` a queue position and `times` a delivery
+/// count.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "fields are named after what they are everywhere here")]
+#[expect(missing_docs, reason = "the fields are described on the enum")]
 pub enum Message {
-    /// Put this into the queue, persistently.
-    Publish { stamp: Stamp, value: u32 },
-    /// It is on the disk.
-    Confirm { stamp: Stamp },
-    /// A worker wants messages on its so-manieth connection, and lives.
+    /// Enqueues a persistent message.
+    Publish { stamp: RecordId, value: u32 },
+    /// Confirms that a message is durable.
+    Confirm { stamp: RecordId },
+    /// Opens the numbered connection, and doubles as the worker's heartbeat.
     Consume { connection: u32 },
-    /// A message to work on, delivered for the so-manieth time.
-    Deliver { place: u64, stamp: Stamp, value: u32, times: u32 },
-    /// The work is done.
-    Ack { place: u64, stamp: Stamp },
-    /// The connection is closed.
+    /// Delivers a message to a worker.
+    Deliver { place: u64, stamp: RecordId, value: u32, times: u32 },
+    /// Acknowledges that a message was processed.
+    Ack { place: u64, stamp: RecordId },
+    /// Notifies a worker that its connection is closed.
     Close { connection: u32 },
 }
 
-impl crate::Message for Message {
+impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
             Self::Publish { .. } => "Publish",
@@ -40,22 +41,22 @@ impl crate::Message for Message {
     }
 }
 
-/// The timers.
+/// A timer of a work queue node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {
-    /// A worker tells that it lives; a broker repeats what is not acknowledged.
+    /// Sends a worker's heartbeat, or retransmits the broker's unacknowledged deliveries.
     Heartbeat,
-    /// A worker was silent for too long.
+    /// The session timeout of a worker.
     Session(NodeId),
-    /// A publisher has waited long enough for a confirm.
+    /// Retries unconfirmed publishes.
     Request,
-    /// A worker is done with a message.
+    /// Completes the message that a worker is processing.
     Work,
-    /// Nothing has changed at the broker for a while.
+    /// Flushes the queue once the broker is idle.
     Idle,
 }
 
-impl crate::Timer for Timer {
+impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Heartbeat => "heartbeat",
@@ -67,36 +68,36 @@ impl crate::Timer for Timer {
     }
 }
 
-/// What can be asked.
+/// A user command to a publisher.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
-    /// Of a publisher: publish so many messages, numbered from a value on.
+    /// Publishes messages with consecutive values.
     Publish {
         /// The first value.
         value: u32,
-        /// How many.
+        /// The number of messages.
         count: u32,
     },
 }
 
-impl crate::Command for Command {
+impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
         "publish"
     }
 }
 
-/// How a command ended.
+/// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// The broker has confirmed every message, or the publisher does not ask for that.
+    /// Every message was confirmed, or merely sent if confirms are disabled.
     Published,
-    /// The node cannot do this.
+    /// The node is not a publisher.
     WrongRole,
 }
 
-impl crate::Reply for Reply {
+impl faultscope_core::Reply for Reply {
     fn outcome(&self) -> Outcome {
         match self {
             Self::Published => Outcome::Ok,
@@ -105,27 +106,27 @@ impl crate::Reply for Reply {
     }
 }
 
-/// What a node remarks.
+/// A protocol event reported by a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[expect(missing_docs, reason = "fields are named after what they are everywhere here")]
+#[expect(missing_docs, reason = "the fields match those of the messages")]
 pub enum Note {
-    /// The broker is back, with what its disk held.
+    /// The broker restarted and recovered `count` messages from disk.
     Restored { count: u64 },
-    /// A worker's messages go back to their places.
+    /// A disconnected worker's messages were requeued.
     Requeued { worker: NodeId, count: u64 },
-    /// A message is no longer the broker's.
-    Removed { stamp: Stamp, value: u32, worker: NodeId },
-    /// A message was delivered too often.
-    Dropped { stamp: Stamp, value: u32, times: u32 },
-    /// A worker is done with a message.
-    Processed { stamp: Stamp, value: u32, times: u32 },
-    /// A worker dies of a message.
+    /// The broker removed a message after its acknowledgement, or on delivery with auto-ack.
+    Removed { stamp: RecordId, value: u32, worker: NodeId },
+    /// A message exceeded the delivery limit.
+    Dropped { stamp: RecordId, value: u32, times: u32 },
+    /// A worker finished processing a message.
+    Processed { stamp: RecordId, value: u32, times: u32 },
+    /// A poison message crashed a worker.
     Poisoned { value: u32, held: u64 },
-    /// A message has come before.
+    /// The broker discarded a duplicate publish.
     Duplicate { value: u32 },
 }
 
-impl crate::Note for Note {
+impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
         match self {
             Self::Restored { .. } => "restored",

@@ -1,17 +1,20 @@
-//! A work queue after RabbitMQ: each message goes to one worker, which acknowledges it once the work is done.
+//! A work queue modelled on RabbitMQ: each message goes to one worker, which acknowledges it after
+//! processing.
 //!
-//! The broker keeps a message until it is acknowledged. What a dead worker had goes back to its old places and is
-//! delivered again, whether anybody had begun with it or not. A publisher that wants to know waits for a *confirm*; the
-//! message is on the disk by then. Without that, "persistent" says what shall be written, and not when.
+//! The broker keeps a message until it is acknowledged. A dead worker's messages are requeued at their
+//! original positions and redelivered, whether or not processing had begun. A *publisher confirm* guarantees
+//! that a message is on disk. Without confirms, marking a message "persistent" does not say when it will be
+//! written.
 //!
-//! As in NATS, the broker may recognise a message that comes again, by its id. It knows the ids for a while, and after a
-//! restart only those of messages that it still has.
+//! As in NATS, the broker can deduplicate messages by ID within a time window. After a restart it remembers
+//! only the IDs of messages that are still queued.
 //!
-//! Connections are TCP: here the broker repeats a delivery until it is acknowledged, and a worker knows one that it has.
+//! To model TCP, the broker retransmits each delivery until it is acknowledged, and workers discard the
+//! duplicates.
 //!
-//! Sources: RabbitMQ's documentation, "Consumer Acknowledgements and Publisher Confirms", "Queues", "Quorum Queues" (the
-//! delivery limit); NATS' documentation, "JetStream", "Message Deduplication"; what RabbitMQ 3.10.8 and NATS 2.9.10 did when
-//! they were measured.
+//! Sources: RabbitMQ documentation, "Consumer Acknowledgements and Publisher Confirms", "Queues" and "Quorum
+//! Queues" (delivery limit); NATS documentation, "JetStream" and "Message Deduplication"; measurements of
+//! RabbitMQ 3.10.8 and NATS 2.9.10.
 
 mod broker;
 mod message;
@@ -20,64 +23,61 @@ mod publisher;
 mod tests;
 mod worker;
 
-use serde::Serialize;
-
-use crate::rules::rules;
-use crate::{Effects, Input, NodeId, Protocol, Without};
-
-pub use broker::{Broker, Channel, Item};
+pub use broker::{Broker, Channel, QueuedMessage};
+use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use message::{Command, Message, Note, Reply, Timer};
 pub use publisher::Publisher;
+use serde::Serialize;
 pub use worker::Worker;
 
-/// The role of the broker in [`crate::Seat::role`]: the first server.
+/// The role of the broker in [`faultscope_core::NodeConfig::role`]: the first server.
 pub const BROKER: u8 = 1;
 /// The role of a worker.
 pub const WORKER: u8 = 2;
 
 rules! {
     /// The rules of the work queue.
-    demand {
+    switchable {
         Confirm = "confirm",
         Acknowledge = "acknowledge",
     }
-    name {
+    descriptive {
         Requeue = "requeue",
         DeliveryLimit = "delivery-limit",
         DuplicateWindow = "duplicate-window",
     }
 }
 
-/// The knobs, the same for all nodes of a run. Durations are in microseconds of the node's own clock.
+/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Setup {
-    /// The rules that are left out.
-    pub without: Without,
-    /// How many unacknowledged messages a worker may have (`prefetch`).
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The maximum number of unacknowledged messages per worker (`prefetch`).
     pub prefetch: u16,
-    /// How often a message may come back; after that it is dropped (`delivery-limit`). 0 for always.
+    /// The number of redeliveries after which a message is dropped (`delivery-limit`); 0 means no limit.
     pub delivery_limit: u32,
-    /// For how long the broker knows the ids of messages (`duplicate_window`); 0 for not at all.
+    /// The deduplication window (`duplicate_window`); 0 disables deduplication.
     pub duplicates_us: u64,
-    /// After how long without a change the broker writes what needs no confirm; 0 for with each change, as the operating system
-    /// comes to it.
+    /// The idle time after which the broker writes changes that need no confirm. With 0, each change is
+    /// written at once and flushed by the operating system.
     pub idle_us: u64,
-    /// The value that kills whoever works on it; 0 for none.
+    /// The message value that crashes any worker that processes it; 0 for none.
     pub poison: u32,
-    /// How long a worker works on a message.
+    /// The time to process one message.
     pub work_us: u64,
-    /// How often a worker says that it lives, and a broker repeats what is not acknowledged.
+    /// The interval between worker heartbeats, and between retransmissions of unacknowledged deliveries.
     pub heartbeat_us: u64,
-    /// After how much silence a connection is closed.
+    /// The time without a heartbeat after which a connection is closed.
     pub session_us: u64,
-    /// How long a publisher waits for a confirm before it publishes again.
+    /// The time that a publisher waits for a confirm before retrying.
     pub request_us: u64,
 }
 
-impl Default for Setup {
+impl Default for Params {
     fn default() -> Self {
         Self {
-            without: Without(0),
+            without: DisabledRules(0),
             prefetch: 3,
             delivery_limit: 0,
             duplicates_us: 0,
@@ -91,52 +91,51 @@ impl Default for Setup {
     }
 }
 
-impl Setup {
-    /// Whether a rule is followed.
-    pub const fn keeps(&self, rule: Rule) -> bool {
-        self.without.keeps(rule as u8)
+impl Params {
+    /// Returns whether `rule` is enabled.
+    pub const fn is_enabled(&self, rule: Rule) -> bool {
+        self.without.is_enabled(rule as u8)
     }
 }
 
-/// All that survives a crash, by role. Publishers keep nothing.
+/// The durable state of a node, by role. Publishers have none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Stable {
-    /// A disk that was never written, or that was lost.
+    /// An unwritten or wiped disk.
     #[default]
     Blank,
-    /// The broker's: the messages by place, and the next place.
-    Broker(crate::ordered::SharedMap<u64, Item>, u64),
-    /// A worker's: how often it has connected.
+    /// The broker's messages by queue position, and the next position.
+    Broker(faultscope_core::collections::PersistentMap<u64, QueuedMessage>, u64),
+    /// A worker's connection count.
     Worker(u32),
 }
 
-/// One node of the world.
+/// The state machine of one node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Work {
-    /// The broker.
+pub enum WorkQueueNode {
+    /// The server that holds the queue.
     Broker(Broker),
-    /// A worker.
+    /// A server that processes messages.
     Worker(Worker),
-    /// A publisher.
+    /// A client that publishes messages.
     Publisher(Publisher),
 }
 
-/// The effects of these machines.
-type Fx<'a> = Effects<'a, Work>;
+type Fx<'a> = Effects<'a, WorkQueueNode>;
 
-impl Protocol for Work {
+impl Protocol for WorkQueueNode {
     type Message = Message;
     type Timer = Timer;
     type Command = Command;
     type Reply = Reply;
     type Note = Note;
-    type Setup = Setup;
+    type Params = Params;
     type Stable = Stable;
 
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
-        match fx.seat().role {
+        match fx.node_config().role {
             _ if fx.id().is_client() => Self::Publisher(Publisher::default()),
             WORKER => Self::Worker(Worker::boot(&stable, fx)),
             _ => Self::Broker(Broker::boot(stable, fx)),
@@ -152,7 +151,6 @@ impl Protocol for Work {
     }
 }
 
-/// The broker's name.
-fn broker(fx: &Fx<'_>) -> NodeId {
-    fx.seat().servers.first().copied().unwrap_or(NodeId::server(1))
+fn broker_id(fx: &Fx<'_>) -> NodeId {
+    fx.node_config().servers.first().copied().unwrap_or(NodeId::server(1))
 }

@@ -1,28 +1,28 @@
-//! A publisher: publishes until each message is confirmed, or does not ask.
+//! The publisher, which retries each message until it is confirmed, unless confirms are disabled.
 
+use faultscope_core::Input;
 use serde::Serialize;
 
-use super::super::log::Stamp;
+use super::super::log::RecordId;
 use super::message::{Command, Message, Reply, Timer};
-use super::{Fx, Rule, Work, broker};
-use crate::Input;
+use super::{Fx, Rule, WorkQueueNode, broker_id};
 
-/// A publisher's state. It keeps nothing on disk.
+/// A publisher's state, none of which is durable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Publisher {
-    /// What is not confirmed yet, in order.
-    pub unconfirmed: Vec<(Stamp, u32)>,
+    /// The IDs and values of unconfirmed messages, in publish order.
+    pub unconfirmed: Vec<(RecordId, u32)>,
 }
 
 impl Publisher {
-    pub(super) fn handle(&mut self, input: Input<Work>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<WorkQueueNode>, fx: &mut Fx<'_>) {
         match input {
             Input::Command { op, body: Command::Publish { value, count } } => {
-                let stamps = (0..count).map(|place| (Stamp { op, place }, value + place));
+                let stamps = (0..count).map(|index| (RecordId { op, index }, value + index));
                 let from = self.unconfirmed.len();
                 self.unconfirmed.extend(stamps);
                 self.publish(from, fx);
-                if !fx.setup().keeps(Rule::Confirm) {
+                if !fx.params().is_enabled(Rule::Confirm) {
                     self.unconfirmed.clear();
                     fx.reply(op, Reply::Published);
                 }
@@ -42,10 +42,10 @@ impl Publisher {
 
     fn publish(&self, from: usize, fx: &mut Fx<'_>) {
         for &(stamp, value) in &self.unconfirmed[from..] {
-            fx.send(broker(fx), Message::Publish { stamp, value });
+            fx.send(broker_id(fx), Message::Publish { stamp, value });
         }
-        if !self.unconfirmed.is_empty() && fx.setup().keeps(Rule::Confirm) {
-            fx.set_timer(Timer::Request, fx.setup().request_us);
+        if !self.unconfirmed.is_empty() && fx.params().is_enabled(Rule::Confirm) {
+            fx.set_timer(Timer::Request, fx.params().request_us);
         }
     }
 }

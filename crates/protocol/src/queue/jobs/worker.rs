@@ -1,25 +1,26 @@
-//! A worker: one message after the other, and an acknowledgement for each.
+//! The worker, which processes and acknowledges one message at a time.
 
 use std::collections::VecDeque;
 
+use faultscope_core::Input;
+use faultscope_core::collections::VecSet;
 use serde::Serialize;
 
-use super::super::log::Stamp;
+use super::super::log::RecordId;
 use super::message::{Message, Note, Reply, Timer};
-use super::{Fx, Rule, Stable, Work, broker};
-use crate::Input;
-use crate::ordered::Set;
+use super::{Fx, Rule, Stable, WorkQueueNode, broker_id};
 
 /// A worker's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Worker {
-    /// How often it has connected.
+    /// The number of the current connection (durable).
     pub connection: u32,
-    /// What it has, oldest first: place, name, value, and how often it was delivered.
-    pub held: VecDeque<(u64, Stamp, u32, u32)>,
-    /// What it did on this connection: place, name, and how often it was delivered. What was published twice has two places.
-    pub done: Set<(u64, Stamp, u32)>,
-    /// How many messages it has processed since it started.
+    /// The prefetched messages, oldest first, as `(position, ID, value, delivery count)`.
+    pub held: VecDeque<(u64, RecordId, u32, u32)>,
+    /// The deliveries processed on this connection, as `(position, ID, delivery count)`. A message published
+    /// twice has two positions.
+    pub done: VecSet<(u64, RecordId, u32)>,
+    /// The number of messages processed since boot.
     pub processed: u64,
 }
 
@@ -37,24 +38,24 @@ impl Worker {
         self.done.clear();
         fx.cancel_timer(Timer::Work);
         fx.persist_forced(Stable::Worker(self.connection));
-        self.beat(fx);
+        self.send_heartbeat(fx);
     }
 
-    fn beat(&self, fx: &mut Fx<'_>) {
-        fx.send(broker(fx), Message::Consume { connection: self.connection });
-        fx.set_timer(Timer::Heartbeat, fx.setup().heartbeat_us);
+    fn send_heartbeat(&self, fx: &mut Fx<'_>) {
+        fx.send(broker_id(fx), Message::Consume { connection: self.connection });
+        fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
     }
 
-    pub(super) fn handle(&mut self, input: Input<Work>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<WorkQueueNode>, fx: &mut Fx<'_>) {
         match input {
-            Input::Message { body: Message::Deliver { place, stamp, value, times }, .. } => {
-                if self.done.contains(&(place, stamp, times)) {
-                    return fx.send(broker(fx), Message::Ack { place, stamp });
+            Input::Message { body: Message::Deliver { place: position, stamp, value, times }, .. } => {
+                if self.done.contains(&(position, stamp, times)) {
+                    return fx.send(broker_id(fx), Message::Ack { place: position, stamp });
                 }
-                if !self.held.iter().any(|it| (it.0, it.1) == (place, stamp)) {
-                    self.held.push_back((place, stamp, value, times));
+                if !self.held.iter().any(|it| (it.0, it.1) == (position, stamp)) {
+                    self.held.push_back((position, stamp, value, times));
                     if self.held.len() == 1 {
-                        fx.set_timer(Timer::Work, fx.setup().work_us);
+                        fx.set_timer(Timer::Work, fx.params().work_us);
                     }
                 }
             }
@@ -62,27 +63,27 @@ impl Worker {
                 self.connect(fx);
             }
             Input::Message { .. } => {}
-            Input::Timer(Timer::Work) => self.on_done(fx),
-            Input::Timer(_) => self.beat(fx),
+            Input::Timer(Timer::Work) => self.on_processed(fx),
+            Input::Timer(_) => self.send_heartbeat(fx),
             Input::Command { op, .. } => fx.reply(op, Reply::WrongRole),
         }
     }
 
-    fn on_done(&mut self, fx: &mut Fx<'_>) {
-        let Some((place, stamp, value, times)) = self.held.pop_front() else { return };
-        if value > 0 && value == fx.setup().poison {
-            // The process dies and is started anew: the connection is gone, and with it all that it had.
+    fn on_processed(&mut self, fx: &mut Fx<'_>) {
+        let Some((position, stamp, value, times)) = self.held.pop_front() else { return };
+        if value > 0 && value == fx.params().poison {
+            // Model a crash and restart by dropping the connection and all prefetched messages.
             fx.note(Note::Poisoned { value, held: self.held.len() as u64 + 1 });
             return self.connect(fx);
         }
         self.processed += 1;
         fx.note(Note::Processed { stamp, value, times });
-        if fx.setup().keeps(Rule::Acknowledge) {
-            self.done.insert((place, stamp, times));
-            fx.send(broker(fx), Message::Ack { place, stamp });
+        if fx.params().is_enabled(Rule::Acknowledge) {
+            self.done.insert((position, stamp, times));
+            fx.send(broker_id(fx), Message::Ack { place: position, stamp });
         }
         if !self.held.is_empty() {
-            fx.set_timer(Timer::Work, fx.setup().work_us);
+            fx.set_timer(Timer::Work, fx.params().work_us);
         }
     }
 }

@@ -1,81 +1,87 @@
-//! Raft under random faults: messages lost, repeated and reordered, timers at any time, crashes in the middle of
-//! a write. Figure 3's properties are checked from outside after every step.
+//! Raft under message loss, duplication and reordering, premature timeouts and mid-write crashes. An oracle
+//! checks the properties of Figure 3 after every step.
 
 use std::collections::BTreeMap;
 
-use super::super::{Command, Entry, Note, Op, Raft, Reply, Role, Server, Setup, Stable, Value};
-use super::{JOINT, MEMBERSHIP, PRE_VOTE, READ_INDEX, Rule, without, without_place};
-use crate::NodeId;
-use crate::table::{self, Chance, Deed, Network, Witness, c, n};
+use faultscope_core::NodeId;
 
-type World = table::Table<Raft, History>;
+use super::super::{Command, Entry, Note, Op, Params, Raft, Reply, Role, Server, Stable, Value};
+use super::{JOINT, MEMBERSHIP, PRE_VOTE, READ_INDEX, Rule, without, without_rule_at};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, n};
 
-/// What was true once and must stay true.
+type Cluster = test_cluster::TestCluster<Raft, SafetyOracle>;
+
+/// The history needed to check the safety properties.
 #[derive(Default)]
-struct History {
+struct SafetyOracle {
     leaders: BTreeMap<u64, NodeId>,
     votes: BTreeMap<(NodeId, u64), NodeId>,
-    /// By index and term: the entry, and the term before it.
+    /// The operation and preceding term of each entry, by index and term.
     entries: BTreeMap<(u64, u64), (Op, u64)>,
     committed: BTreeMap<u64, Entry>,
-    led: BTreeMap<(NodeId, u64), BTreeMap<u64, Entry>>,
+    leader_logs: BTreeMap<(NodeId, u64), BTreeMap<u64, Entry>>,
     terms: BTreeMap<NodeId, u64>,
-    asked: u64,
-    /// What the client's last answered write left under key 0.
+    command_count: u64,
+    /// The value of the client's last acknowledged write to key 0.
     last_written: Option<u32>,
-    /// The first property that broke.
-    broken: Option<String>,
+    /// The first violation found.
+    violation: Option<String>,
 }
 
-impl Witness<Raft> for History {
-    fn noted(&mut self, id: NodeId, note: &Note) {
+impl TestOracle<Raft> for SafetyOracle {
+    fn on_note(&mut self, id: NodeId, note: &Note) {
         let result = match *note {
-            Note::Voted { term, candidate } => self.vote(id, term, candidate),
-            Note::BecameCandidate { term } => self.vote(id, term, id),
+            Note::Voted { term, candidate } => self.check_vote(id, term, candidate),
+            Note::BecameCandidate { term } => self.check_vote(id, term, id),
             _ => Ok(()),
         };
-        self.judge(result);
+        self.record_result(result);
     }
 
-    fn stored(&mut self, id: NodeId, stable: &Stable) {
-        let result = self.rise(id, stable.current_term);
+    fn on_persist(&mut self, id: NodeId, stable: &Stable) {
+        let result = self.check_term(id, stable.current_term);
         self.terms.insert(id, stable.current_term);
-        self.judge(result);
+        self.record_result(result);
     }
 
-    fn stands(&mut self, id: NodeId, machine: &Raft) {
+    fn on_step(&mut self, id: NodeId, machine: &Raft) {
         if let Some(server) = machine.as_server() {
-            let result = self.rise(id, server.current_term);
-            let result = result.and_then(|()| self.lead(id, server)).and_then(|()| self.look(id, server));
-            self.judge(result);
+            let result = self.check_term(id, server.current_term);
+            let result = result
+                .and_then(|()| self.check_new_leader(id, server))
+                .and_then(|()| self.check_log(id, server));
+            self.record_result(result);
         }
     }
 
-    /// The client is alone and asks one thing after the other: each read must find the write before it.
-    fn replied(&mut self, _: NodeId, command: &Command, reply: &Reply) {
+    /// Checks that each read returns the preceding write, which must hold for a single sequential client.
+    fn on_reply(&mut self, _: NodeId, command: &Command, reply: &Reply) {
         match (command, reply) {
             (Command::Write { value, .. }, Reply::Done(_)) => self.last_written = Some(*value),
             (_, Reply::Done(Value::Read(value))) if *value != self.last_written => {
-                self.judge(Err(format!("the client reads {value:?} after {:?}", self.last_written)));
+                self.record_result(Err(format!(
+                    "the client read {value:?} after writing {:?}",
+                    self.last_written
+                )));
             }
             _ => {}
         }
     }
 }
 
-impl History {
-    fn judge(&mut self, result: Result<(), String>) {
-        self.broken = self.broken.take().or(result.err());
+impl SafetyOracle {
+    fn record_result(&mut self, result: Result<(), String>) {
+        self.violation = self.violation.take().or(result.err());
     }
 
-    /// The term is never below the one on the disk.
-    fn rise(&self, id: NodeId, term: u64) -> Result<(), String> {
-        if Some(&term) < self.terms.get(&id) { Err(format!("the term of {id} falls")) } else { Ok(()) }
+    /// Checks that `term` is not below the server's durable term.
+    fn check_term(&self, id: NodeId, term: u64) -> Result<(), String> {
+        if Some(&term) < self.terms.get(&id) { Err(format!("the term of {id} decreased")) } else { Ok(()) }
     }
 
-    fn lead(&mut self, id: NodeId, server: &Server) -> Result<(), String> {
+    fn check_new_leader(&mut self, id: NodeId, server: &Server) -> Result<(), String> {
         let term = server.current_term;
-        if server.role != Role::Leader || self.led.contains_key(&(id, term)) {
+        if server.role != Role::Leader || self.leader_logs.contains_key(&(id, term)) {
             return Ok(());
         }
         let other = *self.leaders.entry(term).or_insert(id);
@@ -90,24 +96,24 @@ impl History {
         Ok(())
     }
 
-    fn vote(&mut self, id: NodeId, term: u64, candidate: NodeId) -> Result<(), String> {
+    fn check_vote(&mut self, id: NodeId, term: u64, candidate: NodeId) -> Result<(), String> {
         let first = *self.votes.entry((id, term)).or_insert(candidate);
-        if first == candidate { Ok(()) } else { Err(format!("{id} votes for two in term {term}")) }
+        if first == candidate { Ok(()) } else { Err(format!("{id} voted for two candidates in term {term}")) }
     }
 
-    fn look(&mut self, id: NodeId, server: &Server) -> Result<(), String> {
+    fn check_log(&mut self, id: NodeId, server: &Server) -> Result<(), String> {
         let base = server.log.snapshot_index();
         if base > 0 && self.committed.get(&base).map(|entry| entry.term) != Some(server.log.snapshot_term()) {
-            return Err(format!("{id} has a snapshot up to {base}, which nobody committed so"));
+            return Err(format!("the snapshot of {id} at index {base} does not match a committed entry"));
         }
-        let mut before = server.log.snapshot_term();
-        for (place, entry) in server.log.iter().enumerate() {
-            let index = base + place as u64 + 1;
-            let seen = (entry.op, before);
+        let mut prev_term = server.log.snapshot_term();
+        for (offset, entry) in server.log.iter().enumerate() {
+            let index = base + offset as u64 + 1;
+            let seen = (entry.op, prev_term);
             if *self.entries.entry((index, entry.term)).or_insert(seen) != seen {
                 return Err(format!("Log Matching: index {index} of term {}", entry.term));
             }
-            before = entry.term;
+            prev_term = entry.term;
         }
         for index in base + 1..=server.last_applied {
             let Some(entry) = server.log.get(index) else {
@@ -119,44 +125,50 @@ impl History {
         }
         if server.role == Role::Leader {
             let log: BTreeMap<u64, Entry> = (base + 1..).zip(server.log.iter().copied()).collect();
-            let led = self.led.entry((id, server.current_term)).or_default();
-            if led.range(base + 1..).any(|(index, entry)| log.get(index) != Some(entry)) {
+            let previous_log = self.leader_logs.entry((id, server.current_term)).or_default();
+            if previous_log.range(base + 1..).any(|(index, entry)| log.get(index) != Some(entry)) {
                 return Err(format!("Leader Append-Only: {id} in term {}", server.current_term));
             }
-            *led = log;
+            *previous_log = log;
         }
         Ok(())
     }
 }
 
-/// Messages go much more often than timers, or nothing would ever be committed.
-const WEATHER: &[(u64, Deed)] =
-    &[(168, Deed::Next), (14, Deed::Ask), (10, Deed::Fire), (2, Deed::CrashServer), (6, Deed::Restart)];
+/// Deliveries must far outnumber premature timeouts, or nothing would commit.
+const STEP_WEIGHTS: &[(u64, ChaosStep)] = &[
+    (168, ChaosStep::NextEvent),
+    (14, ChaosStep::SubmitCommand),
+    (10, ChaosStep::FireTimer),
+    (2, ChaosStep::CrashServer),
+    (6, ChaosStep::Restart),
+];
 
-impl World {
-    fn ask(&mut self) {
-        if !self.nodes[&c(1)].open.is_empty() {
+impl Cluster {
+    fn submit_next_command(&mut self) {
+        if !self.nodes[&c(1)].pending_commands.is_empty() {
             return;
         }
-        self.seen.asked += 1;
-        let asked = self.seen.asked;
-        let body = if self.setup.changes_members() && asked.is_multiple_of(3) {
-            self.change(asked / 3)
-        } else if asked.is_multiple_of(2) {
+        self.oracle.command_count += 1;
+        let sequence = self.oracle.command_count;
+        let body = if self.params.allows_membership_changes() && sequence.is_multiple_of(3) {
+            self.membership_change(sequence / 3)
+        } else if sequence.is_multiple_of(2) {
             Command::Read { key: 0 }
         } else {
-            Command::Write { key: 0, value: asked as u32 }
+            Command::Write { key: 0, value: sequence as u32 }
         };
         self.command(c(1), body);
     }
 
-    /// Removes one server after the other and brings it back; by joint consensus, two changes in one.
-    fn change(&self, number: u64) -> Command {
+    /// Returns the given change in a sequence that removes and re-adds each server in turn. Joint consensus
+    /// combines a removal and an addition.
+    fn membership_change(&self, number: u64) -> Command {
         let servers = self.nodes.len() as u64 - 1;
         let server = |number: u64| n((number % servers) as u16 + 1);
         match number {
             1 => Command::Remove { server: server(0) },
-            _ if self.setup.changes == super::Changes::Joint => {
+            _ if self.params.changes == super::MembershipMode::Joint => {
                 Command::Replace { old: server(number - 1), new: server(number - 2) }
             }
             _ if number.is_multiple_of(2) => Command::Add { server: server(number / 2 - 1) },
@@ -164,105 +176,109 @@ impl World {
         }
     }
 
-    /// All are up and every message arrives at once: `count` more commands must be answered.
-    fn answers(&mut self, count: usize) -> Result<(), String> {
-        self.calm();
-        let goal = self.replies.len() + count;
+    /// Clears all faults and checks that `count` more commands complete.
+    fn check_liveness(&mut self, count: usize) -> Result<(), String> {
+        self.clear_faults();
+        let target = self.replies.len() + count;
         for _ in 0..20_000 {
-            self.ask();
-            self.next();
-            if self.replies.len() >= goal {
+            self.submit_next_command();
+            self.next_event();
+            if self.replies.len() >= target {
                 return Ok(());
             }
         }
-        Err(format!("liveness: {} of {goal} commands answered", self.replies.len()))
+        Err(format!("liveness: {} of {target} commands answered", self.replies.len()))
     }
 }
 
-fn check(setup: Setup, snapshot_after: u32, servers: u16, seed: u64) -> Result<History, String> {
-    let setup = Setup { max_entries: 2, snapshot_after, ..setup };
-    let mut world = World::new(setup, &[(servers, 0)], 1);
-    (world.chance, world.disk_us) = (Chance(seed), 2_000);
-    world.network = Network { latency_us: 1_000, late_us: 10_000, lost_percent: 8, doubled_percent: 10 };
+fn run_trial(params: Params, snapshot_after: u32, servers: u16, seed: u64) -> Result<SafetyOracle, String> {
+    let params = Params { max_entries: 2, snapshot_after, ..params };
+    let mut cluster = Cluster::new(params, &[(servers, 0)], 1);
+    (cluster.rng, cluster.disk_us) = (TestRng(seed), 2_000);
+    cluster.network =
+        Network { latency_us: 1_000, tail_latency_us: 10_000, loss_percent: 8, duplicate_percent: 10 };
     for _ in 0..3_000 {
-        if world.storm(WEATHER) {
-            world.ask();
+        if cluster.chaos_step(STEP_WEIGHTS) {
+            cluster.submit_next_command();
         }
-        world.seen.broken.take().map_or(Ok(()), Err)?;
+        cluster.oracle.violation.take().map_or(Ok(()), Err)?;
     }
-    let answered = world.answers(10);
-    world.seen.broken.take().map_or(answered, Err)?;
-    Ok(world.seen)
+    let liveness = cluster.check_liveness(10);
+    cluster.oracle.violation.take().map_or(liveness, Err)?;
+    Ok(cluster.oracle)
 }
 
-/// The properties are put to the test: several leaders a run, and commits in the storm, not only after it.
-fn holds(setup: Setup, snapshot_after: u32, servers: u16, seeds: u64) {
+/// Asserts that the properties hold non-vacuously: runs must have several leaders and commit entries while
+/// faults are active.
+fn assert_properties_hold(params: Params, snapshot_after: u32, servers: u16, seeds: u64) {
     let (mut leaders, mut committed, mut changes) = (0, 0, 0);
     for seed in 0..seeds {
-        let history = check(setup, snapshot_after, servers, seed)
-            .unwrap_or_else(|broken| panic!("{setup:?}, {servers} servers, seed {seed}: {broken}"));
-        leaders += history.leaders.len();
-        committed += history.committed.len();
-        changes += history.committed.values().filter(|entry| matches!(entry.op, Op::Config { .. })).count();
+        let oracle = run_trial(params, snapshot_after, servers, seed)
+            .unwrap_or_else(|violation| panic!("{params:?}, {servers} servers, seed {seed}: {violation}"));
+        leaders += oracle.leaders.len();
+        committed += oracle.committed.len();
+        changes += oracle.committed.values().filter(|entry| matches!(entry.op, Op::Config { .. })).count();
     }
     assert!(
-        !setup.changes_members() || changes > seeds as usize * 3,
-        "{setup:?}, {servers} servers: {changes} changes"
+        !params.allows_membership_changes() || changes > seeds as usize * 3,
+        "{params:?}, {servers} servers: {changes} changes"
     );
-    assert!(leaders > seeds as usize * 4, "{setup:?}, {servers} servers: {leaders} leaders");
-    assert!(committed > seeds as usize * 15, "{setup:?}, {servers} servers: {committed} entries");
+    assert!(leaders > seeds as usize * 4, "{params:?}, {servers} servers: {leaders} leaders");
+    assert!(committed > seeds as usize * 15, "{params:?}, {servers} servers: {committed} entries");
 }
 
 #[test]
-fn the_papers_rules_hold_under_random_faults() {
+fn basic_raft_is_correct_under_random_faults() {
     for servers in [1, 2, 3, 5] {
-        holds(Setup::PAPER, 0, servers, 60);
+        assert_properties_hold(Params::PAPER, 0, servers, 60);
     }
 }
 
 #[test]
-fn a_log_may_be_compacted_at_any_time() {
+fn compaction_is_correct_under_random_faults() {
     for (servers, after) in [(1, 3), (3, 1), (3, 4), (5, 3)] {
-        holds(Setup::PAPER, after, servers, 60);
+        assert_properties_hold(Params::PAPER, after, servers, 60);
     }
 }
 
 #[test]
-fn what_the_dissertation_adds_holds_under_random_faults() {
+fn extensions_are_correct_under_random_faults() {
     for servers in [1, 3, 5] {
-        for (setup, after) in [(PRE_VOTE, 0), (READ_INDEX, 0), (READ_INDEX, 4)] {
-            holds(setup, after, servers, 40);
+        for (params, after) in [(PRE_VOTE, 0), (READ_INDEX, 0), (READ_INDEX, 4)] {
+            assert_properties_hold(params, after, servers, 40);
         }
     }
     for servers in [2, 3, 5] {
-        for setup in [MEMBERSHIP, JOINT] {
-            holds(setup, 0, servers, 60);
-            holds(setup, 3, servers, 60);
+        for params in [MEMBERSHIP, JOINT] {
+            assert_properties_hold(params, 0, servers, 60);
+            assert_properties_hold(params, 3, servers, 60);
         }
     }
 }
 
 #[test]
-fn the_same_checks_break_the_naive_variants() {
-    for setup in [
-        without(Setup::PAPER, Rule::PersistentVote),
-        without(Setup::PAPER, Rule::UpToDate),
+fn oracle_detects_flawed_variants() {
+    for params in [
+        without(Params::PAPER, Rule::PersistentVote),
+        without(Params::PAPER, Rule::UpToDate),
         without(READ_INDEX, Rule::Read),
     ] {
-        let is_broken = |seed| check(setup, 0, 5, seed).is_err_and(|broken| !broken.starts_with("liveness"));
-        assert!((0..300).any(is_broken), "{setup:?}");
+        let violates_safety =
+            |seed| run_trial(params, 0, 5, seed).is_err_and(|violation| !violation.starts_with("liveness"));
+        assert!((0..300).any(violates_safety), "{params:?}");
     }
 }
 
-/// Whatever rule is left out, a machine stays total; what it breaks by that the lab shows.
+/// Checks only for panics. The lab covers the properties that each disabled rule violates.
 #[test]
-fn no_missing_rule_stops_a_machine() {
-    let rich = Setup { check_quorum: true, reads: super::ReadsBy::Lease, ..JOINT };
-    for place in 0..Rule::DEMANDS.len() {
-        for (setup, seed) in
-            [rich, MEMBERSHIP, READ_INDEX].into_iter().flat_map(|setup| (0..5).map(move |seed| (setup, seed)))
+fn disabling_a_rule_never_panics() {
+    let all_extensions = Params { check_quorum: true, reads: super::ReadMode::Lease, ..JOINT };
+    for rule_index in 0..Rule::SWITCHABLE.len() {
+        for (params, seed) in [all_extensions, MEMBERSHIP, READ_INDEX]
+            .into_iter()
+            .flat_map(|params| (0..5).map(move |seed| (params, seed)))
         {
-            let _ = check(without_place(setup, place), 3, 5, seed);
+            let _ = run_trial(without_rule_at(params, rule_index), 3, 5, seed);
         }
     }
 }

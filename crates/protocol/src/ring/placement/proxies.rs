@@ -1,35 +1,35 @@
-//! Rings as two proxies have them, bit by bit: where the points of a server lie, and where a key.
+//! Bit-exact emulation of the hash rings of HAProxy and nutcracker.
 //!
-//! Both reckon in 32 bits, which are the upper half of a position here. HAProxy (`hash-type consistent`, version 2.6)
-//! knows a server by a number: its `id`, or else its place in the list. nutcracker (`distribution: ketama`) has the points
-//! of libketama, but keys lie where the hash of its configuration says.
+//! Both use 32-bit hashes, stored here in the upper half of a position. HAProxy 2.6 (`hash-type consistent`)
+//! identifies a server by its `id`, or else by its list position. nutcracker (`distribution: ketama`) uses
+//! libketama's points with a configurable key hash.
 
+use faultscope_core::collections::sort;
 use serde::Serialize;
 
-use super::{Placement, djb2, ketama_points_of};
-use crate::ordered::sort;
+use super::{Placement, djb2, ketama_node_points};
 
-/// Whose points and whose hash of keys a ring has.
+/// The proxy whose ring points and key hash are emulated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Proxy {
-    /// Nobody's: those that the algorithm says.
+    /// No emulation: the algorithm's own hashes are used.
     #[default]
     None,
-    /// HAProxy, `hash-type consistent`: sdbm, mixed.
+    /// HAProxy, `hash-type consistent`: sdbm with a mixing step.
     Haproxy,
-    /// HAProxy, `hash-type consistent sdbm`: whoever writes the hash out gets it unmixed.
+    /// HAProxy, `hash-type consistent sdbm`: naming the hash explicitly disables mixing.
     HaproxySdbm,
-    /// HAProxy, `hash-type consistent djb2`, unmixed too.
+    /// HAProxy, `hash-type consistent djb2`: also unmixed.
     HaproxyDjb2,
-    /// nutcracker as it comes: half of a hash of 64 bits.
+    /// nutcracker's default: the lower half of a 64-bit hash.
     Nutcracker,
     /// nutcracker, `hash: crc32`: 15 bits.
     NutcrackerCrc32,
 }
 
 impl Proxy {
-    /// All of them.
+    /// All proxies, including `None`.
     pub const ALL: [Self; 6] = [
         Self::None,
         Self::Haproxy,
@@ -39,7 +39,7 @@ impl Proxy {
         Self::NutcrackerCrc32,
     ];
 
-    /// Its name in a run's text.
+    /// Returns the name used in run specs.
     pub const fn name(self) -> &'static str {
         match self {
             Self::None => "none",
@@ -51,11 +51,11 @@ impl Proxy {
         }
     }
 
-    /// The position of a key.
+    /// Returns the position of `key`, or `None` without emulation.
     pub(super) fn position(self, key: &str) -> Option<u64> {
         let hash = match self {
             Self::None => return None,
-            Self::Haproxy => mixed(sdbm(key)),
+            Self::Haproxy => avalanche(sdbm(key)),
             Self::HaproxySdbm => sdbm(key),
             Self::HaproxyDjb2 => djb2(key),
             Self::Nutcracker => fnv(key, FNV_64, true),
@@ -64,32 +64,32 @@ impl Proxy {
         Some(u64::from(hash) << 32)
     }
 
-    /// The positions of the points of a server: `place` is its place in the list, from 1, where that is all that is known
-    /// of it; else the number in its name counts.
-    pub(super) fn points(self, place: Option<u32>, name: &str, count: u32) -> Option<Vec<u64>> {
+    /// Returns a server's points. HAProxy's server ID is the one-based list position `ordinal` if given, or
+    /// else the number in `name`.
+    pub(super) fn points(self, ordinal: Option<u32>, name: &str, count: u32) -> Option<Vec<u64>> {
         let hashes: Vec<u64> = match self {
             Self::None => return None,
-            Self::Nutcracker | Self::NutcrackerCrc32 => ketama_points_of(name, count.div_ceil(4)),
+            Self::Nutcracker | Self::NutcrackerCrc32 => ketama_node_points(name, count.div_ceil(4)),
             Self::Haproxy | Self::HaproxySdbm | Self::HaproxyDjb2 => {
-                let id = place.unwrap_or_else(|| number_in(name));
-                // 4096 numbers are kept for each server: 16 for each unit of its weight.
+                let id = ordinal.unwrap_or_else(|| numeric_suffix(name));
+                // HAProxy reserves 4096 point numbers per server, 16 per unit of weight.
                 let first = id.wrapping_mul(4096);
-                (0..count).map(|point| u64::from(mixed(first.wrapping_add(point)))).collect()
+                (0..count).map(|point| u64::from(avalanche(first.wrapping_add(point)))).collect()
             }
         };
         Some(hashes.into_iter().map(|hash| hash << 32).collect())
     }
 
-    const fn takes_the_nearest(self) -> bool {
+    const fn uses_nearest_point(self) -> bool {
         matches!(self, Self::Haproxy | Self::HaproxySdbm | Self::HaproxyDjb2)
     }
 }
 
 impl Placement {
-    /// HAProxy gives a key to the nearest point, before or after it. That is the next point clockwise again if each one
-    /// stands halfway to the one behind it.
-    pub(super) fn halfway(mut self) -> Self {
-        if self.scheme.proxy.takes_the_nearest() {
+    /// Emulates HAProxy's nearest-point lookup. Moving each point halfway to its successor makes a clockwise
+    /// lookup equivalent.
+    pub(super) fn shift_to_midpoints(mut self) -> Self {
+        if self.scheme.proxy.uses_nearest_point() {
             let hashes: Vec<u32> = self.points.iter().map(|point| (point.position >> 32) as u32).collect();
             let next = hashes.iter().cycle().skip(1);
             for (point, (hash, next)) in self.points.iter_mut().zip(hashes.iter().zip(next)) {
@@ -101,12 +101,12 @@ impl Placement {
     }
 }
 
-fn number_in(name: &str) -> u32 {
-    name.trim_start_matches(|letter: char| !letter.is_ascii_digit()).parse().unwrap_or(0)
+fn numeric_suffix(name: &str) -> u32 {
+    name.trim_start_matches(|ch: char| !ch.is_ascii_digit()).parse().unwrap_or(0)
 }
 
-/// Jenkins's mixer of 32 bits, and then a multiplication.
-fn mixed(number: u32) -> u32 {
+/// Applies Jenkins's 32-bit mixer, followed by a multiplication.
+fn avalanche(number: u32) -> u32 {
     let mut mixed = number.wrapping_add(0x7ed5_5d16).wrapping_add(number << 12);
     mixed = mixed ^ 0xc761_c23c ^ mixed >> 19;
     mixed = mixed.wrapping_add(0x1656_67b1).wrapping_add(mixed << 5);
@@ -120,19 +120,19 @@ fn sdbm(text: &str) -> u32 {
     text.bytes().fold(0, |hash: u32, byte| hash.wrapping_mul(65_599).wrapping_add(u32::from(byte)))
 }
 
-/// Where nutcracker's FNV of 64 bits starts, and its prime: of both, and of the hash, only the lower half is ever reckoned.
+/// The offset basis and prime of nutcracker's 64-bit FNV, truncated to the 32 bits that it actually computes.
 pub const FNV_64: (u32, u32) = (0x8422_2325, 0x1b3);
 
-/// FNV as nutcracker reckons it, from a start and with a prime.
-pub fn fnv(key: &str, (start, prime): (u32, u32), adds_first: bool) -> u32 {
+/// Computes FNV as nutcracker does, given an offset basis and prime. `xor_first` selects FNV-1a.
+pub fn fnv(key: &str, (start, prime): (u32, u32), xor_first: bool) -> u32 {
     key.bytes().fold(start, |hash, byte| {
-        // A `char` has a sign where nutcracker usually runs.
-        let letter = i32::from(byte as i8) as u32;
-        if adds_first { (hash ^ letter).wrapping_mul(prime) } else { hash.wrapping_mul(prime) ^ letter }
+        // C's `char` is signed on nutcracker's usual platforms.
+        let ch = i32::from(byte as i8) as u32;
+        if xor_first { (hash ^ ch).wrapping_mul(prime) } else { hash.wrapping_mul(prime) ^ ch }
     })
 }
 
-/// CRC-32.
+/// Computes the standard CRC-32.
 pub fn crc32(key: &str) -> u32 {
     !key.bytes().fold(!0, |crc: u32, byte| {
         let shift = |crc: u32, _| if crc & 1 == 0 { crc >> 1 } else { crc >> 1 ^ 0xedb8_8320 };
@@ -140,8 +140,8 @@ pub fn crc32(key: &str) -> u32 {
     })
 }
 
-/// What nutcracker calls `crc32`. Only 15 bits are left of it: all keys lie in the first 32768 places of 2³², mostly before
-/// the first point.
+/// Computes nutcracker's `crc32`, which keeps only 15 bits. All keys land in the first 32768 of 2³²
+/// positions, usually before the first point.
 pub fn crc32_short(key: &str) -> u32 {
     crc32(key) >> 16 & 0x7fff
 }
@@ -151,20 +151,21 @@ mod tests {
     use super::super::{Algorithm, Scheme};
     use super::*;
 
-    /// The owners of `user:0`, `user:37`, `user:74` … by the numbers of their servers.
+    /// Returns the server numbers that own `user:0`, `user:37`, `user:74` and so on.
     fn owners(algorithm: Algorithm, proxy: Proxy, servers: &[&str]) -> String {
-        let scheme = Scheme { proxy, virtual_nodes: 16, ..Scheme::of(algorithm) };
+        let scheme = Scheme { proxy, virtual_nodes: 16, ..Scheme::new(algorithm) };
         let placement = Placement::new(scheme, servers.iter().copied());
         let owner = |key: u32| placement.owner(scheme.position(&format!("user:{}", key * 37), 0));
         let owners = (0..48).filter_map(owner);
         owners.map(|owner| servers[owner as usize].trim_start_matches('n')).collect()
     }
 
-    /// HAProxy 2.6.12 itself was asked, with `balance hdr(k)` and servers that say who they are.
+    /// The expected owners were recorded from HAProxy 2.6.12 with `balance hdr(k)` and self-identifying
+    /// servers.
     #[test]
-    fn owners_are_those_of_haproxy() {
+    fn owners_match_haproxy() {
         let all = ["n1", "n2", "n3", "n4"];
-        for (algorithm, proxy, servers, told) in [
+        for (algorithm, proxy, servers, expected) in [
             (
                 Algorithm::ByPosition,
                 Proxy::Haproxy,
@@ -184,7 +185,7 @@ mod tests {
                 &all[..],
                 "333444444444444444444444444444444444444444444444",
             ),
-            // The first line is deleted; without ids, and with them.
+            // With the first server removed, without and then with IDs.
             (
                 Algorithm::ByPosition,
                 Proxy::Haproxy,
@@ -193,7 +194,7 @@ mod tests {
             ),
             (Algorithm::Ring, Proxy::Haproxy, &all[1..], "423222444333334223433342432343343223244332332344"),
         ] {
-            assert_eq!(owners(algorithm, proxy, servers), told, "{algorithm:?} {proxy:?} {servers:?}");
+            assert_eq!(owners(algorithm, proxy, servers), expected, "{algorithm:?} {proxy:?} {servers:?}");
         }
     }
 }

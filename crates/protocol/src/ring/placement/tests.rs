@@ -1,11 +1,12 @@
-//! Golden values computed elsewhere, the laws of consistent hashing over random node sets, and the statistics.
+//! Independently computed golden values, consistent hashing invariants over random node sets, and statistical
+//! checks.
 
 use super::*;
 
 const KEYS: [&str; 6] = ["0", "1", "2", "alpha", "beta", "键"];
 
-fn four(algorithm: Algorithm) -> Placement {
-    Placement::new(Scheme::of(algorithm), ["n1", "n2", "n3", "n4"])
+fn four_nodes(algorithm: Algorithm) -> Placement {
+    Placement::new(Scheme::new(algorithm), ["n1", "n2", "n3", "n4"])
 }
 
 fn positions(scheme: Scheme) -> Vec<u64> {
@@ -17,7 +18,7 @@ fn owners(placement: &Placement) -> Vec<&str> {
     KEYS.iter().map(|key| owners[key]).collect()
 }
 
-/// Computed with python3, from FACTS' words alone:
+/// Computed independently with python3:
 ///
 /// ```python
 /// import hashlib, bisect
@@ -34,8 +35,8 @@ fn owners(placement: &Placement) -> Vec<&str> {
 /// print(collections.Counter(own(str(k))[1] for k in range(10000)))
 /// ```
 #[test]
-fn ketama_is_libketama() {
-    let ketama = four(Algorithm::Ketama);
+fn ketama_matches_libketama() {
+    let ketama = four_nodes(Algorithm::Ketama);
     let point = |index: usize| {
         let point = ketama.points()[index];
         (point.position, ketama.nodes()[point.node as usize].as_str())
@@ -66,8 +67,8 @@ fn ketama_is_libketama() {
 /// print(P[0], P[-1], [ro(k, 3) for k in KEYS], collections.Counter(ro(str(k), 1)[1][0] for k in range(10000)))
 /// ```
 #[test]
-fn ring_is_as_documented() {
-    let ring = four(Algorithm::Ring);
+fn ring_matches_golden_values() {
+    let ring = four_nodes(Algorithm::Ring);
     let first = Point { position: 236681187843717064, node: 0, number: 6 };
     let last = Point { position: 18266215896394862921, node: 2, number: 2 };
     assert_eq!((ring.points().first(), ring.points().last()), (Some(&first), Some(&last)));
@@ -91,37 +92,38 @@ fn ring_is_as_documented() {
 /// `s % 128000` is 92428, 115883, 87216, 107599, 14437, 113821; `(s % 128000 + 1) % 4` and the first eight bytes
 /// `% 4` are as below.
 #[test]
-fn naive_algorithms_are_as_printed() {
+fn naive_algorithms_match_golden_values() {
     let by_index = |indices: [usize; 6]| indices.map(|index| ["n1", "n2", "n3", "n4"][index]);
-    let off = four(Algorithm::OffByRing);
+    let off = four_nodes(Algorithm::OffByRing);
     assert_eq!(positions(off.scheme()), [92429, 115884, 87217, 107600, 14438, 113822]);
     assert_eq!(owners(&off), by_index([1, 0, 1, 0, 2, 2]));
-    assert_eq!(owners(&four(Algorithm::ModN)), by_index([0, 1, 2, 1, 1, 0]));
-    let hashed = Scheme { hashed_keys: true, ..Scheme::of(Algorithm::ModN) };
+    assert_eq!(owners(&four_nodes(Algorithm::ModN)), by_index([0, 1, 2, 1, 1, 0]));
+    let hashed = Scheme { hashed_keys: true, ..Scheme::new(Algorithm::ModN) };
     assert_eq!(owners(&Placement::new(hashed, ["n1", "n2", "n3", "n4"])), by_index([0, 0, 1, 1, 1, 0]));
-    assert_eq!(owners(&four(Algorithm::Mod360)), by_index([0, 1, 2, 3, 0, 1]));
-    assert_eq!(four(Algorithm::ModN).replicas(3, 3), [3, 0, 1]);
+    assert_eq!(owners(&four_nodes(Algorithm::Mod360)), by_index([0, 1, 2, 3, 0, 1]));
+    assert_eq!(four_nodes(Algorithm::ModN).replicas(3, 3), [3, 0, 1]);
 }
 
-/// Computed with python3, `s` as in the words of [`Algorithm::Ring`] and `mix` as in Steele, Lea and Flood (2014):
+/// Computed with python3, where `s` is the hash of [`Algorithm::Ring`] and `mix` is from Steele, Lea and
+/// Flood (2014):
 ///
 /// ```python
 /// rank = lambda k: sorted(range(4), key=lambda i: (-mix(s(N[i]) ^ s(k)), i))
 /// print([rank(k)[:3] for k in KEYS], collections.Counter(rank(str(k))[0] for k in range(10000)))
-/// P = sorted((s(f"{place}#{i}"), place - 1) for place in [1, 2, 3, 4] for i in range(10))
+/// P = sorted((s(f"{p}#{i}"), p - 1) for p in [1, 2, 3, 4] for i in range(10))
 /// ```
 #[test]
-fn rendezvous_and_by_position_are_as_documented() {
-    let rendezvous = four(Algorithm::Rendezvous);
+fn rendezvous_and_by_position_match_golden_values() {
+    let rendezvous = four_nodes(Algorithm::Rendezvous);
     let replicas: Vec<_> =
         positions(rendezvous.scheme()).into_iter().map(|at| rendezvous.replicas(at, 3)).collect();
     assert_eq!(replicas, [[2, 1, 3], [2, 0, 1], [3, 0, 1], [3, 1, 2], [1, 2, 3], [1, 0, 2]]);
     assert_eq!(loads(&rendezvous, 10_000), [2520, 2554, 2583, 2343]);
-    assert_eq!(owners(&four(Algorithm::ByPosition)), ["n3", "n2", "n2", "n4", "n1", "n1"]);
+    assert_eq!(owners(&four_nodes(Algorithm::ByPosition)), ["n3", "n2", "n2", "n4", "n1", "n1"]);
 }
 
-/// The first two lines are from the tests of github.com/dgryski/go-jump, the others from python3 with the paper's
-/// doubles, `s` as in the words of [`Algorithm::Ring`]:
+/// The first two assertions are from the tests of github.com/dgryski/go-jump. The rest were computed with
+/// python3 using the paper's floating-point division, where `s` is the hash of [`Algorithm::Ring`]:
 ///
 /// ```python
 /// def jump(key, n):
@@ -133,18 +135,18 @@ fn rendezvous_and_by_position_are_as_documented() {
 /// print([jump(s(k), 4) for k in KEYS], collections.Counter(jump(s(str(k)), 4) for k in range(10000)))
 /// ```
 #[test]
-fn jump_is_that_of_the_paper() {
+fn jump_matches_reference_implementation() {
     let numbers = |key, counts: std::ops::RangeInclusive<usize>| -> Vec<u32> {
         counts.filter_map(|count| jump(key, count)).collect()
     };
     assert_eq!(numbers(0xdead_beef, 1..=10), [0, 1, 2, 3, 3, 5, 5, 5, 5, 5]);
     assert_eq!([0, 1, 2, 3, 4].map(|key| jump(key, 100)), [0, 55, 62, 8, 45].map(Some));
-    let jump = four(Algorithm::Jump);
+    let jump = four_nodes(Algorithm::Jump);
     assert_eq!(owners(&jump), ["n2", "n3", "n4", "n1", "n4", "n3"]);
     assert_eq!(loads(&jump, 10_000), [2502, 2515, 2496, 2487]);
 }
 
-/// Computed with python3, `P` the points of [`Algorithm::Ring`] with the names of their nodes, `s` as in its words:
+/// Computed with python3, where `P` is the named points of [`Algorithm::Ring`] and `s` is its hash:
 ///
 /// ```python
 /// def bounded(names, keys):
@@ -156,8 +158,8 @@ fn jump_is_that_of_the_paper() {
 ///     return own, load
 /// ```
 #[test]
-fn bounded_loads_are_as_documented() {
-    let bounded = four(Algorithm::BoundedLoad);
+fn bounded_loads_match_golden_values() {
+    let bounded = four_nodes(Algorithm::BoundedLoad);
     assert_eq!(owners(&bounded), ["n2", "n4", "n2", "n1", "n4", "n3"]);
     assert_eq!(loads(&bounded, 10_000), [2087, 2649, 3125, 2139]);
     let (keys, five) =
@@ -171,28 +173,29 @@ fn bounded_loads_are_as_documented() {
     assert_eq!((moved.len(), moved.iter().filter(|(_, after)| *after != "n5").count()), (2_672, 297));
 }
 
-/// The hashes are those of python3, `h = (h * 33 + byte) % 2**32` from 5381. Of 2,000 numbered keys, those of four
-/// digits lie in one arc; a ring whose hash mixes gives no node twice its share, however many there are.
+/// Hashes computed with python3 as `h = (h * 33 + byte) % 2**32` from 5381. Of 2,000 numbered keys, all
+/// four-digit ones land in one arc, whereas a mixing hash gives no node twice its share.
 #[test]
-fn numbered_keys_lie_side_by_side_where_nothing_mixes() {
+fn numbered_keys_cluster_without_mixing() {
     let high = |key: u64| key >> 32;
-    let found: Vec<u64> = positions(Scheme::of(Algorithm::Unmixed)).into_iter().map(high).collect();
+    let found: Vec<u64> = positions(Scheme::new(Algorithm::Unmixed)).into_iter().map(high).collect();
     assert_eq!(found, [177621, 177622, 177623, 253193259, 2090109345, 193635792]);
-    let fullest = |algorithm, nodes: u64| {
-        let placement = Placement::new(Scheme::of(algorithm), (1..=nodes).map(|node| format!("n{node}")));
-        Balance::of(&loads(&placement, 2_000)).most_to_mean_ppm
+    let max_to_mean = |algorithm, nodes: u64| {
+        let placement = Placement::new(Scheme::new(algorithm), (1..=nodes).map(|node| format!("n{node}")));
+        Balance::from_loads(&loads(&placement, 2_000)).max_to_mean_ppm
     };
-    assert_eq!(fullest(Algorithm::Unmixed, 7), 3_500_000);
+    assert_eq!(max_to_mean(Algorithm::Unmixed, 7), 3_500_000);
     for nodes in 2..=12 {
-        assert!(fullest(Algorithm::Ring, nodes) < 2_000_000, "{nodes}");
-        assert!(nodes < 5 || fullest(Algorithm::Unmixed, nodes) > 2_000_000, "{nodes}");
+        assert!(max_to_mean(Algorithm::Ring, nodes) < 2_000_000, "{nodes}");
+        assert!(nodes < 5 || max_to_mean(Algorithm::Unmixed, nodes) > 2_000_000, "{nodes}");
     }
 }
 
-/// The answers of `CLUSTER KEYSLOT` in Valkey 9.1.0, and the shares of `redis-cli --cluster create` with three nodes.
+/// Expected values are from `CLUSTER KEYSLOT` in Valkey 9.1.0 and `redis-cli --cluster create` with three
+/// nodes.
 #[test]
-fn slots_are_those_of_redis_cluster() {
-    let scheme = Scheme::of(Algorithm::Slots);
+fn slots_match_redis_cluster() {
+    let scheme = Scheme::new(Algorithm::Slots);
     for (key, slot) in [
         ("123456789", 12739),
         ("foo", 12182),
@@ -212,33 +215,33 @@ fn slots_are_those_of_redis_cluster() {
     };
     let three = Placement::new(scheme, ["n1", "n2", "n3"]);
     assert_eq!(ends(&three), [(5460, 0), (10922, 1), (16383, 2)]);
-    let four = three.followed_by(Placement::new(scheme, ["n1", "n2", "n3", "n4"]));
+    let four = three.rebalance_to(Placement::new(scheme, ["n1", "n2", "n3", "n4"]));
     assert_eq!(ends(&four), [(4095, 0), (5460, 3), (9556, 1), (10922, 3), (15018, 2), (16383, 3)]);
 }
 
-/// Whoever comes and goes: only the newcomer gets slots, only the leaver's move, and shares differ by one slot at
-/// most.
+/// Slots move only to a joining node or from a leaving one, and shares differ by at most one slot.
 #[test]
-fn the_table_of_slots_goes_on() {
-    let scheme = Scheme::of(Algorithm::Slots);
+fn slot_rebalancing_is_minimal_and_even() {
+    let scheme = Scheme::new(Algorithm::Slots);
     for seed in 0..30 {
         let mut names = node_set(seed);
         let mut placement = Placement::new(scheme, names.clone());
         for change in 0..6 {
             let pick = sha1_position(&format!("{seed}.{change}"));
-            let goes = (names.len() > 1 && pick.is_multiple_of(2))
+            let leaver = (names.len() > 1 && pick.is_multiple_of(2))
                 .then(|| names.remove(pick as usize / 2 % names.len()));
-            if goes.is_none() {
+            if leaver.is_none() {
                 names.push(format!("late{change}"));
             }
-            let next = placement.followed_by(Placement::new(scheme, names.clone()));
+            let next = placement.rebalance_to(Placement::new(scheme, names.clone()));
             let name = |placement: &Placement, slot| {
                 placement.nodes()[placement.owner(slot).unwrap() as usize].clone()
             };
             for slot in (0..1 << 14).step_by(7) {
                 let (old, new) = (name(&placement, slot), name(&next, slot));
                 assert!(
-                    old == new || goes.as_ref().map_or(new == names[names.len() - 1], |goes| old == *goes)
+                    old == new
+                        || leaver.as_ref().map_or(new == names[names.len() - 1], |leaver| old == *leaver)
                 );
             }
             let shares: Vec<u64> = next
@@ -254,26 +257,27 @@ fn the_table_of_slots_goes_on() {
     }
 }
 
-/// Each second copy is as even as the first, and so is every pair of nodes.
+/// Second replicas are spread across all nodes, whichever holds the first.
 #[test]
-fn copies_under_jump_are_spread_over_all_pairs() {
-    let jump = four(Algorithm::Jump);
+fn jump_replicas_cover_all_node_pairs() {
+    let jump = four_nodes(Algorithm::Jump);
     let mut pairs: BTreeMap<Vec<u32>, u32> = BTreeMap::new();
     for key in 0..12_000u64 {
         *pairs.entry(jump.replicas(jump.scheme().position(&key.to_string(), key), 2)).or_default() += 1;
     }
     assert_eq!(pairs.len(), 12);
-    // Not all pairs weigh the same: who has a copy already hands on to lower buckets.
+    // Pairs are not equally likely, because a collision falls back to a lower bucket.
     assert!(pairs.values().all(|&count| (400..2_000).contains(&count)), "{pairs:?}");
 }
 
-/// Of ten thousand keys, 1,322 are the first server's own; 8,363 more move, as the same lines of python3 tell.
+/// Of 10,000 keys, 1,322 belong to the removed server and another 8,363 move, as computed with the same
+/// python3 code.
 #[test]
-fn one_line_less_moves_most_keys_where_a_server_is_its_place() {
+fn removing_first_server_moves_most_keys_by_position() {
     let keys: Vec<String> = (0..10_000).map(|key| key.to_string()).collect();
     let names: Vec<String> = (1..=8).map(|node| format!("n{node}")).collect();
     let moves = |algorithm| {
-        let scheme = Scheme { virtual_nodes: 100, ..Scheme::of(algorithm) };
+        let scheme = Scheme { virtual_nodes: 100, ..Scheme::new(algorithm) };
         let place = |names: &[String]| Placement::new(scheme, names.to_vec());
         let (all, rest) = (place(&names), place(&names[1..]));
         let before = all.place(keys.iter().map(String::as_str));
@@ -287,11 +291,11 @@ fn one_line_less_moves_most_keys_where_a_server_is_its_place() {
 }
 
 #[test]
-fn one_key_in_front_moves_all_of_mod_360_and_none_of_the_ring() {
-    let in_front = ["new"].into_iter().chain(KEYS);
+fn prepending_a_key_moves_keys_only_under_mod_360() {
+    let prepended = ["new"].into_iter().chain(KEYS);
     let moves = |algorithm| {
-        let placement = four(algorithm);
-        moved(&placement.place(KEYS), &placement.place(in_front.clone())).len()
+        let placement = four_nodes(algorithm);
+        moved(&placement.place(KEYS), &placement.place(prepended.clone())).len()
     };
     assert_eq!((moves(Algorithm::Mod360), moves(Algorithm::Ring), moves(Algorithm::ModN)), (6, 0, 0));
 }
@@ -299,42 +303,42 @@ fn one_key_in_front_moves_all_of_mod_360_and_none_of_the_ring() {
 #[test]
 fn off_by_ring_depends_on_the_order_of_the_list() {
     let moves = |algorithm| {
-        let turned = Placement::new(Scheme::of(algorithm), ["n2", "n3", "n4", "n1"]);
-        moved(&four(algorithm).place(KEYS), &turned.place(KEYS)).len()
+        let rotated = Placement::new(Scheme::new(algorithm), ["n2", "n3", "n4", "n1"]);
+        moved(&four_nodes(algorithm).place(KEYS), &rotated.place(KEYS)).len()
     };
     assert_eq!((moves(Algorithm::OffByRing), moves(Algorithm::Ring), moves(Algorithm::Ketama)), (6, 0, 0));
 }
 
 #[test]
-fn hostile_lists_are_answered() {
+fn handles_empty_and_duplicate_node_lists() {
     for algorithm in Algorithm::ALL {
-        let none = Placement::new(Scheme::of(algorithm), Vec::<String>::new());
+        let none = Placement::new(Scheme::new(algorithm), Vec::<String>::new());
         assert_eq!((none.owner(7), none.replicas(u64::MAX, 3)), (None, vec![]), "{}", algorithm.name());
         assert!(none.place(KEYS).is_empty());
-        let twins = Placement::new(Scheme { virtual_nodes: 0, ..Scheme::of(algorithm) }, ["", ""]);
-        let mut both = twins.replicas(u64::MAX, 9);
+        let duplicates = Placement::new(Scheme { virtual_nodes: 0, ..Scheme::new(algorithm) }, ["", ""]);
+        let mut both = duplicates.replicas(u64::MAX, 9);
         both.sort_unstable();
         assert_eq!(both, [0, 1], "{}", algorithm.name());
         assert_eq!(Algorithm::from_name(algorithm.name()), Some(algorithm));
     }
     assert_eq!(Algorithm::from_name("mod_n"), None);
-    assert_eq!(decimal("18446744073709551616"), None);
-    assert_eq!(decimal("+1"), None);
-    assert_eq!(decimal(""), None);
+    assert_eq!(parse_decimal("18446744073709551616"), None);
+    assert_eq!(parse_decimal("+1"), None);
+    assert_eq!(parse_decimal(""), None);
 }
 
 #[test]
-fn balance_counts_in_integers() {
-    let balance = Balance::of(&[2, 4, 4, 4, 5, 5, 7, 9]); // mean 5, standard deviation 2: the textbook example
+fn balance_statistics_are_exact() {
+    let balance = Balance::from_loads(&[2, 4, 4, 4, 5, 5, 7, 9]); // mean 5, standard deviation 2: the textbook example
     assert_eq!((balance.total, balance.mean_milli, balance.variation_ppm), (40, 5000, 400_000));
-    assert_eq!((balance.least, balance.most, balance.most_to_mean_ppm), (2, 9, 1_800_000));
-    assert_eq!(Balance::of(&[]).variation_ppm, 0);
-    assert_eq!(Balance::of(&[0, 0]).most_to_mean_ppm, 0);
-    assert_eq!(Balance::of(&[u64::MAX, 0]).variation_ppm, 1_000_000);
+    assert_eq!((balance.min, balance.max, balance.max_to_mean_ppm), (2, 9, 1_800_000));
+    assert_eq!(Balance::from_loads(&[]).variation_ppm, 0);
+    assert_eq!(Balance::from_loads(&[0, 0]).max_to_mean_ppm, 0);
+    assert_eq!(Balance::from_loads(&[u64::MAX, 0]).variation_ppm, 1_000_000);
 }
 
 #[test]
-fn joins_move_keys_only_to_the_newcomer_and_leaves_only_the_leavers() {
+fn consistent_schemes_move_keys_minimally() {
     for seed in 0..60 {
         for scheme in consistent_schemes() {
             let nodes = node_set(seed);
@@ -343,12 +347,12 @@ fn joins_move_keys_only_to_the_newcomer_and_leaves_only_the_leavers() {
     }
 }
 
-/// The same check as above, to show that it can fail: it fails for every naive algorithm and every node set.
+/// Shows that the minimal movement check can fail: it does for every modulo algorithm and node set.
 #[test]
 fn naive_algorithms_move_keys_between_old_nodes() {
     for seed in 0..60 {
         for algorithm in [Algorithm::ModN, Algorithm::Mod360, Algorithm::OffByRing] {
-            let (scheme, nodes) = (Scheme::of(algorithm), node_set(seed));
+            let (scheme, nodes) = (Scheme::new(algorithm), node_set(seed));
             assert!(check_minimal_movement(scheme, &nodes, 400).is_err(), "{scheme:?} {nodes:?}");
         }
     }
@@ -358,7 +362,7 @@ fn naive_algorithms_move_keys_between_old_nodes() {
 fn replicas_are_distinct_and_the_owner_comes_first() {
     for seed in 0..60 {
         for algorithm in Algorithm::ALL {
-            let placement = Placement::new(Scheme::of(algorithm), node_set(seed));
+            let placement = Placement::new(Scheme::new(algorithm), node_set(seed));
             for key in 0..100u64 {
                 let at = placement.scheme().position(&key.to_string(), key);
                 let replicas = placement.replicas(at, 3);
@@ -370,10 +374,10 @@ fn replicas_are_distinct_and_the_owner_comes_first() {
     }
 }
 
-/// FACTS, card 7: a join of the (n+1)-th node moves K/(n+1) keys on average, n/(n+1) of them under mod n.
-/// The mean over 100 rings of 50 points a node has a standard error of 2 % here; the tolerance is 8 %.
+/// Adding the (n+1)-th node moves K/(n+1) keys on average, against a fraction n/(n+1) under mod n. The mean
+/// over 100 rings with 50 points per node has a 2% standard error; the tolerance is 8%.
 #[test]
-fn movement_is_one_share() {
+fn join_moves_one_share_on_average() {
     const KEYS: u64 = 2000;
     let mean_moved = |scheme: Scheme, nodes: usize| {
         let moves = |ring| {
@@ -391,33 +395,39 @@ fn movement_is_one_share() {
         let ideal = KEYS / (nodes as u64 + 1);
         let ring = mean_moved(Scheme { virtual_nodes: 50, ..Scheme::default() }, nodes);
         assert!(ring.abs_diff(ideal) * 100 <= 8 * ideal, "{nodes} nodes: {ring} moved, ideal {ideal}");
-        let mod_n = mean_moved(Scheme::of(Algorithm::ModN), nodes);
+        let mod_n = mean_moved(Scheme::new(Algorithm::ModN), nodes);
         assert!(mod_n.abs_diff(KEYS - ideal) * 100 <= KEYS, "{nodes} nodes: {mod_n} moved under mod n");
     }
 }
 
-/// FACTS, card 7: the coefficient of variation of a node's share is √((n−1)/(nv+1)) (Beta law). Its square, the
-/// variance, is averaged over 300 rings (100 of 160 points); the tolerance is 10 % of the coefficient.
+/// A node's share is Beta-distributed with coefficient of variation √((n−1)/(nv+1)). Its square is averaged
+/// over 300 rings (100 for the larger ones); the tolerance is 10% of the coefficient.
 #[test]
-fn shares_vary_as_the_beta_law_says() {
+fn share_variation_matches_beta_distribution() {
     let measured_ppm = |scheme: Scheme, nodes: u64, rings: u64| {
         let square = |ring| {
             let names = (0..nodes).map(|node| format!("ring{ring}-{node}"));
             let shares = Placement::new(scheme, names).shares_ppb().unwrap();
-            assert!(shares.iter().sum::<u64>().abs_diff(1_000_000_000) <= nodes, "shares sum to the circle");
-            let ppm = Balance::of(&shares).variation_ppm;
+            assert!(
+                shares.iter().sum::<u64>().abs_diff(1_000_000_000) <= nodes,
+                "shares should cover the ring"
+            );
+            let ppm = Balance::from_loads(&shares).variation_ppm;
             ppm * ppm
         };
         ((0..rings).map(square).sum::<u64>() / rings).isqrt()
     };
     for (nodes, points, rings) in [(8, 1, 300), (8, 10, 300), (20, 5, 300), (5, 100, 100), (5, 160, 100)] {
         let scheme = match points {
-            160 => Scheme::of(Algorithm::Ketama),
+            160 => Scheme::new(Algorithm::Ketama),
             virtual_nodes => Scheme { virtual_nodes, ..Scheme::default() },
         };
-        let law_ppm = ((nodes - 1) * 1_000_000_000_000 / (nodes * u64::from(points) + 1)).isqrt();
+        let expected_ppm = ((nodes - 1) * 1_000_000_000_000 / (nodes * u64::from(points) + 1)).isqrt();
         let ppm = measured_ppm(scheme, nodes, rings);
-        assert!(ppm.abs_diff(law_ppm) * 10 <= law_ppm, "n={nodes} v={points}: {ppm}, law {law_ppm}");
+        assert!(
+            ppm.abs_diff(expected_ppm) * 10 <= expected_ppm,
+            "n={nodes} v={points}: {ppm}, law {expected_ppm}"
+        );
     }
 }
 
@@ -430,17 +440,18 @@ fn loads(placement: &Placement, keys: u32) -> Vec<u64> {
 fn consistent_schemes() -> [Scheme; 7] {
     let ring = |virtual_nodes| Scheme { virtual_nodes, ..Scheme::default() };
     let [ketama, jump, rendezvous] =
-        [Algorithm::Ketama, Algorithm::Jump, Algorithm::Rendezvous].map(Scheme::of);
-    [ring(1), ring(10), ring(37), ketama, jump, rendezvous, Scheme::of(Algorithm::Unmixed)]
+        [Algorithm::Ketama, Algorithm::Jump, Algorithm::Rendezvous].map(Scheme::new);
+    [ring(1), ring(10), ring(37), ketama, jump, rendezvous, Scheme::new(Algorithm::Unmixed)]
 }
 
-/// 2 to 9 names that are not in alphabetical order.
+/// Returns 2 to 9 pseudo-random, unsorted node names.
 fn node_set(seed: u64) -> Vec<String> {
     let count = 2 + seed % 8;
     (0..count).map(|node| format!("s{:x}", sha1_position(&format!("{seed}/{node}")) % 9973)).collect()
 }
 
-/// Adds a node at the end of the list and takes it away again, for owners and for sets of three replicas.
+/// Checks that appending a node moves owners and three-replica sets only to that node, which also covers its
+/// removal.
 fn check_minimal_movement(scheme: Scheme, nodes: &[String], keys: u64) -> Result<(), String> {
     let without = Placement::new(scheme, nodes.to_vec());
     let with = Placement::new(scheme, nodes.iter().cloned().chain(["newcomer".to_owned()]));
@@ -459,15 +470,15 @@ fn check_minimal_movement(scheme: Scheme, nodes: &[String], keys: u64) -> Result
 }
 
 #[test]
-fn next_points_are_nodes_only_once_but_may_be_too_few() {
-    let ring = Placement::new(Scheme::of(Algorithm::Ring), ["n1", "n2", "n3"]);
+fn next_points_are_distinct_but_may_be_too_few() {
+    let ring = Placement::new(Scheme::new(Algorithm::Ring), ["n1", "n2", "n3"]);
     let count = |position: u64| ring.next_points(position, 2).len();
     let counts: Vec<usize> = (0..64).map(|step| count(step << 58)).collect();
     assert!(counts.contains(&1) && counts.contains(&2), "{counts:?}");
     for step in 0..64_u64 {
         assert_eq!(ring.next_points(step << 58, 1), ring.replicas(step << 58, 1));
     }
-    let modulo = Placement::new(Scheme::of(Algorithm::ModN), ["n1", "n2", "n3"]);
+    let modulo = Placement::new(Scheme::new(Algorithm::ModN), ["n1", "n2", "n3"]);
     assert_eq!(modulo.next_points(4, 2), modulo.replicas(4, 2));
-    assert_eq!(Placement::new(Scheme::of(Algorithm::Ring), [""; 0]).next_points(0, 2), Vec::<u32>::new());
+    assert_eq!(Placement::new(Scheme::new(Algorithm::Ring), [""; 0]).next_points(0, 2), Vec::<u32>::new());
 }

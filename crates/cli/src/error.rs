@@ -1,0 +1,57 @@
+//! Command outcomes, errors and exit codes.
+
+use std::io;
+use std::process::ExitCode;
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::open_error::OpenError;
+
+/// The outcome of a command that ran to completion.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CliOutcome {
+    /// All checks passed.
+    Passed,
+    /// A property was violated, a lesson's claim failed, or the result was inconclusive.
+    Failed,
+}
+
+/// An error that prevented a command from completing.
+#[derive(Debug)]
+pub(crate) enum CliError {
+    /// Invalid input, with a one-line description.
+    Input(String),
+    /// The output cannot be written.
+    Output(io::Error),
+}
+
+impl From<io::Error> for CliError {
+    fn from(error: io::Error) -> Self {
+        Self::Output(error)
+    }
+}
+
+impl From<OpenError> for CliError {
+    fn from(error: OpenError) -> Self {
+        Self::Input(error.message(Lang::En))
+    }
+}
+
+/// Converts a result to an exit code, printing any error to stderr.
+pub(crate) fn exit_code(result: Result<CliOutcome, CliError>) -> ExitCode {
+    match result {
+        Ok(CliOutcome::Passed) => ExitCode::SUCCESS,
+        Ok(CliOutcome::Failed) => ExitCode::from(1),
+        Err(CliError::Input(line)) => {
+            // The message may echo user input, so strip terminal control characters.
+            let line: String = line.chars().filter(|ch| !ch.is_control()).collect();
+            eprintln!("faultscope: {line}");
+            ExitCode::from(2)
+        }
+        // A reader such as `head` may close the pipe early; that is not an error.
+        Err(CliError::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => ExitCode::SUCCESS,
+        Err(CliError::Output(error)) => {
+            eprintln!("faultscope: cannot write the output: {error}");
+            ExitCode::from(2)
+        }
+    }
+}

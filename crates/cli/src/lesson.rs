@@ -1,0 +1,124 @@
+//! The subcommand that prints a lesson and verifies its claims.
+
+use std::io::Write;
+use std::path::Path;
+
+use faultscope_framework::analysis::assumptions;
+use faultscope_framework::lab::i18n::{Lang, closest_match};
+use faultscope_framework::lab::tool;
+use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question};
+use faultscope_framework::run::session::Session;
+use faultscope_labs::LABS;
+
+use crate::arguments::LessonArgs;
+use crate::error::{CliError, CliOutcome};
+use crate::run::read_file;
+use crate::suggestions::{format_invocation, invocation_for};
+
+/// Plays a lesson and prints each step.
+pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let name = &args.story;
+    let lesson = Lesson::parse(&load_source(name)?).map_err(|error| input_error(name, &error))?;
+    let (mut session, mut player) =
+        faultscope_labs::catalogue::start_lesson(&lesson).map_err(|error| input_error(name, &error))?;
+    let lang = Lang::from(args.lang);
+    writeln!(out, "{}\n#{}", lesson.title.get(lang), lesson.run)?;
+    loop {
+        match player.next(&mut session) {
+            Ok(true) => print_step(&player, &session, lang, out)?,
+            Ok(false) => {
+                if let Some(beyond) =
+                    assumptions::summarize(&assumptions::violations(&session, session.now_us()), lang)
+                {
+                    writeln!(out, "{beyond}")?;
+                }
+                return Ok(CliOutcome::Passed);
+            }
+            Err(error) => return report_failure(name, &error, out),
+        }
+        if let Err(error) = player.verify_goal(&session) {
+            return report_failure(name, &error, out);
+        }
+    }
+}
+
+fn input_error(name: &str, error: &LessonError) -> CliError {
+    CliError::Input(format!("{name}: {error}"))
+}
+
+/// Reports a lesson error. A failed claim is a test result rather than invalid input.
+fn report_failure(name: &str, error: &LessonError, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    if !error.is_failed_claim() {
+        return Err(input_error(name, error));
+    }
+    out.flush()?;
+    eprintln!("faultscope: {name}: {error}");
+    Ok(CliOutcome::Failed)
+}
+
+/// Loads a lesson's source from a file or by `LAB/ID`.
+pub(crate) fn load_source(name: &str) -> Result<String, CliError> {
+    if name == "-" || Path::new(name).exists() {
+        return read_file(name);
+    }
+    let built_in: Vec<(String, &str)> = LABS
+        .iter()
+        .flat_map(|lab| lab.lessons.iter().map(|lesson| (format!("{}/{}", lab.id, lesson.id), lesson.text)))
+        .collect();
+    match built_in.iter().find(|(known, _)| known == name) {
+        Some((_, text)) => Ok((*text).to_owned()),
+        None => {
+            let known: Vec<&str> = built_in.iter().map(|(known, _)| known.as_str()).collect();
+            let suggestion = closest_match(name, known.iter().copied());
+            let suggestion = suggestion
+                .map(|closest| vec!["story".to_owned(), closest.to_owned()])
+                .or_else(|| invocation_for(name));
+            Err(CliError::Input(match suggestion {
+                Some(suggestion) => {
+                    format!("unknown story “{name}”; did you mean {}?", format_invocation(&suggestion))
+                }
+                None => tool::unknown_name_message("story", name, &known),
+            }))
+        }
+    }
+}
+
+fn print_step(player: &Player, session: &Session, lang: Lang, out: &mut dyn Write) -> std::io::Result<()> {
+    let number = player.position().map_or(0, |position| position + 1);
+    let (step, time) = (session.step(), format_seconds(session.now_us()));
+    writeln!(out, "\n{number}. {}", player.narration(lang))?;
+    writeln!(out, "   step {step}, {time}")?;
+    let spots: Vec<String> = player.spotlight().iter().map(ToString::to_string).collect();
+    if !spots.is_empty() {
+        writeln!(out, "   spotlight: {}", spots.join(" "))?;
+    }
+    if let Some(question) = player.question() {
+        print_question(player, question, lang, out)?;
+    }
+    if let Some(goal) = player.goal() {
+        let allowed: Vec<String> =
+            goal.allowed.iter().map(|(verb, times)| format!("{times} {verb}")).collect();
+        let allowed = if allowed.is_empty() { "nothing but to undo".to_owned() } else { allowed.join(", ") };
+        writeln!(out, "   goal within {}; allowed: {allowed}", format_seconds(goal.within_us))?;
+        if let Some(explanation) = &goal.explanation {
+            writeln!(out, "     {}", player.interpolate(explanation, lang))?;
+        }
+    }
+    Ok(())
+}
+
+fn print_question(
+    player: &Player,
+    question: &Question,
+    lang: Lang,
+    out: &mut dyn Write,
+) -> std::io::Result<()> {
+    writeln!(out, "   ? {}", player.interpolate(&question.text, lang))?;
+    for option in &question.options {
+        let sign = if option.is_correct { '+' } else { '-' };
+        writeln!(out, "     {sign} {}", player.interpolate(&option.text, lang))?;
+        writeln!(out, "       {}", player.interpolate(&option.explanation, lang))?;
+    }
+    Ok(())
+}

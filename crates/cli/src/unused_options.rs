@@ -1,0 +1,94 @@
+//! Rejects options that would have no effect and explains what they require.
+
+use clap::parser::ValueSource;
+use clap::{ArgMatches, ValueEnum};
+
+use crate::arguments::{
+    BenchArgs, Budget, CheckArgs, Command, ExperimentArgs, ExperimentFormat, ExploreArgs, FaultsArg, Format,
+    RunArgs,
+};
+
+/// Option names, whether they take effect in this invocation, and the explanation if they do not.
+type Rule = (&'static [&'static str], bool, String);
+
+const NEMESIS_OPTIONS: &[&str] = &["fault_rate", "fault_budget", "no_heal"];
+
+/// Returns an error message for the first option that was given but has no effect.
+pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
+    let rules = match command {
+        Command::Run(args) => run_rules(args),
+        Command::Check(args) => check_rules(args),
+        Command::Explore(args) => explore_rules(args),
+        Command::Bench(args) => bench_rules(args),
+        Command::Experiment(args) => experiment_rules(args),
+        Command::Rules(args) => {
+            vec![(&["seeds"] as &[_], args.search, "without --search".to_owned())]
+        }
+        Command::Grade(_) | Command::Labs(_) | Command::Story(_) | Command::Tool(_) | Command::Why(_) => {
+            Vec::new()
+        }
+    };
+    let is_given = |option: &&str| matches.value_source(option) == Some(ValueSource::CommandLine);
+    rules.into_iter().filter(|(_, has_effect, _)| !has_effect).find_map(|(options, _, explanation)| {
+        let option = options.iter().copied().find(is_given)?.replace('_', "-");
+        Some(format!("--{option} has no effect {explanation}"))
+    })
+}
+
+fn run_rules(args: &RunArgs) -> Vec<Rule> {
+    use Format::{Animation, Events, History, Link, Mermaid, Run, Shiviz, Spacetime, States, Summary, Svg};
+    let format = args.format;
+    let name = format.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default();
+    let with = |needs: &str| format!("with --format {name}; {needs}");
+    let has_random_faults = args.faults == FaultsArg::Random;
+    let is_spec = matches!(format, Link | Run);
+    let is_localized = !is_spec && !matches!(format, Events | States | History) && !args.json;
+    let needs_image = "it needs --format svg, spacetime or animation";
+    let without_faults = "without --faults random".to_owned();
+    vec![
+        (NEMESIS_OPTIONS, has_random_faults, without_faults.clone()),
+        (&["nemesis_seed"], has_random_faults, without_faults),
+        (&["json"], format == Summary, with("it needs --format summary")),
+        (&["frames"], format == Animation, with("it needs --format animation")),
+        (&["across"], format == Spacetime, with("it needs --format spacetime")),
+        (&["size", "theme"], matches!(format, Svg | Spacetime | Animation), with(needs_image)),
+        (
+            &["from"],
+            matches!(format, Events | States | History | Shiviz | Mermaid | Spacetime | Animation),
+            with("it needs events, states, history, shiviz, mermaid, spacetime or animation"),
+        ),
+        (&["until"], !is_spec || has_random_faults, with("a run's text does not say how far it is played")),
+        (&["lang"], is_localized, if args.json { "with --json".to_owned() } else { with("it has no words") }),
+    ]
+}
+
+fn check_rules(args: &CheckArgs) -> Vec<Rule> {
+    vec![(NEMESIS_OPTIONS, args.faults == FaultsArg::Random, "with --faults none".to_owned())]
+}
+
+fn explore_rules(args: &ExploreArgs) -> Vec<Rule> {
+    vec![(&["down"], args.crashes != Budget::AtMost(0), "without crashes; add --crashes 1".to_owned())]
+}
+
+fn bench_rules(args: &BenchArgs) -> Vec<Rule> {
+    let seeks = args.only.is_empty() || args.only.iter().any(|only| only == "seek");
+    vec![(&["steps", "positions"], seeks, "without seek".to_owned())]
+}
+
+fn experiment_rules(args: &ExperimentArgs) -> Vec<Rule> {
+    use ExperimentFormat::{Svg, Table};
+    let (is_named, format) = (args.name.is_some(), args.format);
+    vec![
+        (
+            &["trials", "seed", "set", "format", "theme"],
+            is_named,
+            "without the name of an experiment; `faultscope experiment` lists them".to_owned(),
+        ),
+        (&["theme"], format == Svg, "without --format svg".to_owned()),
+        (
+            &["lang"],
+            matches!(format, Table | Svg),
+            "with --format json or csv: they have no words".to_owned(),
+        ),
+    ]
+}

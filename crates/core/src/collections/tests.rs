@@ -1,0 +1,153 @@
+//! Differential tests of the collections against the standard B-trees, under random updates.
+
+use std::collections::hash_map::DefaultHasher;
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{Hash, Hasher};
+
+use super::*;
+
+/// Enough updates to fill several branches of the persistent map.
+const ROUNDS: u32 = 30_000;
+
+/// A deterministic xorshift64 generator.
+struct XorShift(u64);
+
+impl XorShift {
+    fn below(&mut self, end: u32) -> u32 {
+        self.0 ^= self.0 << 13;
+        self.0 ^= self.0 >> 7;
+        self.0 ^= self.0 << 17;
+        u32::try_from(self.0 % u64::from(end)).expect("the remainder should fit in a u32")
+    }
+}
+
+fn hash_of(value: &impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// Asserts that both maps return the same results as the reference `BTreeMap`.
+fn assert_matches_btree(
+    tree: &BTreeMap<u32, u32>,
+    map: &VecMap<u32, u32>,
+    persistent: &PersistentMap<u32, u32>,
+    from: u32,
+    end: u32,
+) {
+    assert!(tree.iter().eq(map) && tree.iter().eq(persistent));
+    assert!(tree.iter().rev().eq(map.iter().rev()) && tree.iter().rev().eq(persistent.iter().rev()));
+    assert_eq!((tree.len(), tree.len()), (map.len(), persistent.len()));
+    assert_eq!((hash_of(tree), hash_of(tree)), (hash_of(map), hash_of(persistent)));
+    assert!(
+        tree.range(from..end).eq(map.range(from..end))
+            && tree.range(from..end).eq(persistent.range(from..end))
+    );
+    assert!(tree.range(from..=end).rev().eq(persistent.range(from..=end).rev()));
+    assert!(
+        tree.range(..=end).rev().eq(map.range(..=end).rev())
+            && tree.range(from..).eq(persistent.range(from..))
+    );
+    assert_eq!(tree.last_key_value(), persistent.last_key_value());
+    assert_eq!(tree.get(&from), persistent.get(&from));
+    assert_eq!(serde_json::json!(tree), serde_json::json!(map));
+    assert_eq!(serde_json::json!(tree), serde_json::json!(persistent));
+}
+
+#[test]
+fn maps_match_btree_map() {
+    let mut rng = XorShift(7);
+    for keys in [8, 60, 900, 30_000] {
+        let (mut tree, mut map, mut persistent) = (BTreeMap::new(), VecMap::new(), PersistentMap::new());
+        for round in 0..ROUNDS {
+            // Early rounds mostly insert, and late rounds mostly remove.
+            let (key, value) = (rng.below(keys), rng.below(100));
+            if rng.below(ROUNDS) >= round {
+                assert_eq!(tree.insert(key, value), map.insert(key, value));
+                assert_eq!(Some(&value), {
+                    persistent.insert(key, value);
+                    persistent.get(&key)
+                });
+            } else {
+                let removed = tree.remove(&key);
+                assert_eq!((removed, removed), (map.remove(&key), persistent.remove(&key)));
+            }
+            if round % (ROUNDS / 60) == 0 {
+                let (from, width) = (rng.below(keys), rng.below(keys));
+                assert_matches_btree(&tree, &map, &persistent, from, from + width);
+            }
+        }
+    }
+}
+
+#[test]
+fn update_copies_little_of_large_map() {
+    let map: PersistentMap<u32, u32> = (0..100_000).map(|key| (key, key)).collect();
+    let mut changed = map.clone();
+    changed.insert(100_000, 0);
+    changed.remove(&5_000);
+    let (copied, total) = changed.count_unshared_pointers(&map);
+    assert!(copied <= 3 * 64 + 100_000 / (32 * 64), "{copied} of {total} child pointers were copied");
+    assert!(total > 1_500, "only {total} child pointers");
+}
+
+#[test]
+fn clone_is_unaffected_by_updates() {
+    let mut map: PersistentMap<u32, u32> = (0..1000).map(|key| (key, 0)).collect();
+    let before = map.clone();
+    for key in 0..1000 {
+        map.insert(key, 1);
+        map.remove(&(key / 2));
+        *map.get_mut(&999).expect("the last key should still be present") += 1;
+    }
+    assert!(before.iter().eq((0..1000).map(|key| (key, 0)).collect::<BTreeMap<_, _>>().iter()));
+    assert_ne!(before, map);
+}
+
+#[test]
+fn equality_ignores_insertion_order() {
+    let ascending: PersistentMap<u32, u32> = (0..500).map(|key| (key, key)).collect();
+    let descending: PersistentMap<u32, u32> = (0..500).rev().map(|key| (key, key)).collect();
+    assert_eq!(ascending, descending);
+    assert_eq!(hash_of(&ascending), hash_of(&descending));
+    assert!(
+        ascending.leaf_count() < descending.leaf_count(),
+        "the maps should have different leaf boundaries"
+    );
+}
+
+#[test]
+fn sets_match_btree_set() {
+    let mut rng = XorShift(9);
+    let mut random_items = || (0..20).map(|_| rng.below(40)).collect::<Vec<_>>();
+    for _ in 0..50 {
+        let (left, right) = (random_items(), random_items());
+        let trees: (BTreeSet<u32>, BTreeSet<u32>) =
+            (left.iter().copied().collect(), right.iter().copied().collect());
+        let sets: (VecSet<u32>, VecSet<u32>) = (left.into_iter().collect(), right.into_iter().collect());
+        assert!(trees.0.iter().eq(&sets.0));
+        assert!(trees.0.union(&trees.1).eq(sets.0.union(&sets.1)));
+        assert!(trees.0.difference(&trees.1).eq(sets.0.difference(&sets.1)));
+        assert!(trees.0.intersection(&trees.1).eq(sets.0.intersection(&sets.1)));
+        assert_eq!(trees.0.is_subset(&trees.1), sets.0.is_subset(&sets.1));
+        assert_eq!(hash_of(&trees.0), hash_of(&sets.0));
+    }
+}
+
+#[test]
+fn sorts_match_std_stable_sort() {
+    let mut rng = XorShift(11);
+    for len in (0..60).chain([1_000]) {
+        let mut items: Vec<(u32, u32)> = (0..len).map(|index| (rng.below(9), index)).collect();
+        let mut expected = items.clone();
+        expected.sort_by_key(|item| item.0);
+        sort_by_key(&mut items, |item| item.0);
+        assert_eq!(items, expected);
+        expected.sort_by(|left, right| right.cmp(left));
+        sort_by(&mut items, |left, right| right.cmp(left));
+        assert_eq!(items, expected);
+        expected.sort();
+        sort(&mut items);
+        assert_eq!(items, expected);
+    }
+}

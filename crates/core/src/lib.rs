@@ -1,0 +1,17 @@
+//! The [`Protocol`] trait and the types that protocols and the simulator share.
+//!
+//! A protocol is a sans-I/O state machine: it takes one [`Input`], updates its state and records
+//! [`Effects`]. This crate contains no protocol implementation, so the simulator and the framework are not
+//! rebuilt when a protocol changes.
+
+pub mod collections;
+mod id;
+mod protocol;
+mod rules;
+
+pub use id::{NodeId, ParseNodeIdError};
+pub use protocol::{
+    Command, Effect, Effects, Environment, Input, Message, NodeConfig, Note, Outcome, PlainData, Protocol,
+    Reply, Timer, Uninhabited,
+};
+pub use rules::{DisabledRules, concat_rule_ids};

@@ -1,0 +1,149 @@
+//! Rule ablation: the shortest known counterexample when a protocol rule is disabled.
+//!
+//! Each lab stores one line per switchable rule: the rule id, followed by the property and run spec, or by
+//! `-` if none was found. `faultscope rules LAB --search` regenerates the file and a test replays it.
+
+use faultscope_sim::{Property, RunSpec};
+
+use crate::analysis::check::{Faults, MAX_TRIAL_STEPS, Trial, TrialResult};
+use crate::analysis::shrink::ShrunkRun;
+use crate::analysis::verdict::evaluate_property;
+use crate::lab::schema::{DISABLED_RULES_KEY, Settings};
+use crate::lab::{Correctness, Lab, Variant};
+use crate::run::session::Session;
+
+/// The duration of each trial, in microseconds. It leaves time for liveness after the faults heal.
+pub const TRIAL_DURATION_US: u64 = 20_000_000;
+/// The number of counterexamples to shrink, starting with those that have the fewest actions.
+const MAX_SHRINK_CANDIDATES: usize = 3;
+
+/// The stored result of disabling one rule.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RuleAblation {
+    /// The rule's id.
+    pub rule: &'static str,
+    /// The violated property and the counterexample's run spec, if one was found.
+    pub counterexample: Option<(&'static str, &'static str)>,
+}
+
+/// Parses the stored result for each switchable rule, in the protocol's order.
+pub fn stored_results(lab: &Lab) -> impl Iterator<Item = RuleAblation> {
+    lab.rule_counterexamples.lines().filter_map(|line| {
+        let mut tokens = line.split_whitespace();
+        Some(RuleAblation { rule: tokens.next()?, counterexample: tokens.next().zip(tokens.next()) })
+    })
+}
+
+/// Returns the stored counterexample if it still violates its property without the rule and satisfies it with
+/// the rule.
+pub fn verified_counterexample(lab: &'static Lab, rule: &str) -> Option<(&'static str, RunSpec)> {
+    let (property, run) = stored_results(lab).find(|ablation| ablation.rule == rule)?.counterexample?;
+    let run: RunSpec = run.parse().ok()?;
+    let with_rule = with_rule_enabled(&simulate(lab, &run)?, rule);
+    (violates(lab, &run, property) && !violates(lab, &with_rule, property)).then_some((property, run))
+}
+
+/// Returns the rules that can be disabled in any correct variant, in order.
+pub fn switchable_rules(lab: &Lab) -> Vec<&'static str> {
+    let mut rules: Vec<&'static str> = Vec::new();
+    for variant in correct_variants(lab) {
+        for setting in variant.settings().iter().filter(|setting| setting.key == DISABLED_RULES_KEY) {
+            rules
+                .extend(setting.kind.rules().iter().filter(|rule| !rules.contains(rule)).collect::<Vec<_>>());
+        }
+    }
+    rules
+}
+
+fn correct_variants(lab: &Lab) -> impl Iterator<Item = &'static dyn Variant> {
+    lab.variants.iter().copied().filter(|variant| variant.info().correctness == Correctness::Correct)
+}
+
+/// Creates one trial per correct variant with `rule` disabled. Every seed except 0 injects random faults.
+pub fn trials(lab: &'static Lab, rule: &str, seed: u64) -> Vec<Trial> {
+    let trial = |variant: &'static dyn Variant| {
+        let schema = variant.settings();
+        let setting = schema.iter().find(|setting| setting.key == DISABLED_RULES_KEY)?;
+        let mut settings = Settings::defaults(&schema);
+        settings.set(DISABLED_RULES_KEY, setting.parse(rule)?);
+        let faults = if seed == 0 { Faults::None } else { Faults::Random(seed) };
+        Some(Trial { lab, variant, settings, seed, faults, until_us: TRIAL_DURATION_US })
+    };
+    correct_variants(lab).filter_map(trial).collect()
+}
+
+/// Shrinks the smallest failing trials and returns the shortest counterexample with its property.
+pub fn shortest(mut failures: Vec<(Trial, TrialResult)>) -> Option<(&'static str, ShrunkRun)> {
+    let actions = |trial_result: &TrialResult| {
+        trial_result.violations().map(|result| trial_result.counterexample(result).actions.len()).min()
+    };
+    failures.sort_by_key(|(trial, trial_result)| (actions(trial_result), trial.seed));
+    failures.truncate(MAX_SHRINK_CANDIDATES);
+    let shrunk = failures.iter().flat_map(|(trial, trial_result)| {
+        trial_result.violations().map(|result| (result.id, trial.shrink(trial_result, result)))
+    });
+    shrunk.min_by_key(|(_, shrunk)| size(&shrunk.run))
+}
+
+/// Returns the violated property and stored counterexample of each naive variant whose only flaw is lacking
+/// `rule`.
+pub fn naive_counterexamples(lab: &'static Lab, rule: &str) -> Vec<(&'static str, RunSpec)> {
+    let counterexample = |variant: &'static dyn Variant| {
+        let Correctness::Naive { broken_by: text, .. } = variant.info().correctness else {
+            return None;
+        };
+        let session = simulate(lab, &text.parse().ok()?)?;
+        let properties = session.properties();
+        let is_claimed = |property: &&Property| variant.claims(property.id);
+        let property = properties
+            .iter()
+            .filter(is_claimed)
+            .find(|property| evaluate_property(&session, property).is_violated())?
+            .id;
+        let (defaults, run) = (Settings::defaults(&variant.settings()), session.spec_without_cursor());
+        let lacks_only_rule = defaults.disabled_rules().eq([rule])
+            && !violates(lab, &with_rule_enabled(&session, rule), property);
+        lacks_only_rule.then_some((property, run))
+    };
+    lab.variants.iter().copied().filter_map(counterexample).collect()
+}
+
+/// Returns the session's run spec with `rule` re-enabled.
+pub fn with_rule_enabled(session: &Session, rule: &str) -> RunSpec {
+    let mut run = session.spec_without_cursor();
+    let disabled: Vec<&str> = session.settings().disabled_rules().filter(|id| *id != rule).collect();
+    let disabled = if disabled.is_empty() { "none".to_owned() } else { disabled.join("+") };
+    run.settings.retain(|(key, _)| key != DISABLED_RULES_KEY);
+    run.settings.push((DISABLED_RULES_KEY.to_owned(), disabled));
+    run
+}
+
+/// Returns whether `property` is violated by [`TRIAL_DURATION_US`] after the run's last action.
+pub fn violates(lab: &'static Lab, run: &RunSpec, property: &str) -> bool {
+    simulate(lab, run).is_some_and(|session| {
+        let mut properties = session.properties().iter().filter(|known| known.id == property);
+        properties.any(|property| evaluate_property(&session, property).is_violated())
+    })
+}
+
+fn simulate(lab: &'static Lab, run: &RunSpec) -> Option<Session> {
+    let mut session = Session::open(lab, run).ok()?;
+    let last_us = run.actions.last().map_or(0, |scheduled| scheduled.time.at_us);
+    session.play_ahead(last_us.saturating_add(TRIAL_DURATION_US), MAX_TRIAL_STEPS);
+    Some(session)
+}
+
+/// Returns the key that orders counterexamples: action count, then text length.
+pub fn size(run: &RunSpec) -> (usize, usize) {
+    (run.actions.len(), run.to_string().len())
+}
+
+/// Returns the rules that the session disables but its variant enables by default.
+pub fn extra_disabled_rules(session: &Session) -> Vec<&'static str> {
+    let defaults = Settings::defaults(session.schema());
+    session
+        .settings()
+        .disabled_rules()
+        .filter(|rule| !defaults.disabled_rules().any(|known| known == *rule))
+        .collect()
+}

@@ -1,0 +1,168 @@
+//! Detects where a run exceeds its variant's assumptions on settings, fault kinds or concurrent crashes.
+//!
+//! These are reported alongside every verdict, because a correct variant may fail outside its assumptions.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecSet, sort};
+use faultscope_sim::{Action, FaultKind, NodeAction, SimConfig};
+
+use crate::analysis::ablation;
+use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label};
+use crate::run::session::Session;
+
+/// An assumption that does not hold in a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AssumptionViolation {
+    /// The settings violate the constraint described by this text.
+    Setting(LocalizedText),
+    /// The rule with this id is disabled.
+    DisabledRule(&'static str),
+    /// A fault occurred that is outside the variant's fault model.
+    Fault(FaultKind),
+    /// More servers were down at once than the variant tolerates.
+    TooManyDown {
+        /// The peak number of servers down.
+        down: usize,
+        /// The number that the variant tolerates.
+        max: usize,
+    },
+}
+
+impl AssumptionViolation {
+    /// Returns a short description.
+    pub fn describe(self, lang: Lang) -> String {
+        match self {
+            Self::Setting(text) => LocalizedText::new("settings against “{what}”", "设置违背了“{what}”")
+                .fill(lang, &[("what", text.get(lang).trim_end_matches(['.', '。']))]),
+            Self::DisabledRule(rule) => LocalizedText::new("without the rule {rule}", "去掉了规则 {rule}")
+                .fill(lang, &[("rule", rule)]),
+            Self::Fault(kind) => fault_kind_label(kind).get(lang).to_owned(),
+            Self::TooManyDown { down, max } => LocalizedText::new(
+                "{down} servers down at once, and no more than {most} may be",
+                "同时有 {down} 台服务器宕机，而假设最多 {most} 台",
+            )
+            .fill(lang, &[("down", &down.to_string()), ("most", &max.to_string())]),
+        }
+    }
+}
+
+/// Returns every assumption that the run has violated by `until_us`.
+pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> {
+    let (variant, config) = (session.variant(), session.run().config());
+    let assumptions = variant.info().assumptions;
+    let applied = || {
+        session
+            .run()
+            .actions()
+            .iter()
+            .filter(|scheduled| scheduled.time.at_us <= until_us)
+            .map(|scheduled| &scheduled.action)
+    };
+    let constraints =
+        variant.setting_constraints().iter().filter(|constraint| !(constraint.holds)(session.settings()));
+    let mut all: Vec<AssumptionViolation> =
+        ablation::extra_disabled_rules(session).into_iter().map(AssumptionViolation::DisabledRule).collect();
+    all.extend(constraints.map(|constraint| AssumptionViolation::Setting(constraint.description)));
+    let mut kinds: Vec<FaultKind> =
+        applied().filter_map(Action::fault_kind).chain(faults_from_settings(config)).collect();
+    kinds.retain(|kind| !assumptions.faults.contains(kind));
+    sort(&mut kinds);
+    kinds.dedup();
+    let (down, max) = (peak_servers_down(config, applied()), max_tolerated_down(session));
+    if down > max && !kinds.contains(&FaultKind::Crash) {
+        all.push(AssumptionViolation::TooManyDown { down, max });
+    }
+    all.extend(kinds.into_iter().map(AssumptionViolation::Fault));
+    all
+}
+
+/// Returns the faults that the network settings cause without any action.
+fn faults_from_settings(config: &SimConfig) -> impl Iterator<Item = FaultKind> {
+    let network = &config.network;
+    let probabilities = [
+        (network.loss_ppm, FaultKind::Loss),
+        (network.duplicate_ppm, FaultKind::Duplication),
+        (network.reorder_ppm, FaultKind::Reordering),
+    ];
+    probabilities.into_iter().filter(|(parts_ppm, _)| *parts_ppm > 0).map(|(_, kind)| kind)
+}
+
+/// Returns the number of servers that the variant allows to be down at once.
+pub fn max_tolerated_down(session: &Session) -> usize {
+    session.run().config().servers.len() * usize::from(session.variant().info().assumptions.max_down_percent)
+        / 100
+}
+
+/// Describes all violations in one sentence, or returns `None` if there are none.
+pub fn summarize(all: &[AssumptionViolation], lang: Lang) -> Option<String> {
+    let separator = LocalizedText::new("; ", "；").get(lang);
+    let descriptions: Vec<String> = all.iter().map(|violation| violation.describe(lang)).collect();
+    (!descriptions.is_empty()).then(|| {
+        LocalizedText::new("beyond what the variant assumes: {what}", "超出变体的假设：{what}")
+            .fill(lang, &[("what", &descriptions.join(separator))])
+    })
+}
+
+fn peak_servers_down<'a>(config: &SimConfig, actions: impl Iterator<Item = &'a Action>) -> usize {
+    let mut down: VecSet<NodeId> = VecSet::new();
+    let mut max = 0;
+    for action in actions {
+        match action {
+            Action::Crash { node, .. } if !node.is_client() => {
+                down.insert(*node);
+            }
+            Action::Restart(node) => {
+                down.remove(node);
+            }
+            Action::Zone { zone, node_action: node_action @ (NodeAction::Crash | NodeAction::Restart) } => {
+                let node_configs = config
+                    .nodes
+                    .iter()
+                    .filter(|node_config| node_config.zone == *zone && !node_config.id.is_client());
+                for node_config in node_configs {
+                    if *node_action == NodeAction::Crash {
+                        down.insert(node_config.id)
+                    } else {
+                        down.remove(&node_config.id)
+                    };
+                }
+            }
+            Action::RepairAll => down = VecSet::new(),
+            _ => {}
+        }
+        max = max.max(down.len());
+    }
+    max
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::analysis::verdict::{PropertyVerdict, for_session as end_of};
+    use crate::examples::open;
+
+    #[test]
+    fn network_settings_count_as_faults() {
+        let violated = |text: &str| violations(&open(text).unwrap(), u64::MAX);
+        assert_eq!(violated("ball:again;r1;s1;loss_ppm=1"), [], "the retrying variant should tolerate loss");
+        assert_eq!(
+            violated("ball:again;r1;s1;duplicate_ppm=1;reorder_ppm=1"),
+            [
+                AssumptionViolation::Fault(FaultKind::Duplication),
+                AssumptionViolation::Fault(FaultKind::Reordering)
+            ]
+        );
+    }
+
+    /// A quiescent run can no longer satisfy a liveness property, but one that keeps retrying still can.
+    #[test]
+    fn liveness_under_loss_is_unmet_only_when_quiescent() {
+        let verdict = |text: &str| {
+            let mut session = open(text).unwrap();
+            session.play_ahead(60_000_000, 200_000);
+            end_of(&session, &session.properties()[0])
+        };
+        assert_eq!(verdict("ball:once;r1;s1;loss_ppm=1000000"), PropertyVerdict::Unmet { quiet_us: None });
+        assert!(matches!(verdict("ball:again;r1;s1;loss_ppm=1000000"), PropertyVerdict::Inconclusive(_)));
+    }
+}

@@ -1,0 +1,200 @@
+//! Generates two lessons from a naive variant's stored counterexample: one replays it, and the other
+//! challenges the reader to cause the violation with the same fault budget.
+
+use std::fmt::Write;
+
+use faultscope_sim::{MonitorStatus, PropertyKind, RunSpec};
+
+use crate::analysis::verdict::evaluate_property;
+use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::{Correctness, Lab, LessonSource, PropertyStrings, Variant};
+use crate::run::lesson::{MAX_UNTIL_US, is_free_action};
+use crate::run::session::Session;
+
+/// The lesson that replays the stored counterexample.
+pub static REPLAY_LESSON: LessonSource =
+    LessonSource {
+        id: "watch-it", title: LocalizedText::new("Watch it break", "看它怎么出错"), text: ""
+    };
+/// The lesson that starts from the same run without its actions and sets the violation as the goal.
+pub static CHALLENGE_LESSON: LessonSource =
+    LessonSource {
+        id: "break-it", title: LocalizedText::new("Break it yourself", "亲手攻破它"), text: ""
+    };
+
+/// The time simulated after a counterexample's last action, in microseconds. Matches the tests.
+const TAIL_US: u64 = 10_000_000;
+/// The number of steps before a violation at which a search starts.
+const SEARCH_LEAD_STEPS: u64 = 4;
+const MAX_STEPS: u64 = 1_000_000;
+
+/// Returns the lessons generated for a variant: none if it is correct, and only the replay if it fails
+/// without any action.
+pub fn sources(variant: &dyn Variant) -> &'static [&'static LessonSource] {
+    static BOTH: [&LessonSource; 2] = [&REPLAY_LESSON, &CHALLENGE_LESSON];
+    match stored_counterexample(variant) {
+        Some(run) if run.actions.is_empty() => &BOTH[..1],
+        Some(_) => &BOTH,
+        None => &[],
+    }
+}
+
+/// Generates the lesson file for `source`, or returns `None` if it is not one of the variant's generated
+/// lessons.
+pub fn lesson_text(lab: &'static Lab, variant: &dyn Variant, source: &LessonSource) -> Option<String> {
+    let run = stored_counterexample(variant)
+        .filter(|_| sources(variant).iter().any(|known| known.id == source.id))?;
+    // A violation before the first action would make a trivial goal.
+    let violation =
+        Violation::find(lab, &run, run.actions.first().map_or(0, |scheduled| scheduled.time.at_us))?;
+    let mut text =
+        format!("story {}\ntitle\n{}", source.id, per_language("  ", |lang| source.title.get(lang).into()));
+    if source.id == REPLAY_LESSON.id {
+        violation.write_replay(&run, &mut text)
+    } else {
+        violation.write_challenge(run, &mut text)
+    }
+    .ok()?;
+    Some(text)
+}
+
+/// Returns the stored counterexample with its cursor a few steps before the safety violation, from where a
+/// search finds it quickly. Returns `None` if there is no such run.
+pub fn run_before_violation(lab: &'static Lab, variant: &dyn Variant) -> Option<RunSpec> {
+    let run = stored_counterexample(variant)?;
+    let violation = Violation::find(lab, &run, 0).filter(|violation| !violation.is_liveness)?;
+    // The search ignores scheduled actions, so start after the last one.
+    let last_action = run.actions.iter().rfind(|scheduled| scheduled.time.at_us < violation.at_us);
+    let session = Session::open(lab, &run).ok()?;
+    let last_action_step = last_action.map_or(0, |scheduled| session.run().steps_until(scheduled.time.at_us));
+    let cursor =
+        violation.step.saturating_sub(SEARCH_LEAD_STEPS).max(last_action_step.min(violation.step - 1));
+    Some(RunSpec { cursor: Some(cursor), ..run })
+}
+
+fn stored_counterexample(variant: &dyn Variant) -> Option<RunSpec> {
+    let Correctness::Naive { broken_by: text, .. } = variant.info().correctness else {
+        return None;
+    };
+    text.parse().ok()
+}
+
+/// Formats one line per language.
+fn per_language(indent: &str, localize: impl Fn(Lang) -> String) -> String {
+    Lang::ALL.iter().map(|&lang| format!("{indent}{}: {}\n", lang.code(), localize(lang))).collect()
+}
+
+/// A property violation in a stored counterexample.
+struct Violation {
+    strings: &'static PropertyStrings,
+    /// Whether an *eventually* property went unmet.
+    is_liveness: bool,
+    step: u64,
+    at_us: u64,
+    /// The description of the violation in each language.
+    descriptions: [String; Lang::ALL.len()],
+}
+
+impl Violation {
+    /// Finds the first violation at or after `from_us`, or else the first overall.
+    fn find(lab: &'static Lab, run: &RunSpec, from_us: u64) -> Option<Self> {
+        let mut session = Session::open(lab, run).ok()?;
+        let last_us = run.actions.last().map_or(0, |scheduled| scheduled.time.at_us);
+        session.advance(last_us.saturating_add(TAIL_US), MAX_STEPS);
+        let claimed = || session.properties().iter().filter(|property| session.variant().claims(property.id));
+        let violation = claimed().filter_map(|property| match (property.kind, &property.status) {
+            (PropertyKind::Always, &MonitorStatus::Triggered { step, at_us, ref evidence }) => {
+                let descriptions = Lang::ALL.map(|lang| lab.describe_evidence(property.id, evidence, lang));
+                Some(Self {
+                    strings: lab.property(property.id)?,
+                    is_liveness: false,
+                    step,
+                    at_us,
+                    descriptions,
+                })
+            }
+            _ => None,
+        });
+        if let Some(first) = violation.min_by_key(|violation| (violation.at_us < from_us, violation.step)) {
+            return Some(first);
+        }
+        // Liveness can be decided only at the end of the run.
+        let id = claimed().find(|property| evaluate_property(&session, property).is_violated())?.id;
+        let strings = lab.property(id)?;
+        let descriptions = Lang::ALL.map(|lang| strings.sentence.get(lang).into());
+        Some(Self { strings, is_liveness: true, step: session.step(), at_us: session.now_us(), descriptions })
+    }
+
+    /// Formats a predicate for the violation. For liveness, `separator` separates the deadline from the
+    /// property test.
+    fn predicate(&self, separator: &str) -> String {
+        match (self.is_liveness, self.strings.id, self.at_us) {
+            (true, id, at_us) => format!("time >= {at_us}us{separator} due {id}"),
+            (false, id, _) => format!("broken {id}"),
+        }
+    }
+
+    fn write_replay(&self, run: &RunSpec, text: &mut String) -> std::fmt::Result {
+        let narration = |lang: Lang| {
+            let evidence = &self.descriptions[Lang::ALL.iter().position(|known| *known == lang).unwrap_or(0)];
+            LocalizedText::new("“{title}” is broken: {finding}.", "“{title}”被违反：{finding}。").fill(
+                lang,
+                &[
+                    ("title", self.strings.title.get(lang)),
+                    ("finding", evidence.trim_end_matches(['.', '。'])),
+                ],
+            )
+        };
+        // A quiescent run has no step at the deadline, so wait for the time and then claim the property.
+        let predicate = self.predicate("\n  claim");
+        write!(text, "run {run}\nstep\n  until {predicate}\n  pace slow\n{}", per_language("  ", narration))
+    }
+
+    fn write_challenge(&self, mut run: RunSpec, text: &mut String) -> std::fmt::Result {
+        let actions = std::mem::take(&mut run.actions);
+        let narration = |lang: Lang| {
+            LocalizedText::new(
+                "Now you: break “{title}”. It says: {sentence}",
+                "轮到你了：违反“{title}”。它的内容是：{sentence}",
+            )
+            .fill(
+                lang,
+                &[("title", self.strings.title.get(lang)), ("sentence", self.strings.sentence.get(lang))],
+            )
+        };
+        let within_us = self.at_us.saturating_add(TAIL_US).min(MAX_UNTIL_US).next_multiple_of(1_000_000);
+        write!(text, "run {run}\nstep\n  until time >= 1\n{}", per_language("  ", narration))?;
+        write!(text, "  goal\n    reach {}\n    within {within_us}\n", self.predicate(" and"))?;
+        let mut verbs: Vec<&str> = actions.iter().map(|scheduled| scheduled.action.verb()).collect();
+        verbs.retain(|verb| !is_free_action(verb));
+        for (index, verb) in verbs.iter().enumerate().filter(|(index, verb)| !verbs[..*index].contains(verb))
+        {
+            let count = verbs[index..].iter().filter(|other| *other == verb).count();
+            writeln!(text, "    allow {verb} {count}")?;
+        }
+        for scheduled in actions {
+            writeln!(
+                text,
+                "    solve until time >= {}\n    solve do {}",
+                scheduled.time.at_us, scheduled.action
+            )?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::examples::ball::LAB;
+    use crate::run::lesson::{Lesson, Player};
+
+    #[test]
+    fn only_naive_variants_get_generated_lessons() {
+        let [correct, naive] = ["again", "once"].map(|id| LAB.variant(id).unwrap());
+        assert!(sources(correct).is_empty() && lesson_text(&LAB, correct, &REPLAY_LESSON).is_none());
+        assert_eq!(sources(naive).len(), 1, "a variant that fails unaided should have only the replay");
+        let lesson = Lesson::parse(&lesson_text(&LAB, naive, &REPLAY_LESSON).unwrap()).unwrap();
+        Player::verify(&LAB, &lesson).unwrap();
+    }
+}

@@ -1,0 +1,188 @@
+//! Randomised checking: runs a variant with one seed and optional faults, and reports a verdict per property.
+//!
+//! A trial is a pure function, so the caller decides whether to run trials in parallel.
+
+use std::sync::Arc;
+
+use faultscope_core::Outcome;
+use faultscope_sim::{Nemesis, Payload, Property, Run, RunSpec, ScheduledAction, StepKind};
+
+use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
+use crate::lab::builder::{build_config, nemesis};
+use crate::lab::schema::Settings;
+use crate::lab::{Lab, Variant};
+
+/// The step limit of a trial, so that a variant that sends endlessly cannot stall a check.
+pub const MAX_TRIAL_STEPS: u64 = 5_000_000;
+
+/// The faults injected into a trial.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Faults {
+    /// No faults.
+    None,
+    /// Random faults within the variant's assumptions, using this seed and the default options.
+    Random(u64),
+    /// Random faults within the variant's assumptions, using these options.
+    Custom(NemesisOptions),
+}
+
+/// Options for generating a trial's faults.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NemesisOptions {
+    /// The seed of the fault schedule.
+    pub seed: u64,
+    /// The mean number of faults per 1,000 seconds. `None` uses the nemesis's default.
+    pub rate_per_thousand_s: Option<u32>,
+    /// The maximum number of faults.
+    pub budget: u32,
+    /// Whether every fault is eventually healed.
+    pub heals: bool,
+}
+
+impl NemesisOptions {
+    /// Returns the default options with the given seed.
+    pub const fn with_seed(seed: u64) -> Self {
+        Self { seed, rate_per_thousand_s: None, budget: u32::MAX, heals: true }
+    }
+}
+
+/// The definition of one run to check.
+#[derive(Clone)]
+pub struct Trial {
+    /// The lab that the variant belongs to.
+    pub lab: &'static Lab,
+    /// The variant under test.
+    pub variant: &'static dyn Variant,
+    /// The variant's setting values.
+    pub settings: Settings,
+    /// The seed of the run.
+    pub seed: u64,
+    /// The faults to inject.
+    pub faults: Faults,
+    /// The duration, in microseconds of virtual time.
+    pub until_us: u64,
+}
+
+/// The result of a trial.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TrialResult {
+    /// The number of steps simulated.
+    pub steps: u64,
+    /// Whether the trial stopped at [`MAX_TRIAL_STEPS`].
+    pub hit_step_limit: bool,
+    /// The hash of all steps.
+    pub fingerprint: u64,
+    /// The number of fault actions, including repairs.
+    pub actions: u64,
+    /// The number of replies with outcome ok, fail and info, in that order.
+    pub replies: [u64; 3],
+    /// The result for each property, in the variant's order.
+    pub properties: Vec<PropertyResult>,
+    /// The run spec, including the faults.
+    pub run: RunSpec,
+}
+
+impl TrialResult {
+    /// Returns the claimed properties that were violated.
+    pub fn violations(&self) -> impl Iterator<Item = &PropertyResult> {
+        self.properties.iter().filter(|result| result.is_claimed && result.is_violated())
+    }
+
+    /// Returns the claimed properties whose checker gave up.
+    pub fn undecided(&self) -> impl Iterator<Item = &PropertyResult> {
+        let gave_up = |result: &&PropertyResult| matches!(result.verdict, PropertyVerdict::GaveUp { .. });
+        self.properties.iter().filter(|result| result.is_claimed).filter(gave_up)
+    }
+
+    /// Returns a run spec that ends at the property's violation and omits later actions.
+    pub fn counterexample(&self, result: &PropertyResult) -> RunSpec {
+        let mut run = self.run.clone();
+        match &result.verdict {
+            PropertyVerdict::Violated { step, at_us, .. } => {
+                run.actions.retain(|scheduled| scheduled.time.at_us <= *at_us);
+                run.cursor = Some(*step);
+            }
+            _ => run.cursor = Some(self.steps),
+        }
+        run
+    }
+}
+
+impl Trial {
+    /// Generates the trial's fault actions, in time order.
+    pub fn actions(&self) -> Vec<ScheduledAction> {
+        match self.faults {
+            Faults::None => Vec::new(),
+            Faults::Random(seed) => self.generate_faults(NemesisOptions::with_seed(seed)),
+            Faults::Custom(options) => self.generate_faults(options),
+        }
+    }
+
+    fn generate_faults(&self, options: NemesisOptions) -> Vec<ScheduledAction> {
+        let config = build_config(self.variant, &self.settings, self.seed, false);
+        let default = nemesis(self.variant, &self.settings, &config, options.seed, self.until_us);
+        let rated = match options.rate_per_thousand_s {
+            Some(rate) => default.with_rate(rate),
+            None => default,
+        };
+        Nemesis { max_faults: options.budget, heals: options.heals, ..rated }.actions(&config)
+    }
+
+    /// Returns the trial's run spec.
+    pub fn spec(&self) -> RunSpec {
+        let changed = self.variant.settings().into_iter().filter_map(|setting| {
+            let value = self.settings.get(setting.key)?;
+            (value != setting.default_value()).then(|| (setting.key.to_owned(), value.to_string()))
+        });
+        RunSpec {
+            seed: self.seed,
+            settings: changed.collect(),
+            actions: self.actions(),
+            ..RunSpec::new(self.lab.id, self.variant.info().id)
+        }
+    }
+
+    /// Runs the trial and evaluates every property.
+    pub fn evaluate(&self) -> TrialResult {
+        let spec = self.spec();
+        let config = Arc::new(build_config(self.variant, &self.settings, self.seed, false));
+        let mut run = Run::new(config, spec.actions.clone());
+        let mut replies = [0; 3];
+        let steps = run.play_with_observer(self.until_us, MAX_TRIAL_STEPS, |_, step| {
+            if let (StepKind::Reply, Some(outcome)) =
+                (step.kind, step.body.as_ref().and_then(Payload::outcome))
+            {
+                replies[outcome_index(outcome)] += 1;
+            }
+        });
+        TrialResult {
+            steps,
+            hit_step_limit: steps == MAX_TRIAL_STEPS,
+            fingerprint: run.head().world.fingerprint(),
+            actions: spec.actions.len() as u64,
+            replies,
+            properties: self.evaluate_properties(&run),
+            run: spec,
+        }
+    }
+
+    fn evaluate_properties(&self, run: &Run) -> Vec<PropertyResult> {
+        run.head().properties.iter().map(|property| self.evaluate_property(run, property)).collect()
+    }
+
+    /// Evaluates `property` at the end of a completed run.
+    pub(crate) fn evaluate_property(&self, run: &Run, property: &Property) -> PropertyResult {
+        // Use the last step's time so that a link to that step gives the same verdict.
+        let end_us = run.head().world.now_us();
+        let context = (self.variant, &self.settings);
+        PropertyResult::new(context, property, run.head(), end_us, !run.has_pending_action())
+    }
+}
+
+const fn outcome_index(outcome: Outcome) -> usize {
+    match outcome {
+        Outcome::Ok => 0,
+        Outcome::Fail => 1,
+        Outcome::Info => 2,
+    }
+}

@@ -1,0 +1,395 @@
+//! Experiment reports and their text, JSON and CSV formats.
+
+use serde_json::{Map, Value, json};
+
+use super::ExperimentRun;
+use super::estimate::{Estimate, SortedSamples, estimate};
+use crate::lab::experiment::{Experiment, Measure, ReportedStatistic, Sample, Series, Statistic};
+use crate::lab::i18n::{Lang, LocalizedText};
+
+/// The position of a reference value relative to a confidence interval.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ReferencePosition {
+    /// Inside the interval.
+    Within,
+    /// Below the interval: the measurement is higher than the reference.
+    Below,
+    /// Above the interval: the measurement is lower than the reference.
+    Above,
+}
+
+/// The results of an experiment.
+pub struct Report {
+    /// The experiment's definition.
+    pub experiment: &'static Experiment,
+    /// The setting keys and formatted values.
+    pub settings: Vec<(&'static str, String)>,
+    /// The seed from which all trial seeds were derived.
+    pub seed: u64,
+    /// The results of each series, in order.
+    pub series: Vec<SeriesReport>,
+}
+
+/// The results of one series.
+pub struct SeriesReport {
+    /// The name of the series.
+    pub name: String,
+    /// The unit of the samples.
+    pub measure: Measure,
+    /// The number of trials that produced a sample.
+    pub trials: u64,
+    /// The number of those trials that were stopped before finishing.
+    pub censored: u64,
+    /// Each reported statistic and its estimate.
+    pub estimates: Vec<(ReportedStatistic, Option<Estimate>)>,
+    /// The samples in ascending order, with lower bounds for censored ones.
+    pub sorted: Vec<f64>,
+}
+
+impl Report {
+    pub(super) fn new(experiment_run: &ExperimentRun, samples: &[Sample]) -> Self {
+        let series_samples = |series: usize| {
+            let first = (series as u64 * experiment_run.trials) as usize;
+            let last = first.saturating_add(experiment_run.trials as usize).min(samples.len());
+            &samples[first.min(last)..last]
+        };
+        Self {
+            experiment: experiment_run.experiment,
+            settings: format_settings(experiment_run),
+            seed: experiment_run.seed,
+            series: (experiment_run.series().iter().enumerate())
+                .map(|(index, series)| SeriesReport::new(series, series_samples(index)))
+                .collect(),
+        }
+    }
+
+    /// Formats the report as a plain-text table.
+    pub fn table(&self, lang: Lang) -> String {
+        let field = |text: LocalizedText, value: &str| format!("{}{value}\n", text.get(lang));
+        let mut out = format!("{}: {}\n", self.experiment.id, self.experiment.title.get(lang));
+        out += &field(LocalizedText::new("asked:    ", "问题："), self.experiment.question.get(lang));
+        out += &field(LocalizedText::new("a trial:  ", "每次试验："), self.experiment.method.get(lang));
+        out += &field(LocalizedText::new("source:   ", "来源："), self.experiment.source.get(lang));
+        let settings: Vec<String> =
+            self.settings.iter().map(|(key, value)| format!("{key}={value}")).collect();
+        out += &field(LocalizedText::new("settings: ", "设置："), &settings.join(" "));
+        out += &field(LocalizedText::new("seed:     ", "种子："), &self.seed.to_string());
+        out.push('\n');
+        out += &align_columns(&self.rows(lang));
+        match self.censoring_note(lang) {
+            Some(remark) => format!("{out}\n{remark}\n"),
+            None => out,
+        }
+    }
+
+    /// Returns a footnote about censored trials, if there are any.
+    pub fn censoring_note(&self, lang: Lang) -> Option<&'static str> {
+        let text = LocalizedText::new(
+            "Trials that had not ended were broken off. They count as “at least” what they had come to.",
+            "未结束的试验已被中断，按“至少”达到的数值计入。",
+        );
+        self.series.iter().any(|series| series.censored > 0).then(|| text.get(lang))
+    }
+
+    /// Returns the formatted table cells, starting with the header row.
+    pub fn rows(&self, lang: Lang) -> Vec<[String; 6]> {
+        let headers = [
+            LocalizedText::new("line", "行"),
+            LocalizedText::new("trials", "试验"),
+            LocalizedText::new("measured", "测得"),
+            LocalizedText::new("95 % interval", "95 % 置信区间"),
+            LocalizedText::new("source says", "来源数值"),
+            LocalizedText::new("so", "比较"),
+        ];
+        let mut rows = vec![headers.map(|header| header.get(lang).to_owned())];
+        for series in &self.series {
+            rows.extend(
+                series
+                    .estimates
+                    .iter()
+                    .map(|(reported, estimate)| series.row(reported, estimate.as_ref(), lang)),
+            );
+        }
+        rows
+    }
+
+    /// Returns the report as JSON. Times are in microseconds and fractions range from 0 to 1.
+    pub fn json(&self) -> Value {
+        let settings: Map<String, Value> =
+            self.settings.iter().map(|(key, value)| ((*key).to_owned(), json!(value))).collect();
+        json!({
+            "experiment": self.experiment.id,
+            "source": self.experiment.source.get(Lang::En),
+            "settings": settings,
+            "seed": self.seed,
+            "lines": self.series.iter().map(SeriesReport::json).collect::<Vec<_>>(),
+        })
+    }
+
+    /// Formats the report as CSV, with one row per statistic.
+    pub fn csv(&self) -> String {
+        let mut out = "line,unit,trials,unended,statistic,measured,low,high,said,by,at_least\n".to_owned();
+        for series in &self.series {
+            for (reported, estimate) in &series.estimates {
+                let numbers =
+                    estimate.map_or([const { String::new() }; 3], |Estimate { value, low, high, .. }| {
+                        [value, low, high]
+                            .map(|number| if number.is_finite() { number.to_string() } else { String::new() })
+                    });
+                let reference =
+                    reported.reference.map_or_else(String::new, |reference| reference.value.to_string());
+                let source = reported.reference.map_or("", |reference| reference.source.get(Lang::En));
+                out += &format!(
+                    "{},{},{},{},{},{},{reference},{},{}\n",
+                    escape_csv(&series.name),
+                    series.measure.key(),
+                    series.trials,
+                    series.censored,
+                    reported.statistic.key(),
+                    numbers.join(","),
+                    escape_csv(source),
+                    estimate.is_some_and(|estimate| estimate.is_lower_bound),
+                );
+            }
+        }
+        out
+    }
+}
+
+impl SeriesReport {
+    fn new(series: &Series, samples: &[Sample]) -> Self {
+        let mut sorted: Vec<f64> = samples.iter().filter_map(|sample| sample.lower_bound()).collect();
+        sorted.sort_by(f64::total_cmp);
+        let censored = samples.iter().filter(|sample| matches!(sample, Sample::Censored(_)));
+        let min_censored = censored.filter_map(|sample| sample.lower_bound()).fold(f64::INFINITY, f64::min);
+        let first_censored = sorted.partition_point(|&sample| sample < min_censored);
+        let is_binary = series.measure == Measure::Fraction
+            && sorted.iter().all(|&sample| sample == 0.0 || sample == 1.0);
+        let reported = series.statistics.iter().map(|reported| {
+            let estimate =
+                estimate(reported.statistic, SortedSamples { samples: &sorted, first_censored }, is_binary);
+            (reported.clone(), estimate)
+        });
+        Self {
+            name: series.name.clone(),
+            measure: series.measure,
+            trials: sorted.len() as u64,
+            censored: samples.iter().filter(|sample| matches!(sample, Sample::Censored(_))).count() as u64,
+            estimates: reported.collect(),
+            sorted,
+        }
+    }
+
+    fn row(&self, reported: &ReportedStatistic, estimate: Option<&Estimate>, lang: Lang) -> [String; 6] {
+        let with_unit = |value: f64| {
+            let unit = self.measure.unit();
+            let gap = if unit.is_empty() { "" } else { " " };
+            format!("{}{gap}{unit}", self.measure.format(value))
+        };
+        let statistic = reported.statistic.name().get(lang);
+        [
+            self.name.clone(),
+            self.format_trials(lang),
+            estimate.map_or_else(
+                || "–".to_owned(),
+                |estimate| {
+                    let at_least = if estimate.is_lower_bound { AT_LEAST.get(lang) } else { "" };
+                    format!("{statistic} {at_least}{}", with_unit(estimate.value))
+                },
+            ),
+            match estimate {
+                Some(Estimate { low, high, .. }) if high.is_infinite() => {
+                    format!("≥ {}", self.measure.format(*low))
+                }
+                Some(Estimate { low, high, .. }) if reported.statistic != Statistic::Max => {
+                    format!("{} – {}", self.measure.format(*low), self.measure.format(*high))
+                }
+                _ => String::new(),
+            },
+            reported.reference.map_or_else(String::new, |reference| {
+                format!("{} ({})", with_unit(reference.value), reference.source.get(lang))
+            }),
+            match (reported.reference, estimate) {
+                (Some(reference), Some(estimate)) => {
+                    // A relative difference from zero is undefined.
+                    let difference = if reference.value == 0.0 {
+                        with_unit(estimate.value.abs())
+                    } else {
+                        format!("{:.1} %", (estimate.value / reference.value - 1.0).abs() * 100.0)
+                    };
+                    describe_comparison(reported.statistic, reference.value, estimate, &difference, lang)
+                }
+                _ => String::new(),
+            },
+        ]
+    }
+
+    fn format_trials(&self, lang: Lang) -> String {
+        let total = self.trials.to_string();
+        if self.censored == 0 {
+            return total;
+        }
+        let text = LocalizedText::new("{all}, {unended} unended", "{all}（{unended} 次未结束）");
+        text.fill(lang, &[("all", &total), ("unended", &self.censored.to_string())])
+    }
+
+    fn json(&self) -> Value {
+        let reported = self.estimates.iter().map(|(reported, estimate)| {
+            json!({
+                "statistic": reported.statistic.key(),
+                "measured": estimate.map(|point| point.value),
+                "at_least": estimate.is_some_and(|point| point.is_lower_bound),
+                "low": estimate.map(|point| point.low),
+                "high": estimate.map(|point| point.high).filter(|high| high.is_finite()),
+                "said": reported.reference.map(|reference| reference.value),
+                "by": reported.reference.map(|reference| reference.source.get(Lang::En)),
+            })
+        });
+        json!({
+            "line": self.name,
+            "unit": self.measure.key(),
+            "trials": self.trials,
+            "unended": self.censored,
+            "least": self.sorted.first(),
+            "most": self.sorted.last(),
+            "told": reported.collect::<Vec<_>>(),
+        })
+    }
+}
+
+impl Measure {
+    const fn key(self) -> &'static str {
+        match self {
+            Self::Time => "us",
+            Self::Count => "count",
+            Self::Fraction => "share",
+        }
+    }
+}
+
+impl ReferencePosition {
+    /// Locates a reference value relative to `estimate`, allowing for rounding error.
+    pub fn locate(reference: f64, estimate: &Estimate) -> Self {
+        let tolerance = estimate.value.abs() * 1e-9;
+        match reference {
+            reference if reference < estimate.low - tolerance => Self::Below,
+            reference if reference > estimate.high + tolerance => Self::Above,
+            _ => Self::Within,
+        }
+    }
+}
+
+/// The prefix of an estimate that is only a lower bound.
+const AT_LEAST: LocalizedText = LocalizedText::new("at least ", "至少 ");
+
+/// Describes how an estimate compares with its reference value.
+fn describe_comparison(
+    statistic: Statistic,
+    reference: f64,
+    estimate: &Estimate,
+    difference: &str,
+    lang: Lang,
+) -> String {
+    let text = match ReferencePosition::locate(reference, estimate) {
+        ReferencePosition::Within if estimate.is_lower_bound => {
+            LocalizedText::new("not ruled out", "不能排除")
+        }
+        ReferencePosition::Within if estimate.low == estimate.high => LocalizedText::new("equal", "相等"),
+        ReferencePosition::Within => LocalizedText::new("within the interval", "在区间内"),
+        ReferencePosition::Below if statistic == Statistic::Max => {
+            LocalizedText::new("measured {apart} more", "测得高 {apart}")
+        }
+        ReferencePosition::Above if statistic == Statistic::Max => {
+            LocalizedText::new("measured {apart} less", "测得低 {apart}")
+        }
+        ReferencePosition::Below => {
+            LocalizedText::new("outside: measured {apart} more", "区间外：测得高 {apart}")
+        }
+        ReferencePosition::Above => {
+            LocalizedText::new("outside: measured {apart} less", "区间外：测得低 {apart}")
+        }
+    };
+    text.fill(lang, &[("apart", difference)])
+}
+
+fn format_settings(experiment_run: &ExperimentRun) -> Vec<(&'static str, String)> {
+    let schema = (experiment_run.experiment.settings)();
+    let value = |key| experiment_run.settings.get(key).map(|value| value.to_string()).unwrap_or_default();
+    schema.iter().map(|setting| (setting.key, value(setting.key))).collect()
+}
+
+/// Pads cells into aligned terminal columns.
+fn align_columns<const N: usize>(rows: &[[String; N]]) -> String {
+    let mut widths = [0; N];
+    for row in rows {
+        for (width, cell) in widths.iter_mut().zip(row) {
+            *width = (*width).max(display_width(cell));
+        }
+    }
+    let line = |row: &[String; N]| {
+        let cells = row
+            .iter()
+            .zip(widths)
+            .map(|(cell, width)| format!("{cell}{}", " ".repeat(width - display_width(cell))));
+        let line: Vec<String> = cells.collect();
+        format!("{}\n", line.join("  ").trim_end())
+    };
+    rows.iter().map(line).collect()
+}
+
+/// Returns the terminal width of `text`, counting CJK characters as two columns.
+fn display_width(text: &str) -> usize {
+    text.chars().map(|ch| if ch >= '\u{2e80}' { 2 } else { 1 }).sum()
+}
+
+/// Escapes a CSV field (RFC 4180).
+fn escape_csv(text: &str) -> String {
+    if text.contains([',', '"', '\n']) {
+        format!("\"{}\"", text.replace('"', "\"\""))
+    } else {
+        text.to_owned()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn locates_reference_relative_to_interval() {
+        let estimate = Estimate { value: 10.0, low: 9.0, high: 11.0, is_lower_bound: false };
+        assert_eq!(ReferencePosition::locate(9.5, &estimate), ReferencePosition::Within);
+        assert_eq!(ReferencePosition::locate(8.0, &estimate), ReferencePosition::Below);
+        assert_eq!(ReferencePosition::locate(12.0, &estimate), ReferencePosition::Above);
+    }
+
+    #[test]
+    fn difference_from_zero_is_absolute() {
+        let reference = |value| {
+            let reported = ReportedStatistic::with_reference(
+                Statistic::Mean,
+                value,
+                LocalizedText::new("formula", "公式"),
+            );
+            let estimate = Estimate { value: 6_500.0, low: 6_000.0, high: 7_000.0, is_lower_bound: false };
+            let series = SeriesReport {
+                name: String::new(),
+                measure: Measure::Time,
+                trials: 2,
+                censored: 0,
+                estimates: Vec::new(),
+                sorted: Vec::new(),
+            };
+            series.row(&reported, Some(&estimate), Lang::En)[5].clone()
+        };
+        assert_eq!(reference(5_200.0), "outside: measured 25.0 % more");
+        assert_eq!(reference(0.0), "outside: measured 6.5 ms more");
+    }
+
+    #[test]
+    fn fields_with_commas_are_quoted_and_columns_align() {
+        assert_eq!(escape_csv("a,b"), "\"a,b\"");
+        let rows = [["中位数".to_owned(), "1".to_owned()], ["mean".to_owned(), "2".to_owned()]];
+        assert_eq!(align_columns(&rows), "中位数  1\nmean    2\n");
+    }
+}

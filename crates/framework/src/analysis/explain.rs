@@ -1,0 +1,476 @@
+//! Counterfactual explanations of violated or unmet properties.
+//!
+//! A cause is identified by an edit to the run spec: removing an action, dropping or delivering a message,
+//! keeping a write, resetting a setting or adding a rule. The edited run is replayed to the same time, and
+//! only edits that avoid the violation are reported. If no single edit does, a minimal set forms one cause.
+//!
+//! [`CauseSearch::run`] performs a batch of replays and returns. Outcomes are cached and each call restarts
+//! the search from that cache, so it needs no threads or clocks and works alike in the CLI, tests and a web
+//! worker.
+
+mod causal_history;
+mod change;
+mod describe;
+
+use std::sync::Arc;
+
+pub use change::Change;
+use change::apply_changes;
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, sort_by_key};
+use faultscope_sim::{Action, Run, RunSpec, ScheduledAction};
+
+use crate::analysis::shrink::{TestOutcome, ddmin, repairs};
+use crate::analysis::verdict::{self, PropertyVerdict};
+use crate::lab::builder::validate_actions;
+use crate::lab::schema::Setting;
+use crate::lab::{Correctness, liveness_timeout_us};
+use crate::run::session::Session;
+
+/// The maximum number of causes reported.
+pub const MAX_CAUSES: usize = 7;
+/// The maximum number of replays per explanation.
+pub const MAX_REPLAYS: u32 = 400;
+
+/// The preferred minimum number of causes. Messages are added to reach it.
+const TARGET_CAUSES: usize = 4;
+/// The number of most recent actions that are tried individually.
+const MAX_ACTIONS: usize = 100;
+/// The maximum number of messages tried, in total and per receiver.
+const MAX_MESSAGES: (usize, usize) = (32, 8);
+/// The maximum size of a compound cause.
+const MAX_SET_SIZE: usize = 5;
+/// The time simulated past the original violation to detect that an edit only delays it, in microseconds.
+const DELAY_WINDOW_US: u64 = 500_000;
+
+/// A necessary condition for a violation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cause {
+    /// One factor, or a minimal set of factors that must all be removed to avoid the violation.
+    pub factors: Vec<Factor>,
+    /// The time of the violation without this cause, in microseconds, if it is only delayed.
+    pub delayed_until_us: Option<u64>,
+}
+
+/// One factor of a cause.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Factor {
+    /// The step at which the factor takes effect.
+    pub step: u64,
+    /// The step's time, in microseconds.
+    pub at_us: u64,
+    /// The edit that removes the factor.
+    pub change: Change,
+}
+
+/// The result of a search for causes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Explanation {
+    /// At most [`MAX_CAUSES`] causes in step order, with rules and commands last. Empty if no edit avoided
+    /// the violation.
+    pub causes: Vec<Cause>,
+    /// The number of replays used.
+    pub replays: u32,
+    /// Whether the replay limit ended the search early.
+    pub hit_replay_limit: bool,
+}
+
+/// The effect of an edit on the violation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Outcome {
+    /// The violation occurs by the same time, or the replay is inconclusive.
+    StillViolated,
+    /// The violation is delayed until this time, in microseconds.
+    Delayed(u64),
+    Prevented,
+}
+
+/// The current batch has no replays left.
+struct OutOfBudget;
+
+/// An incremental search for the causes of one violation.
+pub struct CauseSearch {
+    session: Session,
+    id: &'static str,
+    verdict: PropertyVerdict,
+    /// The run spec up to the violation, without a cursor.
+    spec: RunSpec,
+    /// The time up to which edited runs are replayed, in microseconds.
+    until_us: u64,
+    outcome_cache: Vec<(RunSpec, Outcome)>,
+    /// The replays left in the current batch.
+    replays_left: u32,
+    explanation: Option<Explanation>,
+}
+
+impl CauseSearch {
+    /// Starts a search for property `id`, or returns `None` unless it is violated or unmet in the steps
+    /// simulated so far.
+    pub fn new(session: &Session, id: &str) -> Option<Self> {
+        let property = session.properties().iter().find(|property| property.id == id)?;
+        let verdict = verdict::for_session(session, property);
+        if !verdict.is_violated() {
+            return None;
+        }
+        let until_us = verdict.step_and_time().map_or(session.end_us(), |(_, at_us)| at_us);
+        let mut spec = session.spec_without_cursor();
+        spec.actions.retain(|scheduled| scheduled.time.at_us <= until_us);
+        Some(Self {
+            id: property.id,
+            verdict,
+            spec,
+            until_us,
+            session: session.clone(),
+            outcome_cache: Vec::new(),
+            replays_left: 0,
+            explanation: None,
+        })
+    }
+
+    /// Returns the id of the property being explained.
+    pub fn property(&self) -> &'static str {
+        self.id
+    }
+
+    /// Returns the verdict being explained.
+    pub fn verdict(&self) -> &PropertyVerdict {
+        &self.verdict
+    }
+
+    /// Returns the session being analysed.
+    pub fn session(&self) -> &Session {
+        &self.session
+    }
+
+    /// Returns the number of replays so far.
+    pub fn replays(&self) -> u32 {
+        self.outcome_cache.len() as u32
+    }
+
+    /// Performs up to `replays` more replays. Returns the explanation once the search has finished.
+    pub fn run(&mut self, replays: u32) -> Option<&Explanation> {
+        if self.explanation.is_none() {
+            self.replays_left = replays.min(MAX_REPLAYS - self.replays());
+            let mut causes = Vec::new();
+            let searched = self.search(&mut causes);
+            if searched.is_ok() || self.replays() == MAX_REPLAYS {
+                self.conclude(causes, searched.is_err());
+            }
+        }
+        self.explanation.as_ref()
+    }
+
+    fn conclude(&mut self, mut causes: Vec<Cause>, hit_replay_limit: bool) {
+        // Delays and client commands are weak explanations, so keep them only if there are few others.
+        sort_by_key(&mut causes, |cause| (cause.delayed_until_us.is_some(), cause.is_command()));
+        let informative = count_informative(&causes).max(TARGET_CAUSES);
+        causes.truncate(informative);
+        sort_by_key(&mut causes, |cause| (cause.is_command(), cause.is_rule(), cause.step()));
+        self.explanation = Some(Explanation { causes, replays: self.replays(), hit_replay_limit });
+    }
+
+    /// Collects causes, most informative first.
+    fn search(&mut self, causes: &mut Vec<Cause>) -> Result<(), OutOfBudget> {
+        causes.extend(self.missing_rule()?);
+        // Reserve one slot for the message that triggered the violation.
+        let actions = self.action_causes(MAX_CAUSES - 1 - causes.len())?;
+        if count_informative(&actions) == 0 {
+            causes.extend(self.setting_causes(MAX_CAUSES - 1 - causes.len() - actions.len())?);
+        }
+        causes.extend(actions);
+        if matches!(self.verdict, PropertyVerdict::Violated { .. }) {
+            let target = TARGET_CAUSES.saturating_sub(count_informative(causes)).max(1);
+            causes.extend(self.message_causes(target.min(MAX_CAUSES - causes.len()))?);
+        }
+        Ok(())
+    }
+
+    /// Finds a correct variant that satisfies the property in the same run, which points to the naive
+    /// variant's missing rule.
+    fn missing_rule(&mut self) -> Result<Option<Cause>, OutOfBudget> {
+        if self.session.variant().info().correctness == Correctness::Correct {
+            return Ok(None);
+        }
+        let mut correct_variants: Vec<(usize, &'static str)> = Vec::new();
+        for variant in self.session.lab().variants {
+            if variant.info().correctness == Correctness::Correct {
+                correct_variants
+                    .push((schema_distance(self.session.schema(), &variant.settings()), variant.info().id));
+            }
+        }
+        sort_by_key(&mut correct_variants, |(distance, _)| *distance);
+        for (_, variant) in correct_variants {
+            let change = Change::SwitchVariant(variant);
+            if self.test_changes(std::slice::from_ref(&change))? == Outcome::Prevented {
+                let (step, at_us) = self.violation_point();
+                return Ok(Some(self.cause(vec![Factor { step, at_us, change }])));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Finds causes among the run's actions, falling back to a minimal set if no single action is decisive.
+    fn action_causes(&mut self, max: usize) -> Result<Vec<Cause>, OutOfBudget> {
+        let mut actions = self.spec.actions.clone();
+        actions.drain(..actions.len().saturating_sub(MAX_ACTIONS));
+        let mut found: Vec<Cause> = Vec::new();
+        for (index, scheduled) in actions.iter().enumerate() {
+            // A fault's description includes its repair, so the repair is not a separate cause.
+            let repaired =
+                actions[..index].iter().rev().find(|fault| repairs(&scheduled.action, &fault.action));
+            let is_covered = repaired.is_some_and(|fault| found.iter().any(|cause| cause.involves(fault)));
+            if !is_covered
+                && self.test_changes(&[Change::RemoveAction(scheduled.clone())])? != Outcome::StillViolated
+            {
+                let factor = self.refine_action(scheduled)?;
+                found.push(self.cause(vec![factor]));
+            }
+        }
+        if found.is_empty() {
+            found.extend(self.smallest_set(actions.into_iter().map(Change::RemoveAction).collect())?);
+        }
+        // Prefer faults to other actions, and later actions to earlier ones.
+        sort_by_key(&mut found, |cause| {
+            (cause.delayed_until_us.is_some(), !cause.is_fault(), u64::MAX - cause.step())
+        });
+        found.truncate(max);
+        Ok(found)
+    }
+
+    /// Attributes a crash to its lost writes if keeping them avoids the violation.
+    fn refine_action(&mut self, scheduled: &ScheduledAction) -> Result<Factor, OutOfBudget> {
+        let (step, at_us) = self.step_of(scheduled);
+        if let Action::Crash { node, keep } = scheduled.action {
+            let before = self.session.run().state_after(step - 1);
+            let writes = before.world.node(node).map_or(0, |node| node.pending_writes().len() as u32);
+            let kept = Change::KeepWrites { crash: scheduled.clone(), writes };
+            if writes > keep && self.test_changes(std::slice::from_ref(&kept))? == Outcome::Prevented {
+                return Ok(Factor { step, at_us, change: kept });
+            }
+        }
+        Ok(Factor { step, at_us, change: Change::RemoveAction(scheduled.clone()) })
+    }
+
+    /// Finds causes among the non-default settings.
+    fn setting_causes(&mut self, max: usize) -> Result<Vec<Cause>, OutOfBudget> {
+        let mut found = Vec::new();
+        let keys: Vec<String> = self.spec.settings.iter().map(|(key, _)| key.clone()).collect();
+        for key in keys {
+            let change = Change::ResetSetting(key);
+            if found.len() < max && self.test_changes(std::slice::from_ref(&change))? == Outcome::Prevented {
+                found.push(self.cause(vec![Factor { step: 1, at_us: 0, change }]));
+            }
+        }
+        Ok(found)
+    }
+
+    /// Finds causes among the delivered or randomly lost messages in the violation's causal past, at most one
+    /// per receiver.
+    fn message_causes(&mut self, max: usize) -> Result<Vec<Cause>, OutOfBudget> {
+        let (step, _) = self.violation_point();
+        let mut found: Vec<(Outcome, NodeId, Factor)> = Vec::new();
+        let mut tried: VecMap<NodeId, usize> = VecMap::new();
+        let past = causal_history::messages(self.session.run(), step, &self.evidence_nodes());
+        for (node, factor) in past {
+            let is_enough =
+                found.iter().filter(|(outcome, ..)| *outcome == Outcome::Prevented).count() >= max;
+            if is_enough || tried.values().sum::<usize>() == MAX_MESSAGES.0 {
+                break;
+            }
+            let attempts = tried.entry(node).or_default();
+            if *attempts == MAX_MESSAGES.1 || found.iter().any(|(_, known, _)| *known == node) {
+                continue;
+            }
+            *attempts += 1;
+            match self.test_changes(std::slice::from_ref(&factor.change))? {
+                Outcome::StillViolated => {}
+                outcome => found.push((outcome, node, factor)),
+            }
+        }
+        sort_by_key(&mut found, |(outcome, ..)| outcome.delayed_until_us());
+        found.truncate(max);
+        Ok(found.into_iter().map(|(.., factor)| self.cause(vec![factor])).collect())
+    }
+
+    /// Returns the nodes mentioned in the evidence.
+    fn evidence_nodes(&self) -> Vec<NodeId> {
+        let evidence = self.verdict.evidence().into_iter().flatten();
+        evidence.filter_map(|(_, value)| value.parse().ok()).collect()
+    }
+
+    /// Finds a minimal set of edits that avoids the violation.
+    fn smallest_set(&mut self, changes: Vec<Change>) -> Result<Option<Cause>, OutOfBudget> {
+        if changes.len() < 2 || self.test_changes(&changes)? == Outcome::StillViolated {
+            return Ok(None);
+        }
+        let mut is_out_of_budget = false;
+        let (mut set, is_minimal) = ddmin(changes, |subset| match self.test_changes(subset) {
+            Ok(Outcome::StillViolated) => TestOutcome::Passes,
+            Ok(_) => TestOutcome::Fails,
+            Err(OutOfBudget) => {
+                is_out_of_budget = true;
+                TestOutcome::OutOfBudget
+            }
+        });
+        if is_out_of_budget {
+            return Err(OutOfBudget);
+        }
+        if !is_minimal || set.len() > MAX_SET_SIZE {
+            return Ok(None);
+        }
+        // A 1-minimal set may still have a smaller sufficient subset.
+        for mask in 1..(1_u32 << set.len()) - 1 {
+            let subset = set.iter().enumerate().filter(|(index, _)| mask & (1 << index) != 0);
+            let subset: Vec<Change> = subset.map(|(_, change)| change.clone()).collect();
+            if self.test_changes(&subset)? != Outcome::StillViolated {
+                set = subset;
+                break;
+            }
+        }
+        let factor = |change: Change| {
+            let Change::RemoveAction(scheduled) = &change else {
+                unreachable!("the set contains only action removals")
+            };
+            let (step, at_us) = self.step_of(scheduled);
+            Factor { step, at_us, change }
+        };
+        Ok(Some(self.cause(set.into_iter().map(factor).collect())))
+    }
+
+    /// Returns the violation's step and time, or the end of the run for an unmet property.
+    fn violation_point(&self) -> (u64, u64) {
+        self.verdict.step_and_time().unwrap_or((self.session.len(), self.until_us))
+    }
+
+    /// Returns the step and time at which an action was applied.
+    fn step_of(&self, scheduled: &ScheduledAction) -> (u64, u64) {
+        let run = self.session.run();
+        let index = run.actions().iter().position(|known| known == scheduled).unwrap_or_default();
+        let first = run.index().partition_point(|entry| entry.at_us < scheduled.time.at_us);
+        let mut found = first as u64 + 1;
+        run.replay(found, run.steps_until(scheduled.time.at_us), |state, step| {
+            if state.actions_applied() <= index {
+                found = step.number + 1;
+            }
+        });
+        (found.min(run.len()), scheduled.time.at_us)
+    }
+
+    /// Returns the outcome of applying `changes`, from the cache or a new replay.
+    fn test_changes(&mut self, changes: &[Change]) -> Result<Outcome, OutOfBudget> {
+        let Some(spec) = apply_changes(self.session.lab(), &self.spec, changes) else {
+            return Ok(Outcome::StillViolated);
+        };
+        if let Some(known) = self.cached_outcome(&spec) {
+            return Ok(known);
+        }
+        self.replays_left = self.replays_left.checked_sub(1).ok_or(OutOfBudget)?;
+        let outcome = self.replay(&spec).unwrap_or(Outcome::StillViolated);
+        self.outcome_cache.push((spec, outcome));
+        Ok(outcome)
+    }
+
+    fn cause(&self, factors: Vec<Factor>) -> Cause {
+        let mut cause = Cause { factors, delayed_until_us: None };
+        let outcome = self.counterfactual(&cause).and_then(|spec| self.cached_outcome(&spec));
+        cause.delayed_until_us = outcome.and_then(Outcome::delayed_until_us);
+        cause
+    }
+
+    fn cached_outcome(&self, spec: &RunSpec) -> Option<Outcome> {
+        self.outcome_cache.iter().find(|(tried, _)| tried == spec).map(|(_, outcome)| *outcome)
+    }
+
+    /// Replays an edited run. Returns `None` if it is invalid, inconclusive or still fails by the same time.
+    fn replay(&self, spec: &RunSpec) -> Option<Outcome> {
+        let is_same_config = (&spec.variant, &spec.settings) == (&self.spec.variant, &self.spec.settings);
+        let start =
+            if is_same_config { None } else { Some(Session::at_start(self.session.lab(), spec).ok()?) };
+        let session = start.as_ref().unwrap_or(&self.session);
+        let mut run = match &start {
+            Some(start) => Run::new(Arc::clone(start.run().config()), spec.actions.clone()),
+            None => {
+                validate_actions(session.run().config(), &spec.actions).ok()?;
+                session.run().with_actions(spec.actions.clone())
+            }
+        };
+        let timeout_us = liveness_timeout_us(session.variant(), session.settings());
+        let max_steps = self.session.len().saturating_mul(4).saturating_add(20_000);
+        let mut verdict_at = |until_us| {
+            while run.play_until(until_us, 4_096) == 4_096 && run.len() < max_steps {}
+            let property = run.head().properties.iter().find(|property| property.id == self.id)?;
+            let is_over = !run.has_pending_action();
+            (run.len() < max_steps)
+                .then(|| verdict::evaluate(property, run.head(), until_us, is_over, timeout_us))
+        };
+        let verdict = verdict_at(self.until_us)?;
+        if matches!(self.verdict, PropertyVerdict::Unmet { .. }) {
+            return verdict.is_satisfied().then_some(Outcome::Prevented);
+        }
+        if matches!(verdict, PropertyVerdict::Violated { .. } | PropertyVerdict::GaveUp { .. }) {
+            return None;
+        }
+        match verdict_at(self.until_us.saturating_add(DELAY_WINDOW_US))? {
+            PropertyVerdict::Violated { at_us, .. } => Some(Outcome::Delayed(at_us)),
+            PropertyVerdict::GaveUp { .. } => None,
+            _ => Some(Outcome::Prevented),
+        }
+    }
+}
+
+/// Counts the causes that are neither client commands nor mere delays.
+fn count_informative(causes: &[Cause]) -> usize {
+    causes.iter().filter(|cause| cause.delayed_until_us.is_none() && !cause.is_command()).count()
+}
+
+impl Outcome {
+    const fn delayed_until_us(self) -> Option<u64> {
+        match self {
+            Self::Delayed(at_us) => Some(at_us),
+            _ => None,
+        }
+    }
+}
+
+impl Cause {
+    /// Returns the earliest step among the factors.
+    pub fn step(&self) -> u64 {
+        self.factors.iter().map(|factor| factor.step).min().unwrap_or_default()
+    }
+
+    fn is_rule(&self) -> bool {
+        self.factors.iter().any(|factor| matches!(factor.change, Change::SwitchVariant(_)))
+    }
+
+    fn involves(&self, action: &ScheduledAction) -> bool {
+        self.factors.iter().any(|factor| match &factor.change {
+            Change::RemoveAction(scheduled) | Change::KeepWrites { crash: scheduled, .. } => {
+                scheduled == action
+            }
+            _ => false,
+        })
+    }
+
+    /// Returns whether every factor is a client command.
+    fn is_command(&self) -> bool {
+        self.factors.iter().all(|factor| match &factor.change {
+            Change::RemoveAction(scheduled) => matches!(scheduled.action, Action::Command { .. }),
+            _ => false,
+        })
+    }
+
+    fn is_fault(&self) -> bool {
+        self.factors.iter().any(|factor| match &factor.change {
+            Change::RemoveAction(scheduled) => scheduled.action.fault_kind().is_some(),
+            _ => true,
+        })
+    }
+}
+
+/// Counts the settings that only one of two schemas has, as a distance between variants.
+fn schema_distance(one: &[Setting], other: &[Setting]) -> usize {
+    let only = |subset: &[Setting], others: &[Setting]| {
+        subset.iter().filter(|setting| others.iter().all(|known| known.key != setting.key)).count()
+    };
+    only(one, other) + only(other, one)
+}

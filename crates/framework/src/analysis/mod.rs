@@ -1,0 +1,13 @@
+//! Analysis of runs: verdicts, randomised checks, search, shrinking, explanations and experiments.
+
+pub mod assumptions;
+pub mod challenge;
+pub mod check;
+
+pub mod ablation;
+pub mod experiment;
+pub mod explain;
+pub mod explore;
+pub mod grade;
+pub mod shrink;
+pub mod verdict;

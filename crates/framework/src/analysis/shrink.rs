@@ -1,0 +1,366 @@
+//! Counterexample shrinking by delta debugging over actions (Zeller and Hildebrandt 2002).
+//!
+//! Faults are first removed together with their repairs, then single actions, until the run is 1-minimal. The
+//! remaining actions are simplified: earlier repairs, rounder times and no pending writes surviving a crash.
+
+use std::sync::Arc;
+
+use faultscope_core::NodeId;
+use faultscope_sim::{Action, Links, PropertyKind, Run, RunSpec, ScheduledAction, sort_by_time};
+
+use crate::analysis::check::{MAX_TRIAL_STEPS, Trial, TrialResult};
+use crate::analysis::verdict::{PropertyResult, PropertyVerdict, explain_verdict};
+use crate::lab::builder::build_config;
+use crate::lab::i18n::Lang;
+use crate::lab::request_liveness::StallReason;
+
+/// The maximum number of replays spent on one counterexample.
+pub const MAX_REPLAYS: u32 = 500;
+
+/// The time by which a candidate may delay the known violation, in microseconds.
+const MAX_DELAY_US: u64 = 1_000_000;
+
+/// The granularities to which action times are rounded, coarsest first, in microseconds.
+const ROUNDING_UNITS_US: [u64; 4] = [100_000, 10_000, 1_000, 100];
+
+/// A shrunk counterexample.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ShrunkRun {
+    /// The run spec, with its cursor at the violation.
+    pub run: RunSpec,
+    /// The verdict in the shrunk run.
+    pub verdict: PropertyVerdict,
+    /// The reason why requests are stalled, for request liveness.
+    pub stall_reason: Option<StallReason>,
+    /// The number of replays used.
+    pub replays: u32,
+    /// Whether the run is 1-minimal: removing any one action was shown to remove the violation.
+    pub is_minimal: bool,
+}
+
+impl ShrunkRun {
+    /// Explains a verdict that has no evidence of its own.
+    pub fn reason(&self, lang: Lang) -> Option<String> {
+        explain_verdict(&self.verdict, self.stall_reason.as_ref(), lang)
+    }
+}
+
+/// The result of testing a candidate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TestOutcome {
+    /// The failure still occurs.
+    Fails,
+    /// The failure does not occur.
+    Passes,
+    /// The test budget is exhausted.
+    OutOfBudget,
+}
+
+/// Minimises `items`, which must initially fail, while `attempt` returns [`TestOutcome::Fails`]. Returns the
+/// remaining items and whether they were shown to be 1-minimal.
+pub fn ddmin<T: Clone>(items: Vec<T>, attempt: impl FnMut(&[T]) -> TestOutcome) -> (Vec<T>, bool) {
+    ddmin_from(items, 2, attempt)
+}
+
+/// Runs [`ddmin`] with an initial granularity of `parts`. Start with single items if little reduction is
+/// expected.
+fn ddmin_from<T: Clone>(
+    mut items: Vec<T>,
+    mut parts: usize,
+    mut attempt: impl FnMut(&[T]) -> TestOutcome,
+) -> (Vec<T>, bool) {
+    while !items.is_empty() {
+        parts = parts.min(items.len());
+        match reduce_once(&items, parts, &mut attempt) {
+            Ok(Some((fewer, next_parts))) => (items, parts) = (fewer, next_parts),
+            Ok(None) if parts == items.len() => return (items, true),
+            Ok(None) => parts *= 2,
+            Err(OutOfBudget) => return (items, false),
+        }
+    }
+    (items, true)
+}
+
+struct OutOfBudget;
+
+/// Finds a chunk or complement that still fails, and returns it with the next granularity.
+fn reduce_once<T: Clone>(
+    items: &[T],
+    parts: usize,
+    attempt: &mut impl FnMut(&[T]) -> TestOutcome,
+) -> Result<Option<(Vec<T>, usize)>, OutOfBudget> {
+    let size = items.len().div_ceil(parts);
+    // With two chunks, each is the other's complement.
+    let subsets = items.chunks(size).filter(|_| parts > 2).map(|part| (part.to_vec(), 2));
+    let complements = (0..items.len()).step_by(size).map(|start| {
+        let mut rest = items.to_vec();
+        rest.drain(start..items.len().min(start + size));
+        (rest, parts.saturating_sub(1).max(2))
+    });
+    for (fewer, next_parts) in subsets.chain(complements) {
+        match attempt(&fewer) {
+            TestOutcome::Fails => return Ok(Some((fewer, next_parts))),
+            TestOutcome::Passes => {}
+            TestOutcome::OutOfBudget => return Err(OutOfBudget),
+        }
+    }
+    Ok(None)
+}
+
+impl Trial {
+    /// Shrinks a violation found by this trial, using at most [`MAX_REPLAYS`] replays.
+    pub fn shrink(&self, trial_result: &TrialResult, result: &PropertyResult) -> ShrunkRun {
+        let run = trial_result.counterexample(result);
+        let mut shrinker =
+            Shrinker { trial: self, id: result.id, best: run, result: result.clone(), replays: 0 };
+        let is_minimal = shrinker.minimize();
+        let Shrinker { best: run, result: PropertyResult { verdict, stall_reason, .. }, replays, .. } =
+            shrinker;
+        ShrunkRun { run, verdict, stall_reason, replays, is_minimal }
+    }
+}
+
+struct Shrinker<'a> {
+    trial: &'a Trial,
+    id: &'static str,
+    best: RunSpec,
+    result: PropertyResult,
+    replays: u32,
+}
+
+impl Shrinker<'_> {
+    fn minimize(&mut self) -> bool {
+        ddmin(pair_with_repairs(&self.best.actions), |groups| self.attempt(&flatten(groups)));
+        let mut is_minimal = self.remove_actions(2);
+        while is_minimal && self.simplify_actions() {
+            is_minimal = self.remove_actions(self.best.actions.len());
+        }
+        is_minimal
+    }
+
+    fn remove_actions(&mut self, parts: usize) -> bool {
+        ddmin_from(self.best.actions.clone(), parts.max(2), |actions| self.attempt(actions)).1
+    }
+
+    /// Returns whether replays remain beyond those reserved for the final minimality check.
+    fn has_spare_replays(&self) -> bool {
+        let reserve = 3 * self.best.actions.len() as u32;
+        self.replays + reserve < MAX_REPLAYS
+    }
+
+    /// Tests `actions`, and keeps them as the best run if the violation persists.
+    fn attempt(&mut self, actions: &[ScheduledAction]) -> TestOutcome {
+        if self.replays == MAX_REPLAYS {
+            return TestOutcome::OutOfBudget;
+        }
+        self.replays += 1;
+        let Some((result, steps)) = self.find_violation(actions) else { return TestOutcome::Passes };
+        let end_us = result.verdict.step_and_time().map_or(u64::MAX, |(_, at_us)| at_us);
+        self.best.actions =
+            actions.iter().filter(|scheduled| scheduled.time.at_us <= end_us).cloned().collect();
+        self.best.cursor = Some(steps);
+        self.result = result;
+        TestOutcome::Fails
+    }
+
+    /// Replays `actions` and returns the violation and its step, if it occurs.
+    fn find_violation(&self, actions: &[ScheduledAction]) -> Option<(PropertyResult, u64)> {
+        let trial = self.trial;
+        let config = Arc::new(build_config(trial.variant, &trial.settings, trial.seed, false));
+        let mut run = Run::new(config, actions.to_vec());
+        let known_us = self
+            .result
+            .verdict
+            .step_and_time()
+            .map_or(u64::MAX, |(_, at_us)| at_us.saturating_add(MAX_DELAY_US));
+        let until_us = trial.until_us.min(known_us);
+        loop {
+            let played = run.play_until(until_us, 1024);
+            let property = run.head().properties.iter().find(|property| property.id == self.id)?;
+            let is_over = played == 0 || run.len() >= MAX_TRIAL_STEPS;
+            if property.is_violated() || (is_over && property.kind == PropertyKind::Eventually) {
+                let result = trial.evaluate_property(&run, property);
+                let steps = result.verdict.step_and_time().map_or(run.len(), |(step, _)| step);
+                return result.is_violated().then_some((result, steps));
+            }
+            if is_over {
+                return None;
+            }
+        }
+    }
+
+    /// Tries to simplify each action in turn. Returns whether any changed.
+    fn simplify_actions(&mut self) -> bool {
+        let mut is_changed = false;
+        let mut index = 0;
+        while index < self.best.actions.len() {
+            for candidate in simplifications(&self.best.actions, index) {
+                if !self.has_spare_replays() {
+                    return is_changed;
+                }
+                if self.attempt(&candidate) == TestOutcome::Fails {
+                    is_changed = true;
+                    break;
+                }
+            }
+            index += 1;
+        }
+        is_changed
+    }
+}
+
+/// Returns copies of `actions` with the one at `index` simplified, simplest first. The action order is
+/// preserved.
+fn simplifications(actions: &[ScheduledAction], index: usize) -> Vec<Vec<ScheduledAction>> {
+    let original = &actions[index];
+    let before_us = index.checked_sub(1).map_or(0, |before| actions[before].time.at_us);
+    let action = match original.action {
+        Action::Crash { node, .. } => Action::Crash { node, keep: 0 },
+        ref action => action.clone(),
+    };
+    let rounded_us =
+        ROUNDING_UNITS_US.iter().map(|unit_us| original.time.at_us - original.time.at_us % unit_us);
+    let times_us = halved_repair_time_us(actions, original)
+        .into_iter()
+        .chain(rounded_us)
+        .filter(|&at_us| at_us > before_us);
+    let mut candidates: Vec<ScheduledAction> = Vec::new();
+    for at_us in times_us.chain([original.time.at_us]) {
+        let mut simplified = ScheduledAction { action: action.clone(), ..original.clone() };
+        if at_us != original.time.at_us {
+            simplified.time.at_us = at_us;
+            simplified.time.after_steps = 0;
+        }
+        if simplified != *original && !candidates.contains(&simplified) {
+            candidates.push(simplified);
+        }
+    }
+    let replace_with = |simplified| {
+        let mut actions = actions.to_vec();
+        actions[index] = simplified;
+        actions
+    };
+    candidates.into_iter().map(replace_with).collect()
+}
+
+/// Returns the repair time that would halve a fault's duration, or `None` if the action is not a repair.
+fn halved_repair_time_us(actions: &[ScheduledAction], repair: &ScheduledAction) -> Option<u64> {
+    pair_with_repairs(actions).iter().find_map(|group| match &group[..] {
+        [begin, end] if end == repair => Some(begin.time.at_us + (end.time.at_us - begin.time.at_us) / 2),
+        _ => None,
+    })
+}
+
+/// The part of the system that an action affects, used to pair a fault with its repair.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum FaultTarget {
+    All,
+    Node(NodeId),
+    Links(Links),
+    Zone(u16),
+}
+
+fn fault_key(action: &Action) -> Option<(u8, FaultTarget)> {
+    Some(match action {
+        Action::Crash { node, .. } | Action::Restart(node) => (0, FaultTarget::Node(*node)),
+        Action::Pause(node) | Action::Resume(node) => (1, FaultTarget::Node(*node)),
+        Action::Partition { .. } | Action::Heal => (2, FaultTarget::All),
+        Action::Latency { links, .. } => (3, FaultTarget::Links(*links)),
+        Action::Loss { links, .. } => (4, FaultTarget::Links(*links)),
+        Action::Duplication { links, .. } => (5, FaultTarget::Links(*links)),
+        Action::Reordering { links, .. } => (6, FaultTarget::Links(*links)),
+        Action::Disk { node, .. } => (7, FaultTarget::Node(*node)),
+        Action::Clock { node, .. } | Action::StepClock { node, .. } => (8, FaultTarget::Node(*node)),
+        Action::Processor { node, .. } => (9, FaultTarget::Node(*node)),
+        Action::Zone { zone, node_action } => {
+            let (key, target) = fault_key(&node_action.for_node(NodeId::server(1)))?;
+            (key, if target == FaultTarget::All { target } else { FaultTarget::Zone(*zone) })
+        }
+        _ => return None,
+    })
+}
+
+/// Returns whether `later` repairs `fault`.
+pub(crate) fn repairs(later: &Action, fault: &Action) -> bool {
+    later.fault_kind().is_none()
+        && fault.fault_kind().is_some()
+        && fault_key(later).is_some_and(|key| fault_key(fault) == Some(key))
+}
+
+/// Pairs each fault with its repair, leaving other actions alone. Groups are ordered by start time.
+fn pair_with_repairs(actions: &[ScheduledAction]) -> Vec<Vec<ScheduledAction>> {
+    let mut groups: Vec<Vec<ScheduledAction>> = Vec::new();
+    for scheduled in actions {
+        let key = fault_key(&scheduled.action);
+        let is_same = |group: &&mut Vec<ScheduledAction>| key.is_some() && fault_key(&group[0].action) == key;
+        match groups.iter_mut().rev().find(is_same).filter(|group| group.len() == 1) {
+            Some(group) => group.push(scheduled.clone()),
+            None => groups.push(vec![scheduled.clone()]),
+        }
+    }
+    groups
+}
+
+fn flatten(groups: &[Vec<ScheduledAction>]) -> Vec<ScheduledAction> {
+    let mut actions: Vec<ScheduledAction> = groups.iter().flatten().cloned().collect();
+    sort_by_time(&mut actions);
+    actions
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Shrinks an input that fails if it contains all of `needed`, and counts the attempts.
+    fn shrink(count: u32, needed: &[u32], budget: u32) -> (Vec<u32>, bool, u32) {
+        let mut tries = 0;
+        let (remaining, is_minimal) = ddmin((0..count).collect(), |items| {
+            if tries == budget {
+                return TestOutcome::OutOfBudget;
+            }
+            tries += 1;
+            if needed.iter().all(|item| items.contains(item)) {
+                TestOutcome::Fails
+            } else {
+                TestOutcome::Passes
+            }
+        });
+        (remaining, is_minimal, tries)
+    }
+
+    #[test]
+    fn removes_irrelevant_items() {
+        for needed in [&[][..], &[0], &[63], &[3, 40], &[0, 1, 62, 63], &[5, 17, 29, 41, 53]] {
+            let (remaining, is_minimal, tries) = shrink(64, needed, u32::MAX);
+            assert_eq!((&remaining[..], is_minimal), (needed, true), "{tries} tries");
+        }
+        assert_eq!(shrink(3, &[0, 1, 2], u32::MAX).0, [0, 1, 2]);
+    }
+
+    /// An item may be needed only while another is present.
+    #[test]
+    fn interdependent_items_shrink_to_a_minimal_set() {
+        let (remaining, is_minimal) = ddmin((0..20).collect(), |items: &[u32]| {
+            let is_even = items.contains(&4) == items.contains(&15);
+            if is_even && items.contains(&9) { TestOutcome::Fails } else { TestOutcome::Passes }
+        });
+        assert!(is_minimal && remaining.contains(&9) && remaining.len() <= 3, "{remaining:?}");
+    }
+
+    #[test]
+    fn exhausted_budget_is_not_reported_as_minimal() {
+        let (remaining, is_minimal, tries) = shrink(64, &[3, 40], 5);
+        assert!(!is_minimal && remaining.contains(&3) && remaining.contains(&40));
+        assert_eq!(tries, 5);
+    }
+
+    #[test]
+    fn faults_are_paired_with_their_repairs() {
+        let text = "raft:basic;r1;s1;@10crash.n1;@20cut.n1;@30pause.n1;@40restart.n1;@50heal;@60heal";
+        let run: RunSpec = text.parse().expect("the run spec should parse");
+        let groups = pair_with_repairs(&run.actions);
+        let sizes: Vec<usize> = groups.iter().map(Vec::len).collect();
+        assert_eq!(sizes, [2, 2, 1, 1]);
+        assert_eq!(flatten(&groups), run.actions);
+    }
+}

@@ -1,0 +1,438 @@
+//! The final verdict on a property, shared by the page and the CLI.
+//!
+//! An *eventually* property is evaluated under a fairness assumption: no fault is active
+//! ([`World::active_faults`] is empty; message loss in the settings counts as a permanent fault), and there
+//! has been no intervention for the variant's settle time. During that time messages are delivered, timers
+//! fire and every node runs. If the assumption does not hold, the verdict is inconclusive and states why.
+
+use faultscope_sim::{
+    ActiveFault, Evidence, FaultKind, MonitorStatus, Property, PropertyKind, SimState, World,
+};
+
+use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::request_liveness::{self, StallReason};
+use crate::lab::schema::Settings;
+use crate::lab::units::format_seconds;
+use crate::lab::{Variant, liveness_timeout_us};
+use crate::run::session::Session;
+
+/// The verdict on a property at the end of a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PropertyVerdict {
+    /// An *always* property was exercised and never violated.
+    Held,
+    /// An *eventually* property has held since this step, or a *sometimes* property was first witnessed at
+    /// it.
+    Reached {
+        /// The step at which the property became true.
+        step: u64,
+        /// The step's time, in microseconds.
+        at_us: u64,
+        /// The evidence for a *sometimes* property.
+        evidence: Evidence,
+    },
+    /// An *always* property was violated.
+    Violated {
+        /// The violating step.
+        step: u64,
+        /// The step's time, in microseconds.
+        at_us: u64,
+        /// The evidence of the violation.
+        evidence: Evidence,
+    },
+    /// An *eventually* property is unmet although the world was healed for long enough.
+    Unmet {
+        /// The time without intervention in microseconds, or `None` if no events remain.
+        quiet_us: Option<u64>,
+    },
+    /// An *eventually* property may yet be met, or the property was never exercised.
+    Inconclusive(InconclusiveReason),
+    /// A *sometimes* property was never witnessed.
+    Unseen,
+    /// The checker exceeded its limit.
+    GaveUp {
+        /// The step at which the checker gave up.
+        step: u64,
+        /// The step's time, in microseconds.
+        at_us: u64,
+        /// The number of states examined.
+        states: u32,
+    },
+}
+
+/// The result for one property in a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PropertyResult {
+    /// The property's id.
+    pub id: &'static str,
+    /// Whether the property must hold always, eventually or sometimes.
+    pub mode: PropertyKind,
+    /// Whether the variant claims the property. A naive variant's claims may be false.
+    pub is_claimed: bool,
+    /// The verdict at the end of the run.
+    pub verdict: PropertyVerdict,
+    /// The number of times that the property's premise held.
+    pub premises: u64,
+    /// The reason why requests are stalled, for request liveness.
+    pub stall_reason: Option<StallReason>,
+}
+
+impl PropertyResult {
+    /// Evaluates a property for a run that ended at `end_us` in the given state. `is_over` means that no
+    /// actions remain scheduled.
+    pub fn new(
+        (variant, settings): (&dyn Variant, &Settings),
+        property: &Property,
+        state: &SimState,
+        end_us: u64,
+        is_over: bool,
+    ) -> Self {
+        let mut verdict = evaluate(property, state, end_us, is_over, liveness_timeout_us(variant, settings));
+        // Message loss may legitimately stall a variant whose fault model excludes it.
+        let tolerates_loss = variant.info().assumptions.faults.contains(&FaultKind::Loss);
+        if matches!(verdict, PropertyVerdict::Unmet { .. })
+            && !tolerates_loss
+            && !state.world.active_faults().is_empty()
+        {
+            verdict = PropertyVerdict::Inconclusive(InconclusiveReason::FaultActive(ActiveFault::Lossy));
+        }
+        let is_pending = matches!(verdict, PropertyVerdict::Unmet { .. } | PropertyVerdict::Inconclusive(_))
+            && verdict != PropertyVerdict::Inconclusive(InconclusiveReason::NoRequests);
+        let is_stalled = property.id == request_liveness::STRINGS.id && is_pending;
+        Self {
+            id: property.id,
+            mode: property.kind,
+            is_claimed: variant.claims(property.id),
+            stall_reason: is_stalled
+                .then(|| request_liveness::stall_reason(variant, settings, &state.world))
+                .flatten(),
+            verdict,
+            premises: property.premise_count,
+        }
+    }
+
+    /// Explains a verdict that has no evidence of its own.
+    pub fn reason(&self, lang: Lang) -> Option<String> {
+        explain_verdict(&self.verdict, self.stall_reason.as_ref(), lang)
+    }
+
+    /// Returns whether a safety property was violated or a liveness property is unmet.
+    pub const fn is_violated(&self) -> bool {
+        self.verdict.is_violated()
+    }
+
+    /// Returns the evidence of a violation or witness. *Eventually* properties have none.
+    pub fn reportable_evidence(&self) -> Option<&Evidence> {
+        self.verdict.evidence().filter(|_| self.mode != PropertyKind::Eventually)
+    }
+}
+
+/// The reason why a verdict is inconclusive.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum InconclusiveReason {
+    /// Scheduling is manual, so fairness cannot be assumed.
+    ManualSchedule,
+    /// A fault is still active.
+    FaultActive(ActiveFault),
+    /// Too little time has passed since the last intervention.
+    TooSoon {
+        /// The time without intervention, in microseconds.
+        quiet_us: u64,
+        /// The time required, in microseconds.
+        needed_us: u64,
+    },
+    /// The premise of an *always* property never held, or an *eventually* property was never requested.
+    Vacuous,
+    /// No command was issued.
+    NoRequests,
+    /// Every unanswered request was abandoned when its node crashed.
+    RequestsAbandoned,
+}
+
+impl PropertyVerdict {
+    /// Returns whether a safety property was violated or a liveness property is unmet.
+    pub const fn is_violated(&self) -> bool {
+        matches!(self, Self::Violated { .. } | Self::Unmet { .. })
+    }
+
+    /// Returns whether the run demonstrates the property. Undecided verdicts do not.
+    pub const fn is_satisfied(&self) -> bool {
+        matches!(self, Self::Held | Self::Reached { .. })
+    }
+
+    /// Returns the step and time that the verdict refers to.
+    pub const fn step_and_time(&self) -> Option<(u64, u64)> {
+        match self {
+            Self::Reached { step, at_us, .. }
+            | Self::Violated { step, at_us, .. }
+            | Self::GaveUp { step, at_us, .. } => Some((*step, *at_us)),
+            Self::Held | Self::Unmet { .. } | Self::Inconclusive(_) | Self::Unseen => None,
+        }
+    }
+
+    /// Returns the evidence of a violation or witness.
+    pub const fn evidence(&self) -> Option<&Evidence> {
+        match self {
+            Self::Reached { evidence, .. } | Self::Violated { evidence, .. } => Some(evidence),
+            _ => None,
+        }
+    }
+
+    /// Returns the name used in traces.
+    pub const fn name(&self, mode: PropertyKind) -> &'static str {
+        match self {
+            Self::Held => "held",
+            Self::Reached { .. } if matches!(mode, PropertyKind::Sometimes) => "seen",
+            Self::Reached { .. } => "met",
+            Self::Violated { .. } => "broken",
+            Self::Unmet { .. } => "unmet",
+            Self::Inconclusive(_) => "open",
+            Self::Unseen => "unseen",
+            Self::GaveUp { .. } => "gave_up",
+        }
+    }
+
+    /// Returns the display label.
+    pub const fn title(&self, mode: PropertyKind) -> LocalizedText {
+        match self {
+            Self::Held => LocalizedText::new("held", "成立"),
+            Self::Reached { .. } if matches!(mode, PropertyKind::Sometimes) => {
+                LocalizedText::new("seen", "出现过")
+            }
+            Self::Reached { .. } => LocalizedText::new("met", "已达成"),
+            Self::Violated { .. } => LocalizedText::new("broken", "被违反"),
+            Self::Unmet { .. } => LocalizedText::new("unmet", "未达成"),
+            Self::Inconclusive(_) => LocalizedText::new("open", "未定"),
+            Self::Unseen => LocalizedText::new("unseen", "未出现"),
+            Self::GaveUp { .. } => LocalizedText::new("given up", "放弃判定"),
+        }
+    }
+
+    /// Explains an unmet, inconclusive or undecided verdict.
+    pub fn reason(&self, lang: Lang) -> Option<String> {
+        Some(match self {
+            Self::Unmet { quiet_us: Some(quiet_us) } => LocalizedText::new(
+                "every fault was healed and nobody interfered for {time}: messages arrived, timers ran out, every node ran",
+                "故障均已恢复，此后 {time} 内无人干预：消息照常送达，定时器照常到期，所有节点都在运行",
+            )
+            .fill(lang, &[("time", &format_seconds(*quiet_us))]),
+            Self::Unmet { quiet_us: None } => LocalizedText::new(
+                "no fault is left to heal, and nothing is left to happen",
+                "没有待恢复的故障，且不会再有任何事件发生",
+            )
+            .get(lang)
+            .to_owned(),
+            Self::Inconclusive(reason) => reason.describe(lang),
+            Self::GaveUp { states: 0, .. } => LocalizedText::new(
+                "a node answered a command from before its crash",
+                "有节点应答了崩溃之前的命令",
+            )
+            .get(lang)
+            .to_owned(),
+            Self::GaveUp { states, .. } => LocalizedText::new(
+                "more than {count} states would have to be looked at",
+                "需要检查的状态超过 {count} 个",
+            )
+            .fill(lang, &[("count", &states.to_string())]),
+            _ => return None,
+        })
+    }
+}
+
+impl InconclusiveReason {
+    /// Describes the reason in one sentence.
+    pub fn describe(self, lang: Lang) -> String {
+        match self {
+            Self::ManualSchedule => LocalizedText::new(
+                "the schedule is by hand: nothing has to happen",
+                "调度由人工控制：没有什么必然会发生",
+            )
+            .get(lang)
+            .to_owned(),
+            Self::FaultActive(fault) => describe_active_fault(fault, lang),
+            Self::TooSoon { quiet_us, needed_us } => LocalizedText::new(
+                "only {quiet} since the last interference, {needed} are needed",
+                "距上次干预仅 {quiet}，需要 {needed}",
+            )
+            .fill(lang, &[("quiet", &format_seconds(quiet_us)), ("needed", &format_seconds(needed_us))]),
+            Self::Vacuous => {
+                LocalizedText::new("nothing happened that could break it", "没有发生任何可能违反它的事情")
+                    .get(lang)
+                    .to_owned()
+            }
+            Self::NoRequests => {
+                LocalizedText::new("no command was given", "没有发出过命令").get(lang).to_owned()
+            }
+            Self::RequestsAbandoned => LocalizedText::new(
+                "the node that was asked has crashed, and nobody waits for the answer any more",
+                "接到命令的节点已经崩溃，不再有人等待应答",
+            )
+            .get(lang)
+            .to_owned(),
+        }
+    }
+}
+
+/// Explains a verdict, starting with the stall reason if there is one.
+pub fn explain_verdict(verdict: &PropertyVerdict, cause: Option<&StallReason>, lang: Lang) -> Option<String> {
+    let reason = verdict.reason(lang);
+    let Some(cause) = cause.map(|cause| cause.describe(lang)) else { return reason };
+    let both = |reason: String| {
+        LocalizedText::new("{cause}; {reason}", "{cause}；{reason}")
+            .fill(lang, &[("cause", &cause), ("reason", &reason)])
+    };
+    Some(reason.map_or_else(|| cause.clone(), both))
+}
+
+fn describe_active_fault(fault: ActiveFault, lang: Lang) -> String {
+    let (text, node) = match fault {
+        ActiveFault::Partition(_) => (LocalizedText::new("links are still cut", "链路仍被切断"), None),
+        ActiveFault::Network => {
+            (LocalizedText::new("the network is still not as planned", "网络仍未恢复到设定状态"), None)
+        }
+        ActiveFault::Link { from, .. } => (
+            LocalizedText::new("a link of {node} is still not as planned", "{node} 的链路仍未恢复到设定状态"),
+            Some(from),
+        ),
+        ActiveFault::Held(name) => (
+            LocalizedText::new("a message from {node} is still held", "{node} 发出的消息仍被扣住"),
+            Some(name.from),
+        ),
+        ActiveFault::Down(node) => {
+            (LocalizedText::new("{node} is still down", "{node} 仍处于宕机状态"), Some(node))
+        }
+        ActiveFault::Paused(node) => {
+            (LocalizedText::new("{node} is still frozen", "{node} 仍处于冻结状态"), Some(node))
+        }
+        ActiveFault::Disk(node) => (
+            LocalizedText::new(
+                "the disk of {node} is still not as planned",
+                "{node} 的磁盘仍未恢复到设定状态",
+            ),
+            Some(node),
+        ),
+        ActiveFault::Clock(node) => {
+            (LocalizedText::new("the clock of {node} is still wrong", "{node} 的时钟仍有偏差"), Some(node))
+        }
+        ActiveFault::Processor(node) => (
+            LocalizedText::new("the processor of {node} is still slow", "{node} 的处理器仍然缓慢"),
+            Some(node),
+        ),
+        ActiveFault::Lossy => (
+            LocalizedText::new(
+                "the run's settings lose messages all along: any of them may be missing",
+                "运行设置始终会丢失消息：任何一条都可能缺失",
+            ),
+            None,
+        ),
+    };
+    let node = node.map(|node| node.to_string()).unwrap_or_default();
+    text.fill(lang, &[("node", &node)])
+}
+
+/// Returns the verdict on `property` at the session's last simulated step.
+pub fn for_session(session: &Session, property: &Property) -> PropertyVerdict {
+    evaluate_property(session, property).verdict
+}
+
+/// Returns the full result for `property` at the session's last simulated step.
+pub fn evaluate_property(session: &Session, property: &Property) -> PropertyResult {
+    let is_over = !session.run().has_pending_action();
+    let context = (session.variant(), session.settings());
+    PropertyResult::new(context, property, session.run().head(), session.end_us(), is_over)
+}
+
+/// Computes the verdict for a run that ended at `end_us` in the given state. `is_over` means that no actions
+/// remain scheduled.
+pub fn evaluate(
+    property: &Property,
+    state: &SimState,
+    end_us: u64,
+    is_over: bool,
+    needed_us: u64,
+) -> PropertyVerdict {
+    match (property.kind, &property.status) {
+        (_, MonitorStatus::LimitExceeded { step, at_us, states }) => {
+            PropertyVerdict::GaveUp { step: *step, at_us: *at_us, states: *states }
+        }
+        (PropertyKind::Always, MonitorStatus::Triggered { step, at_us, evidence }) => {
+            PropertyVerdict::Violated { step: *step, at_us: *at_us, evidence: evidence.clone() }
+        }
+        (_, MonitorStatus::Triggered { step, at_us, evidence }) => {
+            PropertyVerdict::Reached { step: *step, at_us: *at_us, evidence: evidence.clone() }
+        }
+        (_, MonitorStatus::Undecided | MonitorStatus::Satisfied { .. })
+            if property.id == request_liveness::STRINGS.id =>
+        {
+            evaluate_request_liveness(property, &state.world, end_us, is_over, needed_us)
+        }
+        (_, MonitorStatus::Satisfied { step, at_us }) => {
+            PropertyVerdict::Reached { step: *step, at_us: *at_us, evidence: Evidence::new() }
+        }
+        (PropertyKind::Always, MonitorStatus::Undecided) if property.premise_count == 0 => {
+            PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous)
+        }
+        (PropertyKind::Always, MonitorStatus::Undecided) => PropertyVerdict::Held,
+        (PropertyKind::Sometimes, MonitorStatus::Undecided) => PropertyVerdict::Unseen,
+        (PropertyKind::Eventually, MonitorStatus::Undecided)
+            if !property.had_obligation && state.world.pending_commands().next().is_none() =>
+        {
+            PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous)
+        }
+        (PropertyKind::Eventually, MonitorStatus::Undecided) => {
+            evaluate_pending(&state.world, 0, end_us, is_over, needed_us)
+        }
+    }
+}
+
+/// Evaluates request liveness. Requests younger than the timeout do not count against it.
+fn evaluate_request_liveness(
+    property: &Property,
+    world: &World,
+    end_us: u64,
+    is_over: bool,
+    needed_us: u64,
+) -> PropertyVerdict {
+    let requested_us = request_liveness::oldest_request(world).map(|(_, requested_us)| requested_us);
+    let is_overdue =
+        requested_us.is_some_and(|requested_us| end_us.saturating_sub(requested_us) >= needed_us);
+    match (requested_us, property.status.step_and_time()) {
+        (_, Some((step, at_us))) if !is_overdue => {
+            PropertyVerdict::Reached { step, at_us, evidence: Evidence::new() }
+        }
+        (Some(requested_us), _) => evaluate_pending(world, requested_us, end_us, is_over, needed_us),
+        (None, _) if world.pending_commands().next().is_some() => {
+            PropertyVerdict::Inconclusive(InconclusiveReason::RequestsAbandoned)
+        }
+        (None, _) => PropertyVerdict::Inconclusive(InconclusiveReason::NoRequests),
+    }
+}
+
+/// Evaluates a pending *eventually* property that was requested at `requested_us`.
+fn evaluate_pending(
+    world: &World,
+    requested_us: u64,
+    end_us: u64,
+    is_over: bool,
+    needed_us: u64,
+) -> PropertyVerdict {
+    if world.is_manual() {
+        return PropertyVerdict::Inconclusive(InconclusiveReason::ManualSchedule);
+    }
+    match world.active_faults().first() {
+        None => {}
+        // No message remains that could be lost or delivered.
+        Some(ActiveFault::Lossy) if is_over && world.is_quiescent() => {
+            return PropertyVerdict::Unmet { quiet_us: None };
+        }
+        Some(fault) => return PropertyVerdict::Inconclusive(InconclusiveReason::FaultActive(*fault)),
+    }
+    let quiet_us = end_us.saturating_sub(world.last_intervention_us().max(requested_us));
+    if quiet_us >= needed_us {
+        return PropertyVerdict::Unmet { quiet_us: Some(quiet_us) };
+    }
+    if is_over && world.is_quiescent() {
+        return PropertyVerdict::Unmet { quiet_us: None };
+    }
+    PropertyVerdict::Inconclusive(InconclusiveReason::TooSoon { quiet_us, needed_us })
+}

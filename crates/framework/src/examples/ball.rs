@@ -1,0 +1,212 @@
+//! A minimal complete lab: a protocol, its appearance and one property, with strings in `ball.i18n` and one
+//! lesson. Copy it to start a new lab.
+//!
+//! Players pass a ball around a ring. The correct variant retries an unacknowledged throw; the naive variant
+//! does not.
+
+use faultscope_core::{Effects, Input, Protocol, Uninhabited};
+use faultscope_sim::{
+    FaultKind, FnMonitor, Node, Observation, Payload, Property, PropertyKind, Step, StepKind, TypedFactory,
+    World,
+};
+use serde::Serialize;
+use serde_json::{Map, Value, json};
+
+use self::strings::{setting, variant};
+use crate::lab::appearance::{Edge, NodeAppearance};
+use crate::lab::i18n::Lang;
+use crate::lab::schema::{Setting, Settings, engine_settings};
+use crate::lab::{Assumptions, ClusterSpec, Lab, Variant, VariantInfo};
+
+mod strings {
+    use super::{Message, Note};
+
+    include!(concat!(env!("OUT_DIR"), "/examples/ball.rs"));
+}
+
+/// A player's state, which is also its durable state.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+struct Player {
+    /// The sequence number of the last throw caught, used to discard duplicates.
+    caught: u64,
+    /// Whether this player believes that it has the ball.
+    has_ball: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+enum Message {
+    Ball { number: u64 },
+    Thanks { number: u64 },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+struct Throw;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+enum Note {
+    Caught { number: u64 },
+}
+
+/// The protocol's timing parameters, in microseconds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+struct Params {
+    hold_us: u64,
+    #[serde(rename = "patience_us")]
+    retry_timeout_us: Option<u64>,
+}
+
+impl faultscope_core::Message for Message {
+    fn name(&self) -> &'static str {
+        if self.is_reply() { "Thanks" } else { "Ball" }
+    }
+    fn is_reply(&self) -> bool {
+        matches!(self, Self::Thanks { .. })
+    }
+}
+
+impl faultscope_core::Timer for Throw {
+    fn name(&self) -> &'static str {
+        "throw"
+    }
+}
+
+impl faultscope_core::Note for Note {
+    fn name(&self) -> &'static str {
+        "caught"
+    }
+}
+
+impl Protocol for Player {
+    type Message = Message;
+    type Timer = Throw;
+    type Command = Uninhabited;
+    type Reply = Uninhabited;
+    type Note = Note;
+    type Params = Params;
+    type Stable = Self;
+
+    fn boot(stable: Self, fx: &mut Effects<'_, Self>) -> Self {
+        let is_first = stable.caught == 0 && fx.node_config().servers.first() == Some(&fx.id());
+        let player = Self { has_ball: stable.has_ball || is_first, ..stable };
+        if player.has_ball {
+            fx.set_timer(Throw, fx.params().hold_us);
+        }
+        player
+    }
+
+    fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
+        match input {
+            Input::Message { from, body: Message::Ball { number } } => {
+                if number > self.caught {
+                    *self = Self { caught: number, has_ball: true };
+                    fx.persist_forced(self.clone());
+                    fx.note(Note::Caught { number });
+                    fx.set_timer(Throw, fx.params().hold_us);
+                }
+                fx.send(from, Message::Thanks { number });
+            }
+            Input::Message { body: Message::Thanks { number }, .. } if number == self.caught + 1 => {
+                self.has_ball = false;
+                fx.cancel_timer(Throw);
+                fx.persist_lazily(self.clone());
+            }
+            Input::Message { .. } => {}
+            Input::Timer(Throw) => {
+                let servers = &fx.node_config().servers;
+                let index = servers.iter().position(|&id| id == fx.id()).map_or(0, |index| index + 1);
+                fx.send(servers[index % servers.len()], Message::Ball { number: self.caught + 1 });
+                if let Some(timeout_us) = fx.params().retry_timeout_us {
+                    fx.set_timer(Throw, timeout_us);
+                }
+            }
+            Input::Command { body, .. } => match body {},
+        }
+    }
+}
+
+/// The ball lab and its two variants.
+pub static LAB: Lab = Lab {
+    variants: &[
+        &BallVariant { retries: true, info: &variant::AGAIN.correct(ASSUMPTIONS, &["goes-on"]) },
+        &BallVariant {
+            retries: false,
+            info: &variant::ONCE.naive(COUNTEREXAMPLE, ASSUMPTIONS, &["goes-on"]),
+        },
+    ],
+    miniature: "ball:again;r1;s1",
+    ..strings::LAB
+};
+
+/// A variant with or without retries.
+struct BallVariant {
+    info: &'static VariantInfo,
+    retries: bool,
+}
+
+const ASSUMPTIONS: Assumptions = Assumptions { faults: &[FaultKind::Loss], max_down_percent: 0, other: &[] };
+const COUNTEREXAMPLE: &str = "ball:once;r1;s1;loss_ppm=100000";
+
+/// Observes liveness: losing a ball makes the property pending, and a catch satisfies it.
+fn observe_progress((): &mut (), _: &World, step: &Step) -> Observation {
+    match step.body.as_ref().and_then(Payload::get) {
+        Some(Message::Ball { number }) if step.kind == StepKind::Lost => {
+            Observation::Triggered(vec![("number", number.to_string())])
+        }
+        _ if step.notes.is_empty() => Observation::NotApplicable,
+        _ => Observation::Held,
+    }
+}
+
+/// Returns the one-based lap number.
+fn round(world: &World, caught: u64) -> u64 {
+    caught / world.servers().count().max(1) as u64 + 1
+}
+
+impl Variant for BallVariant {
+    crate::lab::impl_descriptions!(no commands);
+
+    fn info(&self) -> &'static VariantInfo {
+        self.info
+    }
+    fn settings(&self) -> Vec<Setting> {
+        let own = [setting::PLAYERS.number(2..=9, 5), setting::HOLD_US.micros(5_000)];
+        own.into_iter().chain(engine_settings((1_000, 5_000), (0, 1_000))).collect()
+    }
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let params = Params {
+            hold_us: settings.number("hold_us"),
+            retry_timeout_us: self.retries.then(|| settings.round_trip_us() + 1_000),
+        };
+        let factory = TypedFactory::<Player>::without_commands(params);
+        ClusterSpec::new(&[(settings.number("players") as u16, 0)], 0, factory)
+    }
+    fn properties(&self, _: &Settings) -> Vec<Property> {
+        vec![Property::new("goes-on", PropertyKind::Eventually, FnMonitor::boxed((), observe_progress))]
+    }
+    fn state(&self, node: &Node) -> Map<String, Value> {
+        let player = node.machine::<Player>().map(|player| json!(player));
+        player.and_then(|player| player.as_object().cloned()).unwrap_or_default()
+    }
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        let Some(player) = node.machine::<Player>() else { return NodeAppearance::default() };
+        let epoch = round(world, player.caught);
+        let (edge, role) =
+            if player.has_ball { (Edge::Thick, strings::HAS_THE_BALL.get(lang)) } else { (Edge::Plain, "") };
+        let role = role.to_owned();
+        NodeAppearance {
+            epoch,
+            epoch_label: self.epoch_label(epoch),
+            edge,
+            role,
+            timer_arc: Some("throw"),
+            ..NodeAppearance::default()
+        }
+    }
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        let caught = world.servers().filter_map(|node| node.machine::<Player>()).map(|player| player.caught);
+        round(world, caught.max().unwrap_or(0))
+    }
+    fn epoch_label(&self, epoch: u64) -> String {
+        format!("R{epoch}")
+    }
+}

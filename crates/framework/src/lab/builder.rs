@@ -1,0 +1,202 @@
+//! Builds a simulator config from a variant and its settings, and validates actions against it.
+
+use std::sync::Arc;
+
+use faultscope_core::NodeId;
+use faultscope_sim::{
+    Action, ActionTime, DiskConfig, FaultKind, Latency, LatencyDistribution, Nemesis, NetworkConfig,
+    NodeSpec, Run, ScheduledAction, SimConfig,
+};
+
+use crate::lab::i18n::Lang;
+use crate::lab::open_error::OpenError;
+use crate::lab::schema::{Setting, SettingValue, Settings};
+use crate::lab::{Lab, Variant, properties};
+
+/// Returns whether `key` belongs only to other variants of the lab. A run spec that sets it still opens, and
+/// the key is reported.
+pub(crate) fn is_inapplicable_setting(lab: &Lab, schema: &[Setting], key: &str) -> bool {
+    let has = |schema: &[Setting]| schema.iter().any(|setting| setting.key == key);
+    !has(schema) && lab.variants.iter().any(|variant| has(&variant.settings()))
+}
+
+/// Parses key-value pairs and uses defaults for the remaining settings. A default that exceeds its limit is
+/// clamped.
+///
+/// # Errors
+/// Returns [`OpenError`] if a key is unknown, or a value is invalid or exceeds its limit.
+pub fn parse_settings<'a>(
+    schema: &[Setting],
+    overrides: impl IntoIterator<Item = (&'a str, &'a str)>,
+) -> Result<Settings, OpenError> {
+    let mut settings = Settings::defaults(schema);
+    let mut explicit_keys = Vec::new();
+    for (key, text) in overrides {
+        let setting = schema.iter().find(|setting| setting.key == key).ok_or_else(|| {
+            OpenError::UnknownSetting(key.to_owned(), schema.iter().map(|setting| setting.key).collect())
+        })?;
+        let value = setting
+            .parse(text)
+            .ok_or_else(|| OpenError::BadSetting(setting.key, text.to_owned(), setting.expected_for(text)))?;
+        settings.set(setting.key, value);
+        explicit_keys.push(setting.key);
+    }
+    for setting in schema {
+        let Some(limit) = setting.limit else { continue };
+        let (value, max) = (settings.number(setting.key), settings.number(limit));
+        if value > max && explicit_keys.contains(&setting.key) {
+            return Err(OpenError::BadSetting(setting.key, value.to_string(), format!("≤ {limit}={max}")));
+        }
+        settings.set(setting.key, SettingValue::Number(value.min(max)));
+    }
+    Ok(settings)
+}
+
+/// Builds the simulator config for `variant` under `settings`.
+pub fn build_config(variant: &dyn Variant, settings: &Settings, seed: u64, manual: bool) -> SimConfig {
+    let cluster = variant.cluster_spec(settings);
+    let ids = |clients: bool| -> Arc<[NodeId]> {
+        cluster
+            .nodes
+            .iter()
+            .map(|node_config| node_config.id)
+            .filter(|id| id.is_client() == clients)
+            .collect()
+    };
+    let (latency_low, latency_high) = settings.range("latency_us");
+    let (disk_low, disk_high) = settings.range("disk_us");
+    SimConfig {
+        seed,
+        servers: ids(false),
+        clients: ids(true),
+        max_servers: cluster.max_servers,
+        factory: cluster.factory,
+        network: NetworkConfig {
+            latency: Latency { distribution: latency_shape(settings), range_us: latency_low..latency_high },
+            loss_ppm: settings.number("loss_ppm") as u32,
+            duplicate_ppm: settings.number("duplicate_ppm") as u32,
+            reorder_ppm: settings.number("reorder_ppm") as u32,
+            fifo: settings.choice("fifo") == "kept",
+        },
+        disk: DiskConfig { force_us: disk_low..disk_high, lazy_us: cluster.writeback_delay_us },
+        manual,
+        properties: properties(variant, settings),
+        symmetry: variant.symmetry(settings),
+        nodes: assign_zones(cluster.nodes, settings.number("zones")),
+    }
+}
+
+fn latency_shape(settings: &Settings) -> LatencyDistribution {
+    let word = settings.choice("latency_shape");
+    LatencyDistribution::ALL.into_iter().find(|shape| shape.name() == word).unwrap_or_default()
+}
+
+/// Divides servers, and separately clients, into contiguous zones of near-equal size. With one zone, the
+/// lab's own assignment is kept.
+fn assign_zones(mut node_configs: Vec<NodeSpec>, zones: u64) -> Vec<NodeSpec> {
+    if zones < 2 {
+        return node_configs;
+    }
+    for is_client in [false, true] {
+        let mut group: Vec<&mut NodeSpec> =
+            node_configs.iter_mut().filter(|node_config| node_config.id.is_client() == is_client).collect();
+        let count = group.len() as u64;
+        for (index, node_config) in group.iter_mut().enumerate() {
+            node_config.zone = (index as u64 * zones / count) as u16;
+        }
+    }
+    node_configs
+}
+
+pub(crate) fn validate_actions(config: &SimConfig, actions: &[ScheduledAction]) -> Result<(), OpenError> {
+    let mut servers = config.servers.len();
+    for scheduled in actions {
+        validate_action(config, &scheduled.action, |id| {
+            if id.is_client() { config.clients.contains(&id) } else { usize::from(id.number()) <= servers }
+        })?;
+        if matches!(scheduled.action, Action::Join(_)) {
+            servers += 1;
+        }
+    }
+    Ok(())
+}
+
+pub(crate) fn validate_action(
+    config: &SimConfig,
+    action: &Action,
+    exists: impl Fn(NodeId) -> bool,
+) -> Result<(), OpenError> {
+    if let Action::Join(node) = action {
+        let is_next = !node.is_client()
+            && usize::from(node.number()) <= config.max_servers
+            && !exists(*node)
+            && (node.number() == 1 || exists(NodeId::server(node.number() - 1)));
+        return if is_next { Ok(()) } else { Err(OpenError::UnknownNode(action.to_string(), *node)) };
+    }
+    let known = |zone: &u16| config.nodes.iter().any(|node_config| node_config.zone == *zone);
+    if let Some(zone) = action.zones().into_iter().find(|zone| !known(zone)) {
+        return Err(OpenError::UnknownZone(action.to_string(), zone));
+    }
+    if let Some(&node) = action.nodes().iter().find(|&&node| !exists(node)) {
+        return Err(OpenError::UnknownNode(action.to_string(), node));
+    }
+    if let Action::Command { tokens, .. } = action {
+        let words: Vec<&str> = tokens.iter().map(String::as_str).collect();
+        config
+            .factory
+            .parse_command(&words)
+            .map_err(|error| OpenError::Command(action.to_string(), error))?;
+        // A command may name a server that has yet to join, provided that it can.
+        let can_exist = |node: &NodeId| {
+            exists(*node) || usize::from(node.number()) <= config.max_servers && !node.is_client()
+        };
+        let mut named = words.iter().skip(1).filter_map(|word| word.parse::<NodeId>().ok());
+        if let Some(node) = named.find(|node| !can_exist(node)) {
+            return Err(OpenError::UnknownNode(action.to_string(), node));
+        }
+    }
+    Ok(())
+}
+
+/// Creates a nemesis within the variant's assumptions. Faults start after 200 ms and are all healed by
+/// `until_us`. Some outlast the longest timeout in `settings`.
+pub fn nemesis(
+    variant: &dyn Variant,
+    settings: &Settings,
+    config: &SimConfig,
+    seed: u64,
+    until_us: u64,
+) -> Nemesis {
+    let assumptions = variant.info().assumptions;
+    let kinds: Vec<FaultKind> = assumptions.faults.to_vec();
+    let max_down = config.servers.len() * usize::from(assumptions.max_down_percent) / 100;
+    let end_us = until_us.saturating_sub(until_us / 4).max(1);
+    let wait_us = settings.max_duration_us(&variant.settings());
+    Nemesis::new(seed, kinds, 200_000.min(end_us)..end_us, max_down).with_max_timeout(wait_us)
+}
+
+/// Setting overrides for a trial, as keys and values in run spec syntax.
+pub type SettingOverrides = Vec<(&'static str, String)>;
+
+/// Creates a run for a trial, with the given overrides and no properties.
+///
+/// # Panics
+/// If the variant does not accept an override.
+pub fn trial_run(
+    variant: &dyn Variant,
+    overrides: &[(&'static str, String)],
+    seed: u64,
+    actions: Vec<ScheduledAction>,
+) -> Run {
+    let settings =
+        parse_settings(&variant.settings(), overrides.iter().map(|(key, value)| (*key, value.as_str())));
+    let settings = settings.unwrap_or_else(|error| panic!("{}", error.message(Lang::En)));
+    let mut config = build_config(variant, &settings, seed, false);
+    config.properties.clear();
+    Run::new(config.into(), actions)
+}
+
+/// Schedules `action` at time 0, `index` steps after all nodes have booted.
+pub fn after_boots(servers: u64, index: u32, action: Action) -> ScheduledAction {
+    ScheduledAction { time: ActionTime { at_us: 0, after_steps: servers as u32 + index }, action }
+}

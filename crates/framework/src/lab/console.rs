@@ -1,0 +1,47 @@
+//! The on-call console, shown while the diagram is hidden.
+//!
+//! It contains only the metrics, alerts and log lines that reached the operator's node. They travel over the
+//! simulated network, so they can be delayed or lost.
+
+use faultscope_core::NodeId;
+
+use crate::lab::appearance::Severity;
+
+/// The operator's view, built from the data that one node has received.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Console {
+    /// The latest received value of each metric.
+    pub gauges: Vec<Gauge>,
+    /// Alerts and log lines in arrival order.
+    pub lines: Vec<ConsoleLine>,
+}
+
+/// The latest received value of a metric.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Gauge {
+    /// The metric's name in monitoring systems.
+    pub name: String,
+    /// The formatted value, including its unit.
+    pub value: String,
+    /// The virtual time of arrival, in microseconds.
+    pub received_us: u64,
+    /// The severity with which the value is highlighted.
+    pub severity: Severity,
+}
+
+/// An alert or log line.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ConsoleLine {
+    /// The virtual time at which the line was written, in microseconds.
+    pub written_us: u64,
+    /// The virtual time of arrival, in microseconds.
+    pub received_us: u64,
+    /// Whether this is an alert rather than a log line.
+    pub is_alert: bool,
+    /// The node that wrote the line.
+    pub from: NodeId,
+    /// The message text.
+    pub text: String,
+    /// The severity with which the line is highlighted.
+    pub severity: Severity,
+}

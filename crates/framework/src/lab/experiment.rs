@@ -1,0 +1,218 @@
+//! Experiment definitions: settings, data series, and trials as functions of a seed.
+
+use crate::lab::i18n::LocalizedText;
+use crate::lab::schema::{Setting, Settings};
+
+/// A repeatable measurement that a lab offers.
+pub struct Experiment {
+    /// The id used on the command line, such as `raft-downtime`.
+    pub id: &'static str,
+    /// The display name.
+    pub title: LocalizedText,
+    /// The question that the experiment answers.
+    pub question: LocalizedText,
+    /// A description of one trial and the quantity it measures.
+    pub method: LocalizedText,
+    /// The source of the reference values.
+    pub source: LocalizedText,
+    /// The default number of trials per series.
+    pub trials: u64,
+    /// Returns the schema of the experiment's settings.
+    pub settings: fn() -> Vec<Setting>,
+    /// Builds the series for the given settings, or explains why the settings are invalid.
+    pub series: fn(&Settings) -> Result<Vec<Series>, LocalizedText>,
+    /// Whether the series are components of one total. If so, they use the same trials and their results add
+    /// up.
+    pub shares_trials: bool,
+}
+
+impl Experiment {
+    /// Makes every series use the same trials.
+    pub const fn sharing_trials(self) -> Self {
+        Self { shares_trials: true, ..self }
+    }
+}
+
+/// An experiment's strings, generated from the lab's `.i18n` file.
+#[derive(Clone, Copy, Debug)]
+pub struct ExperimentStrings {
+    /// The id used on the command line.
+    pub id: &'static str,
+    /// The display name.
+    pub title: LocalizedText,
+    /// The question that the experiment answers.
+    pub question: LocalizedText,
+    /// A description of one trial and the quantity it measures.
+    pub method: LocalizedText,
+    /// The source of the reference values.
+    pub source: LocalizedText,
+}
+
+impl ExperimentStrings {
+    /// Builds the experiment, with a default of `trials` trials per series.
+    pub const fn build(
+        self,
+        trials: u64,
+        settings: fn() -> Vec<Setting>,
+        series: fn(&Settings) -> Result<Vec<Series>, LocalizedText>,
+    ) -> Experiment {
+        let Self { id, title, question, method, source } = self;
+        Experiment { id, title, question, method, source, trials, settings, series, shares_trials: false }
+    }
+}
+
+/// Settings that model a specific version of a real product.
+#[derive(Clone, Copy, Debug)]
+pub struct ProductPreset {
+    /// The product, version and non-default options in language-neutral form, such as
+    /// `HAProxy 2.6.12, redispatch`.
+    pub name: &'static str,
+    /// A run spec that shows the behaviour measured on the real product.
+    pub run: &'static str,
+    /// The id of the experiment that compares the simulation with the real measurement.
+    pub experiment_id: &'static str,
+}
+
+impl ProductPreset {
+    /// Returns the key-value pairs that the preset's run spec overrides.
+    pub fn settings(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
+        self.run.split(';').filter(|field| !field.starts_with('@')).filter_map(|field| field.split_once('='))
+    }
+}
+
+/// A set of trials with the same configuration.
+pub struct Series {
+    /// A language-neutral name, such as `150–155 ms` or `n = 5`.
+    pub name: String,
+    /// The unit of the samples.
+    pub measure: Measure,
+    /// The statistics to report, each with an optional reference value.
+    pub statistics: Vec<ReportedStatistic>,
+    /// Runs one trial with the given seed.
+    pub trial: Box<dyn Fn(u64) -> Sample + Send + Sync>,
+}
+
+/// A statistic reported for a series.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ReportedStatistic {
+    /// The statistic to compute.
+    pub statistic: Statistic,
+    /// The published or analytical value to compare against.
+    pub reference: Option<ReferenceValue>,
+}
+
+impl ReportedStatistic {
+    /// Reports `statistic` without a reference value.
+    pub const fn new(statistic: Statistic) -> Self {
+        Self { statistic, reference: None }
+    }
+
+    /// Reports `statistic` alongside a reference value.
+    pub const fn with_reference(statistic: Statistic, value: f64, source: LocalizedText) -> Self {
+        Self { statistic, reference: Some(ReferenceValue { value, source }) }
+    }
+}
+
+/// The unit of a series' samples.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Measure {
+    /// Microseconds of virtual time, displayed as milliseconds.
+    Time,
+    /// A count, such as a number of messages.
+    Count,
+    /// A fraction from 0 to 1, displayed as a percentage. A yes/no trial returns 1 or 0.
+    Fraction,
+}
+
+impl Measure {
+    /// Formats `value` in the display unit, without the unit symbol.
+    pub fn format(self, value: f64) -> String {
+        let (value, digits) = match self {
+            Self::Time => (value / 1_000.0, 1),
+            Self::Count => (value, if value.fract() == 0.0 { 0 } else { 2 }),
+            Self::Fraction => (value * 100.0, 2),
+        };
+        format!("{value:.digits$}")
+    }
+
+    /// Returns the symbol of the display unit.
+    pub const fn unit(self) -> &'static str {
+        match self {
+            Self::Time => "ms",
+            Self::Count => "",
+            Self::Fraction => "%",
+        }
+    }
+}
+
+/// A published or analytical value of a statistic.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct ReferenceValue {
+    /// The value, in the unit of the series.
+    pub value: f64,
+    /// A formula or citation.
+    pub source: LocalizedText,
+}
+
+/// The result of one trial.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Sample {
+    /// An exact measurement.
+    Value(f64),
+    /// A lower bound: the trial was stopped before it finished.
+    Censored(f64),
+    /// No measurement: the trial never reached the situation under study and is excluded.
+    Discarded,
+}
+
+impl Sample {
+    /// Returns the exact value or its lower bound.
+    pub const fn lower_bound(self) -> Option<f64> {
+        match self {
+            Self::Value(value) | Self::Censored(value) => Some(value),
+            Self::Discarded => None,
+        }
+    }
+}
+
+/// A summary statistic over the samples of a series.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Statistic {
+    /// The arithmetic mean.
+    Mean,
+    /// A quantile in thousandths. 500 is the median.
+    Quantile(u16),
+    /// The maximum. It grows with the sample size, so it has no confidence interval.
+    Max,
+    /// The square root of the mean, for samples that are already squared.
+    RootMean,
+}
+
+impl Statistic {
+    /// The 50th percentile.
+    pub const MEDIAN: Self = Self::Quantile(500);
+
+    /// Returns the display name.
+    pub const fn name(self) -> LocalizedText {
+        match self {
+            Self::Mean => LocalizedText::new("mean", "均值"),
+            Self::Quantile(500) => LocalizedText::new("median", "中位数"),
+            Self::Quantile(990) => LocalizedText::new("99th percentile", "第 99 百分位"),
+            Self::Quantile(999) => LocalizedText::new("99.9th percentile", "第 99.9 百分位"),
+            Self::Quantile(_) => LocalizedText::new("quantile", "分位数"),
+            Self::Max => LocalizedText::new("worst", "最差"),
+            Self::RootMean => LocalizedText::new("deviation", "偏差"),
+        }
+    }
+
+    /// Returns the key used in exported files.
+    pub fn key(self) -> String {
+        match self {
+            Self::Mean => "mean".to_owned(),
+            Self::Quantile(500) => "median".to_owned(),
+            Self::Quantile(thousandths) => format!("quantile_{thousandths}"),
+            Self::Max => "worst".to_owned(),
+            Self::RootMean => "deviation".to_owned(),
+        }
+    }
+}

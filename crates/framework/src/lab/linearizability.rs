@@ -1,0 +1,326 @@
+//! Linearizability of key-value operations, as a property that any lab can claim.
+//!
+//! A lab maps its commands and replies to operations on one register per key. The protocol-independent
+//! checker is `faultscope_sim::linearizability`.
+
+use std::sync::Arc;
+
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{NodeId, Outcome};
+use faultscope_sim::linearizability::{History, Linearizability, Model};
+use faultscope_sim::{
+    Monitor, Observation, Payload, Property, PropertyKind, StableHasher, Step, StepKind, World, stable_hash,
+};
+use serde_json::{Value, json};
+
+use crate::lab::PropertyStrings;
+use crate::lab::i18n::LocalizedText;
+
+/// The property's strings, to be listed by labs that claim it.
+pub const STRINGS: PropertyStrings = PropertyStrings {
+    id: "linearizable",
+    title: LocalizedText::new("Linearizability", "线性一致性"),
+    sentence: LocalizedText::new(
+        "Every answered command seems to take effect at one instant between call and answer.",
+        "每条得到应答的命令，看起来都在发出与应答之间的某一瞬间生效。",
+    ),
+    finding: LocalizedText::new(
+        "{node} got the answer {what}: no order of the commands explains it",
+        "{node} 得到应答 {what}：任何命令次序都无法解释",
+    ),
+};
+
+/// An operation on one key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum KeyOperation {
+    /// Reads the current value.
+    Read,
+    /// Sets the value.
+    Write(u64),
+    /// Removes the value, as if it had never been written.
+    Delete,
+}
+
+/// The result of an operation on one key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum KeyResult {
+    /// The value read. `None` if the key was never written or was deleted.
+    Found(Option<u64>),
+    /// The write took effect.
+    Written,
+}
+
+/// The sequential specification of one key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Register;
+
+impl Model for Register {
+    type State = Option<u64>;
+    type Operation = KeyOperation;
+    type Output = KeyResult;
+
+    fn apply(state: &Option<u64>, operation: &KeyOperation) -> (Option<u64>, KeyResult) {
+        match operation {
+            KeyOperation::Read => (*state, KeyResult::Found(*state)),
+            KeyOperation::Write(value) => (Some(*value), KeyResult::Written),
+            KeyOperation::Delete => (None, KeyResult::Written),
+        }
+    }
+
+    fn is_read_only(operation: &KeyOperation) -> bool {
+        *operation == KeyOperation::Read
+    }
+}
+
+/// Functions that map a lab's commands and replies to register operations.
+#[derive(Clone, Copy)]
+pub struct HistoryAdapter {
+    /// Extracts the key and operation from a command, if it concerns a key.
+    pub operation: fn(&Payload) -> Option<(String, KeyOperation)>,
+    /// Extracts the result from a successful reply.
+    pub result: fn(&Payload) -> Option<KeyResult>,
+}
+
+/// Creates the property. It is checked on every reply and violated by the first that admits no linearization.
+pub fn property(adapter: HistoryAdapter) -> Property {
+    Property::new(
+        STRINGS.id,
+        PropertyKind::Always,
+        Box::new(Linearizable { adapter, keys: KeyHistories::default() }),
+    )
+}
+
+#[derive(Clone)]
+struct Linearizable {
+    adapter: HistoryAdapter,
+    keys: KeyHistories,
+}
+
+impl Monitor for Linearizable {
+    fn observe(&mut self, _: &World, step: &Step) -> Observation {
+        let Some(node) = step.node else { return Observation::NotApplicable };
+        match (step.kind, step.op, &step.body) {
+            (StepKind::Command, Some(call), Some(body)) => {
+                if let Some((key, operation)) = (self.adapter.operation)(body) {
+                    self.keys.call(call, node, key, operation);
+                }
+                Observation::NotApplicable
+            }
+            (StepKind::Reply, Some(call), Some(body)) => self.on_reply(call, step.at_us, body),
+            (StepKind::Crash, ..) => {
+                self.keys.crash(node, step.at_us);
+                Observation::NotApplicable
+            }
+            _ => Observation::NotApplicable,
+        }
+    }
+
+    fn clone_box(&self) -> Box<dyn Monitor> {
+        Box::new(self.clone())
+    }
+
+    fn hash_into(&self, hasher: &mut StableHasher) {
+        std::hash::Hash::hash(&self.keys, hasher);
+    }
+
+    fn symmetry_json(&self) -> Option<Value> {
+        Some(self.keys.to_json())
+    }
+}
+
+impl Linearizable {
+    fn on_reply(&mut self, call: u64, at_us: u64, body: &Payload) -> Observation {
+        match body.outcome() {
+            Some(Outcome::Ok) => match (self.adapter.result)(body) {
+                Some(result) => self.keys.complete(call, at_us, &CallOutcome::Completed(result)),
+                None => Observation::NotApplicable,
+            },
+            Some(Outcome::Fail) => self.keys.complete(call, at_us, &CallOutcome::Failed),
+            Some(Outcome::Info) => self.keys.complete(call, at_us, &CallOutcome::Indeterminate),
+            None => Observation::NotApplicable,
+        }
+    }
+}
+
+/// The outcome of a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CallOutcome {
+    /// The call took effect and returned this result.
+    Completed(KeyResult),
+    /// The call did not take effect and never will.
+    Failed,
+    /// The call may take effect at any later time, or never.
+    Indeterminate,
+}
+
+#[derive(Clone, Debug, Hash)]
+struct PendingCall {
+    node: NodeId,
+    key: String,
+    operation: KeyOperation,
+    /// The time at which the node crashed. No reply is expected after that instant.
+    crashed_us: Option<u64>,
+}
+
+/// The histories of all keys.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct KeyHistories {
+    calls: VecMap<u64, PendingCall>,
+    /// Calls whose outcome is unknown because their node crashed.
+    abandoned: VecSet<u64>,
+    /// Copy-on-write, so that a snapshot copies only the histories that changed.
+    histories: VecMap<String, Arc<History<Register>>>,
+}
+
+impl KeyHistories {
+    /// Records an invocation. Call ids must be unique.
+    pub fn call(&mut self, call: u64, node: NodeId, key: String, operation: KeyOperation) {
+        self.history(&key).invoke(call, operation);
+        self.calls.insert(call, PendingCall { node, key, operation, crashed_us: None });
+    }
+
+    /// Records a crash. The node's pending calls become indeterminate unless they complete at this same
+    /// instant.
+    pub fn crash(&mut self, node: NodeId, at_us: u64) {
+        for call in self.calls.values_mut().filter(|call| call.node == node) {
+            call.crashed_us.get_or_insert(at_us);
+        }
+    }
+
+    /// Records a completion at `at_us` and reports whether the key's history is still linearizable.
+    pub fn complete(&mut self, call: u64, at_us: u64, outcome: &CallOutcome) -> Observation {
+        self.abandon_crashed_calls(at_us);
+        if self.abandoned.contains(&call) {
+            // The protocol replied after a crash, but the checker already treats the call as indeterminate.
+            return Observation::LimitExceeded(0);
+        }
+        let Some(ended) = self.calls.remove(&call) else { return Observation::NotApplicable };
+        let history = self.history(&ended.key);
+        let verdict = match outcome {
+            CallOutcome::Completed(result) => history.respond(call, result),
+            CallOutcome::Failed => history.fail(call),
+            CallOutcome::Indeterminate => {
+                history.abandon(call);
+                return Observation::NotApplicable;
+            }
+        };
+        match verdict {
+            Linearizability::Linearizable => Observation::Held,
+            Linearizability::LimitExceeded(states) => Observation::LimitExceeded(states),
+            Linearizability::Violated => Observation::Triggered(vec![
+                ("node", ended.node.to_string()),
+                ("what", format_call(&ended.key, ended.operation, outcome)),
+            ]),
+        }
+    }
+
+    /// Serialises the state for symmetry reduction: node ids stay visible and the rest is hashed.
+    fn to_json(&self) -> Value {
+        let call = |call: &PendingCall| {
+            json!([call.node, stable_hash(&(&call.key, call.operation, call.crashed_us))])
+        };
+        let calls: Value = self.calls.iter().map(|(op, pending)| (op.to_string(), call(pending))).collect();
+        json!([calls, stable_hash(&(&self.abandoned, &self.histories))])
+    }
+
+    fn abandon_crashed_calls(&mut self, at_us: u64) {
+        let has_crashed = |call: &PendingCall| call.crashed_us.is_some_and(|crashed_us| crashed_us < at_us);
+        if !self.calls.values().any(has_crashed) {
+            return;
+        }
+        let (crashed, calls) =
+            std::mem::take(&mut self.calls).into_iter().partition(|(_, call)| has_crashed(call));
+        self.calls = calls;
+        for (number, call) in VecMap::<u64, PendingCall>::into_iter(crashed) {
+            self.history(&call.key).abandon(number);
+            self.abandoned.insert(number);
+        }
+    }
+
+    fn history(&mut self, key: &str) -> &mut History<Register> {
+        if !self.histories.contains_key(key) {
+            self.histories.insert(key.to_owned(), Arc::default());
+        }
+        Arc::make_mut(self.histories.entry(key.to_owned()).or_default())
+    }
+}
+
+/// Formats a call in language-neutral notation: `x → 3`, `x → ∅`, `x ← 3`.
+fn format_call(key: &str, operation: KeyOperation, outcome: &CallOutcome) -> String {
+    let failed = if *outcome == CallOutcome::Failed { " ✗" } else { "" };
+    match (operation, outcome) {
+        (_, CallOutcome::Completed(KeyResult::Found(Some(value)))) => format!("{key} → {value}"),
+        (_, CallOutcome::Completed(KeyResult::Found(None))) => format!("{key} → ∅"),
+        (KeyOperation::Write(value), _) => format!("{key} ← {value}{failed}"),
+        (KeyOperation::Delete, _) => format!("{key} ← ∅{failed}"),
+        (KeyOperation::Read, _) => format!("{key} → ?{failed}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn client(number: u16) -> NodeId {
+        NodeId::client(number)
+    }
+
+    /// Client c1 writes 1 and then 2. After both writes complete, c2 reads `value`.
+    fn read_after_two_writes(value: u64) -> Observation {
+        let mut keys = KeyHistories::default();
+        for (call, written) in [(1, 1), (2, 2)] {
+            keys.call(call, client(1), "x".to_owned(), KeyOperation::Write(written));
+            assert_eq!(
+                keys.complete(call, call * 10, &CallOutcome::Completed(KeyResult::Written)),
+                Observation::Held
+            );
+        }
+        keys.call(3, client(2), "x".to_owned(), KeyOperation::Read);
+        keys.complete(3, 40, &CallOutcome::Completed(KeyResult::Found(Some(value))))
+    }
+
+    #[test]
+    fn stale_read_is_reported_with_its_value() {
+        assert_eq!(read_after_two_writes(2), Observation::Held);
+        let Observation::Triggered(evidence) = read_after_two_writes(1) else {
+            panic!("a stale read should be a violation")
+        };
+        assert_eq!(evidence, [("node", "c2".to_owned()), ("what", "x → 1".to_owned())]);
+    }
+
+    #[test]
+    fn crashed_clients_write_may_apply_late() {
+        let mut keys = KeyHistories::default();
+        keys.call(1, client(1), "x".to_owned(), KeyOperation::Write(1));
+        keys.crash(client(1), 10);
+        let mut read = |call, value| {
+            keys.call(call, client(2), "x".to_owned(), KeyOperation::Read);
+            keys.complete(call, call * 10, &CallOutcome::Completed(KeyResult::Found(value)))
+        };
+        assert_eq!(read(2, None), Observation::Held);
+        assert_eq!(read(3, Some(1)), Observation::Held);
+        assert!(matches!(read(4, None), Observation::Triggered(_)));
+    }
+
+    /// A reply at the instant of the crash counts. A later one makes the check inconclusive.
+    #[test]
+    fn reply_after_crash_is_inconclusive() {
+        let crashed = |at_us| {
+            let mut keys = KeyHistories::default();
+            keys.call(1, client(1), "x".to_owned(), KeyOperation::Write(1));
+            keys.crash(client(1), 10);
+            keys.complete(1, at_us, &CallOutcome::Completed(KeyResult::Written))
+        };
+        assert_eq!(crashed(10), Observation::Held);
+        assert_eq!(crashed(11), Observation::LimitExceeded(0));
+    }
+
+    #[test]
+    fn keys_are_checked_independently() {
+        let mut keys = KeyHistories::default();
+        keys.call(1, client(1), "x".to_owned(), KeyOperation::Write(1));
+        assert_eq!(keys.complete(1, 10, &CallOutcome::Completed(KeyResult::Written)), Observation::Held);
+        keys.call(2, client(1), "y".to_owned(), KeyOperation::Read);
+        assert_eq!(keys.complete(2, 20, &CallOutcome::Completed(KeyResult::Found(None))), Observation::Held);
+    }
+}

@@ -1,0 +1,114 @@
+//! Request liveness: every client command eventually gets a reply. Checked in every lab that has clients.
+//!
+//! A closed-loop client always has a request outstanding, so a request is overdue only once it exceeds the
+//! variant's liveness timeout. Requests pending at a node when it crashes are abandoned.
+
+use faultscope_core::NodeId;
+use faultscope_sim::{
+    Evidence, FnMonitor, Observation, Property, PropertyKind, Status, Step, StepKind, World,
+};
+
+use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::schema::Settings;
+use crate::lab::units::format_seconds;
+use crate::lab::{PropertyStrings, Variant, liveness_timeout_us};
+
+/// The property's strings. Labs do not list them among their own.
+pub const STRINGS: PropertyStrings = PropertyStrings {
+    id: "answered",
+    title: LocalizedText::new("Commands are answered", "命令得到应答"),
+    sentence: LocalizedText::new(
+        "Once every fault is healed, no command waits for its answer for long.",
+        "故障全部恢复后，没有命令会长时间得不到应答。",
+    ),
+    finding: LocalizedText::new("a command waits for its answer", "有命令仍在等待应答"),
+};
+
+/// The reason why a request has no reply, as a localisable message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StallReason {
+    template: LocalizedText,
+    values: Vec<(&'static str, String)>,
+}
+
+impl StallReason {
+    /// Creates a reason from a lowercase template without a full stop, such as `{node} is down`, and its
+    /// placeholder values.
+    pub fn new(template: LocalizedText, values: &[(&'static str, &dyn ToString)]) -> Self {
+        Self { template, values: values.iter().map(|(name, value)| (*name, value.to_string())).collect() }
+    }
+
+    /// Formats the reason in `lang`.
+    pub fn describe(&self, lang: Lang) -> String {
+        let values: Vec<(&str, &str)> =
+            self.values.iter().map(|(name, value)| (*name, value.as_str())).collect();
+        self.template.fill(lang, &values)
+    }
+}
+
+/// Creates the property, or returns `None` if the variant has no client commands.
+pub fn property(variant: &dyn Variant, settings: &Settings) -> Option<Property> {
+    let has_clients = variant.commands().iter().any(|command| command.target.is_client());
+    let timeout_us = liveness_timeout_us(variant, settings);
+    let deadline = RequestDeadline { timeout_us, deadline_us: u64::MAX };
+    has_clients
+        .then(|| Property::new(STRINGS.id, PropertyKind::Eventually, FnMonitor::boxed(deadline, observe)))
+}
+
+/// The deadline of the oldest pending request, or `u64::MAX` if there is none.
+#[derive(Clone, Hash)]
+struct RequestDeadline {
+    timeout_us: u64,
+    deadline_us: u64,
+}
+
+fn observe(deadline: &mut RequestDeadline, world: &World, step: &Step) -> Observation {
+    if matches!(step.kind, StepKind::Command | StepKind::Reply | StepKind::Crash) {
+        let requested_us = oldest_request(world).map(|(_, requested_us)| requested_us);
+        deadline.deadline_us =
+            requested_us.map_or(u64::MAX, |requested_us| requested_us.saturating_add(deadline.timeout_us));
+    }
+    if step.at_us >= deadline.deadline_us {
+        return Observation::Triggered(Evidence::new());
+    }
+    if step.kind == StepKind::Reply { Observation::Held } else { Observation::NotApplicable }
+}
+
+/// Returns the node with the oldest pending request and the time of that request, in microseconds.
+pub fn oldest_request(world: &World) -> Option<(NodeId, u64)> {
+    world.live_commands().next().map(|request| (request.node, request.called_us))
+}
+
+/// Explains why requests are stalled, preferring the variant's reason to a generic one.
+pub fn stall_reason(variant: &dyn Variant, settings: &Settings, world: &World) -> Option<StallReason> {
+    variant.stall_reason(world, settings).or_else(|| {
+        let (id, requested_us) = oldest_request(world)?;
+        let node = world.node(id)?;
+        let others = || world.servers().filter(|server| server.id != id && server.status != Status::Absent);
+        let cannot_receive =
+            others().count() > 0 && others().all(|server| world.is_partitioned(server.id, id));
+        let cannot_send = others().count() > 0 && others().all(|server| world.is_partitioned(id, server.id));
+        Some(if node.status == Status::Paused {
+            StallReason::new(
+                LocalizedText::new("{node}, which asked, is frozen", "发出命令的 {node} 处于冻结状态"),
+                &[("node", &id)],
+            )
+        } else if cannot_receive || cannot_send {
+            StallReason::new(
+                LocalizedText::new(
+                    "{node}, which asked, is cut off from every server",
+                    "发出命令的 {node} 与所有服务器断开",
+                ),
+                &[("node", &id)],
+            )
+        } else if others().all(|server| server.status != Status::Up) && others().count() > 0 {
+            StallReason::new(LocalizedText::new("no server runs", "没有服务器在运行"), &[])
+        } else {
+            let waited = format_seconds(world.now_us().saturating_sub(requested_us));
+            StallReason::new(
+                LocalizedText::new("{node} has waited for an answer for {time}", "{node} 已等待应答 {time}"),
+                &[("node", &id), ("time", &waited)],
+            )
+        })
+    })
+}

@@ -1,0 +1,883 @@
+//! Schemas for settings and commands, used to generate page controls and CLI flags and to validate links.
+
+use std::borrow::Cow;
+use std::fmt::{self, Display};
+use std::ops::{Range, RangeInclusive};
+
+use faultscope_core::collections::VecMap;
+use faultscope_core::{DisabledRules, NodeId, Protocol};
+use faultscope_sim::{ClientWorkload, MakeCommand, ParseCommandError};
+
+use crate::lab::i18n::LocalizedText;
+use crate::lab::text_setting;
+use crate::lab::units::parse_duration_us;
+
+/// The unit of a numeric setting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unit {
+    /// A dimensionless count.
+    Count,
+    /// Microseconds, displayed as milliseconds where that is more readable.
+    Micros,
+    /// Parts per million, displayed as a percentage.
+    Ppm,
+}
+
+/// The type, bounds and default of a setting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SettingKind {
+    /// An integer.
+    Number {
+        /// The inclusive minimum.
+        min: u64,
+        /// The inclusive maximum.
+        max: u64,
+        /// The default value.
+        default: u64,
+    },
+    /// A half-open range, written `low-high`.
+    Range {
+        /// The minimum for either end.
+        min: u64,
+        /// The maximum for either end.
+        max: u64,
+        /// The default `(low, high)`.
+        default: (u64, u64),
+    },
+    /// One of a fixed list of options.
+    Choice {
+        /// The option ids and labels. The first is the default.
+        options: &'static [(&'static str, LocalizedText)],
+    },
+    /// A set of disabled protocol rules, empty by default.
+    Rules {
+        /// The ids of the rules that can be disabled.
+        ids: &'static [&'static str],
+    },
+    /// Short free text, normalised by [`text_setting`].
+    FreeText {
+        /// The maximum number of words.
+        max_words: u64,
+        /// The default text.
+        default: &'static str,
+    },
+}
+
+impl SettingKind {
+    /// Returns the ids of the rules that can be disabled. Empty for other kinds of setting.
+    pub const fn rules(self) -> &'static [&'static str] {
+        if let Self::Rules { ids } = self { ids } else { &[] }
+    }
+}
+
+/// The key of the setting that disables rules.
+pub const DISABLED_RULES_KEY: &str = "without";
+
+/// Creates the setting that disables rules. `ids` lists the switchable rules in the protocol's order.
+pub const fn disabled_rules_setting(ids: &'static [&'static str]) -> Setting {
+    Setting {
+        key: DISABLED_RULES_KEY,
+        title: LocalizedText::new("Rules left out", "去掉的规则"),
+        help: LocalizedText::new(
+            "What these rules of the protocol demand, nobody does: to see what each is for.",
+            "没有节点遵守这些规则，由此可以看出每条规则的用处。",
+        ),
+        unit: Unit::Count,
+        kind: SettingKind::Rules { ids },
+        preset: None,
+        limit: None,
+    }
+}
+
+/// One setting of a variant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Setting {
+    /// The key in links and flags, such as `election_timeout_us`.
+    pub key: &'static str,
+    /// The display name.
+    pub title: LocalizedText,
+    /// One sentence of help text.
+    pub help: LocalizedText,
+    /// The unit of numeric values.
+    pub unit: Unit,
+    /// The type, bounds and default.
+    pub kind: SettingKind,
+    /// A variant-specific override of the default.
+    pub preset: Option<SettingValue>,
+    /// The key of a setting that this one may not exceed, such as the replica count for a quorum size.
+    pub limit: Option<&'static str>,
+}
+
+/// A setting's strings, generated from the lab's `.i18n` file.
+#[derive(Clone, Copy, Debug)]
+pub struct SettingStrings {
+    /// The key used in links and flags.
+    pub key: &'static str,
+    /// The display name.
+    pub title: LocalizedText,
+    /// One sentence of help text.
+    pub help: LocalizedText,
+    /// The options of a choice. The first is the default.
+    pub options: &'static [(&'static str, LocalizedText)],
+}
+
+impl SettingStrings {
+    const fn build(self, unit: Unit, kind: SettingKind) -> Setting {
+        Setting { key: self.key, title: self.title, help: self.help, unit, kind, preset: None, limit: None }
+    }
+
+    /// Creates a count setting.
+    pub const fn number(self, bounds: RangeInclusive<u64>, default: u64) -> Setting {
+        self.build(Unit::Count, SettingKind::Number { min: *bounds.start(), max: *bounds.end(), default })
+    }
+
+    /// Creates a fraction setting, in parts per million.
+    pub const fn ppm(self, bounds: RangeInclusive<u64>, default: u64) -> Setting {
+        self.build(Unit::Ppm, SettingKind::Number { min: *bounds.start(), max: *bounds.end(), default })
+    }
+
+    /// Creates a duration setting in microseconds, from 1 ms to 10 s.
+    pub const fn micros(self, default: u64) -> Setting {
+        self.build(Unit::Micros, SettingKind::Number { min: 1_000, max: 10_000_000, default })
+    }
+
+    /// Creates a duration range setting in microseconds, from 1 ms to 10 s.
+    pub const fn range(self, default: (u64, u64)) -> Setting {
+        self.build(Unit::Micros, SettingKind::Range { min: 1_000, max: 10_000_000, default })
+    }
+
+    /// Creates a choice among the declared options.
+    pub const fn choice(self) -> Setting {
+        self.build(Unit::Count, SettingKind::Choice { options: self.options })
+    }
+
+    /// Creates a free-text setting.
+    pub const fn free_text(self, max_words: u64, default: &'static str) -> Setting {
+        self.build(Unit::Count, SettingKind::FreeText { max_words, default })
+    }
+}
+
+/// Creates a count setting from `(min, max, default)`.
+pub const fn number(
+    key: &'static str,
+    title: LocalizedText,
+    help: LocalizedText,
+    (min, max, default): (u64, u64, u64),
+) -> Setting {
+    Setting {
+        preset: None,
+        limit: None,
+        key,
+        title,
+        help,
+        unit: Unit::Count,
+        kind: SettingKind::Number { min, max, default },
+    }
+}
+
+/// Creates a duration setting in microseconds, from 1 ms to 10 s.
+pub const fn micros(key: &'static str, title: LocalizedText, help: LocalizedText, default: u64) -> Setting {
+    let kind = SettingKind::Number { min: 1_000, max: 10_000_000, default };
+    Setting { preset: None, limit: None, key, title, help, unit: Unit::Micros, kind }
+}
+
+/// Creates a duration range setting in microseconds, from 1 ms to 10 s.
+pub const fn range(
+    key: &'static str,
+    title: LocalizedText,
+    help: LocalizedText,
+    default: (u64, u64),
+) -> Setting {
+    let kind = SettingKind::Range { min: 1_000, max: 10_000_000, default };
+    Setting { preset: None, limit: None, key, title, help, unit: Unit::Micros, kind }
+}
+
+/// Creates a choice setting. The first option is the default.
+pub const fn choice(
+    key: &'static str,
+    title: LocalizedText,
+    help: LocalizedText,
+    options: &'static [(&'static str, LocalizedText)],
+) -> Setting {
+    Setting {
+        preset: None,
+        limit: None,
+        key,
+        title,
+        help,
+        unit: Unit::Count,
+        kind: SettingKind::Choice { options },
+    }
+}
+
+/// The value of a setting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SettingValue {
+    /// An integer in the setting's unit.
+    Number(u64),
+    /// A half-open range.
+    Range(u64, u64),
+    /// The index and id of the chosen option.
+    Choice(usize, &'static str),
+    /// The disabled rules, as a bit mask over the given ids.
+    Rules(u64, &'static [&'static str]),
+    /// Normalised text: lines of lowercase words.
+    FreeText(&'static str),
+}
+
+impl SettingValue {
+    /// Returns the ids of the disabled rules.
+    pub fn rules(self) -> impl Iterator<Item = &'static str> {
+        let (bits, ids) = if let Self::Rules(bits, ids) = self { (bits, ids) } else { (0, &[][..]) };
+        ids.iter().enumerate().filter(move |(index, _)| bits >> index & 1 == 1).map(|(_, id)| *id)
+    }
+}
+
+impl Display for SettingValue {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Number(number) => write!(f, "{number}"),
+            Self::Range(low, high) => write!(f, "{low}-{high}"),
+            Self::Choice(_, word) => f.write_str(word),
+            Self::Rules(0, _) => f.write_str(NO_RULE),
+            Self::Rules(..) => f.write_str(&self.rules().collect::<Vec<_>>().join("+")),
+            Self::FreeText(text) => f.write_str(&text_setting::encode(text)),
+        }
+    }
+}
+
+impl Setting {
+    /// Replaces the bounds of a number or range setting.
+    pub const fn within(mut self, bounds: RangeInclusive<u64>) -> Self {
+        if let SettingKind::Number { min, max, .. } | SettingKind::Range { min, max, .. } = &mut self.kind {
+            (*min, *max) = (*bounds.start(), *bounds.end());
+        }
+        self
+    }
+
+    /// Caps this setting at the value of `limit`, which must precede it in the schema.
+    pub const fn at_most(mut self, limit: &'static str) -> Self {
+        self.limit = Some(limit);
+        self
+    }
+
+    /// Returns the preset if there is one, or else the kind's default.
+    pub fn default_value(&self) -> SettingValue {
+        if let Some(preset) = self.preset {
+            return preset;
+        }
+        match self.kind {
+            SettingKind::Number { default, .. } => SettingValue::Number(default),
+            SettingKind::Range { default: (low, high), .. } => SettingValue::Range(low, high),
+            SettingKind::Choice { options } => {
+                SettingValue::Choice(0, options.first().map_or("", |first| first.0))
+            }
+            SettingKind::Rules { ids } => SettingValue::Rules(0, ids),
+            SettingKind::FreeText { default, .. } => SettingValue::FreeText(default),
+        }
+    }
+
+    /// Parses a value, or returns `None` if it is invalid.
+    ///
+    /// A bare number is in the setting's unit. Durations accept a unit suffix and fractions accept `%`. A
+    /// range's default is valid even if out of bounds, where it can stand for "all" or "none".
+    pub fn parse(&self, text: &str) -> Option<SettingValue> {
+        match self.kind {
+            SettingKind::Number { min, max, .. } => {
+                self.parse_number(text).filter(|value| (min..=max).contains(value)).map(SettingValue::Number)
+            }
+            SettingKind::Range { min, max, .. } => {
+                let (low, high) = text.split_once('-')?;
+                let (low, high) = (self.parse_number(&inherit_unit(low, high))?, self.parse_number(high)?);
+                let value = SettingValue::Range(low, high);
+                let is_valid = min <= low && low <= high && high <= max;
+                (is_valid || value == self.default_value()).then_some(value)
+            }
+            SettingKind::Choice { options } => {
+                let index = options.iter().position(|(word, _)| *word == text)?;
+                Some(SettingValue::Choice(index, options[index].0))
+            }
+            SettingKind::Rules { ids } => {
+                let words = text.split('+').filter(|_| text != NO_RULE);
+                let bits = words.map(|word| ids.iter().position(|id| *id == word).map(|index| 1 << index));
+                let bits = bits.collect::<Option<Vec<u64>>>()?;
+                Some(SettingValue::Rules(bits.into_iter().fold(0, |all, bit| all | bit), ids))
+            }
+            SettingKind::FreeText { max_words, .. } => {
+                let normalized = text_setting::parse(text);
+                let is_valid = text_setting::word_count(&normalized) as u64 <= max_words
+                    && text_setting::longest_word_len(&normalized) <= text_setting::MAX_WORD_LEN;
+                is_valid.then(|| SettingValue::FreeText(text_setting::intern(normalized)))
+            }
+        }
+    }
+
+    fn parse_number(&self, text: &str) -> Option<u64> {
+        match self.unit {
+            Unit::Micros => parse_duration_us(text),
+            Unit::Ppm if text.ends_with('%') => parse_digits(text.trim_end_matches('%'))?.checked_mul(10_000),
+            Unit::Count | Unit::Ppm => parse_digits(text),
+        }
+    }
+
+    /// Suggests a correction for an invalid or implausibly small duration. Bare numbers are microseconds, but
+    /// users often mean milliseconds.
+    pub fn suggestion(&self, text: &str) -> Option<String> {
+        if self.unit != Unit::Micros || text.bytes().all(|byte| matches!(byte, b'0' | b'-')) {
+            return None;
+        }
+        let parts: Vec<&str> = text.split('-').collect();
+        let is_bare = parts.iter().all(|part| parse_digits(part).is_some());
+        let is_range = matches!(self.kind, SettingKind::Range { .. });
+        let parts = if is_range && parts.len() == 1 { vec![parts[0]; 2] } else { parts };
+        let suggestion =
+            |unit: &str| parts.iter().map(|part| format!("{part}{unit}")).collect::<Vec<_>>().join("-");
+        let units: &[&str] = if is_bare { &["ms", "s"] } else { &[""] };
+        let suggestion =
+            units.iter().map(|unit| suggestion(unit)).find(|suggestion| self.parse(suggestion).is_some())?;
+        let is_plausible = |value: SettingValue| match (value, self.default_value()) {
+            (SettingValue::Number(value), SettingValue::Number(default))
+            | (SettingValue::Range(_, value), SettingValue::Range(_, default)) => value >= default / 100,
+            _ => true,
+        };
+        if self.parse(text).is_some_and(is_plausible) { None } else { Some(suggestion) }
+    }
+
+    /// Describes the input expected instead of the invalid `text`, with a suggestion if possible.
+    pub fn expected_for(&self, text: &str) -> String {
+        let expected = self.expected();
+        if let SettingKind::FreeText { max_words, .. } = self.kind {
+            let normalized = text_setting::parse(text);
+            let (words, longest) =
+                (text_setting::word_count(&normalized), text_setting::longest_word_len(&normalized));
+            return match words as u64 <= max_words {
+                true => format!("words of 1..{} letters, not {longest}", text_setting::MAX_WORD_LEN),
+                false => format!("{expected}, not {words}"),
+            };
+        }
+        match self.suggestion(text) {
+            Some(suggestion) => format!("{expected}, {}={suggestion}?", self.key),
+            None => expected,
+        }
+    }
+
+    /// Describes the valid values in a compact form, such as `1..9`.
+    pub fn expected(&self) -> String {
+        let unit = match self.unit {
+            Unit::Count => "",
+            Unit::Micros => " µs",
+            Unit::Ppm => " ppm",
+        };
+        match self.kind {
+            SettingKind::Number { min, max, .. } => format!("{min}..{max}{unit}"),
+            SettingKind::Range { min, max, .. } => format!("LOW-HIGH ({min}..{max}{unit})"),
+            SettingKind::Choice { options } => {
+                options.iter().map(|(word, _)| *word).collect::<Vec<_>>().join(" | ")
+            }
+            SettingKind::Rules { ids } => format!("{NO_RULE} | {}", ids.join(" + ")),
+            SettingKind::FreeText { max_words, .. } => format!("0..{max_words} words"),
+        }
+    }
+}
+
+fn parse_digits(digits: &str) -> Option<u64> {
+    if digits.bytes().all(|byte| byte.is_ascii_digit()) { digits.parse().ok() } else { None }
+}
+
+/// Gives a range's low end the unit of its high end if it has none, as in `150-300ms`.
+fn inherit_unit<'a>(low: &'a str, high: &str) -> Cow<'a, str> {
+    let unit = high.trim_start_matches(|ch: char| ch.is_ascii_digit());
+    if parse_digits(low).is_some() && !unit.is_empty() { format!("{low}{unit}").into() } else { low.into() }
+}
+
+/// The value that stands for an empty set of disabled rules.
+const NO_RULE: &str = "none";
+
+/// Overrides defaults in `schema` from a string of the form `key=value;key=value`.
+///
+/// # Panics
+/// If a key is unknown or a value is invalid.
+pub fn preset(mut schema: Vec<Setting>, preset: &str) -> Vec<Setting> {
+    for (key, value) in preset.split(';').filter_map(|pair| pair.split_once('=')) {
+        let setting = schema.iter_mut().find(|setting| setting.key == key);
+        let setting = setting.unwrap_or_else(|| panic!("there is no setting {key:?} to preset"));
+        let parsed = setting.parse(value).unwrap_or_else(|| panic!("{key} cannot be {value:?}"));
+        setting.preset = Some(parsed);
+    }
+    schema
+}
+
+/// The values of all settings of a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Settings(VecMap<&'static str, SettingValue>);
+
+impl Settings {
+    /// Returns the default value of every setting in `schema`.
+    pub fn defaults(schema: &[Setting]) -> Self {
+        Self(schema.iter().map(|setting| (setting.key, setting.default_value())).collect())
+    }
+
+    /// Sets `key` to `value` without validation.
+    pub fn set(&mut self, key: &'static str, value: SettingValue) {
+        self.0.insert(key, value);
+    }
+
+    /// Returns the value of `key`, if present.
+    pub fn get(&self, key: &str) -> Option<SettingValue> {
+        self.0.get(key).copied()
+    }
+
+    /// Returns the value of a number setting.
+    ///
+    /// # Panics
+    /// If `key` is not a number setting.
+    pub fn number(&self, key: &str) -> u64 {
+        match self.get(key) {
+            Some(SettingValue::Number(number)) => number,
+            other => panic!("the schema has no number {key:?}: {other:?}"),
+        }
+    }
+
+    /// Returns the half-open bounds of a range setting.
+    ///
+    /// # Panics
+    /// If `key` is not a range setting.
+    pub fn range(&self, key: &str) -> (u64, u64) {
+        match self.get(key) {
+            Some(SettingValue::Range(low, high)) => (low, high),
+            other => panic!("the schema has no range {key:?}: {other:?}"),
+        }
+    }
+
+    /// Creates a workload in which each client starts within `start_us` and issues `count` commands, waiting
+    /// `think_us` between them.
+    ///
+    /// # Panics
+    /// If there is no range setting `think_us`.
+    pub fn workload<P: Protocol>(
+        &self,
+        start_us: Range<u64>,
+        count: u64,
+        make: MakeCommand<P>,
+    ) -> ClientWorkload<P> {
+        let (low_us, high_us) = self.range("think_us");
+        ClientWorkload { start_us, think_us: low_us..high_us, count, make }
+    }
+
+    /// Returns the longest duration setting, in microseconds. It bounds every timeout, lease and session in
+    /// the run.
+    pub fn max_duration_us(&self, schema: &[Setting]) -> u64 {
+        let durations = schema.iter().filter(|setting| setting.unit == Unit::Micros);
+        let longest = durations.filter_map(|setting| match self.get(setting.key)? {
+            SettingValue::Number(us) | SettingValue::Range(_, us) => Some(us),
+            SettingValue::Choice(..) | SettingValue::Rules(..) | SettingValue::FreeText(_) => None,
+        });
+        longest.max().unwrap_or(0)
+    }
+
+    /// Returns the time to allow for a request and its response, each preceded by a forced write, in
+    /// microseconds.
+    pub fn round_trip_us(&self) -> u64 {
+        self.range("latency_us").1.saturating_add(self.range("disk_us").1).saturating_mul(2)
+    }
+
+    /// Returns the ids of the disabled rules.
+    pub fn disabled_rules(&self) -> impl Iterator<Item = &'static str> {
+        self.get(DISABLED_RULES_KEY).into_iter().flat_map(SettingValue::rules)
+    }
+
+    /// Returns the disabled rules as the bit mask that protocols use.
+    pub fn disabled_rule_mask(&self) -> DisabledRules {
+        if let Some(SettingValue::Rules(bits, _)) = self.get(DISABLED_RULES_KEY) {
+            DisabledRules(bits)
+        } else {
+            DisabledRules(0)
+        }
+    }
+
+    /// Returns the id of the chosen option.
+    ///
+    /// # Panics
+    /// If `key` is not a choice setting.
+    pub fn choice(&self, key: &str) -> &'static str {
+        match self.get(key) {
+            Some(SettingValue::Choice(_, word)) => word,
+            other => panic!("the schema has no choice {key:?}: {other:?}"),
+        }
+    }
+
+    /// Returns the normalised value of a text setting.
+    ///
+    /// # Panics
+    /// If `key` is not a text setting.
+    pub fn free_text(&self, key: &str) -> &'static str {
+        match self.get(key) {
+            Some(SettingValue::FreeText(text)) => text,
+            other => panic!("the schema has no text {key:?}: {other:?}"),
+        }
+    }
+}
+
+/// The maximum number of zones (racks or sites).
+pub const MAX_ZONES: u64 = 9;
+
+/// Returns the network and disk settings common to all variants, with the given defaults.
+pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting; 8] {
+    [
+        Setting {
+            preset: None,
+            limit: None,
+            key: "latency_us",
+            title: LocalizedText::new("One-way latency", "单向延迟"),
+            help: LocalizedText::new(
+                "How long a message travels, drawn anew for each.",
+                "每条消息的传输时间，逐条随机抽取。",
+            ),
+            unit: Unit::Micros,
+            kind: SettingKind::Range { min: 0, max: 10_000_000, default: latency_us },
+        },
+        Setting {
+            preset: None,
+            limit: None,
+            key: "latency_shape",
+            title: LocalizedText::new("Spread of latency", "延迟分布"),
+            help: LocalizedText::new(
+                "How the draws are spread: over the range, or from its start with a mean at its end.",
+                "延迟如何分布：在区间内均匀，或以区间起点为下限、终点为均值。",
+            ),
+            unit: Unit::Count,
+            kind: SettingKind::Choice {
+                options: const {
+                    &[
+                        ("uniform", LocalizedText::new("uniform", "均匀")),
+                        ("exponential", LocalizedText::new("exponential", "指数")),
+                        ("heavy", LocalizedText::new("heavy tail", "重尾")),
+                    ]
+                },
+            },
+        },
+        Setting {
+            preset: None,
+            limit: None,
+            key: "loss_ppm",
+            title: LocalizedText::new("Loss", "丢包率"),
+            help: LocalizedText::new(
+                "The chance that a message is lost on its way.",
+                "消息在途中丢失的概率。",
+            ),
+            unit: Unit::Ppm,
+            kind: SettingKind::Number { min: 0, max: 1_000_000, default: 0 },
+        },
+        Setting {
+            preset: None,
+            limit: None,
+            key: "duplicate_ppm",
+            title: LocalizedText::new("Duplication", "重复率"),
+            help: LocalizedText::new("The chance that a message arrives twice.", "消息到达两次的概率。"),
+            unit: Unit::Ppm,
+            kind: SettingKind::Number { min: 0, max: 1_000_000, default: 0 },
+        },
+        Setting {
+            preset: None,
+            limit: None,
+            key: "reorder_ppm",
+            title: LocalizedText::new("Reordering", "乱序率"),
+            help: LocalizedText::new(
+                "The chance that a message falls behind, so that later ones overtake it.",
+                "消息落后、被后发消息超越的概率。",
+            ),
+            unit: Unit::Ppm,
+            kind: SettingKind::Number { min: 0, max: 1_000_000, default: 0 },
+        },
+        Setting {
+            preset: None,
+            limit: None,
+            key: "disk_us",
+            title: LocalizedText::new("Forced disk write", "强制写盘耗时"),
+            help: LocalizedText::new(
+                "How long a forced write takes; what must not be said before it is safe waits that long.",
+                "强制写盘所需时间；落盘之前不能说出口的消息会一直等待。",
+            ),
+            unit: Unit::Micros,
+            kind: SettingKind::Range { min: 0, max: 10_000_000, default: disk_us },
+        },
+        Setting {
+            preset: None,
+            limit: None,
+            key: "fifo",
+            title: LocalizedText::new("Order on a link", "链路顺序"),
+            help: LocalizedText::new(
+                "Whether messages on one link may overtake each other.",
+                "同一链路上的消息能否互相超车。",
+            ),
+            unit: Unit::Count,
+            kind: SettingKind::Choice {
+                options: const {
+                    &[
+                        ("free", LocalizedText::new("may overtake", "可乱序")),
+                        ("kept", LocalizedText::new("first in, first out", "先进先出")),
+                    ]
+                },
+            },
+        },
+        Setting {
+            preset: None,
+            limit: None,
+            key: "zones",
+            title: LocalizedText::new("Zones", "可用区数"),
+            help: LocalizedText::new(
+                "Into how many racks or sites the nodes are divided; a fault can strike a whole one.",
+                "节点分布在几个机架或机房；故障可以整体打击其中一个。",
+            ),
+            unit: Unit::Count,
+            kind: SettingKind::Number { min: 1, max: MAX_ZONES, default: 1 },
+        },
+    ]
+}
+
+/// The strings of a command or argument, generated from the lab's `.i18n` file.
+#[derive(Clone, Copy, Debug)]
+pub struct CommandStrings {
+    /// The name used in run specs.
+    pub name: &'static str,
+    /// The display name.
+    pub title: LocalizedText,
+}
+
+impl CommandStrings {
+    /// Builds the schema of a command that the given nodes accept.
+    pub const fn targeting(self, target: CommandTarget, arguments: &'static [Argument]) -> CommandSchema {
+        CommandSchema { name: self.name, title: self.title, target, arguments }
+    }
+
+    /// Builds the schema of an argument.
+    pub const fn argument(self, kind: ArgumentKind) -> Argument {
+        Argument { name: self.name, title: self.title, kind }
+    }
+}
+
+/// The type of a command argument.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ArgumentKind {
+    /// An integer.
+    Number {
+        /// The inclusive minimum.
+        min: u64,
+        /// The inclusive maximum.
+        max: u64,
+        /// The initial value in the UI.
+        default: u64,
+    },
+    /// One of a fixed list of options. The first is the default.
+    Choice(&'static [&'static str]),
+    /// The id of any server.
+    Server,
+    /// The id of a server with this role.
+    Role(u8),
+}
+
+/// One argument of a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Argument {
+    /// The name used in error messages.
+    pub name: &'static str,
+    /// The display name.
+    pub title: LocalizedText,
+    /// The type and bounds.
+    pub kind: ArgumentKind,
+}
+
+/// The nodes that accept a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CommandTarget {
+    /// Any client.
+    Client,
+    /// Any server.
+    Server,
+    /// A client of this role.
+    ClientRole(u8),
+    /// A server of this role.
+    Role(u8),
+    /// A joining server. The command follows an [`faultscope_sim::Action::Join`].
+    JoiningServer,
+}
+
+impl CommandTarget {
+    /// Returns whether the command targets clients.
+    pub const fn is_client(self) -> bool {
+        matches!(self, Self::Client | Self::ClientRole(_))
+    }
+}
+
+/// One command of a variant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CommandSchema {
+    /// The name used in run specs.
+    pub name: &'static str,
+    /// The display name.
+    pub title: LocalizedText,
+    /// The nodes that accept the command.
+    pub target: CommandTarget,
+    /// The arguments, in order.
+    pub arguments: &'static [Argument],
+}
+
+/// A command that has been validated against its schema, so that a lab only has to interpret it.
+///
+/// Arguments are accessed by zero-based index. Accessors panic if the schema has no such argument.
+pub struct ParsedCommand {
+    /// The name used in run specs.
+    pub name: &'static str,
+    values: Vec<ArgumentValue>,
+}
+
+#[derive(Clone, Copy)]
+enum ArgumentValue {
+    Number(u64),
+    Node(NodeId),
+}
+
+impl ParsedCommand {
+    /// Parses one of `commands` from its name followed by its arguments.
+    ///
+    /// # Errors
+    /// Returns [`ParseCommandError`] if a token is unknown, missing, extra or invalid.
+    pub fn parse(commands: &[CommandSchema], words: &[&str]) -> Result<Self, ParseCommandError> {
+        Self::parse_variadic(commands, words, 0)
+    }
+
+    /// Parses like [`ParsedCommand::parse`], but allows up to `repeats` repetitions of the last argument.
+    ///
+    /// # Errors
+    /// See [`ParsedCommand::parse`].
+    pub fn parse_variadic(
+        commands: &[CommandSchema],
+        words: &[&str],
+        repeats: usize,
+    ) -> Result<Self, ParseCommandError> {
+        let invalid = |word: &str, expected: &str| ParseCommandError::Argument {
+            word: word.to_owned(),
+            expected: expected.to_owned(),
+        };
+        let (&name, words) = words.split_first().ok_or_else(|| invalid("", "command"))?;
+        let Some(command) = commands.iter().find(|command| command.name == name) else {
+            let mut known: Vec<_> = commands.iter().map(|command| command.name).collect();
+            // A command is listed once per target.
+            known.dedup();
+            return Err(ParseCommandError::Unknown { word: name.to_owned(), known });
+        };
+        let repeated = command.arguments.last().into_iter().cycle().take(repeats);
+        let mut arguments = command.arguments.iter().chain(repeated);
+        let mut values = Vec::new();
+        for word in words {
+            let Argument { name, kind, .. } = arguments.next().ok_or_else(|| invalid(word, "."))?;
+            values.push(
+                kind.parse(word).ok_or_else(|| invalid(word, &format!("{name}: {}", kind.expected())))?,
+            );
+        }
+        match command.arguments.get(values.len()) {
+            Some(missing) => Err(invalid("", missing.name)),
+            None => Ok(Self { name: command.name, values }),
+        }
+    }
+
+    /// Returns a numeric argument, or the option index of a choice.
+    pub fn number(&self, index: usize) -> u64 {
+        match self.values.get(index) {
+            Some(&ArgumentValue::Number(number)) => number,
+            _ => panic!("argument {index} of {} is not a number", self.name),
+        }
+    }
+
+    /// Returns a node argument.
+    pub fn node(&self, index: usize) -> NodeId {
+        match self.values.get(index) {
+            Some(&ArgumentValue::Node(node)) => node,
+            _ => panic!("argument {index} of {} is not a node", self.name),
+        }
+    }
+
+    /// Returns the node arguments from `index` onwards.
+    pub fn nodes_from(&self, index: usize) -> Vec<NodeId> {
+        (index..self.values.len()).map(|index| self.node(index)).collect()
+    }
+}
+
+impl ArgumentKind {
+    /// Describes the valid values in language-neutral form, such as `1..9` or `x | y`.
+    pub fn expected(self) -> String {
+        match self {
+            Self::Number { min, max, .. } => format!("{min}..{max}"),
+            Self::Choice(options) => options.join(" | "),
+            Self::Server | Self::Role(_) => "n1, n2 …".to_owned(),
+        }
+    }
+
+    fn parse(self, word: &str) -> Option<ArgumentValue> {
+        Some(match self {
+            Self::Number { min, max, .. } => {
+                ArgumentValue::Number(parse_digits(word).filter(|number| (min..=max).contains(number))?)
+            }
+            Self::Choice(options) => {
+                ArgumentValue::Number(options.iter().position(|option| *option == word)? as u64)
+            }
+            Self::Server | Self::Role(_) => ArgumentValue::Node(word.parse().ok()?),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NAME: LocalizedText = LocalizedText::new("Name", "名称");
+
+    #[test]
+    fn durations_accept_units_and_default_to_microseconds() {
+        let timeout = range("timeout_us", NAME, NAME, (150_000, 300_000));
+        for text in ["150000-300000", "150ms-300ms", "150-300ms", "150000us-300ms"] {
+            assert_eq!(timeout.parse(text), Some(SettingValue::Range(150_000, 300_000)), "{text}");
+        }
+        for text in ["150-300", "300ms-150ms", "150ms", "150ms-", "-300ms", "150ms-300", "a-b", ""] {
+            assert_eq!(timeout.parse(text), None, "{text}");
+        }
+        let wait = micros("wait_us", NAME, NAME, 50_000);
+        assert_eq!((wait.parse("50ms"), wait.parse("50000")), (wait.parse("50000us"), wait.parse("50ms")));
+        let loss = Setting { unit: Unit::Ppm, ..number("loss_ppm", NAME, NAME, (0, 1_000_000, 0)) };
+        assert_eq!((loss.parse("5%"), loss.parse("101%")), (Some(SettingValue::Number(50_000)), None));
+    }
+
+    #[test]
+    fn suggests_missing_unit() {
+        let timeout = range("timeout_us", NAME, NAME, (150_000, 300_000));
+        assert_eq!(timeout.suggestion("150-300").as_deref(), Some("150ms-300ms"));
+        assert_eq!(timeout.suggestion("200").as_deref(), Some("200ms-200ms"));
+        assert_eq!(timeout.suggestion("200ms").as_deref(), Some("200ms-200ms"));
+        assert_eq!(timeout.suggestion("150000-300000"), None);
+        assert_eq!(timeout.suggestion("soon"), None);
+        let kind = SettingKind::Range { min: 0, max: 10_000_000, default: (1_000, 10_000) };
+        let latency = Setting { kind, ..timeout };
+        assert_eq!(
+            latency.suggestion("1-10").as_deref(),
+            Some("1ms-10ms"),
+            "a valid but implausibly small value should get a suggestion"
+        );
+        assert_eq!((latency.suggestion("0-0"), latency.suggestion("500-500")), (None, None));
+        assert!(timeout.expected_for("150-300").ends_with(" µs), timeout_us=150ms-300ms?"));
+    }
+
+    #[test]
+    fn text_error_names_the_exceeded_limit() {
+        let text = Setting {
+            kind: SettingKind::FreeText { max_words: 2, default: "" },
+            ..number("text", NAME, NAME, (0, 0, 0))
+        };
+        let long = "a".repeat(text_setting::MAX_WORD_LEN + 1);
+        assert!(text.parse(&long[1..]).is_some());
+        for (invalid, expected) in
+            [(long.as_str(), "words of 1..60 letters, not 61"), ("a b c", "0..2 words, not 3")]
+        {
+            assert_eq!((text.parse(invalid), text.expected_for(invalid).as_str()), (None, expected));
+        }
+    }
+}

@@ -1,0 +1,9 @@
+//! Read-only views of a run: diagrams, tables and exports.
+
+pub mod diagram;
+pub mod eventlog;
+pub mod export;
+pub mod log_table;
+pub mod metrics;
+pub mod spacetime;
+pub mod statistics;

@@ -1,0 +1,336 @@
+//! Extracts a run spec from pasted text or a file.
+//!
+//! A run file holds the spec as one line of UTF-8. Parsing is lenient: it accepts a byte order mark, any line
+//! endings, lines wrapped by a mail client, a leading `#` and a full URL.
+
+use faultscope_sim::MAX_SPEC_BYTES;
+
+use crate::lab::i18n::{Lang, LocalizedText, excerpt};
+use crate::lab::open_error::OpenError;
+
+/// An error from importing a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ImportError {
+    /// The input is empty.
+    Empty,
+    /// The input exceeds the size limit. Holds its size in bytes.
+    TooLarge(u64),
+    /// The input is not UTF-8 text.
+    NotText,
+    /// The input is in another format. Holds the format and an excerpt.
+    WrongFormat(DetectedFormat, String),
+    /// The input is text, but not a valid run spec.
+    Run(OpenError),
+}
+
+/// The apparent format of input that is not a run spec.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DetectedFormat {
+    /// A URL without a run spec in its fragment.
+    Url,
+    /// JSON or JSON Lines.
+    Json,
+    /// An HTML page.
+    Html,
+    /// An SVG or raster image.
+    Image,
+    /// A PDF, an archive, or a compiled program.
+    Binary,
+    /// UTF-16 text.
+    Utf16,
+    /// A lesson file.
+    Lesson,
+    /// A script of actions.
+    Script,
+    /// Other multi-line text, such as a log, config or table.
+    MultilineText,
+    /// A diagram or a log that was exported from a run.
+    Export,
+}
+
+impl DetectedFormat {
+    /// Returns a description phrased to follow "looks like".
+    const fn description(self) -> LocalizedText {
+        match self {
+            Self::Url => {
+                LocalizedText::new("an address without a run behind its #", "没有在 # 后附带运行文本的网址")
+            }
+            Self::Json => LocalizedText::new("JSON", "JSON"),
+            Self::Html => LocalizedText::new("a page in HTML", "HTML 页面"),
+            Self::Image => LocalizedText::new("a picture", "图片"),
+            Self::Binary => LocalizedText::new("a document, an archive or a program", "文档、压缩包或程序"),
+            Self::Utf16 => {
+                LocalizedText::new("a text in UTF-16, to be saved in UTF-8", "UTF-16 文本，请另存为 UTF-8")
+            }
+            Self::Lesson => LocalizedText::new(
+                "a story, which the command `faultscope story` plays",
+                "故事文件，可用命令 `faultscope story` 播放",
+            ),
+            Self::Script => LocalizedText::new(
+                "a script of actions, for the option --script of `faultscope run`",
+                "动作脚本，用于 `faultscope run` 的 --script 选项",
+            ),
+            Self::MultilineText => LocalizedText::new(
+                "a log, a table or another text of several lines",
+                "日志、表格或其他多行文本",
+            ),
+            Self::Export => LocalizedText::new("what was exported from a run", "从运行导出的内容"),
+        }
+    }
+
+    /// Detects a format by its magic bytes.
+    fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        const MAGIC_BYTES: [(&[u8], DetectedFormat); 11] = [
+            (b"\x89PNG", DetectedFormat::Image),
+            (b"GIF8", DetectedFormat::Image),
+            (b"\xff\xd8\xff", DetectedFormat::Image),
+            (b"RIFF", DetectedFormat::Image),
+            (b"%PDF", DetectedFormat::Binary),
+            (b"PK\x03\x04", DetectedFormat::Binary),
+            (b"\x1f\x8b", DetectedFormat::Binary),
+            (b"\x7fELF", DetectedFormat::Binary),
+            (b"\0asm", DetectedFormat::Binary),
+            (b"\xff\xfe", DetectedFormat::Utf16),
+            (b"\xfe\xff", DetectedFormat::Utf16),
+        ];
+        MAGIC_BYTES.iter().find(|(start, _)| bytes.starts_with(start)).map(|&(_, detected)| detected)
+    }
+
+    /// Detects a format by features that no run spec has.
+    fn from_text(text: &str) -> Option<Self> {
+        let begins =
+            |start: &str| text.get(..start.len()).is_some_and(|text| text.eq_ignore_ascii_case(start));
+        let second = text.chars().skip(1).find(|ch| !ch.is_whitespace());
+        // Line wrapping by a mail client never adds whitespace inside a line.
+        let has_words = || text.lines().any(|line| line.trim().contains([' ', '\t', ',']));
+        match text.chars().next()? {
+            '{' => Some(Self::Json),
+            '[' if second.is_some_and(|ch| "{[\"]-".contains(ch) || ch.is_ascii_digit()) => Some(Self::Json),
+            '<' if begins("<svg") || begins("<?xml") => Some(Self::Image),
+            '<' if !begins("<http") => Some(Self::Html),
+            '@' => Some(Self::Script),
+            '(' if begins("(?<") => Some(Self::Export),
+            _ if begins("sequenceDiagram") => Some(Self::Export),
+            _ if begins("story ") && text.lines().count() > 1 => Some(Self::Lesson),
+            _ if text.lines().count() > 1 && has_words() => Some(Self::MultilineText),
+            _ => None,
+        }
+    }
+}
+
+impl ImportError {
+    /// Returns a localised error message.
+    pub fn message(&self, lang: Lang) -> String {
+        match self {
+            Self::Empty => {
+                LocalizedText::new(
+                    "there is nothing in it: a run is a text that begins with lab:variant, or a link that ends in one",
+                    "内容为空：请提供以 lab:variant 开头的运行文本，或以它结尾的链接",
+                )
+                .get(lang)
+                .to_owned()
+            }
+            Self::TooLarge(bytes) => LocalizedText::new(
+                "{size} KB are more than a run can have ({limit} KB)",
+                "大小为 {size} KB，超过运行文本的上限 {limit} KB",
+            )
+            .fill(
+                lang,
+                &[
+                    ("size", &bytes.div_ceil(1024).to_string()),
+                    ("limit", &(MAX_SPEC_BYTES / 1024).to_string()),
+                ],
+            ),
+            Self::NotText => LocalizedText::new(
+                "this is no text in UTF-8, so it cannot be a run",
+                "不是 UTF-8 文本，无法作为运行打开",
+            )
+            .get(lang)
+            .to_owned(),
+            Self::WrongFormat(detected, start) => LocalizedText::new(
+                "this is no run: it looks like {what} (“{start}”); a run is a text in UTF-8 that begins with lab:variant, a link that ends in \
+                 one, or a file with either",
+                "这不是运行文本，看起来是{what}（“{start}”）；可以打开的是 以 lab:variant 开头的 UTF-8 运行文本、以它结尾的链接，\
+                 或包含二者之一的文件",
+            )
+            .fill(lang, &[("what", detected.description().get(lang)), ("start", start)]),
+            Self::Run(error) => error.message(lang),
+        }
+    }
+}
+
+/// Extracts a run spec from the contents of a file.
+///
+/// # Errors
+/// Returns [`ImportError`] if the file is too large, empty or in another format.
+pub fn spec_from_bytes(bytes: &[u8]) -> Result<String, ImportError> {
+    check_size(bytes.len() as u64)?;
+    if let Some(detected) = DetectedFormat::from_bytes(bytes) {
+        return Err(ImportError::WrongFormat(
+            detected,
+            excerpt(&String::from_utf8_lossy(&bytes[..bytes.len().min(8)])),
+        ));
+    }
+    let text = std::str::from_utf8(bytes).map_err(|_| ImportError::NotText)?;
+    if text.contains('\0') { Err(ImportError::NotText) } else { spec_from_text(text) }
+}
+
+/// Checks a file's size. Call this before reading the file.
+///
+/// # Errors
+/// Returns [`ImportError::TooLarge`] if it exceeds the limit for a run spec.
+pub fn check_size(bytes: u64) -> Result<(), ImportError> {
+    if bytes > MAX_SPEC_BYTES as u64 { Err(ImportError::TooLarge(bytes)) } else { Ok(()) }
+}
+
+/// Extracts a run spec from a full URL or from bare text with an optional `#`.
+///
+/// # Errors
+/// Returns [`ImportError`] if the input is too long, empty or in another format.
+pub fn spec_from_text(input: &str) -> Result<String, ImportError> {
+    check_size(input.len() as u64)?;
+    let input = input.trim_start_matches('\u{feff}').trim();
+    let wrong_format = |detected| ImportError::WrongFormat(detected, excerpt(input));
+    if let Some(detected) = DetectedFormat::from_text(input) {
+        return Err(wrong_format(detected));
+    }
+    let joined: String = input.lines().map(str::trim).collect();
+    let is_url = joined.contains("://");
+    let fragment = match joined.rsplit_once('#') {
+        Some((_, fragment)) => fragment,
+        None if is_url => "",
+        None => &joined,
+    };
+    let text = percent_decode(fragment);
+    let text = text.trim();
+    if is_url && !text.contains(':') && !text.starts_with('z') {
+        return Err(wrong_format(DetectedFormat::Url));
+    }
+    if text.is_empty() { Err(ImportError::Empty) } else { Ok(text.to_owned()) }
+}
+
+/// Decodes percent escapes. Invalid escapes are kept, so that the run spec parser can report their position.
+pub fn percent_decode(fragment: &str) -> String {
+    let bytes = fragment.as_bytes();
+    let mut out = Vec::with_capacity(bytes.len());
+    let mut at = 0;
+    while let Some(&byte) = bytes.get(at) {
+        match (byte, parse_hex_byte(bytes.get(at + 1..at + 3))) {
+            (b'%', Some(decoded)) => {
+                out.push(decoded);
+                at += 3;
+            }
+            _ => {
+                out.push(byte);
+                at += 1;
+            }
+        }
+    }
+    String::from_utf8_lossy(&out).into_owned()
+}
+
+fn parse_hex_byte(digits: Option<&[u8]>) -> Option<u8> {
+    let digits = digits.filter(|digits| digits.iter().all(u8::is_ascii_hexdigit))?;
+    u8::from_str_radix(std::str::from_utf8(digits).ok()?, 16).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_sim::RunSpec;
+
+    use super::*;
+    use crate::run::link;
+
+    fn parse(input: &str) -> Result<RunSpec, ImportError> {
+        link::decode_link(&spec_from_text(input)?).map_err(ImportError::Run)
+    }
+
+    #[track_caller]
+    fn check(input: &str, text: &str) {
+        assert_eq!(spec_from_bytes(input.as_bytes()), Ok(text.to_owned()), "{input:?}");
+    }
+
+    #[test]
+    fn extracts_spec_from_urls_and_wrapped_text() {
+        let text = "a:b;r1;s42;@153200+1crash.n2";
+        check(text, text);
+        check(&format!("{text}\n"), text);
+        check(&format!("\u{feff}{text}\r\n"), text);
+        check(&format!("#{text}\r\n\r\n"), text);
+        check(&format!("https://example.org/course/?embed#{text}"), text);
+        check("a:b;r1;\r\n  s42;@153200\n+1crash.n2", text);
+        check("#a:b;r1%3Bs42;@153200+1crash.n2", text);
+    }
+
+    #[test]
+    fn rejects_empty_binary_and_oversized_input() {
+        for empty in ["", " \r\n", "#", "# ", "\u{feff}"] {
+            assert_eq!(spec_from_bytes(empty.as_bytes()), Err(ImportError::Empty), "{empty:?}");
+        }
+        assert_eq!(spec_from_bytes(b"a\xc3:b"), Err(ImportError::NotText));
+        assert_eq!(spec_from_bytes(b"a:b\0"), Err(ImportError::NotText));
+        let large = vec![b'a'; MAX_SPEC_BYTES + 1];
+        let error = spec_from_bytes(&large).unwrap_err();
+        assert!(error.message(Lang::En).contains("257 KB") && error.message(Lang::En).contains("256 KB"));
+    }
+
+    #[test]
+    fn detects_other_formats() {
+        for (input, detected) in [
+            (&b"\x89PNG\r\n\x1a\n\0\0"[..], DetectedFormat::Image),
+            (b"GIF89a\0\x01", DetectedFormat::Image),
+            (b"%PDF-1.7\n", DetectedFormat::Binary),
+            (b"\xff\xfea\0:\0b\0", DetectedFormat::Utf16),
+            (b"{\"lab\": \"a\"}", DetectedFormat::Json),
+            (b" [\n  1, 2]", DetectedFormat::Json),
+            (b"<!DOCTYPE html>\n<a href='#a:b'>a run</a>", DetectedFormat::Html),
+            (b"<svg xmlns='http://www.w3.org/2000/svg'/>", DetectedFormat::Image),
+            (b"story x\ntitle\n  en: X\n", DetectedFormat::Lesson),
+            (b"@153200 crash.n2\n@400ms heal\n", DetectedFormat::Script),
+            (b"name,age\nada,36\n", DetectedFormat::MultilineText),
+            (b"user:0\tn1\nuser:1\tn2\n", DetectedFormat::MultilineText),
+            (
+                b"2026-12-18T10:00:00Z INFO raft: leader\n2026-12-18T10:00:01Z WARN slow\n",
+                DetectedFormat::MultilineText,
+            ),
+            (b"---\nlab: raft\n", DetectedFormat::MultilineText),
+            (b"sequenceDiagram\n  n1->>n2: x", DetectedFormat::Export),
+            (b"https://example.org/", DetectedFormat::Url),
+            (b"https://example.org/readme#install", DetectedFormat::Url),
+        ] {
+            let error = spec_from_bytes(input).expect_err("the input should be rejected");
+            assert!(matches!(&error, ImportError::WrongFormat(seen, _) if *seen == detected), "{error:?}");
+        }
+    }
+
+    #[test]
+    fn error_excerpts_are_short_and_printable() {
+        for input in
+            [format!("{{\"a\": \"\u{1b}[31m{}\"}}", "secret ".repeat(1_000)), "secret ".repeat(1_000)]
+        {
+            let error = parse(&input).expect_err("the input should be rejected");
+            for lang in Lang::ALL {
+                let message = error.message(lang);
+                assert!(message.chars().count() < 400 && message.matches("secret").count() < 5, "{message}");
+                assert!(!message.contains(char::is_control), "{message:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn every_error_is_one_line_in_every_language() {
+        let errors = [
+            ImportError::Empty,
+            ImportError::TooLarge(300_000),
+            ImportError::NotText,
+            ImportError::WrongFormat(DetectedFormat::Lesson, "story x".to_owned()),
+            ImportError::Run(OpenError::UnknownLab("nowhere".to_owned(), vec!["ball"])),
+        ];
+        for error in errors {
+            for lang in Lang::ALL {
+                let message = error.message(lang);
+                assert!(!message.is_empty() && message.lines().count() == 1, "{message}");
+            }
+        }
+    }
+}

@@ -1,0 +1,441 @@
+//! A reader's progress through a lesson: the current step, the chosen answer and the transition to the next
+//! step.
+//!
+//! A lesson plays in the reader's session. Actions that the reader takes between steps are kept as a branch.
+//! Rendering is left to the page.
+
+use faultscope_core::NodeId;
+
+use crate::lab::i18n::Lang;
+use crate::lab::{Lab, LessonSource};
+use crate::run::lesson::{Goal, GoalStatus, Lesson, LessonError, LocalizedString, Player, Question};
+use crate::run::playback::{Pace, Transition};
+use crate::run::session::Session;
+
+/// The prefix of the link token that names a lesson and step, as in `story_first-election_2`.
+const LINK_TOKEN_PREFIX: &str = "story_";
+
+/// The state of an open lesson.
+#[derive(Clone)]
+pub struct LessonProgress {
+    player: Player,
+    /// Whether the transition to this step is still playing. The step's narration is withheld until it ends.
+    is_in_transition: bool,
+    choice: Option<usize>,
+    is_revealed: bool,
+    /// The latest goal status. An achieved goal stays achieved when the reader seeks backwards.
+    goal_status: Option<GoalStatus>,
+    /// The step and world fingerprint up to which the goal is known not to be reached.
+    last_checked: (u64, u64),
+    /// Whether the goal was reached by showing the solution.
+    is_solution_shown: bool,
+    /// Whether the reader revealed a hidden diagram before reaching the goal.
+    is_diagram_revealed: bool,
+    has_ended: bool,
+}
+
+impl LessonProgress {
+    fn new(player: Player) -> Self {
+        Self {
+            player,
+            is_in_transition: true,
+            choice: None,
+            is_revealed: false,
+            goal_status: None,
+            last_checked: (0, 0),
+            is_solution_shown: false,
+            is_diagram_revealed: false,
+            has_ended: false,
+        }
+    }
+
+    /// Opens a lesson, returning its session and the transition to the first step.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the lesson cannot be parsed or played.
+    pub fn begin(lab: &'static Lab, text: &str) -> Result<(Session, Self, Transition), LessonError> {
+        let (mut session, player) = Player::new(lab, &Lesson::parse(text)?)?;
+        let mut progress = Self::new(player);
+        let transition = progress.next(&mut session)?;
+        Ok((session, progress, transition))
+    }
+
+    /// Opens a lesson at the one-based `step`, alongside a session opened from a link.
+    ///
+    /// An untouched session moves to that step. Any other keeps its run. If that run is the lesson's own, the
+    /// exact cursor time, which links do not store, is restored.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the lesson cannot be parsed or played.
+    pub fn resume(text: &str, step: usize, linked: &mut Session) -> Result<Self, LessonError> {
+        let lesson = Lesson::parse(text)?;
+        let play_to_step = |lesson: &Lesson| {
+            let (mut session, mut player) = Player::new(linked.lab(), lesson)?;
+            let start = session.spec_without_cursor();
+            for _ in 0..step.max(1) {
+                player.next(&mut session)?;
+            }
+            Ok((session, player, start))
+        };
+        // Students may each have their own seed, so use the link's seed if the lesson works with it.
+        let (session, player, start) =
+            play_to_step(&lesson.with_seed(linked.seed())).or_else(|_: LessonError| play_to_step(&lesson))?;
+        let is_untouched = linked.step() <= linked.boot_steps() && linked.spec_without_cursor() == start;
+        if is_untouched {
+            *linked = session;
+            return Ok(Self { is_in_transition: false, ..Self::new(player) });
+        }
+        let has_arrived = !linked.is_loading() && linked.step() == session.step();
+        if has_arrived && linked.spec_without_cursor() == session.spec_without_cursor() {
+            linked.go_to(session.cursor_position(), 0);
+        }
+        Ok(Self { is_in_transition: false, ..Self::new(player) })
+    }
+
+    /// Advances to the next step, if there is one, and returns the transition to it.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the step cannot be played.
+    pub fn next(&mut self, session: &mut Session) -> Result<Transition, LessonError> {
+        self.player.next(session)?;
+        *self = Self::new(self.player.clone());
+        Ok(self.player.transition(session))
+    }
+
+    /// Restarts the current step and returns the transition to it.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the run cannot be restored.
+    pub fn replay_step(&mut self, session: &mut Session) -> Result<Transition, LessonError> {
+        self.player.restore(session)?;
+        self.is_in_transition = true;
+        self.is_diagram_revealed = false;
+        if std::mem::take(&mut self.is_solution_shown) {
+            self.goal_status = None;
+        }
+        Ok(self.player.transition(session))
+    }
+
+    /// Returns a transition that plays the stored solution. The reader's attempt is kept as a branch.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the solution fails.
+    pub fn solve(&mut self, session: &mut Session) -> Result<Transition, LessonError> {
+        let Some(transition) = self.player.solve(session)? else { return self.replay_step(session) };
+        self.is_solution_shown = true;
+        Ok(transition)
+    }
+
+    /// Returns the duration of the stored solution in microseconds, or `None` if there is no goal or the
+    /// solution fails with this seed.
+    pub fn solution_us(&self, session: &Session) -> Option<u64> {
+        self.player.solution_us(session)
+    }
+
+    /// Returns whether the goal was reached by showing the solution.
+    pub const fn is_solution_shown(&self) -> bool {
+        self.is_solution_shown
+    }
+
+    /// Jumps to the previous step without animation.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the run cannot be restored.
+    pub fn back(&mut self, session: &mut Session) -> Result<Transition, LessonError> {
+        self.player.back(session)?;
+        session.discard_future();
+        *self = Self::new(self.player.clone());
+        Ok(Transition::new(session.run(), session.cursor_position(), &[], Pace::Instant))
+    }
+
+    /// Records that the transition has ended or was interrupted.
+    pub const fn finish_transition(&mut self) {
+        self.is_in_transition = false;
+    }
+
+    /// Marks the lesson as finished.
+    pub const fn end(&mut self) {
+        self.has_ended = true;
+    }
+
+    /// Returns whether the reader has finished the lesson.
+    pub const fn has_ended(&self) -> bool {
+        self.has_ended
+    }
+
+    /// Returns whether the transition to the current step is still playing.
+    pub const fn is_in_transition(&self) -> bool {
+        self.is_in_transition
+    }
+
+    /// Returns whether the current step has a question whose answer is not yet revealed.
+    pub fn is_question_open(&self) -> bool {
+        !self.is_revealed && self.player.question().is_some()
+    }
+
+    /// Returns the nodes whose labels are hidden while the question is open.
+    pub fn masked_nodes(&self) -> Vec<NodeId> {
+        if self.is_question_open() { self.player.masked_nodes() } else { Vec::new() }
+    }
+
+    /// Selects an answer by index.
+    pub const fn choose(&mut self, choice: usize) {
+        self.choice = Some(choice);
+    }
+
+    /// Reveals the correct answer.
+    pub const fn reveal(&mut self) {
+        self.is_revealed = true;
+    }
+
+    /// Returns the index of the selected answer.
+    pub const fn choice(&self) -> Option<usize> {
+        self.choice
+    }
+
+    /// Returns whether the correct answer has been revealed.
+    pub const fn is_revealed(&self) -> bool {
+        self.is_revealed
+    }
+
+    /// Returns the lesson being played.
+    pub fn lesson(&self) -> &Lesson {
+        self.player.lesson()
+    }
+
+    /// Returns the zero-based index of the current step.
+    pub fn position(&self) -> usize {
+        self.player.position().unwrap_or(0)
+    }
+
+    /// Returns whether another step follows.
+    pub fn has_next(&self) -> bool {
+        self.player.has_next()
+    }
+
+    /// Returns the current step's narration or, during a transition, that of the previous step, if any.
+    pub fn narration(&self, lang: Lang) -> Option<String> {
+        let index = if self.is_in_transition { self.position().checked_sub(1)? } else { self.position() };
+        self.lesson().steps.get(index).map(|step| self.interpolate(&step.narration, lang))
+    }
+
+    /// Substitutes bound node names into lesson text.
+    pub fn interpolate(&self, text: &LocalizedString, lang: Lang) -> String {
+        self.player.interpolate(text, lang)
+    }
+
+    /// Returns the current step's question.
+    pub fn question(&self) -> Option<&Question> {
+        self.player.question()
+    }
+
+    /// Returns the nodes that the current step highlights.
+    pub fn spotlight(&self) -> Vec<NodeId> {
+        self.player.spotlight()
+    }
+
+    /// Returns the current step's goal and its latest status.
+    pub fn goal(&self) -> Option<(&Goal, &GoalStatus)> {
+        self.player.goal().zip(self.goal_status.as_ref())
+    }
+
+    /// Returns whether the diagram is hidden. It is hidden during the transition too, which contains the
+    /// fault that the reader must diagnose.
+    pub fn is_diagram_hidden(&self) -> bool {
+        let stays_hidden = !self.is_diagram_revealed && !self.is_solution_shown && self.has_open_goal();
+        stays_hidden && self.lesson().steps.get(self.position()).is_some_and(|step| step.hides_diagram)
+    }
+
+    /// Reveals the hidden diagram when the reader gives up.
+    pub const fn reveal_diagram(&mut self) {
+        self.is_diagram_revealed = true;
+    }
+
+    /// Returns whether the current step has a goal that is not yet achieved.
+    pub fn has_open_goal(&self) -> bool {
+        self.player.goal().is_some() && !self.goal_status.as_ref().is_some_and(GoalStatus::is_achieved)
+    }
+
+    /// Re-evaluates the goal against the run up to the cursor.
+    pub fn update_goal_status(&mut self, session: &Session) {
+        if self.has_open_goal() {
+            let (step, fingerprint) = self.last_checked;
+            let is_same_past =
+                step <= session.step() && session.run().state_after(step).world.fingerprint() == fingerprint;
+            self.goal_status = self.player.evaluate_goal_from(session, if is_same_past { step } else { 0 });
+            self.last_checked = (session.step(), session.world().fingerprint());
+        }
+    }
+
+    /// Returns the link token for this lesson and its most recently narrated step.
+    pub fn link_token(&self) -> String {
+        let step = self.position() + usize::from(!self.is_in_transition);
+        Self::format_link_token(&self.lesson().id, step.max(1))
+    }
+
+    /// Formats the link token for a lesson id and one-based step.
+    pub fn format_link_token(lesson_id: &str, step: usize) -> String {
+        format!("{LINK_TOKEN_PREFIX}{lesson_id}_{step}")
+    }
+}
+
+/// Finds the lesson token among a link's panels, without validating it.
+pub fn find_link_token(panels: &[String]) -> Option<&String> {
+    panels.iter().find(|token| token.starts_with(LINK_TOKEN_PREFIX))
+}
+
+/// Returns the lesson and one-based step named among a link's panels.
+pub fn requested_lesson<'a>(
+    lessons: impl IntoIterator<Item = &'static LessonSource>,
+    panels: impl IntoIterator<Item = &'a String>,
+) -> Option<(&'static LessonSource, usize)> {
+    let (id, step) =
+        panels.into_iter().find_map(|token| token.strip_prefix(LINK_TOKEN_PREFIX)?.rsplit_once('_'))?;
+    let source = lessons.into_iter().find(|source| source.id == id)?;
+    Some((source, step.parse().ok()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_sim::Action;
+
+    use super::*;
+    use crate::examples::ball::LAB;
+    use crate::run::playback::{Playback, PlaybackTarget, TickOutcome};
+
+    /// Plays a transition to its end, frame by frame.
+    fn play(transition: Transition, progress: &mut LessonProgress, session: &mut Session) {
+        let mut playback = Playback::default();
+        playback.set_target(PlaybackTarget::Transition(transition));
+        while playback.advance_by(session, 16_000, 0) == TickOutcome::Advanced {
+            assert_eq!(session.len(), session.step(), "no steps should be simulated past the cursor");
+        }
+        progress.finish_transition();
+    }
+
+    fn at_first_step() -> (Session, LessonProgress) {
+        let (mut session, mut progress, transition) =
+            LessonProgress::begin(&LAB, LAB.lessons[0].text).unwrap();
+        assert_eq!(
+            (session.step(), progress.narration(Lang::En)),
+            (0, None),
+            "narration should wait for the transition"
+        );
+        assert!(transition.real_us() >= 1_000_000);
+        play(transition, &mut progress, &mut session);
+        (session, progress)
+    }
+
+    #[test]
+    fn lesson_advances_without_simulating_ahead() {
+        let (mut session, mut progress) = at_first_step();
+        assert!(progress.narration(Lang::En).unwrap().starts_with("The ball is under way"));
+        assert!(progress.is_question_open());
+        assert_eq!(session.len(), session.step());
+        progress.choose(0);
+        progress.reveal();
+        assert!(!progress.is_question_open());
+
+        let question_position = session.cursor_position();
+        let transition = progress.next(&mut session).unwrap();
+        assert_eq!(
+            session.cursor_position(),
+            question_position,
+            "the transition should start at the previous step"
+        );
+        play(transition, &mut progress, &mut session);
+        let end = session.cursor_position();
+        assert!(end.now_us > question_position.now_us && !progress.has_next());
+
+        let transition = progress.replay_step(&mut session).unwrap();
+        assert_eq!((session.cursor_position(), progress.is_in_transition()), (question_position, true));
+        play(transition, &mut progress, &mut session);
+        assert_eq!(session.cursor_position(), end);
+
+        progress.update_goal_status(&session);
+        assert!(progress.has_open_goal() && !progress.is_solution_shown());
+        let transition = progress.solve(&mut session).unwrap();
+        assert_eq!(session.cursor_position(), end, "the solution should start at the lesson's position");
+        play(transition, &mut progress, &mut session);
+        progress.update_goal_status(&session);
+        assert!(!progress.has_open_goal() && progress.is_solution_shown());
+        let transition = progress.replay_step(&mut session).unwrap();
+        play(transition, &mut progress, &mut session);
+        assert!(progress.has_open_goal(), "replaying the step should reopen the goal");
+
+        let transition = progress.back(&mut session).unwrap();
+        play(transition, &mut progress, &mut session);
+        assert_eq!((session.cursor_position(), progress.position()), (question_position, 0));
+        assert_eq!(session.branches().len(), 1, "the lesson's own run should not create branches");
+    }
+
+    #[test]
+    fn handwritten_link_opens_at_the_step() {
+        let source = LAB.lessons[0];
+        let (expected, _) = at_first_step();
+        let mut linked = crate::examples::open("ball:again;r1;s1").unwrap();
+        let resumed = LessonProgress::resume(source.text, 1, &mut linked).unwrap();
+        assert_eq!((linked.cursor_position(), resumed.position()), (expected.cursor_position(), 0));
+        assert!(resumed.narration(Lang::En).is_some());
+    }
+
+    #[test]
+    fn reader_actions_are_kept_as_a_branch() {
+        let (mut session, mut progress) = at_first_step();
+        session.apply_action(Action::Crash { node: NodeId::server(5), keep: 0 }).unwrap();
+        session.advance(session.now_us() + 50_000, u64::MAX);
+        let own = session.run().actions().to_vec();
+        let transition = progress.next(&mut session).unwrap();
+        play(transition, &mut progress, &mut session);
+        assert_eq!(session.branches().len(), 2);
+        let is_own = |id| session.branch_spec(id).is_some_and(|text| text.actions == own);
+        assert!(session.branches().iter().any(|branch| is_own(branch.id)), "{:?}", session.branches());
+        assert!(
+            session
+                .run()
+                .actions()
+                .iter()
+                .all(|scheduled| scheduled.action.node() != Some(NodeId::server(5)))
+        );
+    }
+
+    #[test]
+    fn link_restores_lesson_and_step() {
+        let (mut session, mut progress) = at_first_step();
+        let transition = progress.next(&mut session).unwrap();
+        play(transition, &mut progress, &mut session);
+        session.set_panels(["log".to_owned(), progress.link_token()]);
+        let text = session.spec().to_string().parse().unwrap();
+        let mut reopened = Session::open(&LAB, &text).unwrap();
+        let (source, step) = requested_lesson(LAB.lessons, reopened.panels()).unwrap();
+        assert_eq!((source.id, step), ("lost-ball", 2));
+        let resumed = LessonProgress::resume(source.text, step, &mut reopened).unwrap();
+        assert_eq!((resumed.position(), resumed.narration(Lang::Zh)), (1, progress.narration(Lang::Zh)));
+        assert_eq!(reopened.cursor_position(), session.cursor_position());
+        for other in ["story_", "story_x_1", "story_lost-ball_x", "lanes"] {
+            assert!(requested_lesson(LAB.lessons, [&other.to_owned()]).is_none(), "{other}");
+        }
+    }
+
+    #[test]
+    fn hidden_diagram_is_revealed_on_success_or_giving_up() {
+        let text = LAB.lessons[0].text.replace("  goal\n", "  dark\n  goal\n");
+        let (mut session, mut progress, transition) = LessonProgress::begin(&LAB, &text).unwrap();
+        play(transition, &mut progress, &mut session);
+        assert!(!progress.is_diagram_hidden());
+        let transition = progress.next(&mut session).unwrap();
+        assert!(progress.is_diagram_hidden(), "the diagram should be hidden during the transition");
+        play(transition, &mut progress, &mut session);
+        progress.update_goal_status(&session);
+        assert!(progress.is_diagram_hidden());
+        progress.reveal_diagram();
+        assert!(!progress.is_diagram_hidden() && progress.has_open_goal());
+        let transition = progress.replay_step(&mut session).unwrap();
+        assert!(progress.is_diagram_hidden());
+        play(transition, &mut progress, &mut session);
+        session.apply_action(Action::Crash { node: NodeId::server(2), keep: 0 }).unwrap();
+        session.advance(1_000_000, 1_000);
+        progress.update_goal_status(&session);
+        assert!(!progress.has_open_goal() && !progress.is_diagram_hidden());
+    }
+}

@@ -1,0 +1,15 @@
+//! Interactive runs: opening a run spec, playback, actions, branches and links.
+//!
+//! This layer does no rendering and no catalogue lookup. The caller supplies the lab.
+
+pub mod comparison;
+pub mod import;
+pub mod lesson;
+pub mod lesson_progress;
+pub mod link;
+pub mod link_recovery;
+pub mod playback;
+pub mod predicate;
+pub mod session;
+pub mod span;
+pub mod vector_clock;

@@ -1,0 +1,739 @@
+//! A small predicate language over runs: `any.role = leader and time >= 500ms`.
+//!
+//! Lessons use predicates instead of step numbers so that they survive small protocol changes. A predicate is
+//! one or more conditions joined by `and`, each optionally preceded by `not`. `WHO` is a node (`n3`), or
+//! `any` or `all` of the servers. The conditions are:
+//!
+//! ```text
+//! n3.role = leader              a state field, with = != < <= > >=; `status` is up, paused or down
+//! any.log.len >= 2              a path of keys, zero-based indices, `last` and `len`
+//! count role = leader >= 2      the number of servers whose field matches
+//! time >= 500ms                 virtual time in us, ms, s or bare microseconds
+//! note "became leader" at n3    this step emits the note (`at WHO` is always optional)
+//! message RequestVote from n1 to n3   this step sends the message
+//! arrives RequestVote to n3     this step delivers the message
+//! lost RequestVote to n3        this step drops the message
+//! event crash at n2             the step's kind: boot, timer, command, durable, crash, restart …
+//! reply ok at c1                a command completes with ok, fail or info
+//! broken election-safety        an *always* property has been violated
+//! met leader-exists             an *eventually* property is currently met
+//! due lock-granted              an *eventually* property has been requested and is not met
+//! seen split-vote               a *sometimes* property has been witnessed
+//! ```
+//!
+//! A trailing `as NAME` binds the node that satisfied the first condition.
+
+use std::cell::RefCell;
+
+use faultscope_core::NodeId;
+use faultscope_sim::{MonitorStatus, Node, Payload, PropertyKind, SimState, Status, Step, StepKind, World};
+use serde_json::{Map, Value};
+
+use crate::lab::Variant;
+use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::units::parse_duration_us;
+
+/// A syntax error in a predicate.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ParsePredicateError {
+    /// The offending token. Empty if the input ended early.
+    pub token: String,
+    /// The syntax expected at that position.
+    pub expected: String,
+}
+
+impl ParsePredicateError {
+    fn new(token: &str, expected: impl Into<String>) -> Self {
+        Self { token: token.to_owned(), expected: expected.into() }
+    }
+
+    /// Returns a localised error message.
+    pub fn message(&self, lang: Lang) -> String {
+        let values = [("word", self.token.as_str()), ("expected", self.expected.as_str())];
+        if self.token.is_empty() {
+            return LocalizedText::new(
+                "something is missing, expected {expected}",
+                "缺少内容，应为 {expected}",
+            )
+            .fill(lang, &values);
+        }
+        LocalizedText::new("“{word}” does not fit, expected {expected}", "“{word}”不合适，应为 {expected}")
+            .fill(lang, &values)
+    }
+}
+
+/// A conjunction of conditions on a run's state and latest step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Predicate {
+    conditions: Vec<Condition>,
+    /// The name to bind to the node that satisfies the first condition.
+    binding: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Condition {
+    is_negated: bool,
+    kind: ConditionKind,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum ConditionKind {
+    Time(u64),
+    Field { selector: NodeSelector, field: FieldTest },
+    Count { field: FieldTest, op: CompareOp, number: u64 },
+    Note { name: String, at: NodeSelector },
+    Message { event: MessageEvent, name: String, from: NodeSelector, to: NodeSelector },
+    Event { kind: String, at: NodeSelector },
+    Reply { outcome: String, at: NodeSelector },
+    Property { test: PropertyTest, id: String },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum NodeSelector {
+    Any,
+    All,
+    Node(NodeId),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct FieldTest {
+    path: Vec<String>,
+    op: CompareOp,
+    value: Value,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum CompareOp {
+    Equal,
+    NotEqual,
+    Less,
+    LessEqual,
+    Greater,
+    GreaterEqual,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum MessageEvent {
+    Sent,
+    Delivered,
+    Lost,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum PropertyTest {
+    Violated,
+    Met,
+    Due,
+    Seen,
+}
+
+const CONDITION_SYNTAX: &str = "WHO.FIELD = VALUE | count FIELD = VALUE >= N | time >= 500ms | note NAME | message TYPE | \
+                     arrives TYPE | lost TYPE | event KIND | reply OUTCOME | broken PROPERTY | met PROPERTY | \
+                     due PROPERTY | seen PROPERTY";
+
+const STEP_KINDS: [StepKind; 12] = [
+    StepKind::Boot,
+    StepKind::Deliver,
+    StepKind::Timer,
+    StepKind::Command,
+    StepKind::Reply,
+    StepKind::Durable,
+    StepKind::Lost,
+    StepKind::Crash,
+    StepKind::Restart,
+    StepKind::Pause,
+    StepKind::Resume,
+    StepKind::Fault,
+];
+
+/// Returns the name of a status in traces, or `None` for a node that has not started.
+pub const fn status_name(status: Status) -> Option<&'static str> {
+    match status {
+        Status::Absent => None,
+        Status::Up => Some("up"),
+        Status::Paused => Some("paused"),
+        Status::Down => Some("down"),
+    }
+}
+
+impl Predicate {
+    /// Parses a predicate.
+    ///
+    /// # Errors
+    /// Returns [`ParsePredicateError`] with the offending token.
+    pub fn parse(text: &str) -> Result<Self, ParsePredicateError> {
+        let tokens = tokenize(text)?;
+        let mut tokens = &tokens[..];
+        let mut binding = None;
+        if let [before @ .., Token { text: keyword, is_quoted: false }, binding_token] = tokens
+            && keyword == "as"
+        {
+            if !binding_token.text.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
+                return Err(ParsePredicateError::new(&binding_token.text, "a name of letters"));
+            }
+            binding = Some(binding_token.text.clone());
+            tokens = before;
+        }
+        let conditions: Vec<Condition> =
+            tokens.split(|token| token.is("and")).map(parse_condition).collect::<Result<_, _>>()?;
+        Ok(Self { conditions, binding })
+    }
+
+    /// Returns the name given in a trailing `as NAME`.
+    pub fn binding(&self) -> Option<&str> {
+        self.binding.as_deref()
+    }
+
+    /// Returns the target time in microseconds if the predicate is a single time condition.
+    pub fn time_us(&self) -> Option<u64> {
+        match &self.conditions[..] {
+            [Condition { is_negated: false, kind: ConditionKind::Time(at_us) }] => Some(*at_us),
+            _ => None,
+        }
+    }
+
+    /// Returns the property ids that the predicate refers to.
+    pub fn properties(&self) -> impl Iterator<Item = &str> {
+        self.conditions.iter().filter_map(|condition| match &condition.kind {
+            ConditionKind::Property { id, .. } => Some(id.as_str()),
+            _ => None,
+        })
+    }
+
+    /// Returns the nodes that the predicate refers to.
+    pub fn nodes(&self) -> impl Iterator<Item = NodeId> {
+        let selectors = self.conditions.iter().flat_map(|condition| match &condition.kind {
+            ConditionKind::Field { selector, .. } => [Some(*selector), None],
+            ConditionKind::Note { at, .. }
+            | ConditionKind::Event { at, .. }
+            | ConditionKind::Reply { at, .. } => [Some(*at), None],
+            ConditionKind::Message { from, to, .. } => [Some(*from), Some(*to)],
+            ConditionKind::Time(_) | ConditionKind::Count { .. } | ConditionKind::Property { .. } => {
+                [None, None]
+            }
+        });
+        selectors.flatten().filter_map(|selector| match selector {
+            NodeSelector::Node(id) => Some(id),
+            NodeSelector::Any | NodeSelector::All => None,
+        })
+    }
+
+    /// Returns the top-level key of each field that the predicate tests.
+    pub fn fields(&self) -> impl Iterator<Item = &str> {
+        self.conditions.iter().filter_map(|condition| match &condition.kind {
+            ConditionKind::Field { field, .. } | ConditionKind::Count { field, .. } => {
+                field.path.first().map(String::as_str)
+            }
+            _ => None,
+        })
+    }
+
+    /// Evaluates the predicate in the state reached by `step`, if any.
+    ///
+    /// Returns `None` if it is false. Otherwise the inner option is the node that satisfied the first
+    /// condition.
+    pub fn holds(
+        &self,
+        variant: &dyn Variant,
+        sim_state: &SimState,
+        step: Option<&Step>,
+    ) -> Option<Option<NodeId>> {
+        PredicateMatcher::new(self, variant).holds(sim_state, step)
+    }
+}
+
+/// An incremental predicate evaluator. Field tests are cached per node, because only a node's own steps
+/// change its state.
+pub struct PredicateMatcher<'a> {
+    predicate: &'a Predicate,
+    variant: &'a dyn Variant,
+    /// Field test results as `(condition index, node, result)`.
+    cache: Vec<(usize, NodeId, bool)>,
+}
+
+impl<'a> PredicateMatcher<'a> {
+    /// Creates a matcher with an empty cache.
+    pub fn new(predicate: &'a Predicate, variant: &'a dyn Variant) -> Self {
+        Self { predicate, variant, cache: Vec::new() }
+    }
+
+    /// Evaluates like [`Predicate::holds`]. Must be called for consecutive steps.
+    pub fn holds(&mut self, sim_state: &SimState, step: Option<&Step>) -> Option<Option<NodeId>> {
+        match step.and_then(|step| step.node) {
+            Some(changed) => self.cache.retain(|(_, node, _)| *node != changed),
+            None => self.cache.clear(),
+        }
+        let mut found = None;
+        for (condition_index, condition) in self.predicate.conditions.iter().enumerate() {
+            let known = RefCell::new(std::mem::take(&mut self.cache));
+            let context =
+                EvalContext { variant: self.variant, sim_state, step, condition_index, cache: &known };
+            let (holds, node) = context.evaluate(&condition.kind);
+            self.cache = known.into_inner();
+            if holds == condition.is_negated {
+                return None;
+            }
+            if condition_index == 0 {
+                found = node;
+            }
+        }
+        Some(found)
+    }
+}
+
+/// The inputs for evaluating one condition.
+struct EvalContext<'a> {
+    variant: &'a dyn Variant,
+    sim_state: &'a SimState,
+    step: Option<&'a Step>,
+    condition_index: usize,
+    cache: &'a RefCell<Vec<(usize, NodeId, bool)>>,
+}
+
+impl EvalContext<'_> {
+    fn evaluate(&self, condition: &ConditionKind) -> (bool, Option<NodeId>) {
+        match condition {
+            ConditionKind::Time(at_us) => (self.sim_state.world.now_us() >= *at_us, None),
+            ConditionKind::Field { selector, field } => self.field(*selector, field),
+            ConditionKind::Count { field, op, number } => {
+                let count =
+                    self.sim_state.world.servers().filter(|node| self.node_matches(node, field)).count()
+                        as u64;
+                (op.holds(count.cmp(number)), None)
+            }
+            ConditionKind::Note { name, at } => {
+                let has_note = |step: &Step| step.notes.iter().any(|note| note.name() == name);
+                self.step_at(*at, has_note)
+            }
+            ConditionKind::Event { kind, at } => self.step_at(*at, |step| step.kind.name() == kind),
+            ConditionKind::Reply { outcome, at } => self.step_at(*at, |step| {
+                step.kind == StepKind::Reply && step.body.as_ref().is_some_and(|body| body.name() == outcome)
+            }),
+            ConditionKind::Message { event, name, from, to } => {
+                (self.message(*event, name, *from, *to), self.node())
+            }
+            ConditionKind::Property { test: token, id } => (self.property(*token, id), None),
+        }
+    }
+
+    fn node(&self) -> Option<NodeId> {
+        self.step.and_then(|step| step.node)
+    }
+
+    fn world(&self) -> &World {
+        &self.sim_state.world
+    }
+
+    fn field(&self, selector: NodeSelector, field: &FieldTest) -> (bool, Option<NodeId>) {
+        match selector {
+            NodeSelector::Node(id) => {
+                (self.world().node(id).is_some_and(|node| self.node_matches(node, field)), Some(id))
+            }
+            NodeSelector::Any => {
+                let found =
+                    self.world().servers().find(|node| self.node_matches(node, field)).map(|node| node.id);
+                (found.is_some(), found)
+            }
+            NodeSelector::All => (self.world().servers().all(|node| self.node_matches(node, field)), None),
+        }
+    }
+
+    fn node_matches(&self, node: &Node, field: &FieldTest) -> bool {
+        if field.path[..] == ["status"] {
+            let status = status_name(node.status).unwrap_or("absent");
+            return field.matches(&Value::from(status));
+        }
+        // A node that was not started has no state yet.
+        if node.status == Status::Absent {
+            return false;
+        }
+        let is_match =
+            |(number, id, _): &&(usize, NodeId, bool)| (*number, *id) == (self.condition_index, node.id);
+        if let Some((.., result)) = self.cache.borrow().iter().find(is_match) {
+            return *result;
+        }
+        let value = value_at(&self.variant.state(node), &field.path);
+        let result = value.is_some_and(|value| field.matches(&value));
+        self.cache.borrow_mut().push((self.condition_index, node.id, result));
+        result
+    }
+
+    fn step_at(&self, at: NodeSelector, is_match: impl Fn(&Step) -> bool) -> (bool, Option<NodeId>) {
+        let holds = self.step.is_some_and(|step| at.matches(step.node) && is_match(step));
+        (holds, self.node())
+    }
+
+    fn message(&self, event: MessageEvent, name: &str, from: NodeSelector, to: NodeSelector) -> bool {
+        let Some(step) = self.step else { return false };
+        let is_match = |sender: Option<NodeId>, receiver: Option<NodeId>, body: &Payload| {
+            body.name() == name && from.matches(sender) && to.matches(receiver)
+        };
+        let kind = match event {
+            MessageEvent::Sent => {
+                return step.sent.iter().any(|sent| is_match(Some(sent.from), Some(sent.to), &sent.body));
+            }
+            MessageEvent::Delivered => StepKind::Deliver,
+            MessageEvent::Lost => StepKind::Lost,
+        };
+        step.kind == kind && step.body.as_ref().is_some_and(|body| is_match(step.from, step.node, body))
+    }
+
+    fn property(&self, test: PropertyTest, id: &str) -> bool {
+        let found = self.sim_state.properties.iter().find(|property| property.id == id);
+        found.is_some_and(|property| {
+            matches!(
+                (test, property.kind, &property.status),
+                (PropertyTest::Violated, PropertyKind::Always, MonitorStatus::Triggered { .. })
+                    | (PropertyTest::Seen, PropertyKind::Sometimes, MonitorStatus::Triggered { .. })
+                    | (PropertyTest::Met, PropertyKind::Eventually, MonitorStatus::Satisfied { .. })
+                    | (PropertyTest::Due, PropertyKind::Eventually, MonitorStatus::Undecided)
+            ) && (test != PropertyTest::Due || property.had_obligation)
+        })
+    }
+}
+
+impl NodeSelector {
+    fn matches(self, node: Option<NodeId>) -> bool {
+        match self {
+            Self::Any | Self::All => true,
+            Self::Node(id) => node == Some(id),
+        }
+    }
+}
+
+impl FieldTest {
+    fn matches(&self, value: &Value) -> bool {
+        match self.op {
+            CompareOp::Equal => *value == self.value,
+            CompareOp::NotEqual => *value != self.value,
+            order => match (value.as_i64(), self.value.as_i64()) {
+                (Some(left), Some(right)) => order.holds(left.cmp(&right)),
+                _ => false,
+            },
+        }
+    }
+}
+
+impl CompareOp {
+    fn holds(self, order: std::cmp::Ordering) -> bool {
+        match self {
+            Self::Equal => order.is_eq(),
+            Self::NotEqual => order.is_ne(),
+            Self::Less => order.is_lt(),
+            Self::LessEqual => order.is_le(),
+            Self::Greater => order.is_gt(),
+            Self::GreaterEqual => order.is_ge(),
+        }
+    }
+
+    fn parse(token: &Token) -> Result<Self, ParsePredicateError> {
+        Ok(match token.text.as_str() {
+            "=" => Self::Equal,
+            "!=" => Self::NotEqual,
+            "<" => Self::Less,
+            "<=" => Self::LessEqual,
+            ">" => Self::Greater,
+            ">=" => Self::GreaterEqual,
+            other => return Err(ParsePredicateError::new(other, "= != < <= > >=")),
+        })
+    }
+}
+
+/// Resolves a path of keys, indices, `last` and `len` in a node's state.
+pub(crate) fn value_at(state: &Map<String, Value>, path: &[String]) -> Option<Value> {
+    let (first, rest) = path.split_first()?;
+    let mut value = state.get(first)?;
+    for key in rest {
+        value = match value {
+            Value::Object(map) => match map.get(key) {
+                Some(inner) => inner,
+                None if key == "len" => return Some(Value::from(map.len() as u64)),
+                None => return None,
+            },
+            Value::Array(list) if key == "len" => return Some(Value::from(list.len() as u64)),
+            Value::Array(list) if key == "last" => list.last()?,
+            Value::Array(list) => list.get(key.parse::<usize>().ok()?)?,
+            _ => return None,
+        };
+    }
+    Some(value.clone())
+}
+
+/// One token of a predicate. Quoted tokens may contain spaces.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Token {
+    text: String,
+    is_quoted: bool,
+}
+
+impl Token {
+    fn is(&self, keyword: &str) -> bool {
+        !self.is_quoted && self.text == keyword
+    }
+}
+
+fn tokenize(text: &str) -> Result<Vec<Token>, ParsePredicateError> {
+    let mut tokens = Vec::new();
+    let mut rest = text.trim();
+    while !rest.is_empty() {
+        let (token, after) = if let Some(inner) = rest.strip_prefix('"') {
+            let (quoted, after) =
+                inner.split_once('"').ok_or_else(|| ParsePredicateError::new(rest, "\""))?;
+            (Token { text: quoted.to_owned(), is_quoted: true }, after)
+        } else {
+            let end = rest.find(char::is_whitespace).unwrap_or(rest.len());
+            (Token { text: rest[..end].to_owned(), is_quoted: false }, &rest[end..])
+        };
+        tokens.push(token);
+        rest = after.trim_start();
+    }
+    Ok(tokens)
+}
+
+fn parse_condition(tokens: &[Token]) -> Result<Condition, ParsePredicateError> {
+    let (is_negated, tokens) = match tokens {
+        [not, rest @ ..] if not.is("not") => (true, rest),
+        _ => (false, tokens),
+    };
+    let Some((first, rest)) = tokens.split_first() else {
+        return Err(ParsePredicateError::new("", CONDITION_SYNTAX));
+    };
+    Ok(Condition { is_negated, kind: parse_condition_kind(first, rest)? })
+}
+
+fn parse_condition_kind(first: &Token, rest: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
+    match first.text.as_str() {
+        "time" => parse_time(rest),
+        "count" => parse_count(rest),
+        "note" => {
+            let (name, rest) = expect_token(rest, "note NAME")?;
+            Ok(ConditionKind::Note { name: name.to_owned(), at: parse_at_clause(rest)? })
+        }
+        "event" => {
+            let (kind, rest) = expect_token(rest, "event KIND")?;
+            if STEP_KINDS.iter().all(|known| known.name() != kind) {
+                return Err(ParsePredicateError::new(kind, STEP_KINDS.map(StepKind::name).join(" | ")));
+            }
+            Ok(ConditionKind::Event { kind: kind.to_owned(), at: parse_at_clause(rest)? })
+        }
+        "reply" => {
+            let (outcome, rest) = expect_token(rest, "reply OUTCOME")?;
+            if !["ok", "fail", "info"].contains(&outcome) {
+                return Err(ParsePredicateError::new(outcome, "ok | fail | info"));
+            }
+            Ok(ConditionKind::Reply { outcome: outcome.to_owned(), at: parse_at_clause(rest)? })
+        }
+        "message" => parse_message(MessageEvent::Sent, rest),
+        "arrives" => parse_message(MessageEvent::Delivered, rest),
+        "lost" => parse_message(MessageEvent::Lost, rest),
+        "broken" => parse_property(PropertyTest::Violated, rest),
+        "met" => parse_property(PropertyTest::Met, rest),
+        "due" => parse_property(PropertyTest::Due, rest),
+        "seen" => parse_property(PropertyTest::Seen, rest),
+        other => match other.split_once('.') {
+            Some((selector, path)) if !first.is_quoted => {
+                let selector = parse_selector(selector)?;
+                let field = parse_field(path, rest)?;
+                Ok(ConditionKind::Field { selector, field })
+            }
+            _ => Err(ParsePredicateError::new(other, CONDITION_SYNTAX)),
+        },
+    }
+}
+
+fn expect_token<'a>(
+    tokens: &'a [Token],
+    syntax: &str,
+) -> Result<(&'a str, &'a [Token]), ParsePredicateError> {
+    tokens
+        .split_first()
+        .map(|(token, rest)| (token.text.as_str(), rest))
+        .ok_or_else(|| ParsePredicateError::new("", syntax))
+}
+
+fn expect_end(tokens: &[Token]) -> Result<(), ParsePredicateError> {
+    match tokens.first() {
+        None => Ok(()),
+        Some(token) => Err(ParsePredicateError::new(&token.text, "and")),
+    }
+}
+
+fn parse_time(tokens: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
+    let [op, time, rest @ ..] = tokens else { return Err(ParsePredicateError::new("", "time >= 500ms")) };
+    if !op.is(">=") {
+        return Err(ParsePredicateError::new(&op.text, ">="));
+    }
+    expect_end(rest)?;
+    parse_duration_us(&time.text)
+        .map(ConditionKind::Time)
+        .ok_or_else(|| ParsePredicateError::new(&time.text, "20us, 500ms, 10s"))
+}
+
+fn parse_count(tokens: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
+    let [path, op, value, count_op, number, rest @ ..] = tokens else {
+        return Err(ParsePredicateError::new("", "count FIELD = VALUE >= N"));
+    };
+    expect_end(rest)?;
+    let field = field_test(&path.text, op, value)?;
+    let count = number.text.parse().map_err(|_| ParsePredicateError::new(&number.text, "0..100"))?;
+    Ok(ConditionKind::Count { field, op: CompareOp::parse(count_op)?, number: count })
+}
+
+fn parse_field(path: &str, tokens: &[Token]) -> Result<FieldTest, ParsePredicateError> {
+    let [op, value, rest @ ..] = tokens else {
+        return Err(ParsePredicateError::new("", "WHO.FIELD = VALUE"));
+    };
+    expect_end(rest)?;
+    field_test(path, op, value)
+}
+
+fn field_test(path: &str, op: &Token, value: &Token) -> Result<FieldTest, ParsePredicateError> {
+    let path: Vec<String> = path.split('.').map(str::to_owned).collect();
+    if path.iter().any(String::is_empty) {
+        return Err(ParsePredicateError::new(&path.join("."), "FIELD or FIELD.KEY"));
+    }
+    let parsed = match value.text.as_str() {
+        text if value.is_quoted => Value::from(text),
+        "true" => Value::Bool(true),
+        "false" => Value::Bool(false),
+        "null" => Value::Null,
+        text => match (text.parse::<u64>(), text.parse::<i64>()) {
+            (Ok(number), _) => Value::from(number),
+            (_, Ok(number)) => Value::from(number),
+            _ => Value::from(text),
+        },
+    };
+    let op = CompareOp::parse(op)?;
+    if !matches!(op, CompareOp::Equal | CompareOp::NotEqual) && !parsed.is_number() {
+        return Err(ParsePredicateError::new(&value.text, "0, 1, 2 …"));
+    }
+    Ok(FieldTest { path, op, value: parsed })
+}
+
+fn parse_selector(token: &str) -> Result<NodeSelector, ParsePredicateError> {
+    match token {
+        "any" => Ok(NodeSelector::Any),
+        "all" => Ok(NodeSelector::All),
+        node => node
+            .parse()
+            .map(NodeSelector::Node)
+            .map_err(|_| ParsePredicateError::new(token, "n1, c1, any, all")),
+    }
+}
+
+fn parse_at_clause(tokens: &[Token]) -> Result<NodeSelector, ParsePredicateError> {
+    match tokens {
+        [] => Ok(NodeSelector::Any),
+        [at, selector, rest @ ..] if at.is("at") => {
+            expect_end(rest)?;
+            parse_selector(&selector.text)
+        }
+        [other, ..] => Err(ParsePredicateError::new(&other.text, "at WHO")),
+    }
+}
+
+fn parse_message(event: MessageEvent, tokens: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
+    let (name, mut rest) = expect_token(tokens, "message TYPE from WHO to WHO")?;
+    let (mut from, mut to) = (NodeSelector::Any, NodeSelector::Any);
+    while let [direction, selector, after @ ..] = rest {
+        match direction.text.as_str() {
+            "from" => from = parse_selector(&selector.text)?,
+            "to" => to = parse_selector(&selector.text)?,
+            other => return Err(ParsePredicateError::new(other, "from WHO | to WHO")),
+        }
+        rest = after;
+    }
+    match rest.first() {
+        None => Ok(ConditionKind::Message { event, name: name.to_owned(), from, to }),
+        Some(token) => Err(ParsePredicateError::new(&token.text, "from WHO | to WHO")),
+    }
+}
+
+fn parse_property(token: PropertyTest, tokens: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
+    let (id, rest) = expect_token(tokens, "broken PROPERTY")?;
+    expect_end(rest)?;
+    Ok(ConditionKind::Property { test: token, id: id.to_owned() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_every_condition_form() {
+        for text in [
+            "n3.role = leader",
+            "any.log.len >= 2 as L",
+            "all.status != down",
+            "count role = leader >= 2",
+            "time >= 500ms",
+            "note \"became leader\" at n3",
+            "note elected",
+            "message RequestVote from n1 to n3",
+            "arrives RequestVote",
+            "lost RequestVote to n3 and not n1.term = -1",
+            "event crash at n2",
+            "reply ok at c1",
+            "broken election-safety",
+            "met leader-exists",
+            "seen split-vote and time >= 1s",
+        ] {
+            assert!(Predicate::parse(text).is_ok(), "{text}: {:?}", Predicate::parse(text));
+        }
+    }
+
+    #[test]
+    fn errors_name_the_offending_token() {
+        for (text, token) in [
+            ("", ""),
+            ("n3", "n3"),
+            ("n03.role = leader", "n03"),
+            ("n3.role is leader", "is"),
+            ("n3.role = leader now", "now"),
+            ("n3..role = leader", ".role"),
+            ("n3.term >= high", "high"),
+            ("time > 3s", ">"),
+            ("time >= 3h", "3h"),
+            ("note", ""),
+            ("note \"half", "\"half"),
+            ("note x on n3", "on"),
+            ("event dies", "dies"),
+            ("reply yes", "yes"),
+            ("message X by n1", "by"),
+            ("message X to", "to"),
+            ("broken", ""),
+            ("broken a b", "b"),
+            ("n1.x = 1 and", ""),
+            ("n1.x = 1 as L-1", "L-1"),
+            ("count role = leader", ""),
+        ] {
+            assert_eq!(Predicate::parse(text).map_err(|error| error.token), Err(token.to_owned()), "{text}");
+        }
+    }
+
+    #[test]
+    fn parses_durations() {
+        let cases = [("10s", 10_000_000), ("500ms", 500_000), ("20us", 20), ("7", 7), ("2m", 120_000_000)];
+        assert!(cases.iter().all(|&(text, us)| parse_duration_us(text) == Some(us)));
+        for bad in ["", "s", "-1s", "1.5s", "1h", "1 s", "999999999999999999999s", "9999999999999s"] {
+            assert_eq!(parse_duration_us(bad), None, "{bad}");
+        }
+    }
+
+    #[test]
+    fn paths_resolve_nested_values() {
+        let Value::Object(state) = serde_json::json!({"log": [[1, "x"], [2, "y"]], "next": {"n2": 3}}) else {
+            unreachable!("the literal is an object")
+        };
+        let at = |path: &str| {
+            let path: Vec<String> = path.split('.').map(str::to_owned).collect();
+            value_at(&state, &path)
+        };
+        assert_eq!(at("log.len"), Some(Value::from(2)));
+        assert_eq!(at("log.last.1"), Some(Value::from("y")));
+        assert_eq!(at("log.0.0"), Some(Value::from(1)));
+        assert_eq!(at("next.n2"), Some(Value::from(3)));
+        assert_eq!(at("next.len"), Some(Value::from(1)));
+        assert_eq!((at("log.9"), at("no"), at("log.x")), (None, None, None));
+    }
+}

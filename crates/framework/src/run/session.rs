@@ -1,0 +1,683 @@
+//! An interactive run of any lab, shared by the page and the CLI.
+//!
+//! A session holds a run and a cursor, which is a step and a virtual time at or after that step. Views show
+//! the state at the cursor, whereas verdicts cover everything simulated so far.
+
+mod branch_state;
+mod branches;
+mod random_faults;
+mod until;
+
+use std::sync::Arc;
+
+use branch_state::BranchState;
+pub use branch_state::CursorPosition;
+use branches::BranchTree;
+pub use branches::{
+    BranchComparison, BranchId, BranchInfo, ComparedBranch, MAX_BRANCH_NAME_CHARS, MAX_BRANCHES, SavedBranch,
+};
+use faultscope_core::NodeId;
+use faultscope_sim::{
+    MAX_PANELS, NodePosition, Property, Run, RunSpec, RunStats, Step, StepKind, World, is_panel_id,
+};
+pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
+use serde_json::Value;
+pub use until::{Breakpoint, PredicateError};
+
+use crate::lab::builder::{
+    build_config, is_inapplicable_setting, parse_settings, validate_action, validate_actions,
+};
+use crate::lab::i18n::{self, Lang, LocalizedText};
+use crate::lab::open_error::OpenError;
+use crate::lab::schema::{Setting, Settings};
+use crate::lab::units::format_seconds;
+use crate::lab::{Lab, Variant};
+use crate::run::comparison::{self, ComparisonSpec};
+use crate::run::link;
+
+/// The furthest step to which a link's cursor may point.
+pub const MAX_LINK_CURSOR: u64 = 2_000_000;
+/// The maximum number of steps simulated automatically on opening or after an action. A link's cursor may
+/// require more.
+const MAX_LOOKAHEAD_STEPS: u64 = 200_000;
+/// The number of steps that [`Session::open_incremental`] simulates up front. A browser needs well under a
+/// second for them.
+const FIRST_CHUNK_STEPS: u64 = 20_000;
+
+/// A run with its cursor, branches and undo history.
+#[derive(Clone)]
+pub struct Session {
+    lab: &'static Lab,
+    variant: &'static dyn Variant,
+    settings: Settings,
+    schema: Vec<Setting>,
+    seed: u64,
+    manual: bool,
+    active: BranchState,
+    tree: BranchTree,
+    panels: Vec<String>,
+    node_positions: Vec<NodePosition>,
+    comparison: Option<ComparisonSpec>,
+    loading: Option<PendingLoad>,
+    has_changed_behavior: bool,
+    hides_verdicts: bool,
+    events: Vec<SessionEvent>,
+}
+
+/// The work remaining to load an opened run.
+#[derive(Clone, Copy)]
+struct PendingLoad {
+    cursor: u64,
+    /// Whether the run spec specified the cursor.
+    has_explicit_cursor: bool,
+    expected_fingerprint: Option<u64>,
+}
+
+/// A one-time notification from a session.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SessionEvent {
+    /// The link's fingerprint does not match: the same run spec behaved differently when it was created.
+    BehaviorChanged,
+    /// The branch limit was exceeded and this branch was evicted. The oldest unnamed branch goes first.
+    BranchDropped(Box<BranchInfo>),
+    /// The run spec sets a key that this variant lacks. Holds the key and the variant id.
+    InapplicableSetting(String, &'static str),
+    /// These parts of the link were invalid and were dropped.
+    FieldsDropped(Vec<String>),
+    /// The last action lies beyond the steps simulated on opening.
+    ActionNotReached {
+        /// The action's virtual time, in microseconds.
+        at_us: u64,
+        /// The number of steps simulated.
+        steps: u64,
+    },
+}
+
+impl SessionEvent {
+    /// Returns a localised message.
+    pub fn message(&self, lang: Lang) -> String {
+        match self {
+            Self::BehaviorChanged => LocalizedText::new(
+                "this link was made when the run went differently: the rules have changed since, and what its author saw may be \
+                 elsewhere",
+                "链接生成之后规则有变化：本次运行与作者当时看到的不同",
+            )
+            .get(lang)
+            .to_owned(),
+            Self::BranchDropped(branch) => LocalizedText::new(
+                "no more than {limit} branches are kept: “{name}” was dropped; named branches go last",
+                "最多保留 {limit} 个分支：已移除“{name}”；已命名的分支最后移除",
+            )
+            .fill(lang, &[("limit", &MAX_BRANCHES.to_string()), ("name", &branch.title(lang))]),
+            Self::InapplicableSetting(key, variant) => LocalizedText::new(
+                "{key} has no effect: the variant {variant} has no such setting",
+                "{key} 不起作用：变体 {variant} 没有这项设置",
+            )
+            .fill(lang, &[("key", key), ("variant", variant)]),
+            Self::FieldsDropped(parts) => LocalizedText::new(
+                "a part of the link could not be read, and was left out: {what}",
+                "链接中有无法识别的部分，已略去：{what}",
+            )
+            .fill(lang, &[("what", &parts.join(" "))]),
+            Self::ActionNotReached { at_us, steps } => LocalizedText::new(
+                "the last action, at {time}, lies beyond the {steps} steps that were played; is there a digit too many?",
+                "最后一个动作在 {time}，超出已播放的 {steps} 步；是否多写了一位数字？",
+            )
+            .fill(lang, &[("time", &format_seconds(*at_us)), ("steps", &steps.to_string())]),
+        }
+    }
+}
+
+/// The part of a run that belongs to one term, ballot or view.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct EpochSpan {
+    /// The first step of the epoch.
+    pub step: u64,
+    /// The start time, in microseconds.
+    pub from_us: u64,
+    /// The epoch number, which determines the tint, or 0 before the first epoch.
+    pub epoch: u64,
+}
+
+impl Session {
+    /// Opens a run spec at its cursor, or at step 0 if it has none.
+    ///
+    /// # Errors
+    /// Returns [`OpenError`] if the spec is invalid for `lab`.
+    pub fn open(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
+        let mut session = Self::at_start(lab, spec)?;
+        session.continue_loading(u64::MAX);
+        Ok(session)
+    }
+
+    /// Opens a run spec for display, simulating only the first chunk so that the page stays responsive.
+    ///
+    /// Applies [`Session::open_after_boot`]. Call [`Session::continue_loading`] to load the rest.
+    ///
+    /// # Errors
+    /// Returns [`OpenError`] if the spec is invalid for `lab`.
+    pub fn open_incremental(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
+        let mut session = Self::at_start(lab, spec)?;
+        session.open_after_boot();
+        session.continue_loading(FIRST_CHUNK_STEPS);
+        Ok(session)
+    }
+
+    /// Opens a run spec without simulating any steps. Call [`Session::continue_loading`] to load it.
+    ///
+    /// # Errors
+    /// Returns [`OpenError`] if the spec is invalid for `lab`.
+    pub fn at_start(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
+        if spec.lab != lab.id {
+            return Err(OpenError::UnknownLab(spec.lab.clone(), vec![lab.id]));
+        }
+        let variant = lab.variant(&spec.variant).ok_or_else(|| {
+            let known = lab.variants.iter().map(|variant| variant.info().id).collect();
+            OpenError::UnknownVariant(spec.variant.clone(), known)
+        })?;
+        let schema = variant.settings();
+        let (applicable, inapplicable): (Vec<_>, Vec<_>) =
+            spec.settings.iter().cloned().partition(|(key, _)| !is_inapplicable_setting(lab, &schema, key));
+        let settings = parse_settings(&schema, applicable.iter().map(|(key, value)| (&**key, &**value)))?;
+        let config = build_config(variant, &settings, spec.seed, spec.manual);
+        validate_actions(&config, &spec.actions)?;
+        let cursor = spec.cursor.unwrap_or(0);
+        if cursor > MAX_LINK_CURSOR {
+            return Err(OpenError::CursorTooFar(MAX_LINK_CURSOR));
+        }
+        Ok(Self {
+            lab,
+            variant,
+            settings,
+            schema,
+            seed: spec.seed,
+            manual: spec.manual,
+            active: BranchState::new(Run::new(Arc::new(config), spec.actions.clone())),
+            tree: BranchTree::new(),
+            panels: spec.panels.clone(),
+            node_positions: spec.positions.clone(),
+            comparison: None,
+            loading: Some(PendingLoad {
+                cursor,
+                has_explicit_cursor: spec.cursor.is_some(),
+                expected_fingerprint: spec.fingerprint,
+            }),
+            has_changed_behavior: false,
+            hides_verdicts: false,
+            events: inapplicable
+                .into_iter()
+                .map(|(key, _)| SessionEvent::InapplicableSetting(key, variant.info().id))
+                .collect(),
+        })
+    }
+
+    /// Returns whether more steps must be simulated before the cursor reaches the link's position.
+    pub fn is_loading(&self) -> bool {
+        self.loading.is_some()
+    }
+
+    /// Simulates up to `max_steps` further steps of loading and returns whether loading is complete.
+    ///
+    /// Loading covers the variant's initial duration, one second past the last action, and the cursor.
+    pub fn continue_loading(&mut self, max_steps: u64) -> bool {
+        let Some(PendingLoad { cursor, expected_fingerprint, .. }) = self.loading else { return true };
+        let lookahead = MAX_LOOKAHEAD_STEPS.saturating_sub(self.len());
+        let mut played = self.play_ahead(self.initial_span_end_us(&self.active), max_steps.min(lookahead));
+        if played < max_steps {
+            played += self.play_ahead(u64::MAX, cursor.saturating_sub(self.len()).min(max_steps - played));
+        }
+        if played == max_steps {
+            return false;
+        }
+        self.loading = None;
+        let last_us = self.run().actions().last().map_or(0, |scheduled| scheduled.time.at_us);
+        if last_us > self.run().head().world.now_us() {
+            self.events.push(SessionEvent::ActionNotReached { at_us: last_us, steps: self.len() });
+        }
+        self.active.seek_step(cursor);
+        if expected_fingerprint
+            .is_some_and(|expected_fingerprint| expected_fingerprint != self.end_fingerprint())
+        {
+            self.has_changed_behavior = true;
+            self.events.push(SessionEvent::BehaviorChanged);
+        }
+        true
+    }
+
+    /// Makes a run spec without a cursor open after all nodes have booted. Intended for display; analyses
+    /// start at step 0.
+    pub fn open_after_boot(&mut self) {
+        let boots = self.boot_steps();
+        if let Some(loading) = self.loading.as_mut().filter(|loading| !loading.has_explicit_cursor) {
+            loading.cursor = boots;
+        }
+    }
+
+    /// Returns the number of boot steps at the start of the run.
+    pub fn boot_steps(&self) -> u64 {
+        self.run().config().nodes.len() as u64
+    }
+
+    /// Returns the virtual time up to which opening simulates, in microseconds.
+    fn initial_span_end_us(&self, state: &BranchState) -> u64 {
+        let last_action_us = state.run.actions().last().map_or(0, |scheduled| scheduled.time.at_us);
+        self.variant.initial_duration_us().max(last_action_us.saturating_add(1_000_000))
+    }
+
+    /// Returns the fingerprint at the last step simulated when this run is opened at this cursor.
+    fn end_fingerprint(&self) -> u64 {
+        self.end_fingerprint_of(&self.active, self.link_cursor())
+    }
+
+    fn end_fingerprint_of(&self, state: &BranchState, cursor: u64) -> u64 {
+        let (step, fingerprint) =
+            state.initial_span_end(self.initial_span_end_us(state), MAX_LOOKAHEAD_STEPS);
+        match cursor {
+            cursor if cursor <= step => fingerprint,
+            cursor if cursor == state.step() => state.cursor.world.fingerprint(),
+            cursor => state.run.state_after(cursor).world.fingerprint(),
+        }
+    }
+
+    /// Returns whether the run behaves differently from when its link was created.
+    pub fn has_changed_behavior(&self) -> bool {
+        self.has_changed_behavior
+    }
+
+    /// Removes and returns the queued notifications.
+    pub fn drain_events(&mut self) -> Vec<SessionEvent> {
+        std::mem::take(&mut self.events)
+    }
+
+    /// Queues a notification.
+    pub fn push_event(&mut self, event: SessionEvent) {
+        self.events.push(event);
+    }
+
+    /// Returns an independent copy.
+    pub fn fork(&self) -> Self {
+        self.clone()
+    }
+
+    /// Returns the lab being run.
+    pub fn lab(&self) -> &'static Lab {
+        self.lab
+    }
+
+    /// Returns the variant being run.
+    pub fn variant(&self) -> &'static dyn Variant {
+        self.variant
+    }
+
+    /// Returns the schema of the variant's settings.
+    pub fn schema(&self) -> &[Setting] {
+        &self.schema
+    }
+
+    /// Returns the setting values.
+    pub fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
+    /// Returns the random seed.
+    pub fn seed(&self) -> u64 {
+        self.seed
+    }
+
+    /// Returns the current branch's run.
+    pub fn run(&self) -> &Run {
+        &self.active.run
+    }
+
+    /// Returns the full run spec, including the cursor, the panels and a fingerprint for detecting behaviour
+    /// changes.
+    pub fn spec(&self) -> RunSpec {
+        RunSpec {
+            panels: self.panels.clone(),
+            positions: self.node_positions.clone(),
+            fingerprint: if self.is_loading() { None } else { Some(self.end_fingerprint()) },
+            ..self.spec_at_cursor()
+        }
+    }
+
+    /// Returns the link for this run and its comparison, if any. Long links are compressed.
+    pub fn link(&self) -> String {
+        let link = link::encode_link(&self.spec());
+        match &self.comparison {
+            Some(comparison) => comparison::join(&link, comparison),
+            None => link,
+        }
+    }
+
+    /// Returns the second run of the side-by-side comparison, if any.
+    pub fn comparison(&self) -> Option<&ComparisonSpec> {
+        self.comparison.as_ref()
+    }
+
+    /// Sets or clears the side-by-side comparison.
+    pub fn set_comparison(&mut self, comparison: Option<ComparisonSpec>) {
+        self.comparison = comparison;
+    }
+
+    /// Returns the run spec with its cursor, clamped to the link limit, but without panels or fingerprint.
+    pub fn spec_at_cursor(&self) -> RunSpec {
+        RunSpec { cursor: Some(self.link_cursor()), ..self.spec_without_cursor() }
+    }
+
+    fn link_cursor(&self) -> u64 {
+        self.loading.map_or_else(|| self.step().min(MAX_LINK_CURSOR), |loading| loading.cursor)
+    }
+
+    /// Returns the ids of the open panels.
+    pub fn panels(&self) -> &[String] {
+        &self.panels
+    }
+
+    /// Records the open panels. Keeps at most 16, and only ids made of lowercase letters, digits, `-` and
+    /// `_`.
+    pub fn set_panels(&mut self, panels: impl IntoIterator<Item = String>) {
+        self.panels = panels.into_iter().filter(|panel| is_panel_id(panel)).take(MAX_PANELS).collect();
+    }
+
+    /// Returns whether verdicts are hidden because they would answer an open question.
+    pub const fn hides_verdicts(&self) -> bool {
+        self.hides_verdicts
+    }
+
+    /// Hides or shows verdicts. Properties are checked either way.
+    pub const fn hide_verdicts(&mut self, hidden: bool) {
+        self.hides_verdicts = hidden;
+    }
+
+    /// Returns the positions of dragged nodes.
+    pub fn node_positions(&self) -> &[NodePosition] {
+        &self.node_positions
+    }
+
+    /// Returns a run spec that opens at the start of the run.
+    pub fn spec_without_cursor(&self) -> RunSpec {
+        let changed = self.schema.iter().filter_map(|setting| {
+            let value = self.settings.get(setting.key)?;
+            (value != setting.default_value()).then(|| (setting.key.to_owned(), value.to_string()))
+        });
+        RunSpec {
+            seed: self.seed,
+            settings: changed.collect(),
+            manual: self.manual,
+            actions: self.run().actions().to_vec(),
+            ..RunSpec::new(self.lab.id, self.variant.info().id)
+        }
+    }
+
+    /// Returns the world at the cursor.
+    pub fn world(&self) -> &World {
+        &self.active.cursor.world
+    }
+
+    /// Returns the run's statistics up to the cursor.
+    pub fn stats(&self) -> &RunStats {
+        &self.active.cursor.stats
+    }
+
+    /// Returns the number of steps before the cursor.
+    pub fn step(&self) -> u64 {
+        self.active.cursor.world.steps()
+    }
+
+    /// Returns the number of steps simulated so far, including those after the cursor.
+    pub fn len(&self) -> u64 {
+        self.run().len()
+    }
+
+    /// Returns whether no step has been simulated.
+    pub fn is_empty(&self) -> bool {
+        self.run().is_empty()
+    }
+
+    /// Returns the virtual time at the cursor.
+    pub fn now_us(&self) -> u64 {
+        self.active.now_us
+    }
+
+    /// Returns the latest virtual time reached.
+    pub fn end_us(&self) -> u64 {
+        self.active.end_us()
+    }
+
+    /// Returns whether no events remain after the last simulated step.
+    pub fn is_over(&self) -> bool {
+        !self.run().has_next()
+    }
+
+    /// Returns the properties, with their status at the last simulated step.
+    pub fn properties(&self) -> &[Property] {
+        &self.run().head().properties
+    }
+
+    /// Returns the cursor's step and time.
+    pub fn cursor_position(&self) -> CursorPosition {
+        self.active.position()
+    }
+
+    /// Moves the cursor to `position`, simulating at most `max_steps` new steps. Returns `false` if that
+    /// limit stopped it.
+    pub fn go_to(&mut self, position: CursorPosition, max_steps: u64) -> bool {
+        let missing = position.step.saturating_sub(self.len());
+        self.play_ahead(u64::MAX, missing.min(max_steps));
+        self.seek_step(position.step);
+        let has_arrived = self.step() == position.step;
+        if has_arrived {
+            self.active.set_position(position);
+        }
+        has_arrived || missing <= max_steps
+    }
+
+    /// Discards the steps after the cursor. Later actions are kept, so simulating again reproduces the same
+    /// steps.
+    pub fn discard_future(&mut self) {
+        self.loading = None;
+        self.active.rewind(self.step());
+    }
+
+    /// Simulates the span that opening a run covers, without moving the cursor.
+    pub fn play_initial_span(&mut self) {
+        self.play_ahead(
+            self.initial_span_end_us(&self.active),
+            MAX_LOOKAHEAD_STEPS.saturating_sub(self.len()),
+        );
+    }
+
+    /// Moves the cursor to just after `step`. Step 0 is the start.
+    pub fn seek_step(&mut self, step: u64) {
+        self.loading = None;
+        self.active.seek_step(step);
+    }
+
+    /// Moves the cursor past all steps up to `at_us`, clamped to the simulated range.
+    pub fn seek_time(&mut self, at_us: u64) {
+        self.loading = None;
+        self.active.seek_time(at_us);
+    }
+
+    /// Moves the cursor to `at_us`, simulating at most `max_steps` new steps. Returns whether that time was
+    /// reached.
+    pub fn advance(&mut self, at_us: u64, max_steps: u64) -> bool {
+        self.loading = None;
+        let played =
+            if at_us > self.run().head().world.now_us() { self.play_ahead(at_us, max_steps) } else { 0 };
+        let target_us = if played == max_steps { self.run().head().world.now_us() } else { at_us };
+        self.active.move_to(target_us);
+        target_us == at_us
+    }
+
+    /// Moves forward one step. Returns whether there was one.
+    pub fn step_forward(&mut self) -> bool {
+        let next = self.step() + 1;
+        if next > self.len() && self.play_ahead(u64::MAX, 1) == 0 {
+            return false;
+        }
+        self.seek_step(next);
+        true
+    }
+
+    /// Moves back one step. Returns whether there was one.
+    pub fn step_back(&mut self) -> bool {
+        match self.step() {
+            0 => {
+                self.seek_time(0);
+                false
+            }
+            step => {
+                self.seek_step(step - 1);
+                true
+            }
+        }
+    }
+
+    /// Simulates at most `max_steps` new steps up to `until_us` without moving the cursor. Returns the number
+    /// simulated.
+    pub fn play_ahead(&mut self, until_us: u64, max_steps: u64) -> u64 {
+        self.active.play_ahead(self.variant, until_us, max_steps)
+    }
+
+    /// Returns the epochs simulated so far, in time order.
+    pub fn epochs(&self) -> &[EpochSpan] {
+        &self.active.epochs
+    }
+
+    /// Returns the event log rows for steps `first..=last`.
+    pub fn rows(&self, first: u64, last: u64, lang: Lang) -> Vec<EventRow> {
+        let mut rows = Vec::new();
+        self.run().replay(first, last, |_, step| rows.push(self.row(step, lang)));
+        rows
+    }
+
+    /// Returns the event log row for `step`.
+    pub fn row(&self, step: &Step, lang: Lang) -> EventRow {
+        EventRow {
+            step: step.number,
+            at_us: step.at_us,
+            node: step.node,
+            kind: step.kind,
+            description: self.describe_step(step, lang),
+        }
+    }
+
+    /// Describes a step as a sentence without its subject.
+    pub fn describe_step(&self, step: &Step, lang: Lang) -> String {
+        let mut description = self.describe_trigger(step, lang);
+        let notes: Vec<String> =
+            step.notes.iter().map(|note| self.variant.describe_note(note, lang)).collect();
+        if notes.is_empty() {
+            return description;
+        }
+        if matches!(step.kind, StepKind::Deliver | StepKind::Durable) {
+            return notes.join("; ");
+        }
+        description.push_str(": ");
+        description.push_str(&notes.join("; "));
+        description
+    }
+
+    fn describe_trigger(&self, step: &Step, lang: Lang) -> String {
+        let from = step.from.map(|id| id.to_string()).unwrap_or_default();
+        let localize = |template: LocalizedText, values: &[(&str, &str)]| template.fill(lang, values);
+        if let Some(action) = &step.action
+            && !matches!(step.kind, StepKind::Timer | StepKind::Deliver)
+        {
+            return match (step.kind, &step.body) {
+                (StepKind::Command, Some(body)) => self.variant.describe_command(body, lang),
+                _ => i18n::describe_action(action, lang),
+            };
+        }
+        match (step.kind, &step.body) {
+            (StepKind::Deliver, Some(body)) => localize(
+                LocalizedText::new("{message} from {from}", "收到 {from} 的 {message}"),
+                &[("message", &self.variant.describe_message(body, true)), ("from", &from)],
+            ),
+            (StepKind::Lost, Some(body)) => localize(
+                LocalizedText::new("{message} from {from} is lost", "{from} 发来的 {message} 丢失"),
+                &[("message", &self.variant.describe_message(body, true)), ("from", &from)],
+            ),
+            (StepKind::Command, Some(body)) => localize(
+                LocalizedText::new("asks {command}", "请求 {command}"),
+                &[("command", &self.variant.describe_command(body, lang))],
+            ),
+            (StepKind::Reply, Some(body)) => localize(
+                LocalizedText::new("gets {reply}", "得到 {reply}"),
+                &[("reply", &self.variant.describe_command(body, lang))],
+            ),
+            (StepKind::Timer, _) => localize(
+                LocalizedText::new("{timer} runs out", "{timer} 到期"),
+                &[("timer", self.lab.timer_label(step.timer.unwrap_or_default(), lang))],
+            ),
+            (kind, _) => i18n::step_kind_label(kind).get(lang).to_owned(),
+        }
+    }
+
+    /// Returns a node's state at the cursor and the changes made by its latest step.
+    pub fn inspect(&self, id: NodeId) -> Option<Inspection> {
+        let world = self.world();
+        let node = world.node(id)?;
+        let current_state = self.variant.state(node);
+        let index = self
+            .run()
+            .index()
+            .range(0..self.step() as usize)
+            .iter()
+            .rposition(|entry| entry.node() == Some(id));
+        let changed_at = index.map_or(0, |index| index as u64 + 1);
+        let before = self.run().state_after(changed_at.saturating_sub(1));
+        let previous_state = before.world.node(id).map(|node| self.variant.state(node)).unwrap_or_default();
+        let fields = current_state
+            .into_iter()
+            .map(|(key, value)| {
+                let previous = previous_state
+                    .get(&key)
+                    .filter(|&previous| changed_at > 0 && *previous != value)
+                    .cloned();
+                Field { label: self.lab.field_label(&key).to_owned(), key, value, previous }
+            })
+            .collect();
+        Some(Inspection { node: id, changed_at, fields })
+    }
+}
+
+/// One row of the event log.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct EventRow {
+    /// The step number, from 1.
+    pub step: u64,
+    /// The step's virtual time, in microseconds.
+    pub at_us: u64,
+    /// The node at which the step occurred.
+    pub node: Option<NodeId>,
+    /// The kind of step.
+    pub kind: StepKind,
+    /// A description of the step, without its subject.
+    pub description: String,
+}
+
+/// A node's state and its latest changes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Inspection {
+    /// The inspected node.
+    pub node: NodeId,
+    /// The node's latest step, or 0 before its first.
+    pub changed_at: u64,
+    /// The state fields, in the order that the lab defines.
+    pub fields: Vec<Field>,
+}
+
+/// A field of a node's state.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Field {
+    /// The key used in traces.
+    pub key: String,
+    /// The display label, spelled as in the paper.
+    pub label: String,
+    /// The current value.
+    pub value: Value,
+    /// The value before the node's latest step, if different.
+    pub previous: Option<Value>,
+}

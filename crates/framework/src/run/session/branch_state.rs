@@ -1,0 +1,116 @@
+//! The run and cursor of one branch.
+
+use std::sync::OnceLock;
+
+use faultscope_sim::{Run, ScheduledAction, SimState};
+
+use super::EpochSpan;
+use crate::lab::Variant;
+
+/// A cursor position within a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CursorPosition {
+    /// The number of steps before the cursor.
+    pub step: u64,
+    /// The virtual time in microseconds, at or after the last of those steps.
+    pub now_us: u64,
+}
+
+/// A run, its cursor and the epochs observed while simulating it.
+#[derive(Clone)]
+pub(super) struct BranchState {
+    pub(super) run: Run,
+    pub(super) cursor: SimState,
+    pub(super) now_us: u64,
+    pub(super) epochs: Vec<EpochSpan>,
+    /// The cached step and fingerprint at the end of the span simulated on opening.
+    initial_span_end: OnceLock<(u64, u64)>,
+}
+
+impl BranchState {
+    pub(super) fn new(run: Run) -> Self {
+        let cursor = run.state_after(0);
+        Self { run, cursor, now_us: 0, epochs: Vec::new(), initial_span_end: OnceLock::new() }
+    }
+
+    /// Wraps a run that shares this one's config and prefix. The cursor is at the start.
+    pub(super) fn with_run(&self, run: Run) -> Self {
+        let epochs = self.epochs.iter().filter(|epoch| epoch.step <= run.len()).copied().collect();
+        Self { epochs, ..Self::new(run) }
+    }
+
+    /// Returns a branch with different actions, keeping the common prefix of steps.
+    pub(super) fn with_actions(&self, actions: Vec<ScheduledAction>) -> Self {
+        self.with_run(self.run.with_actions(actions))
+    }
+
+    pub(super) fn step(&self) -> u64 {
+        self.cursor.world.steps()
+    }
+
+    pub(super) fn end_us(&self) -> u64 {
+        self.run.head().world.now_us().max(self.now_us)
+    }
+
+    pub(super) fn seek_step(&mut self, step: u64) {
+        let step = step.min(self.run.len());
+        self.set_cursor(step);
+        self.now_us = self.cursor.world.now_us();
+    }
+
+    pub(super) fn seek_time(&mut self, at_us: u64) {
+        self.move_to(at_us.min(self.end_us()));
+    }
+
+    pub(super) fn position(&self) -> CursorPosition {
+        CursorPosition { step: self.step(), now_us: self.now_us }
+    }
+
+    pub(super) fn set_position(&mut self, position: CursorPosition) {
+        self.seek_step(position.step);
+        self.now_us = self.now_us.max(position.now_us);
+    }
+
+    /// Moves the cursor to `at_us`, which may be later than the last step.
+    pub(super) fn move_to(&mut self, at_us: u64) {
+        self.set_cursor(self.run.steps_until(at_us));
+        self.now_us = at_us.max(self.cursor.world.now_us());
+    }
+
+    fn set_cursor(&mut self, step: u64) {
+        if step != self.step() {
+            self.cursor = self.run.state_after(step);
+        }
+    }
+
+    pub(super) fn play_ahead(&mut self, variant: &dyn Variant, until_us: u64, max_steps: u64) -> u64 {
+        let epochs = &mut self.epochs;
+        self.run.play_with_observer(until_us, max_steps, |sim_state, step| {
+            let epoch = variant.timeline_epoch(&sim_state.world);
+            if epochs.last().is_none_or(|last| last.epoch != epoch) {
+                epochs.push(EpochSpan { step: step.number, from_us: step.at_us, epoch });
+            }
+        })
+    }
+
+    /// Discards the steps after `step`, but keeps the actions.
+    pub(super) fn rewind(&mut self, step: u64) {
+        self.run.rewind(step);
+        self.epochs.retain(|epoch| epoch.step <= step);
+    }
+
+    /// Discards the steps and actions after `step`.
+    pub(super) fn truncate(&mut self, step: u64) {
+        self.run.truncate(step);
+        self.epochs.retain(|epoch| epoch.step <= step);
+        self.initial_span_end = OnceLock::new();
+    }
+
+    /// Returns the step and fingerprint at `until_us` or after `max_steps` steps, whichever comes first.
+    pub(super) fn initial_span_end(&self, until_us: u64, max_steps: u64) -> (u64, u64) {
+        *self.initial_span_end.get_or_init(|| {
+            let world = self.run.state_at(until_us, max_steps).world;
+            (world.steps(), world.fingerprint())
+        })
+    }
+}

@@ -1,0 +1,408 @@
+//! Derives a node's externally visible transaction state from its memory and disk.
+//!
+//! Memory runs ahead of the disk: state changes on input, but votes and decisions are sent only once their
+//! records are durable. A state becomes *visible* when its record is durable or no forced write delays its
+//! announcement; until then the previous state is shown. A crashed node is described by its disk alone.
+
+use faultscope_core::collections::VecMap;
+use faultscope_protocol::commit::{
+    self, Commit, CoordinatorRecord, CoordinatorTransaction, Decision, Log, Params, Participant,
+    ParticipantRecord, ParticipantTransaction, Phase, Record, Stable, State, TransactionId,
+};
+use faultscope_sim::{Node, World};
+
+/// The type of a log record, across all roles.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum EntryKind {
+    /// Participant: able to commit even after a crash.
+    Prepared,
+    /// Participant: the changes were applied.
+    Committed,
+    /// The transaction was aborted.
+    Aborted,
+    /// Coordinator: the decision is COMMIT.
+    Commit,
+    /// Coordinator: all have acknowledged.
+    End,
+    /// Three-phase commit, coordinator: voting is about to start.
+    Start,
+    /// Three-phase commit, participant: all have voted YES.
+    PreCommitted,
+    /// Paxos Commit, acceptor: promised a ballot.
+    Promised,
+    /// Paxos Commit, acceptor: accepted votes.
+    Accepted,
+}
+
+/// A record in a node's log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Entry {
+    pub(super) kind: EntryKind,
+    pub(super) transaction: TransactionId,
+    /// Whether the protocol requires a forced write.
+    pub(super) is_forced: bool,
+    pub(super) is_durable: bool,
+    /// Whether the record is durable or is announced without waiting for the disk.
+    pub(super) is_visible: bool,
+}
+
+/// Returns a node's log, oldest first: from memory if it is running, otherwise from disk.
+pub(super) fn entries(node: &Node) -> Vec<Entry> {
+    let durable = node.durable::<Stable>();
+    match (node.machine::<Commit>(), durable) {
+        (Some(Commit::Coordinator(coordinator)), _) => {
+            let durable_log =
+                if let Some(Stable::Coordinator(disk)) = durable { Some(&disk.log) } else { None };
+            entries_from_log(node, &coordinator.disk.log, durable_log)
+        }
+        (Some(Commit::Participant(participant)), _) => {
+            let durable_log =
+                if let Some(Stable::Participant(disk)) = durable { Some(&disk.log) } else { None };
+            entries_from_log(node, &participant.disk.log, durable_log)
+        }
+        (None, Some(Stable::Coordinator(disk))) => entries_from_log(node, &disk.log, Some(&disk.log)),
+        (None, Some(Stable::Participant(disk))) => entries_from_log(node, &disk.log, Some(&disk.log)),
+        _ => Vec::new(),
+    }
+}
+
+fn entries_from_log<R: ViewRecord>(node: &Node, log: &Log<R>, durable: Option<&Log<R>>) -> Vec<Entry> {
+    let has_pending_force = node.pending_writes().any(|write| write.force);
+    let entry = |(lsn, record): (u64, &R)| {
+        let is_durable = durable.is_some_and(|log| log.get(lsn).is_some());
+        Entry {
+            kind: record.kind(),
+            transaction: record.transaction(),
+            is_forced: record.is_forced(),
+            is_durable,
+            is_visible: is_durable
+                || !has_pending_force
+                || !record.is_forced() && !record.depends_on_earlier_records(),
+        }
+    };
+    log.iter().map(entry).collect()
+}
+
+trait ViewRecord: Record {
+    fn kind(&self) -> EntryKind;
+
+    /// Returns whether the record becomes visible only together with earlier records.
+    fn depends_on_earlier_records(&self) -> bool {
+        false
+    }
+}
+
+impl ViewRecord for CoordinatorRecord {
+    fn kind(&self) -> EntryKind {
+        match self {
+            Self::Commit { .. } => EntryKind::Commit,
+            Self::End { .. } => EntryKind::End,
+            Self::Start { .. } => EntryKind::Start,
+            Self::Abort { .. } | Self::Learned { decision: Decision::Abort, .. } => EntryKind::Aborted,
+            Self::Learned { decision: Decision::Commit, .. } => EntryKind::Commit,
+            Self::Promised { .. } => EntryKind::Promised,
+            Self::Accepted { .. } => EntryKind::Accepted,
+        }
+    }
+
+    fn depends_on_earlier_records(&self) -> bool {
+        matches!(self, Self::Learned { .. })
+    }
+}
+
+impl ViewRecord for ParticipantRecord {
+    fn kind(&self) -> EntryKind {
+        match self {
+            Self::Prepared { .. } => EntryKind::Prepared,
+            Self::PreCommitted { .. } => EntryKind::PreCommitted,
+            Self::Committed { .. } => EntryKind::Committed,
+            Self::Aborted { .. } => EntryKind::Aborted,
+        }
+    }
+}
+
+impl EntryKind {
+    /// Returns the name used in traces.
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Prepared => "prepared",
+            Self::Committed => "committed",
+            Self::Aborted => "aborted",
+            Self::Commit => "commit",
+            Self::End => "end",
+            Self::Start => "start",
+            Self::PreCommitted => "precommitted",
+            Self::Promised => "promised",
+            Self::Accepted => "accepted",
+        }
+    }
+
+    const fn state(self) -> State {
+        match self {
+            Self::Prepared => State::Prepared,
+            Self::Committed | Self::Commit | Self::End => State::Committed,
+            Self::Aborted => State::Aborted,
+            Self::PreCommitted => State::PreCommitted,
+            Self::Start | Self::Promised | Self::Accepted => State::Working,
+        }
+    }
+}
+
+/// Returns the visible state of each transaction at a server.
+pub(super) fn states(node: &Node) -> VecMap<TransactionId, State> {
+    let entries = entries(node);
+    match node.machine::<Commit>() {
+        Some(machine) => {
+            let ids = machine.transactions();
+            let states =
+                ids.into_iter().filter_map(|id| Some((id, visible_state(machine.state(id)?, id, &entries))));
+            states.collect()
+        }
+        None => entries.iter().map(|entry| (entry.transaction, entry.kind.state())).collect(),
+    }
+}
+
+/// Returns the state given by the transaction's latest visible record.
+fn visible_state(in_memory: State, transaction: TransactionId, entries: &[Entry]) -> State {
+    let mut records = entries.iter().filter(|entry| entry.transaction == transaction).peekable();
+    if records.peek().is_none() {
+        return in_memory; // The state needs no record, or its records were discarded.
+    }
+    let newest = records.rfind(|entry| entry.is_visible);
+    newest.map_or(State::Working, |entry| entry.kind.state())
+}
+
+/// Returns the state's name in traces.
+pub(super) const fn state_name(state: State) -> &'static str {
+    match state {
+        State::Working => "working",
+        State::Prepared => "prepared",
+        State::PreCommitted => "precommitted",
+        State::Committed => "committed",
+        State::Aborted => "aborted",
+    }
+}
+
+/// Returns the decision's name in traces.
+pub(super) const fn decision_name(decision: Decision) -> &'static str {
+    match decision {
+        Decision::Commit => "commit",
+        Decision::Abort => "abort",
+    }
+}
+
+/// The displayed status of a transaction at one node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum TransactionStatus {
+    /// Participant: decided COMMIT, durably. Coordinator: all have acknowledged.
+    Committed,
+    /// Decided ABORT.
+    Aborted,
+    /// Participant: aborted unilaterally after voting YES.
+    AbortedUnilaterally,
+    /// Coordinator: COMMIT is durable; waiting for acknowledgements.
+    Committing,
+    /// Paxos Commit leader: ABORT is chosen; waiting for acknowledgements.
+    Aborting,
+    /// Coordinator: waiting for votes.
+    Collecting,
+    /// 3PC coordinator: waiting for PreCommit acknowledgements.
+    PreCommitting,
+    /// 3PC coordinator: restarted without a decision.
+    Recovering,
+    /// Participant: working and yet to vote.
+    Working,
+    /// Participant: the prepared record is being written.
+    Preparing,
+    /// Participant: the decision record is being written.
+    Settling,
+    /// Coordinator: the commit record is being written.
+    Deciding,
+    /// Participant: voted YES and is uncertain.
+    Prepared,
+    /// 3PC participant: knows that all voted YES.
+    PreCommitted,
+    /// Participant: still uncertain after its timeout.
+    Blocked,
+}
+
+impl TransactionStatus {
+    /// Returns the name used in traces.
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Committed => "committed",
+            Self::Aborted => "aborted",
+            Self::AbortedUnilaterally => "aborted-alone",
+            Self::Committing => "committing",
+            Self::Aborting => "aborting",
+            Self::Collecting => "collecting",
+            Self::PreCommitting => "precommitting",
+            Self::Recovering => "recovering",
+            Self::Working => "working",
+            Self::Preparing => "preparing",
+            Self::Settling => "settling",
+            Self::Deciding => "deciding",
+            Self::Prepared => "prepared",
+            Self::PreCommitted => "precommitted",
+            Self::Blocked => "blocked",
+        }
+    }
+
+    /// Returns the display priority: blocked is highest, then in progress, then finished.
+    const fn priority(self) -> u8 {
+        match self {
+            Self::Committed | Self::Aborted | Self::AbortedUnilaterally => 0,
+            Self::Committing | Self::Aborting => 1,
+            Self::Blocked => 3,
+            _ => 2,
+        }
+    }
+}
+
+/// Returns the transaction to display for a server, with its status: the newest of those with the highest
+/// priority.
+pub(super) fn focused_transaction(node: &Node) -> Option<(TransactionId, TransactionStatus)> {
+    let entries = entries(node);
+    let candidates: Vec<(TransactionId, TransactionStatus)> = match node.machine::<Commit>() {
+        Some(Commit::Coordinator(coordinator)) => {
+            let candidates = coordinator.transactions.iter();
+            candidates.map(|(&id, txn)| (id, coordinator_status(id, txn, &entries))).collect()
+        }
+        Some(Commit::Participant(participant)) => {
+            let candidates = participant.transactions.iter();
+            candidates.map(|(&id, txn)| (id, participant_status(id, txn, &entries))).collect()
+        }
+        Some(Commit::Client(_)) => Vec::new(),
+        None => entries.iter().map(|entry| (entry.transaction, status_on_disk(entry.kind))).collect(),
+    };
+    candidates.into_iter().max_by_key(|&(id, status)| (status.priority(), id.serial, id.client))
+}
+
+fn coordinator_status(
+    transaction: TransactionId,
+    txn: &CoordinatorTransaction,
+    entries: &[Entry],
+) -> TransactionStatus {
+    match txn.phase {
+        Phase::Collecting => TransactionStatus::Collecting,
+        Phase::PreCommitting => TransactionStatus::PreCommitting,
+        Phase::Recovering => TransactionStatus::Recovering,
+        Phase::Aborting => TransactionStatus::Aborting,
+        Phase::Aborted => TransactionStatus::Aborted,
+        Phase::Ended => TransactionStatus::Committed,
+        Phase::Committing if visible_state(txn.state(), transaction, entries) == State::Working => {
+            TransactionStatus::Deciding
+        }
+        Phase::Committing => TransactionStatus::Committing,
+    }
+}
+
+fn participant_status(
+    transaction: TransactionId,
+    txn: &ParticipantTransaction,
+    entries: &[Entry],
+) -> TransactionStatus {
+    let is_visible = visible_state(txn.state, transaction, entries) == txn.state;
+    match txn.state {
+        State::Working => TransactionStatus::Working,
+        State::Prepared | State::PreCommitted if !is_visible => TransactionStatus::Preparing,
+        State::Prepared | State::PreCommitted if txn.is_blocked() => TransactionStatus::Blocked,
+        State::PreCommitted => TransactionStatus::PreCommitted,
+        State::Prepared => TransactionStatus::Prepared,
+        _ if !is_visible => TransactionStatus::Settling,
+        State::Committed => TransactionStatus::Committed,
+        State::Aborted if txn.heuristic => TransactionStatus::AbortedUnilaterally,
+        State::Aborted => TransactionStatus::Aborted,
+    }
+}
+
+const fn status_on_disk(kind: EntryKind) -> TransactionStatus {
+    match kind {
+        EntryKind::Prepared => TransactionStatus::Prepared,
+        EntryKind::Committed | EntryKind::End => TransactionStatus::Committed,
+        EntryKind::Aborted => TransactionStatus::Aborted,
+        EntryKind::Commit => TransactionStatus::Committing,
+        EntryKind::PreCommitted => TransactionStatus::PreCommitted,
+        EntryKind::Start => TransactionStatus::Recovering,
+        EntryKind::Promised | EntryKind::Accepted => TransactionStatus::Collecting,
+    }
+}
+
+/// Returns the virtual time at which a participant became uncertain in this incarnation, by voting YES or
+/// restarting. Returns `None` in 3PC, whose timers differ.
+///
+/// The time is inferred from the inquiry timer, so an intervening clock change skews it.
+pub(super) fn uncertain_since_us(
+    node: &Node,
+    participant: &Participant,
+    transaction: TransactionId,
+) -> Option<u64> {
+    let inquiries = participant.transactions.get(&transaction)?.inquiries;
+    let params = node.params::<Params>().filter(|params| params.variant != commit::Variant::ThreePhase)?;
+    let inquiry_us = params.inquiry_us;
+    let name = transaction.to_string();
+    let is_inquiry_timer =
+        |value: &serde_json::Value| value.get("Inquire").and_then(|id| id.as_str()) == Some(&name);
+    let timer = node.timers().find(|timer| is_inquiry_timer(&node.timer_value(timer)))?;
+    Some(timer.set_us.saturating_sub(to_virtual_us(node, inquiry_us.saturating_mul(u64::from(inquiries)))))
+}
+
+/// Returns the virtual time at which the participant's inquiry timer first expired.
+pub(super) fn blocked_since_us(
+    node: &Node,
+    participant: &Participant,
+    transaction: TransactionId,
+) -> Option<u64> {
+    let since_us = uncertain_since_us(node, participant, transaction)?;
+    Some(since_us + to_virtual_us(node, node.params::<Params>()?.inquiry_us))
+}
+
+/// Returns the number of blocked participants and the number of locks they hold.
+pub(super) fn blocked_totals(world: &World) -> (usize, usize) {
+    let participants = world.servers().filter_map(|node| node.machine::<Commit>()?.as_participant());
+    let locks: Vec<usize> = participants.map(blocked_lock_count).filter(|&locks| locks > 0).collect();
+    (locks.len(), locks.iter().sum())
+}
+
+/// Counts the locks a participant holds for blocked transactions.
+pub(super) fn blocked_lock_count(participant: &Participant) -> usize {
+    let is_blocked = |transaction| {
+        participant.transactions.get(transaction).is_some_and(ParticipantTransaction::is_blocked)
+    };
+    participant.locks.values().filter(|transaction| is_blocked(transaction)).count()
+}
+
+/// Converts a duration on the node's clock to virtual time.
+fn to_virtual_us(node: &Node, span_us: u64) -> u64 {
+    let rate = u128::try_from(1_000_000 + i64::from(node.clock.rate_ppm)).unwrap_or(1).max(1);
+    u64::try_from(u128::from(span_us) * 1_000_000 / rate).unwrap_or(u64::MAX)
+}
+
+/// Returns the newest transaction known to the coordinator.
+pub(super) fn newest_transaction(world: &World) -> Option<TransactionId> {
+    let coordinator = world.servers().next()?;
+    let ids: Vec<TransactionId> = match coordinator.machine::<Commit>() {
+        Some(machine) => machine.transactions(),
+        None => entries(coordinator).iter().map(|entry| entry.transaction).collect(),
+    };
+    ids.into_iter().max_by_key(|id| (id.serial, id.client))
+}
+
+/// Encodes a transaction ID as a timeline epoch, which also selects the node tint. A per-client offset makes
+/// epochs unique and most tints distinct.
+pub(super) fn transaction_to_epoch(transaction: TransactionId) -> u64 {
+    let client = u64::from(transaction.client.number()) - 1;
+    (client << 32) + u64::from(transaction.serial) + TINT_SHIFT * client
+}
+
+/// Decodes an epoch produced by [`transaction_to_epoch`].
+pub(super) fn epoch_to_transaction(epoch: u64) -> Option<TransactionId> {
+    let client = epoch >> 32;
+    let serial = (epoch & u64::from(u32::MAX)).checked_sub(TINT_SHIFT * client)?;
+    let number = u16::try_from(client + 1).ok().filter(|&number| number < 1 << 15)?;
+    let client = faultscope_core::NodeId::client(number);
+    Some(TransactionId { client, serial: u32::try_from(serial).ok()? })
+}
+
+/// Offset, among the eight tints, between equal serial numbers of consecutive clients.
+const TINT_SHIFT: u64 = 3;

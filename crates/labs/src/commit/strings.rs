@@ -1,0 +1,38 @@
+//! Localised strings generated from `commit.i18n`, and their formatting helpers.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
+use faultscope_protocol::commit::{
+    BadTransfer, Cause, Command, Decision, Message, Note, Refusal, Reply, State, TransferPart, Vote,
+};
+
+use super::node_view::{EntryKind, TransactionStatus};
+
+include!(concat!(env!("OUT_DIR"), "/commit/commit.rs"));
+
+fn has_no(values: &VecMap<NodeId, Vote>) -> bool {
+    values.values().any(|&vote| vote == Vote::No)
+}
+
+fn list<T: ToString>(items: impl Iterator<Item = T>, lang: faultscope_framework::lab::i18n::Lang) -> String {
+    let items = items.map(|item| item.to_string());
+    let join = |prefix: String, next: String| ENUMERATION.fill(lang, &[("some", &prefix), ("next", &next)]);
+    items.reduce(join).unwrap_or_default()
+}
+
+/// Formats a transfer, for example `transfer 20: n2 → n3, n4`.
+fn transfer(parts: &[TransferPart], lang: faultscope_framework::lab::i18n::Lang) -> String {
+    let nodes_where = |predicate: fn(i64) -> bool| -> String {
+        let nodes = parts.iter().filter(|part| predicate(part.amount)).map(|part| part.participant);
+        list::<NodeId>(nodes, lang)
+    };
+    let sum = parts.iter().map(|part| part.amount.max(0)).fold(0_i64, i64::saturating_add);
+    TRANSFER.fill(
+        lang,
+        &[
+            ("sum", &sum.to_string()),
+            ("from", &nodes_where(|amount| amount < 0)),
+            ("to", &nodes_where(|amount| amount >= 0)),
+        ],
+    )
+}

@@ -1,0 +1,12 @@
+//! Localised strings generated from `election.i18n`.
+
+use faultscope_protocol::election::{Command, Message, Note, Reply};
+
+use crate::lock::coordination::{self, last_part};
+
+include!(concat!(env!("OUT_DIR"), "/election/election.rs"));
+
+/// Returns a ring id for display, without the node number that is appended to random ids.
+pub(super) const fn short_ring_id(id: u32) -> u32 {
+    if id < 1_000 { id } else { id / 1_000 }
+}

@@ -1,0 +1,45 @@
+//! Localised strings generated from `incident.i18n`, and their formatting functions.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::units::format_seconds;
+use faultscope_protocol::detector::monitor::{SpanStatus, Trace};
+use faultscope_protocol::incident::{
+    Command, ConsoleEvent, Job, Message, Note, OperatorAction, Replica, Reply, Service,
+};
+
+include!(concat!(env!("OUT_DIR"), "/incident/incident.rs"));
+
+/// Formats the first failed span of a trace, such as `n4 ✗`, or a tick if there is none.
+fn format_outcome(trace: &Trace) -> String {
+    let failed = trace.iter().find(|(_, span)| *span != SpanStatus::Ok);
+    failed.map_or_else(|| "✓".to_owned(), |(host, _)| format!("{host} ✗"))
+}
+
+/// Returns a job's service name, with the version unless it is 1.
+pub(super) fn job_name(job: &Job, lang: faultscope_framework::lab::i18n::Lang) -> String {
+    let service = service_name(job.service).get(lang);
+    if job.version > 1 { format!("{service} v{}", job.version) } else { service.to_owned() }
+}
+
+pub(super) const fn service_name(service: Service) -> faultscope_framework::lab::i18n::LocalizedText {
+    match service {
+        Service::Shop => SHOP,
+        Service::Stock => STOCK,
+    }
+}
+
+/// Formats an optional job for a message label.
+fn format_job(job: Option<&Job>) -> String {
+    job.map_or_else(|| "–".to_owned(), |job| job_name(job, faultscope_framework::lab::i18n::Lang::En))
+}
+
+fn format_replica(replica: Option<&Replica>) -> String {
+    format_job(replica.map(|replica| &replica.job))
+}
+
+fn format_hosts(hosts: &[NodeId]) -> String {
+    if hosts.is_empty() {
+        return "–".to_owned();
+    }
+    hosts.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ")
+}

@@ -1,0 +1,10 @@
+//! Localised strings generated from `mapreduce.i18n`.
+
+use faultscope_protocol::mapreduce::{BlockId, Command, Message, Note, Reply, part_name};
+
+include!(concat!(env!("OUT_DIR"), "/mapreduce/mapreduce.rs"));
+
+/// Returns the identifier of an input block, for use in templates.
+const fn text(split: u16) -> BlockId {
+    BlockId::Text(split)
+}

@@ -1,0 +1,14 @@
+//! Localised strings generated from `multi.i18n`.
+
+use faultscope_protocol::paxos::multi::{Command, Entry, Message, Note, Reply, Value, key_name};
+
+include!(concat!(env!("OUT_DIR"), "/paxos/multi/multi.rs"));
+
+/// Formats a command, identically in every language.
+pub(super) fn command(command: &Command, _: faultscope_framework::lab::i18n::Lang) -> String {
+    asked(command)
+}
+
+fn format_read_result(found: Option<u32>) -> String {
+    found.map_or_else(|| "= ∅".to_owned(), |value| format!("= {value}"))
+}

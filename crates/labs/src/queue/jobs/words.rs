@@ -1,5 +1,0 @@
-//! What `jobs.words` says, as Rust.
-
-use faultscope_protocol::queue::jobs::{Command, Message, Note, Reply};
-
-include!(concat!(env!("OUT_DIR"), "/queue/jobs/jobs.rs"));

@@ -1,0 +1,57 @@
+//! Localised strings generated from `queue.i18n`, and their formatting helpers.
+
+use faultscope_core::NodeId;
+use faultscope_protocol::queue::{
+    Command, ElectionReason, Message, Note, ProduceResult, Record, RecordKind, Reply, TopicPartition,
+};
+
+include!(concat!(env!("OUT_DIR"), "/queue/queue.rs"));
+
+/// Labels a record by producer letter and value, such as `a7` for value 7 from `c1`.
+pub(super) fn value_label(client: NodeId, value: u32) -> String {
+    let letter = char::from(b'a' + (client.number().saturating_sub(1) % 26) as u8);
+    format!("{letter}{value}")
+}
+
+/// Labels a log entry, using `C` and `A` for commit and abort markers.
+pub(super) fn record_label(record: &Record) -> String {
+    match record.kind {
+        RecordKind::Plain | RecordKind::Transactional => value_label(record.client, record.value),
+        RecordKind::Commit => "C".to_owned(),
+        RecordKind::Abort => "A".to_owned(),
+    }
+}
+
+/// Joins items with commas, or returns a dash if there are none.
+pub(super) fn format_list<T: ToString>(items: &[T]) -> String {
+    let items: Vec<String> = items.iter().map(T::to_string).collect();
+    if items.is_empty() { "–".to_owned() } else { items.join(", ") }
+}
+
+/// Formats a fetched batch as its first and last record.
+fn format_batch(records: &[(u64, Record)]) -> String {
+    match records {
+        [] => "–".to_owned(),
+        [(_, only)] => record_label(only),
+        [(_, first), .., (_, last)] => format!("{}…{}", record_label(first), record_label(last)),
+    }
+}
+
+/// Formats the brokers of an ISR proposal.
+fn format_isr(isr: &[(NodeId, u32)]) -> String {
+    format_list(&isr.iter().map(|(broker, _)| *broker).collect::<Vec<_>>())
+}
+
+/// Formats the partitions of an assignment.
+fn format_assignment(partitions: &[(TopicPartition, Option<u64>)]) -> String {
+    format_list(&partitions.iter().map(|(partition, _)| *partition).collect::<Vec<_>>())
+}
+
+const fn describe_election_reason(reason: ElectionReason) -> faultscope_framework::lab::i18n::LocalizedText {
+    match reason {
+        ElectionReason::InSync => IN_SYNC,
+        ElectionReason::Eligible => ELIGIBLE,
+        ElectionReason::LedLast => LED_LAST,
+        ElectionReason::Unclean => UNCLEAN,
+    }
+}

@@ -1,0 +1,12 @@
+//! Localised strings generated from `raft.i18n`.
+
+use faultscope_protocol::raft::{Command, Message, Note, Op, Refusal, Reply, Value as Found, key_name};
+
+use super::appearance::{format_members, format_op_short};
+
+include!(concat!(env!("OUT_DIR"), "/raft/raft.rs"));
+
+/// Formats a command, identically in every language.
+pub(super) fn command(command: &Command, _: faultscope_framework::lab::i18n::Lang) -> String {
+    asked(command)
+}

@@ -1,0 +1,15 @@
+//! Localised strings generated from `saga.i18n`, and their formatting helpers.
+
+use faultscope_protocol::saga::{Command, Message, Note, Order, Reply, StepAction};
+
+include!(concat!(env!("OUT_DIR"), "/saga/saga.rs"));
+
+const fn is_return(order: &Order) -> bool {
+    order.is_return
+}
+
+/// Formats an amount with an explicit sign, such as `+200` or `−300`.
+pub(super) fn signed(amount: &i32) -> String {
+    let sign = if *amount < 0 { '−' } else { '+' };
+    format!("{sign}{}", amount.unsigned_abs())
+}

@@ -1,0 +1,384 @@
+//! Tests of lessons, and of the event, state and history exports.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::SettingKind;
+use faultscope_framework::lab::{Lab, LessonSource};
+use faultscope_framework::render::diagram::render;
+use faultscope_framework::render::export;
+use faultscope_framework::run::lesson::{Lesson, Player};
+use faultscope_framework::run::session::Session;
+use faultscope_scene::Shape;
+use faultscope_sim::{Action, RunSpec};
+use serde_json::Value;
+
+use super::layout::layout_problems;
+use super::{has_workload, trial, variants};
+
+const UNTIL_US: u64 = 3_000_000;
+
+#[test]
+fn every_lesson_passes() {
+    let mut problems = Vec::new();
+    for lab in crate::labs() {
+        for source in lab.lessons {
+            let name = format!("{}/{}", lab.id, source.id);
+            match Lesson::parse(source.text)
+                .and_then(|lesson| verify_lesson(lab, source.id, &lesson, &mut problems))
+            {
+                Ok(()) => {}
+                Err(error) => problems.push(format!("{name}: {error}")),
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+fn verify_lesson(
+    lab: &'static Lab,
+    id: &str,
+    lesson: &Lesson,
+    problems: &mut Vec<String>,
+) -> Result<(), faultscope_framework::run::lesson::LessonError> {
+    assert_eq!((lesson.id.as_str(), lesson.run.lab.as_str()), (id, lab.id));
+    if lesson.steps.last().is_none_or(|step| step.goal.is_none()) {
+        problems.push(format!("{}/{id} does not end with a goal", lab.id));
+    }
+    // Play to the end, verifying each goal, then step back and check that every state is reproduced.
+    let (mut session, mut player) = faultscope_labs::catalogue::start_lesson(lesson)?;
+    let mut positions = vec![(session.step(), session.world().fingerprint())];
+    while player.next(&mut session)? {
+        player.verify_goal(&session)?;
+        for lang in Lang::ALL {
+            let sentence = player.narration(lang);
+            assert!(!sentence.is_empty() && !sentence.contains(['{', '}']), "{}/{id}: {sentence:?}", lab.id);
+            let missing = mentioned_nodes(&sentence).find(|node| session.world().node(*node).is_none());
+            assert_eq!(missing, None, "{}/{id} mentions a nonexistent node: {sentence:?}", lab.id);
+        }
+        // Every node must be visible, named and unobscured, since the narration may refer to it.
+        let hidden = layout_problems(&session, session.now_us(), true);
+        // Omitted labels are never node names, and the layout tests cover them for ordinary runs.
+        let hidden = hidden.iter().filter(|(_, problem)| !problem.ends_with("had no room"));
+        problems.extend(hidden.map(|(frame, problem)| {
+            format!("{}/{id}, step {:?}, {frame}: {problem}", lab.id, player.position())
+        }));
+        for lang in Lang::ALL {
+            let sentence = player.narration(lang);
+            let hidden = mentioned_writes(&sentence).filter(|value| !is_visible_on_phone(&session, value));
+            problems.extend(hidden.map(|value| {
+                let step = player.position();
+                format!("{}/{id}, step {step:?}: a phone does not show {value} ({lang:?})", lab.id)
+            }));
+        }
+        positions.push((session.step(), session.world().fingerprint()));
+    }
+    assert_eq!(positions.len(), lesson.steps.len() + 1);
+    while player.back(&mut session)? {
+        positions.pop();
+        assert_eq!(
+            positions.last(),
+            Some(&(session.step(), session.world().fingerprint())),
+            "{}/{id}",
+            lab.id
+        );
+    }
+    assert_eq!(positions.len(), 1);
+    Ok(())
+}
+
+/// Returns the node ids mentioned in a sentence.
+fn mentioned_nodes(sentence: &str) -> impl Iterator<Item = NodeId> {
+    sentence.split(|ch: char| !ch.is_ascii_alphanumeric()).filter_map(|word| word.parse().ok())
+}
+
+/// Returns the writes mentioned in a sentence, such as `x=1`.
+fn mentioned_writes(sentence: &str) -> impl Iterator<Item = String> {
+    sentence.split(|ch: char| !(ch.is_ascii_alphanumeric() || ch == '=')).filter_map(|word| {
+        let (key, value) = word.split_once('=')?;
+        let is_key = key.len() <= 2 && key.starts_with(|ch: char| ch.is_ascii_lowercase());
+        (is_key && value.parse::<u64>().is_ok()).then(|| word.to_owned())
+    })
+}
+
+fn is_visible_on_phone(session: &Session, label: &str) -> bool {
+    let frame = RenderOptions {
+        width: 390.0,
+        height: 344.0,
+        class: ScreenClass::Phone,
+        now_us: session.now_us(),
+        is_paused: true,
+        ..RenderOptions::default()
+    };
+    let scene = render(session.lab(), session.variant(), session.world(), &frame);
+    scene.marks().any(|mark| matches!(&mark.shape, Shape::Text(text) if text.content == label))
+}
+
+/// Exercises actions, claims, goals, errors and navigation with a lab-independent lesson.
+#[test]
+fn lesson_player_checks_claims_and_goals() {
+    let (lab, variant) = variants().next().expect("there should be a variant");
+    let run = format!("{}:{};r1;s5", lab.id, variant.info().id);
+    let lesson = |lines: &str| {
+        let head = format!("story x\ntitle\n  en: X\n  zh: 测试\nrun {run}\n");
+        Lesson::parse(&format!("{head}step\n{lines}\n  en: {{N}}\n  zh: 测试\n"))
+            .unwrap_or_else(|error| panic!("{error}"))
+    };
+    let verdict = |lines: &str| {
+        Player::verify(lab, &lesson(lines)).map_err(|error| (error.line, error.is_failed_claim()))
+    };
+    let crash = "  until event deliver at n1 as N\n  do crash.$N\n  claim $N.status = down";
+    assert_eq!(verdict(crash), Ok(()));
+    assert_eq!(verdict(&format!("{crash}\n  claim n2.status = down")), Err((10, true)));
+    assert_eq!(
+        verdict(&format!("{crash}\n  until n1.status = up")),
+        Err((10, true)),
+        "the condition never holds"
+    );
+    assert_eq!(verdict(&format!("{crash}\n  until broken no-such-property")), Err((10, false)));
+    assert_eq!(verdict("  do crash.n99"), Err((7, false)));
+    let goal = |allowed: u32, reach: &str| {
+        format!(
+            "{crash}\n  goal\n    reach {reach}\n    within 2s\n    allow crash {allowed}\n    solve do crash.n2\n    solve do restart.n2\n    solve do crash.n2"
+        )
+    };
+    assert_eq!(
+        verdict(&goal(2, "n2.status = down and not time >= 3s")),
+        Ok(()),
+        "restarts do not count against the budget"
+    );
+    assert_eq!(verdict(&goal(1, "n2.status = down")), Err((10, true)), "over budget");
+    assert_eq!(verdict(&goal(2, "n3.status = down")), Err((10, true)), "not reached");
+    assert_eq!(verdict(&goal(2, "n1.status = down")), Err((10, true)), "reached already");
+
+    let (mut session, mut player) =
+        faultscope_labs::catalogue::start_lesson(&lesson(crash)).expect("the lesson's run should open");
+    assert_eq!((player.position(), player.narration(Lang::En)), (None, "X".to_owned()));
+    assert_eq!(player.next(&mut session), Ok(true));
+    assert_eq!((player.position(), player.narration(Lang::En)), (Some(0), "n1".to_owned()));
+    let before = session.spec();
+    session.apply_action(Action::Heal).expect("the action should be accepted");
+    assert_ne!(session.spec(), before);
+    player.restore(&mut session).expect("the lesson's run should be restored");
+    assert_eq!(session.spec(), before, "restoring should return to the lesson's state");
+    assert_eq!(player.next(&mut session), Ok(false));
+    assert_eq!(player.back(&mut session), Ok(true));
+    assert_eq!((player.position(), session.step()), (None, 0));
+}
+
+/// A predictable position would let learners answer without reading.
+#[test]
+fn correct_answers_vary_in_position() {
+    for lab in crate::labs() {
+        let mut positions: BTreeMap<usize, usize> = BTreeMap::new();
+        for (_, lesson) in lessons(lab) {
+            for question in lesson.steps.iter().filter_map(|step| step.question.as_ref()) {
+                let index = question
+                    .options
+                    .iter()
+                    .position(|option| option.is_correct)
+                    .expect("every question should have a correct option");
+                *positions.entry(index).or_default() += 1;
+            }
+        }
+        let (all, max) = (positions.values().sum::<usize>(), positions.values().max().copied().unwrap_or(0));
+        assert!(max <= all.div_ceil(2), "{}: correct answers by position: {positions:?}", lab.id);
+    }
+}
+
+/// Every quoted name in a lesson matches a title in the UI.
+#[test]
+fn quoted_names_match_ui_titles() {
+    let mut unknown = BTreeSet::new();
+    for lab in crate::labs() {
+        for (source, lesson) in lessons(lab) {
+            for lang in Lang::ALL {
+                assert_eq!(lesson.title.get(lang), source.title.get(lang), "{}/{}", lab.id, source.id);
+                let names = ui_titles(lab, lang);
+                for sentence in sentences(&lesson, lang) {
+                    let quoted = sentence.split('“').skip(1).filter_map(|rest| rest.split('”').next());
+                    unknown.extend(
+                        quoted
+                            .filter(|name| !names.contains(*name))
+                            .map(|name| format!("{}/{}: {name}", lab.id, source.id)),
+                    );
+                }
+            }
+        }
+    }
+    assert!(unknown.is_empty(), "quoted names must be UI titles: {unknown:#?}");
+}
+
+fn lessons(lab: &'static Lab) -> impl Iterator<Item = (&'static LessonSource, Lesson)> {
+    lab.lessons.iter().map(|source| (source, Lesson::parse(source.text).expect("the lesson should parse")))
+}
+
+/// Returns all prose of a lesson.
+fn sentences(lesson: &Lesson, lang: Lang) -> Vec<&str> {
+    let mut all = Vec::new();
+    for step in &lesson.steps {
+        all.push(&step.narration);
+        if let Some(question) = &step.question {
+            all.push(&question.text);
+            all.extend(question.options.iter().flat_map(|option| [&option.text, &option.explanation]));
+        }
+        all.extend(step.goal.as_ref().and_then(|goal| goal.explanation.as_ref()));
+    }
+    all.into_iter().map(|text| text.get(lang)).collect()
+}
+
+/// Returns the titles of a lab's lessons, variants, settings and setting options.
+fn ui_titles(lab: &Lab, lang: Lang) -> BTreeSet<&'static str> {
+    let mut names: Vec<LocalizedText> = lab.lessons.iter().map(|lesson| lesson.title).collect();
+    for variant in lab.variants {
+        names.push(variant.info().title);
+        for setting in variant.settings() {
+            names.push(setting.title);
+            if let SettingKind::Choice { options } = setting.kind {
+                names.extend(options.iter().map(|(_, title)| *title));
+            }
+        }
+    }
+    names.into_iter().map(|name| name.get(lang)).collect()
+}
+
+/// An unlisted lesson file would go untested, and a misnamed one could not be found.
+#[test]
+fn lesson_files_and_lists_agree() {
+    for lab in crate::labs() {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src").join(lab.id).join("lessons");
+        let files: BTreeSet<String> = fs::read_dir(&folder)
+            .map(|entries| {
+                entries
+                    .map(|entry| {
+                        entry
+                            .expect("the directory entry should be readable")
+                            .file_name()
+                            .to_string_lossy()
+                            .into_owned()
+                    })
+                    .collect()
+            })
+            .unwrap_or_default();
+        let listed: BTreeSet<String> =
+            lab.lessons.iter().map(|lesson| format!("{}.lesson", lesson.id)).collect();
+        assert_eq!(files, listed, "{}", folder.display());
+    }
+}
+
+fn capture_json_lines(write: impl FnOnce(&mut Vec<u8>) -> std::io::Result<()>) -> Vec<Value> {
+    let mut out = Vec::new();
+    write(&mut out).expect("writing to memory cannot fail");
+    let text = String::from_utf8(out).expect("text");
+    text.lines()
+        .map(|line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{error}: {line}")))
+        .collect()
+}
+
+fn play(spec: &RunSpec) -> Session {
+    let mut session = faultscope_labs::open_spec(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+    session.play_ahead(UNTIL_US, 50_000);
+    session
+}
+
+#[test]
+fn event_export_is_complete_and_causal() {
+    const KINDS: [&str; 12] = [
+        "boot", "deliver", "timer", "command", "reply", "durable", "lost", "crash", "restart", "pause",
+        "resume", "fault",
+    ];
+    for (lab, variant) in variants() {
+        let text = trial(lab, variant, 6, UNTIL_US).spec();
+        let session = play(&text);
+        let last = session.run().steps_until(UNTIL_US);
+        let lines = capture_json_lines(|out| export::events(&session, last, out));
+        let header = &lines[0];
+        assert_eq!(header["run"], text.to_string());
+        let fingerprint = session.run().state_after(last).world.fingerprint();
+        assert_eq!(header["fingerprint"], export::format_fingerprint(fingerprint));
+        assert_eq!(header["steps"], last);
+        assert_eq!(lines.len() as u64, last + 1, "{text}");
+        let clock_of = |line: &Value| -> BTreeMap<String, u64> {
+            let clock = line["clock"].as_object().expect("clock should be an object");
+            clock
+                .iter()
+                .map(|(node, count)| {
+                    (node.clone(), count.as_u64().expect("a clock entry should be an integer"))
+                })
+                .collect()
+        };
+        let mut sent_with: BTreeMap<u64, BTreeMap<String, u64>> = BTreeMap::new();
+        let mut local_counts: BTreeMap<String, u64> = BTreeMap::new();
+        let (mut at_us, mut delivered) = (0, 0);
+        for (index, line) in lines[1..].iter().enumerate() {
+            assert_eq!(line["step"], index as u64 + 1);
+            let kind = line["kind"].as_str().expect("kind should be a string");
+            assert!(KINDS.contains(&kind), "{line}");
+            assert!(line["at_us"].as_u64().expect("at_us should be an integer") >= at_us);
+            at_us = line["at_us"].as_u64().expect("at_us should be an integer");
+            let clock = clock_of(line);
+            if let (Some(node), true) = (line["node"].as_str(), kind != "lost") {
+                let count = local_counts.entry(node.to_owned()).or_default();
+                *count += 1;
+                assert_eq!(clock.get(node), Some(&*count), "{text}: {line}");
+            }
+            if kind == "deliver" {
+                let carried = &sent_with[&line["message"].as_u64().expect("message should be an integer")];
+                assert!(carried.iter().all(|(node, count)| clock.get(node) >= Some(count)), "{text}: {line}");
+                assert!(line["body"].is_object() || !line["body"].is_null(), "{line}");
+                delivered += 1;
+            }
+            for sent in line["sent"].as_array().expect("sent should be an array") {
+                sent_with.insert(sent["id"].as_u64().expect("id should be an integer"), clock.clone());
+            }
+        }
+        assert!(delivered > 10, "{text}");
+    }
+}
+
+#[test]
+fn state_and_history_exports_are_consistent() {
+    for (lab, variant) in variants() {
+        let text = trial(lab, variant, 8, UNTIL_US).spec();
+        let session = play(&text);
+        let last = session.len();
+        let mut known: BTreeMap<String, Value> = BTreeMap::new();
+        for line in capture_json_lines(|out| export::states(&session, last, out)) {
+            let node = line["node"].as_str().expect("node should be a string").to_owned();
+            assert!(
+                ["up", "paused", "down"]
+                    .contains(&line["status"].as_str().expect("status should be a string")),
+                "{line}"
+            );
+            let mut state = line.as_object().expect("each line should be an object").clone();
+            state.retain(|key, _| !["step", "at_us", "event"].contains(&key.as_str()));
+            let state = Value::from(state);
+            assert_ne!(known.insert(node, state.clone()), Some(state), "{text}: nothing changed in {line}");
+        }
+        let ids: BTreeSet<String> = session.world().nodes().map(|node| node.id.to_string()).collect();
+        assert_eq!(known.into_keys().collect::<BTreeSet<_>>(), ids, "{text}");
+        let mut answered = 0;
+        for line in capture_json_lines(|out| export::history(&session, last, out)) {
+            let call_us = line["call_us"].as_u64().expect("call_us should be an integer");
+            let status = line["status"].as_str().expect("status should be a string");
+            match line["return_us"].as_u64() {
+                Some(return_us) => {
+                    answered += 1;
+                    assert!(return_us >= call_us, "{line}");
+                }
+                None => assert!(
+                    status == "info" && line["return_us"].is_null() && line["result"].is_null(),
+                    "{line}"
+                ),
+            }
+            assert!(["ok", "fail", "info"].contains(&status) && line["op"].is_string(), "{line}");
+        }
+        let summed: u64 = export::summary(&session, last).replies.values().sum();
+        assert_eq!(answered, summed, "{text}");
+        assert!(answered > 0 || !has_workload(session.variant()), "{text}");
+    }
+}

@@ -1,0 +1,309 @@
+//! Tests that correct variants tolerate every fault they assume, naive variants fail as documented, and no
+//! property holds vacuously.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use faultscope_framework::analysis::check::{Faults, Trial, TrialResult};
+use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
+use faultscope_framework::analysis::shrink::ShrunkRun;
+use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
+use faultscope_framework::analysis::{challenge, verdict};
+use faultscope_framework::lab::builder::build_config;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::SettingValue;
+use faultscope_framework::lab::{Correctness, Lab, Variant, liveness_timeout_us};
+use faultscope_framework::run::lesson::{Lesson, Player};
+use faultscope_sim::{Bounds, FaultKind, FnMonitor, Observation, Property, PropertyKind, Run};
+
+use super::{has_workload, qualified_name, seed_count, trial, variants};
+
+/// The minimum number of steps in a run under random faults.
+const MIN_STEPS: u64 = 2_000;
+
+#[test]
+fn correct_variants_hold_under_random_faults() {
+    for (lab, variant) in variants() {
+        if variant.info().correctness != Correctness::Correct {
+            continue;
+        }
+        let mut injected = BTreeSet::new();
+        for seed in 0..seed_count() {
+            let trial = trial_with_min_steps(lab, variant, seed);
+            let result = trial.evaluate();
+            assert!(result.steps >= MIN_STEPS && !result.hit_step_limit, "{}", result.run);
+            injected.extend(result.run.actions.iter().filter_map(|scheduled| scheduled.action.fault_kind()));
+            assert_eq!(result.undecided().next(), None, "{}: a monitor exceeded its limit", result.run);
+            for outcome in &result.properties {
+                // A correct variant must not violate any checked property, claimed or not.
+                assert!(
+                    !outcome.is_violated(),
+                    "{} violates a property: {outcome:?}",
+                    result.counterexample(outcome)
+                );
+            }
+        }
+        let assumed: BTreeSet<FaultKind> = variant.info().assumptions.faults.iter().copied().collect();
+        assert_eq!(
+            injected,
+            assumed,
+            "{}: injected and assumed fault kinds differ",
+            qualified_name(lab, variant)
+        );
+    }
+}
+
+/// Configured message loss counts as a fault: it excuses liveness, and variants that tolerate loss must stay
+/// safe.
+#[test]
+fn correct_variants_hold_under_message_loss() {
+    for (lab, variant) in variants().filter(|(_, variant)| variant.info().correctness == Correctness::Correct)
+    {
+        let tolerates_loss = variant.info().assumptions.faults.contains(&FaultKind::Loss);
+        for loss_ppm in [10_000, 300_000, 1_000_000] {
+            let mut trial = Trial { faults: Faults::None, ..trial(lab, variant, 1, 30_000_000) };
+            trial.settings.set("loss_ppm", SettingValue::Number(loss_ppm));
+            let result = trial.evaluate();
+            for outcome in result
+                .properties
+                .iter()
+                .filter(|property| tolerates_loss || property.mode == PropertyKind::Eventually)
+            {
+                assert!(
+                    !outcome.is_violated(),
+                    "{} violates a property: {outcome:?}",
+                    result.counterexample(outcome)
+                );
+            }
+        }
+    }
+}
+
+/// Returns a trial of at least `MIN_STEPS` steps. Variants differ in their steps per second.
+fn trial_with_min_steps(lab: &'static Lab, variant: &'static dyn Variant, seed: u64) -> Trial {
+    let mut extended = trial(lab, variant, seed, 10_000_000);
+    while extended.evaluate().steps < MIN_STEPS {
+        extended.until_us *= 2;
+        assert!(
+            extended.until_us < 1_000_000_000,
+            "{}: the run has too few steps",
+            qualified_name(lab, variant)
+        );
+    }
+    extended
+}
+
+#[test]
+fn naive_variants_fail_on_their_counterexamples() {
+    for (lab, variant) in variants() {
+        if let Correctness::Naive { broken_by, .. } = variant.info().correctness {
+            assert_counterexample_violates_claim(lab, variant, broken_by);
+        }
+    }
+}
+
+/// In each lab, a violation found under random faults shrinks to a run that still violates the property.
+#[test]
+fn shrinking_preserves_violation() {
+    for lab in super::labs() {
+        let naive = lab.variants.iter().filter(|variant| variant.info().correctness != Correctness::Correct);
+        let trials = naive.flat_map(|variant| (0..5).map(|seed| trial(lab, *variant, seed, 10_000_000)));
+        let found = trials.into_iter().find_map(|trial| {
+            let result = trial.evaluate();
+            let outcome = result.violations().next()?.clone();
+            Some((trial, result, outcome))
+        });
+        let (trial, result, outcome) = found.unwrap_or_else(|| panic!("{}: no violation found", lab.id));
+        assert_shrunk_run_violates(&trial, &result, &outcome);
+    }
+}
+
+/// Asserts that the shrunk run spec, as the CLI prints it, opens and shows the violation at its cursor.
+fn assert_shrunk_run_violates(trial: &Trial, result: &TrialResult, outcome: &PropertyResult) {
+    let ShrunkRun { run, verdict, .. } = trial.shrink(result, outcome);
+    assert!(run.actions.len() <= result.counterexample(outcome).actions.len());
+    let session = faultscope_labs::open(&run.to_string()).unwrap_or_else(|error| panic!("{run}: {error:?}"));
+    let (PropertyVerdict::Violated { step, evidence, .. }, Some(cursor)) = (&verdict, run.cursor) else {
+        let property = session.properties().iter().find(|property| property.id == outcome.id).expect("it");
+        assert!(matches!(verdict, PropertyVerdict::Unmet { .. }), "{run}: {verdict:?}");
+        return assert!(
+            matches!(verdict::for_session(&session, property), PropertyVerdict::Unmet { .. }),
+            "{run}"
+        );
+    };
+    assert_eq!(*step, cursor);
+    let is_violated_at = |step| {
+        let properties = session.run().state_after(step).properties;
+        properties.iter().find(|property| property.id == outcome.id).map(Property::is_violated)
+    };
+    assert_eq!((is_violated_at(cursor - 1), is_violated_at(cursor)), (Some(false), Some(true)), "{run}");
+    for lang in Lang::ALL {
+        let description = trial.lab.describe_evidence(outcome.id, evidence, lang);
+        assert!(
+            !description.is_empty() && !description.contains(['{', '}']),
+            "{run}: {description:?} from {evidence:?}"
+        );
+    }
+}
+
+fn assert_counterexample_violates_claim(lab: &Lab, variant: &dyn Variant, spec: &str) {
+    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+    assert_eq!((session.lab().id, session.variant().info().id), (lab.id, variant.info().id), "{spec}");
+    let last_us = session.run().actions().last().map_or(0, |scheduled| scheduled.time.at_us);
+    session.play_ahead(last_us + 10_000_000, 500_000);
+    let claims = variant.info().claims;
+    let is_violated = session.properties().iter().any(|property| {
+        claims.contains(&property.id) && verdict::for_session(&session, property).is_violated()
+    });
+    assert!(is_violated, "{spec} violates none of {claims:?}");
+}
+
+/// Without faults, a correct variant serves requests and satisfies its properties non-vacuously.
+#[test]
+fn correct_variants_make_progress_without_faults() {
+    for (lab, variant) in variants() {
+        if variant.info().correctness != Correctness::Correct {
+            continue;
+        }
+        let fault_free = Trial { faults: Faults::None, ..trial(lab, variant, 1, 60_000_000) };
+        let result = fault_free.evaluate();
+        let name = qualified_name(lab, variant);
+        let [ok, fail, info] = result.replies;
+        // A lab without a workload has no requests; the premise counts below show that it was exercised.
+        let is_idle = !has_workload(variant);
+        assert!(
+            is_idle || (ok > 0 && ok + fail >= 1_000),
+            "{name} answers {ok} ok, {fail} fail, {info} info"
+        );
+        for outcome in &result.properties {
+            assert!(!outcome.is_violated(), "{name}: {outcome:?}");
+            if outcome.mode != PropertyKind::Sometimes {
+                assert!(outcome.premises > 0, "{name}: the premise of {} never held", outcome.id);
+            }
+            if outcome.mode == PropertyKind::Eventually {
+                assert!(outcome.verdict.is_satisfied(), "{name}: {} is not met without faults", outcome.id);
+            }
+        }
+    }
+}
+
+/// Every variant claims a property, every claim is checked, and every lab has both correct and naive
+/// variants.
+#[test]
+fn every_lab_checks_correct_and_naive_variants() {
+    let mut counts: BTreeMap<&str, [usize; 2]> = BTreeMap::new();
+    for (lab, variant) in variants() {
+        let is_naive = usize::from(variant.info().correctness != Correctness::Correct);
+        counts.entry(lab.id).or_default()[is_naive] += 1;
+        let checked = trial(lab, variant, 1, 1).evaluate();
+        let ids: BTreeSet<&str> = checked.properties.iter().map(|outcome| outcome.id).collect();
+        for claim in variant.info().claims {
+            assert!(
+                ids.contains(claim),
+                "{} claims {claim}, which is not checked",
+                qualified_name(lab, variant)
+            );
+        }
+        assert!(!variant.info().claims.is_empty(), "{} claims nothing", qualified_name(lab, variant));
+    }
+    for (lab, [correct, naive]) in counts {
+        assert!(correct > 0 && naive > 0, "{lab}: {correct} correct and {naive} naive variants");
+    }
+}
+
+/// An unsatisfied liveness property is unmet once all faults have healed. Before that it is inconclusive,
+/// with a reason.
+#[test]
+fn liveness_is_decided_only_after_healing() {
+    let never = || {
+        Property::new(
+            "never",
+            PropertyKind::Eventually,
+            FnMonitor::boxed((), |(), _, _| Observation::NotApplicable),
+        )
+    };
+    let mut active_faults = BTreeSet::new();
+    for (lab, variant) in variants() {
+        let name = qualified_name(lab, variant);
+        let trial = trial(lab, variant, 1, 10_000_000);
+        let needed_us = liveness_timeout_us(variant, &trial.settings);
+        let config = Arc::new(build_config(variant, &trial.settings, trial.seed, false));
+        let mut run = Run::new(config, trial.actions());
+        let mut early = BTreeSet::new();
+        run.play_with_observer(trial.until_us, 500_000, |state, _| {
+            match verdict::evaluate(&never(), state, state.world.now_us(), false, needed_us) {
+                PropertyVerdict::Inconclusive(reason) => {
+                    early.insert(reason.describe(Lang::En));
+                    for lang in Lang::ALL {
+                        assert!(!reason.describe(lang).contains(['{', '}']), "{}", reason.describe(lang));
+                    }
+                    if let InconclusiveReason::FaultActive(fault) = reason {
+                        active_faults.insert(fault);
+                    }
+                }
+                end => assert!(matches!(end, PropertyVerdict::Unmet { .. }), "{name}: {end:?}"),
+            }
+        });
+        assert!(!early.is_empty(), "{name}");
+        assert_eq!(run.head().world.active_faults(), [], "{name}: every fault should be healed");
+        let healed_us = run.head().world.last_intervention_us();
+        let verdict_at =
+            |end_us, is_over| verdict::evaluate(&never(), run.head(), end_us, is_over, needed_us);
+        let last_us = healed_us + needed_us;
+        assert!(matches!(verdict_at(last_us, false), PropertyVerdict::Unmet { quiet_us: Some(_) }), "{name}");
+        assert!(
+            matches!(
+                verdict_at(last_us - 1, false),
+                PropertyVerdict::Inconclusive(InconclusiveReason::TooSoon { .. })
+            ),
+            "{name}"
+        );
+        let manual = Arc::new(build_config(variant, &trial.settings, trial.seed, true));
+        let mut manual = Run::new(manual, Vec::new());
+        // Nodes boot even in manual mode.
+        manual.play_with_observer(0, 500_000, |_, _| ());
+        let end = verdict::evaluate(&never(), manual.head(), u64::MAX, true, needed_us);
+        assert_eq!(end, PropertyVerdict::Inconclusive(InconclusiveReason::ManualSchedule), "{name}");
+    }
+    assert!(active_faults.len() > 5, "{active_faults:?}");
+}
+
+/// Starting shortly before the stored violation, the web app's default search finds a violation unaided.
+#[test]
+fn search_finds_violations_of_naive_variants() {
+    let mut count = 0;
+    for (lab, variant) in variants() {
+        let Some(spec) = challenge::run_before_violation(lab, variant) else { continue };
+        let session = faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        // The web app's default bounds.
+        let bounds = Bounds { crashes: Some(1), timers: Some(6), ..Bounds::default() };
+        let mut search = Explorer::new(&session, bounds);
+        search.run(50_000);
+        let explored = search.results();
+        let is_found = |property: &ExploredProperty| {
+            property.is_claimed
+                && property.is_violated()
+                && property.run.as_ref().is_none_or(|run| run.is_reproduced)
+        };
+        assert!(explored.iter().any(is_found), "{}: {spec}: {explored:#?}", qualified_name(lab, variant));
+        count += 1;
+    }
+    assert!(count > 0);
+}
+
+/// *Watch it break* reaches its violation, and the goal of *Break it yourself* is met by the stored run but
+/// not by waiting.
+#[test]
+fn generated_challenge_lessons_pass() {
+    let mut failures = Vec::new();
+    for (lab, variant) in variants() {
+        for source in challenge::sources(variant) {
+            let name = format!("{}, {}", qualified_name(lab, variant), source.id);
+            let text = challenge::lesson_text(lab, variant, source)
+                .unwrap_or_else(|| panic!("{name}: no violation found"));
+            let verified = Lesson::parse(&text).and_then(|lesson| Player::verify(lab, &lesson));
+            failures.extend(verified.err().map(|error| format!("{name}: {error}\n{text}")));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}

@@ -1,0 +1,121 @@
+//! Tests of switchable rules: each is documented, each ablation is accurate, and a naive variant equals
+//! another with rules disabled.
+
+use faultscope_framework::analysis::ablation;
+use faultscope_framework::analysis::ablation::RuleAblation;
+use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, SettingKind, Settings};
+use faultscope_framework::lab::{CodeLine, Correctness, Variant};
+use faultscope_framework::run::session::Session;
+use faultscope_sim::RunSpec;
+
+use super::{labs, qualified_name, trial, variants};
+
+const UNTIL_US: u64 = 4_000_000;
+
+#[test]
+fn every_switchable_rule_is_documented() {
+    for (lab, variant) in variants() {
+        let name = qualified_name(lab, variant);
+        let schema = variant.settings();
+        let setting = schema.iter().find(|setting| setting.key == DISABLED_RULES_KEY);
+        let SettingKind::Rules { ids } =
+            setting.unwrap_or_else(|| panic!("{name} has no setting to disable rules")).kind
+        else {
+            panic!("{name}: {DISABLED_RULES_KEY} is not a list of rules");
+        };
+        for id in ids {
+            assert!(lab.rule(id).is_some(), "{name}: no rule is called {id:?}");
+        }
+    }
+}
+
+/// Plays a run spec and returns its final fingerprint, or `None` if it does not open.
+fn fingerprint(spec: &RunSpec) -> Option<u64> {
+    let mut session = faultscope_labs::open_spec(spec).ok()?;
+    session.play_ahead(UNTIL_US, 100_000);
+    Some(session.run().head().world.fingerprint())
+}
+
+#[test]
+fn variant_with_disabled_rule_matches_reconfigured_base() {
+    let mut checked = 0;
+    for (lab, variant) in variants() {
+        let schema = variant.settings();
+        if Settings::defaults(&schema).disabled_rules().next().is_none() {
+            continue;
+        }
+        checked += 1;
+        let own = trial(lab, variant, 1, UNTIL_US).spec();
+        let all = schema.iter().map(|setting| (setting.key.to_owned(), setting.default_value().to_string()));
+        let settings: Vec<_> = all.collect();
+        let enables_all_rules =
+            |other: &&&dyn Variant| Settings::defaults(&other.settings()).disabled_rules().next().is_none();
+        let is_same = |other: &&dyn Variant| {
+            let (variant, settings) = (other.info().id.to_owned(), settings.clone());
+            fingerprint(&RunSpec { variant, settings, ..own.clone() }) == fingerprint(&own)
+        };
+        assert!(
+            lab.variants.iter().filter(enables_all_rules).any(is_same),
+            "{own} matches no variant that enables all rules by default"
+        );
+    }
+    assert!(checked > 0);
+}
+
+/// Every line of a variant's code listing that names steps is executed in some run.
+#[test]
+fn code_listing_lines_are_executed() {
+    for (lab, variant) in variants() {
+        let info = variant.info();
+        let mut unexecuted: Vec<&CodeLine> = info.code.iter().filter(|line| !line.steps.is_empty()).collect();
+        assert!(
+            info.code.is_empty() || !unexecuted.is_empty(),
+            "{}: no line of the listing is tied to a step",
+            qualified_name(lab, variant)
+        );
+        let fault_free = format!("{}:{};r1;s1", lab.id, info.id);
+        let stored = match info.correctness {
+            Correctness::Naive { broken_by, .. } => broken_by,
+            Correctness::Correct => "",
+        };
+        for spec in
+            [&*fault_free, stored].into_iter().filter(|spec| !spec.is_empty() && !info.code.is_empty())
+        {
+            let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+            session.play_ahead(10_000_000, 100_000);
+            session
+                .run()
+                .replay(1, session.len(), |_, step| unexecuted.retain(|line| !line.is_executed_by(step)));
+        }
+        assert!(unexecuted.is_empty(), "{}: never executed: {unexecuted:#?}", qualified_name(lab, variant));
+    }
+}
+
+/// Each stored ablation violates its property, and stops doing so when the rule is enabled.
+#[test]
+fn ablations_violate_only_without_their_rule() {
+    for lab in labs() {
+        let ablations: Vec<RuleAblation> = ablation::stored_results(lab).collect();
+        let ids: Vec<&str> = ablations.iter().map(|ablation| ablation.rule).collect();
+        assert_eq!(
+            ids,
+            ablation::switchable_rules(lab),
+            "{0}: regenerate ablations.txt with `faultscope rules {0} --search`",
+            lab.id
+        );
+        for RuleAblation { rule, counterexample } in ablations {
+            let Some((property, run)) = counterexample else { continue };
+            assert!(
+                ablation::violates(lab, &run.parse().expect("the stored run should parse"), property),
+                "{run} does not violate {property}"
+            );
+            let session: Session =
+                faultscope_labs::open(run).unwrap_or_else(|error| panic!("{run}: {error:?}"));
+            let with_rule = ablation::with_rule_enabled(&session, rule);
+            assert!(
+                !ablation::violates(lab, &with_rule, property),
+                "{with_rule} violates {property} even with {rule} enabled"
+            );
+        }
+    }
+}

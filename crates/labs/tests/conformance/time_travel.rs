@@ -1,0 +1,589 @@
+//! Tests of time travel: branches, running until a predicate, link round trips and malformed input.
+
+use std::time::Instant;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::lesson::Lesson;
+use faultscope_framework::run::predicate::Predicate;
+use faultscope_framework::run::session::{BranchId, Breakpoint, Session, SessionEvent};
+use faultscope_framework::run::{import, link};
+use faultscope_sim::{Action, KeyedRandom, RunSpec, Status, StepKind};
+
+use super::{trial, variants};
+
+const UNTIL_US: u64 = 2_000_000;
+
+fn fault_free_sessions(seed: u64) -> impl Iterator<Item = Session> {
+    variants().map(move |(lab, variant)| {
+        let text = RunSpec { seed, ..RunSpec::new(lab.id, variant.info().id) };
+        let mut session =
+            faultscope_labs::open_spec(&text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+        session.play_ahead(UNTIL_US, 50_000);
+        session
+    })
+}
+
+fn crash(number: u16) -> Action {
+    Action::Crash { node: NodeId::server(number), keep: 0 }
+}
+
+/// Asserts that a branch's run spec reopens to the same state and cursor.
+fn assert_branch_round_trips(session: &Session, id: BranchId) {
+    let text = session.branch_spec(id).expect("the branch should exist");
+    let mut copy = session.clone();
+    assert!(copy.switch(id));
+    let reopened =
+        faultscope_labs::open(&link::encode_link(&text)).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+    assert_eq!(reopened.step(), copy.step(), "{text}");
+    assert_eq!(reopened.world().fingerprint(), copy.world().fingerprint(), "{text}");
+    assert!(!reopened.has_changed_behavior(), "{text}");
+    assert_eq!(reopened.spec(), text);
+}
+
+#[test]
+fn interactive_session_starts_after_boot_unless_cursor_is_set() {
+    for (lab, variant) in variants() {
+        let text = format!("{}:{}", lab.id, variant.info().id);
+        let interactive = faultscope_labs::catalogue::open_incrementally(&text).unwrap();
+        let world = interactive.world();
+        assert!(world.nodes().all(|node| node.status == Status::Up), "{text}");
+        assert_eq!((interactive.step(), world.now_us()), (world.nodes().count() as u64, 0), "{text}");
+        for step in [0, 1, interactive.boot_steps(), 12] {
+            let mut copy = interactive.clone();
+            copy.seek_step(step);
+            let reopened =
+                faultscope_labs::catalogue::open_incrementally(&link::encode_link(&copy.spec())).unwrap();
+            assert_eq!(reopened.step(), step, "{text}");
+        }
+        assert_eq!(
+            faultscope_labs::open(&text).unwrap().step(),
+            0,
+            "a non-interactive session starts at step 0"
+        );
+    }
+}
+
+#[test]
+fn acting_in_the_past_forks_a_branch() {
+    for mut session in fault_free_sessions(3) {
+        let opened = session.current_branch();
+        let (len, end) = (session.len(), session.run().head().world.fingerprint());
+        session.seek_step(len / 3);
+        assert!(session.action_would_fork());
+        session.apply_action(crash(1)).expect("the action should be accepted");
+        let fork = session.current_branch();
+        assert_ne!(fork, opened);
+        // Another action right after it extends the new branch.
+        session.seek_time(session.now_us() + 50_000);
+        session.apply_action(Action::Restart(NodeId::server(1))).expect("the action should be accepted");
+        assert_eq!((session.current_branch(), session.branches().len()), (fork, 2));
+        let info = session.branch(fork).expect("the branch should exist");
+        assert_eq!((info.parent, info.fork_step), (Some(opened), len / 3));
+        for lang in Lang::ALL {
+            assert!(info.title(lang).contains("n1"), "{}", info.title(lang));
+        }
+        assert_branch_round_trips(&session, fork);
+        assert_branch_round_trips(&session, opened);
+        // Acting before both forks again, since it would otherwise alter a recorded action.
+        session.seek_step(len / 4);
+        session.apply_action(crash(1)).expect("the action should be accepted");
+        assert_eq!(session.branches().len(), 3);
+        let (actions, second) = (session.run().actions().to_vec(), session.current_branch());
+        assert_branch_round_trips(&session, fork);
+        // The original branch is unchanged and still seekable.
+        assert!(session.switch(opened));
+        assert_eq!((session.len(), session.run().head().world.fingerprint()), (len, end));
+        session.seek_step(len / 2);
+        assert_eq!(session.step(), len / 2);
+        // Undo and redo traverse the whole history, whichever branch is current.
+        for left in [2, 2, 1] {
+            assert!(session.undo());
+            assert_eq!(session.branches().len(), left);
+        }
+        assert!(!session.undo() && session.current_branch() == opened);
+        assert_eq!((session.step(), session.run().head().world.fingerprint()), (len / 3, end));
+        for _ in 0..3 {
+            assert!(session.redo());
+        }
+        assert!(!session.redo());
+        assert_eq!((session.current_branch(), session.run().actions()), (second, &actions[..]));
+        assert_branch_round_trips(&session, fork);
+    }
+}
+
+#[test]
+fn acting_at_the_end_extends_the_branch() {
+    for mut session in fault_free_sessions(4) {
+        session.seek_step(session.len());
+        assert!(!session.action_would_fork());
+        session.apply_action(crash(1)).expect("the action should be accepted");
+        assert_eq!(session.branches().len(), 1);
+        assert!(session.undo() && session.run().actions().is_empty() && session.branches().len() == 1);
+    }
+}
+
+#[test]
+fn branches_can_be_renamed_deleted_and_restored() {
+    let mut session = fault_free_sessions(5).next().expect("there should be a lab");
+    let opened = session.current_branch();
+    session.seek_step(20);
+    session.apply_action(crash(2)).expect("the action should be accepted");
+    let fork = session.current_branch();
+    assert!(session.rename(fork, "  two\tis \u{0} down ") && !session.rename(BranchId(99), "x"));
+    assert_eq!(session.branch(fork).expect("the branch should exist").title(Lang::En), "two is down");
+    // A named branch is preserved, so acting in its past forks.
+    session.seek_step(30);
+    session.apply_action(crash(1)).expect("the action should be accepted");
+    let third = session.current_branch();
+    assert_eq!(
+        (session.branches().len(), session.branch(third).and_then(|value| value.parent)),
+        (3, Some(fork))
+    );
+    let text = session.branch_spec(fork);
+    assert!(session.delete(fork) && !session.switch(fork) && session.branch_spec(fork).is_none());
+    assert_eq!(session.branch(third).and_then(|value| value.parent), Some(opened));
+    assert!(session.undo());
+    assert_eq!((session.branch_spec(fork), session.current_branch()), (text, third));
+    assert_eq!(session.branch(third).and_then(|value| value.parent), Some(fork));
+    assert!(session.redo() && session.branch(fork).is_none() && session.undo());
+    // Deleting the current branch selects its parent, and undo restores it.
+    assert!(session.delete(third) && session.current_branch() == fork);
+    assert!(session.undo() && session.current_branch() == third);
+    assert!(
+        session.delete(opened) && session.delete(fork) && !session.delete(third),
+        "the last branch cannot be deleted"
+    );
+    assert!(session.undo() && session.undo());
+    assert_eq!(session.branches().iter().map(|branch| branch.id).collect::<Vec<_>>(), [opened, fork, third]);
+}
+
+#[test]
+fn oldest_unnamed_branch_is_evicted_with_notice() {
+    let mut session = fault_free_sessions(6).next().expect("there should be a lab");
+    let opened = session.current_branch();
+    let mut created = Vec::new();
+    let max_branches = faultscope_framework::run::session::MAX_BRANCHES;
+    for number in 0..=max_branches as u64 {
+        session.switch(opened);
+        session.seek_step(10 + number);
+        session.apply_action(crash(1)).expect("the action should be accepted");
+        created.push(session.current_branch());
+        session.rename(created[0], "kept");
+    }
+    assert_eq!(session.branches().len(), max_branches);
+    let ids: Vec<BranchId> = session.branches().iter().map(|branch| branch.id).collect();
+    assert!(ids.contains(&opened) && ids.contains(&created[0]) && !ids.contains(&created[1]));
+    let events = session.drain_events();
+    assert!(
+        matches!(&events[0], SessionEvent::BranchDropped(branch) if branch.id == created[1]),
+        "{events:?}"
+    );
+    assert!(session.drain_events().is_empty());
+    // Undo skips the evicted branches and reverts everything else.
+    while session.undo() {}
+    assert_eq!(session.current_branch(), opened);
+    assert!(session.run().actions().is_empty());
+}
+
+#[test]
+fn comparison_finds_divergence_point() {
+    for mut session in fault_free_sessions(7) {
+        let opened = session.current_branch();
+        session.seek_step(session.len() / 3);
+        session.apply_action(crash(1)).expect("the action should be accepted");
+        let fork = session.current_branch();
+        let compared = session.compare(opened, fork).expect("branches");
+        let other = {
+            let mut other = session.clone();
+            other.switch(opened);
+            other
+        };
+        let fingerprints = |session: &Session| {
+            let mut fingerprints = Vec::new();
+            session.run().replay(1, session.len(), |state, _| fingerprints.push(state.world.fingerprint()));
+            fingerprints
+        };
+        let (left, right) = (fingerprints(&other), fingerprints(&session));
+        let shared = left.iter().zip(&right).take_while(|(left, right)| left == right).count() as u64;
+        assert_eq!(compared.fork_step, shared, "{}", session.spec());
+        assert_eq!(compared.sides[1].first_step, Some(shared + 1));
+        let count = |session: &Session, kind| {
+            let last = session.run().steps_until(compared.until_us) as usize;
+            session.run().index().range(0..last).iter().filter(|entry| entry.kind == kind).count() as u64
+        };
+        assert_eq!(compared.sides[0].messages, count(&other, StepKind::Deliver));
+        assert_eq!(compared.sides[1].replies, count(&session, StepKind::Reply));
+        assert_eq!(compared.sides[0].verdicts.len(), session.properties().len());
+        let same = session.compare(fork, fork).expect("the branch should exist");
+        assert_eq!((same.sides[0].first_step, same.fork_step), (None, session.len()));
+    }
+}
+
+/// Compares each stop condition and predicate with a linear scan of the steps.
+#[test]
+fn run_until_stops_at_first_match() {
+    const MAX_STEPS: u64 = 2_000;
+    let (n1, n2) = (NodeId::server(1), NodeId::server(2));
+    for session in fault_free_sessions(8) {
+        let mut full_run = session.clone();
+        full_run.play_ahead(u64::MAX, 4_000);
+        let start = session.len() - session.len() / 4;
+        let predicates = ["event timer at n1", "any.status = down", "time >= 1900ms", "all.status = up"];
+        let stops = [
+            Breakpoint::Message,
+            Breakpoint::MessageTo(n1),
+            Breakpoint::MessageFrom(n2),
+            Breakpoint::StepAt(n2),
+            Breakpoint::Note,
+            Breakpoint::Decision,
+        ];
+        let rules = session.lab().rules.iter().map(|rule| Breakpoint::Rule(rule.id));
+        for stop in stops.into_iter().chain(rules.take(3)) {
+            let (mut first, mut before) = (None, None);
+            full_run.run().replay(1, start + MAX_STEPS, |_, step| {
+                let is_message = matches!(step.kind, StepKind::Deliver | StepKind::Lost);
+                let is_match = match stop {
+                    Breakpoint::Message => is_message,
+                    Breakpoint::MessageTo(node) => is_message && step.node == Some(node),
+                    Breakpoint::MessageFrom(node) => is_message && step.from == Some(node),
+                    Breakpoint::StepAt(node) => step.node == Some(node),
+                    Breakpoint::Note => !step.notes.is_empty(),
+                    Breakpoint::Decision => step.notes.iter().any(faultscope_sim::Payload::is_decision),
+                    Breakpoint::Violation => false,
+                    Breakpoint::Rule(id) => step.notes.iter().any(|note| note.rules().contains(&id)),
+                };
+                if is_match && step.number < start {
+                    before = Some(step.number);
+                } else if is_match && step.number > start {
+                    first = first.or(Some(step.number));
+                }
+            });
+            let mut runner = session.clone();
+            runner.seek_step(start);
+            assert_eq!(runner.run_to(stop, MAX_STEPS), first.is_some(), "{stop:?} in {}", session.spec());
+            assert_eq!(runner.step(), first.unwrap_or(start), "{stop:?} in {}", session.spec());
+            assert_eq!(
+                runner.len(),
+                session.len().max(runner.step()),
+                "the run should not extend beyond the match"
+            );
+            runner.seek_step(start);
+            assert_eq!(runner.run_back(stop), before.is_some());
+            assert_eq!(runner.step(), before.unwrap_or(start));
+        }
+        for text in predicates {
+            let predicate = session.parse_predicate(text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+            let mut runner = session.clone();
+            runner.seek_step(start);
+            let mut held =
+                predicate.holds(runner.variant(), &runner.run().state_after(start), None).is_some();
+            let mut first = None;
+            full_run.run().replay(start + 1, start + MAX_STEPS, |state, step| {
+                let holds = predicate.holds(full_run.variant(), state, Some(step)).is_some();
+                if holds && !held && first.is_none() {
+                    first = Some(step.number);
+                }
+                held &= holds;
+            });
+            let found = runner.run_until(&predicate, MAX_STEPS);
+            if predicate.time_us().is_some() {
+                let is_ahead = session.run().state_after(start).world.now_us() < 1_900_000;
+                assert!(!found || runner.now_us() == 1_900_000, "{}", runner.now_us());
+                assert!(is_ahead || !found);
+            } else {
+                assert_eq!(
+                    (found, runner.step()),
+                    (first.is_some(), first.unwrap_or(start)),
+                    "{text} in {}",
+                    session.spec()
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn invalid_predicate_is_rejected() {
+    for session in fault_free_sessions(1) {
+        for text in ["n1.no-such-field = 3", "n99.status = up", "broken no-such-property", "n1 is up", ""] {
+            let error = session.parse_predicate(text).expect_err(text);
+            assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()), "{text}");
+        }
+        assert!(session.parse_predicate("n1.status = up and not any.status = down").is_ok());
+        assert!(Predicate::parse("time >= 5ms").is_ok());
+    }
+}
+
+/// A run with random actions round-trips through its spec, including cursor, panels and fingerprint.
+#[test]
+fn run_spec_round_trips_with_random_actions() {
+    for (number, (lab, variant)) in variants().enumerate() {
+        for round in 0..3_u64 {
+            let seed = round * 1_000 + number as u64;
+            let draw = |purpose: &str, below: u32| KeyedRandom::new(seed, purpose, 0, 0).below(below);
+            let mut session = faultscope_labs::open_spec(&trial(lab, variant, seed, 1_000_000).spec())
+                .expect("the run spec should open");
+            for act in 0..draw("acts", 6) {
+                let step = KeyedRandom::new(seed, "step", 0, u64::from(act)).below(session.len() as u32 + 1);
+                session.seek_step(u64::from(step));
+                let node =
+                    NodeId::server(1 + KeyedRandom::new(seed, "node", 0, u64::from(act)).below(2) as u16);
+                let actions = [
+                    Action::Crash { node, keep: act },
+                    Action::Restart(node),
+                    Action::Heal,
+                    Action::Pause(node),
+                    Action::Resume(node),
+                    Action::Partition { from: vec![node], to: Vec::new(), one_way: act % 2 == 0 },
+                ];
+                session
+                    .apply_action(
+                        actions[KeyedRandom::new(seed, "verb", 0, u64::from(act)).below(6) as usize].clone(),
+                    )
+                    .expect("the action should be accepted");
+            }
+            session.seek_step(u64::from(draw("cursor", session.len() as u32 + 1)));
+            session.set_panels(["log", "Not a word", "lanes"].map(str::to_owned));
+            let text = session.spec();
+            assert_eq!(text.panels, ["log", "lanes"]);
+            assert_eq!(text.to_string().parse::<RunSpec>().as_ref(), Ok(&text));
+            assert_eq!(link::decode_link(&session.link()).as_ref(), Ok(&text));
+            let reopened =
+                faultscope_labs::open(&session.link()).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+            assert_eq!(reopened.spec(), text);
+            assert_eq!(reopened.world().fingerprint(), session.world().fingerprint(), "{text}");
+            assert!(!reopened.has_changed_behavior());
+        }
+    }
+}
+
+#[test]
+fn fingerprint_mismatch_is_reported() {
+    for session in fault_free_sessions(2) {
+        let text = session.spec();
+        let other = RunSpec { fingerprint: text.fingerprint.map(|value| value ^ 1), ..text };
+        let mut opened = faultscope_labs::open_spec(&other).expect("the run spec should open");
+        assert!(opened.has_changed_behavior());
+        assert_eq!(opened.drain_events(), [SessionEvent::BehaviorChanged]);
+    }
+}
+
+#[test]
+fn distant_cursor_opens_incrementally() {
+    let mut session = fault_free_sessions(9).next().expect("there should be a lab");
+    session.play_ahead(u64::MAX, 60_000);
+    session.seek_step(50_000.min(session.len()));
+    let text = session.link();
+    let mut loading = faultscope_labs::catalogue::open_incrementally(&text).expect("the link should open");
+    assert!(loading.is_loading() && loading.len() < 30_000);
+    assert_eq!(loading.spec().cursor, Some(session.step()), "the URL should not change while loading");
+    while !loading.continue_loading(4_000) {}
+    assert_eq!((loading.link(), loading.step()), (text, session.step()));
+    assert!(!loading.has_changed_behavior());
+}
+
+/// A run with five actions fits in a link of 200 characters.
+#[test]
+fn five_actions_make_a_short_link() {
+    for mut session in fault_free_sessions(42) {
+        let actions = [
+            crash(1),
+            Action::Restart(NodeId::server(1)),
+            Action::Pause(NodeId::server(2)),
+            Action::Resume(NodeId::server(2)),
+            Action::Heal,
+        ];
+        for (index, action) in actions.into_iter().enumerate() {
+            session.seek_time(153_211 * (index as u64 + 1));
+            session.apply_action(action).expect("the action should be accepted");
+        }
+        let link = session.link();
+        assert_eq!(session.run().actions().len(), 5);
+        println!("{} characters: {link}", link.len());
+        assert!(link.len() <= 200, "{} characters: {link}", link.len());
+    }
+}
+
+/// Returns two run specs per variant: one with every action verb and one with random faults.
+fn seed_corpus() -> Vec<String> {
+    let every_verb = "@1crash.n1;@2crash.n2.1;@2crash.z1;@3restart.n1;@4pause.n1;@5resume.n1;@6cut.n1_n2;@6cut.z1;\
+        @7oneway.n1.n2;@8heal;@8heal.2;@9latency.1000-2000;@10latency.n1-n2.1-2;@10latency.z1-z2.heavy.1-2;\
+        @10latency.exponential.5-9;@11loss.5;@12duplication.7;@12reordering.n1-n2.7;@13disk.n2.1-5;@14wipe.n1;\
+        @15clock.n1.-5.7;@15step.n1.-500;@15processor.n1.1-5;@16drop.n1-n2.3;@17hold.n1-n2.3;@18release.n1-n2.3;\
+        @19deliver.n1-n2.3;@20duplicate.n1-n2.3;@20delay.n1-n2.3.500;@21fire.n1.0;@22finish.n1;@23pick.n1.2;\
+        @24restore;@25mend;t40;plog.lanes;f0123456789abcdef";
+    let mut specs = Vec::new();
+    for (lab, variant) in variants() {
+        specs.push(format!("{}:{};r1;s4;zones=2;{every_verb}", lab.id, variant.info().id));
+        specs.push(RunSpec { cursor: Some(50), ..trial(lab, variant, 2, 1_000_000).spec() }.to_string());
+    }
+    specs
+}
+
+/// Fuzzes the parsers. `FAULTSCOPE_FUZZ_INPUTS` sets the number of inputs.
+#[test]
+#[expect(clippy::disallowed_methods, reason = "wall-clock time is only printed, not asserted")]
+fn mutated_inputs_neither_panic_nor_stall() {
+    let inputs = std::env::var("FAULTSCOPE_FUZZ_INPUTS")
+        .ok()
+        .and_then(|value| value.parse().ok())
+        .unwrap_or(20_000_u64);
+    let specs = seed_corpus();
+    let packed: Vec<String> = specs.iter().map(|text| packed_link(text)).collect();
+    let lessons: Vec<&str> =
+        crate::labs().into_iter().flat_map(|lab| lab.lessons.iter().map(|lesson| lesson.text)).collect();
+    let start = Instant::now();
+    let mut stats = FuzzStats::default();
+    for number in 0..inputs {
+        let index = number as usize;
+        stats.try_spec(&mutated(&specs[index % specs.len()], number));
+        match number % 20 {
+            0 => try_lesson(&mutated(lessons[index / 20 % lessons.len()], number)),
+            1 => try_link(&mutated(&packed[index / 20 % packed.len()], number)),
+            2 => try_file(&mutated_bytes(&specs[index % specs.len()], number)),
+            _ => {}
+        }
+    }
+    let FuzzStats { parsed, opened, slowest: (millis, slowest) } = stats;
+    let time = start.elapsed();
+    println!(
+        "{inputs} texts in {time:?}: {parsed} parsed, {opened} opened, the slowest in {millis} ms: {slowest}"
+    );
+    assert!(parsed * 3 >= inputs, "{parsed} of {inputs} still parse");
+    assert!(parsed * 10 <= inputs * 9, "{parsed} of {inputs}: the mutations do nothing");
+    assert!(opened > 0);
+}
+
+/// Counters for the inputs tried so far.
+#[derive(Default)]
+struct FuzzStats {
+    parsed: u64,
+    opened: u64,
+    slowest: (u128, String),
+}
+
+impl FuzzStats {
+    /// Parses a run spec, and opens every 400th valid one as the web app does.
+    fn try_spec(&mut self, text: &str) {
+        let run = match link::decode_link(text) {
+            Ok(run) => run,
+            Err(error) => {
+                let is_clear = |lang: &Lang| (1..600).contains(&error.message(*lang).len());
+                return assert!(Lang::ALL.iter().all(is_clear), "{text}");
+            }
+        };
+        self.parsed += 1;
+        assert_eq!(run.to_string().parse().as_ref(), Ok(&run), "{text}");
+        if self.parsed.is_multiple_of(400) {
+            self.open(text);
+        }
+    }
+
+    #[expect(clippy::disallowed_methods, reason = "wall-clock time is only printed, not asserted")]
+    fn open(&mut self, text: &str) {
+        let start = Instant::now();
+        match faultscope_labs::catalogue::open_incrementally(text) {
+            Ok(_) => self.opened += 1,
+            Err(error) => assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()), "{text}"),
+        }
+        let timing = (start.elapsed().as_millis(), text.to_owned());
+        self.slowest = std::mem::take(&mut self.slowest).max(timing);
+    }
+}
+
+fn try_lesson(lesson: &str) {
+    if let Err(error) = Lesson::parse(lesson) {
+        assert!(!error.message(Lang::Zh).is_empty());
+    }
+}
+
+/// Checks that a mutated packed link either parses or gives an error message.
+fn try_link(packed: &str) {
+    if let Err(error) = link::decode_link(packed) {
+        assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()), "{packed}");
+    }
+}
+
+fn try_file(bytes: &[u8]) {
+    if let Err(error) = import::spec_from_bytes(bytes) {
+        assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()), "{bytes:?}");
+    }
+}
+
+/// Pads a run spec with actions until its link is packed.
+fn packed_link(text: &str) -> String {
+    let run: RunSpec = text.parse().expect("the run spec should parse");
+    let many = run.actions.iter().cycle().take(400).cloned().collect();
+    let link = link::encode_link(&RunSpec { actions: many, ..run });
+    assert!(link.starts_with("z1."), "{link}");
+    link
+}
+
+/// Opening incrementally must return promptly, even for valid specs that demand the maximum work.
+#[test]
+#[expect(clippy::disallowed_methods, reason = "wall-clock time is only printed, not asserted")]
+fn expensive_specs_open_incrementally() {
+    let all: Vec<String> = variants()
+        .flat_map(|(lab, variant)| {
+            let head = format!("{}:{};r1;s4", lab.id, variant.info().id);
+            let cuts = ";@1cut.n1;@2heal".repeat(4_999);
+            let duplicates = ";@1duplicate.n1-n2.1".repeat(9_000);
+            [
+                format!("{head};latency_us=0-0;duplicate_ppm=1000000;t2000000"),
+                format!("{head};latency_us=0-0;@0duplication.1000000;@864000000000heal"),
+                format!("{head};duplicate_ppm=1000000;reorder_ppm=1000000{cuts};t2000000"),
+                format!("{head}{duplicates};@0latency.0;t2000000"),
+            ]
+        })
+        .collect();
+    let mut slowest = (0, String::new());
+    for text in &all {
+        let start = Instant::now();
+        let session = faultscope_labs::catalogue::open_incrementally(text)
+            .unwrap_or_else(|error| panic!("{text:.120}: {error:?}"));
+        assert!(session.len() <= 20_000, "{text:.120}: {} steps at once", session.len());
+        slowest = slowest.max((start.elapsed().as_millis(), text.chars().take(120).collect()));
+    }
+    println!("the slowest of {} expensive specs took {} ms to open: {}", all.len(), slowest.0, slowest.1);
+}
+
+/// Applies a few mutations: mostly to digits and whole fields, which often still parse, and sometimes to
+/// arbitrary bytes.
+fn mutated(text: &str, number: u64) -> String {
+    String::from_utf8_lossy(&mutated_bytes(text, number)).into_owned()
+}
+
+fn mutated_bytes(text: &str, number: u64) -> Vec<u8> {
+    const ALPHABET: &[u8] = b"n1c2.;:@-_=+#srtpfz0 9az\n\xc3\xa9\xff\x00";
+    let mut bytes = text.as_bytes().to_vec();
+    for round in 0..=u64::from(KeyedRandom::new(number, "turns", 0, 0).below(3)) {
+        let draw = |purpose: &str, below: usize| {
+            KeyedRandom::new(number, purpose, 1, round).below(below.max(1) as u32) as usize
+        };
+        let index = draw("place", bytes.len());
+        let digits: Vec<usize> = (0..bytes.len()).filter(|&at| bytes[at].is_ascii_digit()).collect();
+        match draw("change", 12) {
+            0..6 if !digits.is_empty() => {
+                bytes[digits[draw("digit", digits.len())]] = b"0123456789"[draw("value", 10)];
+            }
+            6..10 => {
+                let mut fields: Vec<Vec<u8>> =
+                    bytes.split(|byte| *byte == b';').map(<[u8]>::to_vec).collect();
+                let (from, to) = (1 + draw("from", fields.len() - 1), 1 + draw("to", fields.len() - 1));
+                match draw("move", 3) {
+                    0 if from < fields.len() => drop(fields.remove(from)),
+                    1 if from.max(to) < fields.len() => fields.swap(from, to),
+                    _ if from < fields.len() && fields[from].starts_with(b"@") => {
+                        fields.push(fields[from].clone());
+                    }
+                    _ => {}
+                }
+                bytes = fields.join(&b';');
+            }
+            10 if !bytes.is_empty() => bytes[index] = ALPHABET[draw("letter", ALPHABET.len())],
+            _ => bytes.truncate(index),
+        }
+    }
+    bytes
+}

@@ -1,0 +1,283 @@
+//! The monitor, which scrapes targets, evaluates alert rules and locates the faulty service.
+
+use faultscope_core::collections::VecMap;
+use faultscope_core::{Input, NodeId};
+use serde::Serialize;
+
+use super::message::{Alert, AlertKind, Command, Message, Reply, SpanStatus, Timer, Trace};
+use super::note::Note;
+use super::{
+    Fx, Localization, MonitoringNode, NOTIFIER_ID, REQUEST_NUMBERS_PER_BOOT, Rule, SERVICE_COUNT, SHOP,
+};
+
+/// The status of a target's latest sample.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum SampleStatus {
+    /// No sample exists yet, or the last one has expired.
+    #[default]
+    None,
+    /// The last scrape succeeded.
+    Fresh,
+    /// The last scrape timed out.
+    Silent,
+    /// The target is no longer scraped, and its last sample is carried forward.
+    Repeated,
+}
+
+/// The monitor's record of a scrape target.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Target {
+    /// The status of the latest sample.
+    pub value: SampleStatus,
+    /// Whether the target is still scraped.
+    pub is_listed: bool,
+    /// Whether a scrape is outstanding.
+    #[serde(rename = "owes")]
+    pub scrape_pending: bool,
+    /// The target's boot count at the last scrape.
+    #[serde(rename = "life")]
+    pub generation: u32,
+    /// The cumulative numbers of all requests and of failed requests.
+    pub total: (u32, u32),
+    /// The increase of those counters since the previous scrape.
+    #[serde(rename = "newest")]
+    pub delta: (u32, u32),
+    /// The number of scrape rounds until a removed target goes stale.
+    pub rounds_left: u32,
+}
+
+/// The monitor's state.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Monitor {
+    /// The number of the latest scrape round.
+    pub number: u64,
+    /// The number of rule evaluations triggered by the rules timer.
+    #[serde(rename = "looks")]
+    pub evaluations: u64,
+    /// The scrape targets, by node id.
+    pub targets: VecMap<NodeId, Target>,
+    /// The shop's most recent traces.
+    pub traces: Vec<Trace>,
+    /// The active alerts: `true` if firing, `false` if still pending.
+    pub alarms: VecMap<Alert, bool>,
+    /// The suspected root cause.
+    pub culprit: Option<NodeId>,
+}
+
+impl Monitor {
+    pub(super) fn boot(generation: u32, fx: &mut Fx<'_>) -> Self {
+        fx.set_timer(Timer::Scrape, fx.params().scrape_us);
+        if fx.params().rules_us > 0 {
+            // Rule evaluation is not aligned with scrapes.
+            let after_us = fx.delay_us("first look at the rules", 0..fx.params().rules_us);
+            fx.set_timer(Timer::Rules, after_us);
+        }
+        let target = Target { is_listed: true, ..Target::default() };
+        let first = SHOP.number();
+        let targets = (first..first + SERVICE_COUNT).map(|number| (NodeId::server(number), target)).collect();
+        Self { number: u64::from(generation) * REQUEST_NUMBERS_PER_BOOT, targets, ..Self::default() }
+    }
+
+    pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut Fx<'_>) {
+        match input {
+            Input::Timer(Timer::Scrape) => self.scrape(fx),
+            Input::Timer(Timer::ScrapeTimeout) => {
+                self.on_scrape_timeout(fx);
+                if fx.params().rules_us == 0 {
+                    self.evaluate(fx);
+                }
+            }
+            Input::Timer(Timer::Rules) => {
+                self.evaluations += 1;
+                self.evaluate(fx);
+                fx.set_timer(Timer::Rules, fx.params().rules_us);
+            }
+            Input::Timer(Timer::Hold(cause, target)) => self.on_hold_elapsed(cause, target, fx),
+            Input::Timer(Timer::Stale(target)) => self.mark_stale(target, fx),
+            Input::Timer(Timer::Lookback(target)) => {
+                if let Some(record) = self.targets.get_mut(&target) {
+                    record.value = SampleStatus::None;
+                    fx.note(Note::Forgotten { target });
+                }
+            }
+            Input::Message {
+                from,
+                body: Message::Metrics { number, life: generation, ok, failed, traces },
+            } if number == self.number => {
+                self.on_metrics(from, generation, (ok.saturating_add(failed), failed), fx);
+                if from == SHOP {
+                    self.traces = traces;
+                }
+            }
+            Input::Command { op, body: Command::Remove(target) } => {
+                // The scraper marks the target stale, but only after a delay, since it may move to another
+                // job.
+                if let Some(record) = self.targets.get_mut(&target).filter(|record| record.is_listed) {
+                    (record.is_listed, record.scrape_pending) = (false, false);
+                    if record.value == SampleStatus::Fresh {
+                        record.value = SampleStatus::Repeated;
+                    }
+                    record.rounds_left = fx.params().stale_rounds;
+                    if record.rounds_left == 0 {
+                        self.mark_stale(target, fx);
+                    }
+                }
+                fx.reply(op, Reply::Done);
+            }
+            Input::Command { op, body: Command::Delete } => {
+                // Deleting the job also removes the scraper, so nothing marks the targets stale.
+                for (target, record) in self.targets.iter_mut().filter(|(_, record)| record.is_listed) {
+                    (record.is_listed, record.scrape_pending) = (false, false);
+                    if record.value == SampleStatus::Fresh {
+                        record.value = SampleStatus::Repeated;
+                        fx.set_timer(Timer::Lookback(*target), fx.params().lookback_us);
+                    }
+                }
+                fx.reply(op, Reply::Done);
+            }
+            Input::Command { op, .. } => fx.reply(op, Reply::Refused),
+            Input::Message { .. } | Input::Timer(_) => {}
+        }
+    }
+
+    fn mark_stale(&mut self, target: NodeId, fx: &mut Fx<'_>) {
+        self.targets.insert(target, Target::default());
+        fx.note(Note::WentStale { target });
+    }
+
+    fn scrape(&mut self, fx: &mut Fx<'_>) {
+        self.number += 1;
+        for (target, record) in self.targets.iter_mut().filter(|(_, record)| record.rounds_left > 0) {
+            record.rounds_left -= 1;
+            if record.rounds_left == 0 {
+                fx.set_timer(Timer::Stale(*target), fx.params().scrape_us / 10);
+            }
+        }
+        for (target, record) in self.targets.iter_mut().filter(|(_, record)| record.is_listed) {
+            record.scrape_pending = true;
+            fx.send(*target, Message::Scrape { number: self.number });
+        }
+        fx.set_timer(Timer::ScrapeTimeout, fx.params().scrape_timeout_us);
+        fx.set_timer(Timer::Scrape, fx.params().scrape_us);
+    }
+
+    fn on_metrics(&mut self, target: NodeId, generation: u32, total: (u32, u32), fx: &mut Fx<'_>) {
+        let Some(record) = self.targets.get_mut(&target).filter(|record| record.scrape_pending) else {
+            return;
+        };
+        record.scrape_pending = false;
+        if record.value != SampleStatus::Fresh {
+            fx.note(Note::Answers { target });
+        }
+        let has_restarted = record.generation != 0 && generation > record.generation;
+        // Counters reset when the process restarts.
+        let before = if generation == record.generation { record.total } else { (0, 0) };
+        record.delta = (total.0.saturating_sub(before.0), total.1.saturating_sub(before.1));
+        (record.value, record.generation, record.total) = (SampleStatus::Fresh, generation, total);
+        if has_restarted {
+            // An event has no natural end, so keep it firing long enough to be paged.
+            self.alarms.insert((AlertKind::Restart, target), true);
+            fx.note(Note::Fires { cause: AlertKind::Restart, target });
+            fx.set_timer(Timer::Hold(AlertKind::Restart, target), 2 * fx.params().group_interval_us);
+        }
+    }
+
+    /// Marks every target with an outstanding scrape as unresponsive.
+    fn on_scrape_timeout(&mut self, fx: &mut Fx<'_>) {
+        for (target, record) in self.targets.iter_mut().filter(|(_, record)| record.scrape_pending) {
+            if record.value != SampleStatus::Silent {
+                fx.note(Note::Silent { target: *target });
+            }
+            (record.scrape_pending, record.value, record.delta) = (false, SampleStatus::Silent, (0, 0));
+        }
+    }
+
+    /// Evaluates the alert rules and sends the result to the notifier.
+    fn evaluate(&mut self, fx: &mut Fx<'_>) {
+        for (target, record) in &mut self.targets {
+            let (requests, failed) = record.delta;
+            let has_errors = record.value == SampleStatus::Fresh && failed > 0 && 2 * failed >= requests;
+            for (cause, holds) in
+                [(AlertKind::Down, record.value == SampleStatus::Silent), (AlertKind::Errors, has_errors)]
+            {
+                let alert = (cause, *target);
+                if !holds && self.alarms.remove(&alert).is_some() {
+                    fx.cancel_timer(Timer::Hold(cause, *target));
+                } else if holds && !self.alarms.contains_key(&alert) {
+                    self.alarms.insert(alert, false);
+                    fx.set_timer(Timer::Hold(cause, *target), fx.params().hold_us);
+                }
+            }
+        }
+        let culprit = self.blame(fx);
+        if let Some(target) = culprit.filter(|_| culprit != self.culprit) {
+            fx.note(Note::Blames { target });
+        }
+        self.culprit = culprit;
+        // Sent even when no alert fires, as a heartbeat for the dead man's switch.
+        let firing =
+            self.alarms.iter().filter(|(_, is_firing)| **is_firing).map(|(alert, _)| *alert).collect();
+        fx.send(NOTIFIER_ID, Message::Alarms { number: self.number + self.evaluations, firing, culprit });
+    }
+
+    fn on_hold_elapsed(&mut self, cause: AlertKind, target: NodeId, fx: &mut Fx<'_>) {
+        if cause == AlertKind::Restart {
+            self.alarms.remove(&(cause, target));
+        } else if let Some(is_firing) = self.alarms.get_mut(&(cause, target)) {
+            *is_firing = true;
+            fx.note(Note::Fires { cause, target });
+        }
+    }
+
+    fn blame(&self, fx: &Fx<'_>) -> Option<NodeId> {
+        if fx.params().locate == Localization::None {
+            return None;
+        }
+        if !fx.params().is_enabled(Rule::TraceCalls) {
+            let failed = self.targets.iter().map(|(id, record)| (*id, u64::from(record.delta.1)));
+            return argmax(failed);
+        }
+        let is_silent =
+            |id: &NodeId| self.targets.get(id).is_some_and(|record| record.value == SampleStatus::Silent);
+        // Without the shop there are no traces.
+        if is_silent(&SHOP) { Some(SHOP) } else { blame(&self.traces, fx.params().locate) }
+    }
+}
+
+/// Returns the node with the highest non-zero count, or the first of them on a tie.
+fn argmax(counts: impl Iterator<Item = (NodeId, u64)>) -> Option<NodeId> {
+    let best = counts.filter(|(_, count)| *count > 0);
+    best.reduce(|best, next| if next.1 > best.1 { next } else { best }).map(|(id, _)| id)
+}
+
+/// Returns the service most likely to be at fault according to `traces`.
+pub fn blame(traces: &[Trace], locate: Localization) -> Option<NodeId> {
+    let is_failed = |trace: &&Trace| trace.iter().any(|(_, span)| *span != SpanStatus::Ok);
+    let failed: Vec<&Trace> = traces.iter().filter(is_failed).collect();
+    let mut services: Vec<NodeId> = Vec::new();
+    for (id, _) in traces.iter().flatten() {
+        if !services.contains(id) {
+            services.push(*id);
+        }
+    }
+    if locate == Localization::Trace {
+        // Traces list the deepest span first, so everything downstream of the first failure succeeded.
+        let first = |trace: &Trace| trace.iter().find(|(_, span)| *span != SpanStatus::Ok).map(|(id, _)| *id);
+        let blamed: Vec<NodeId> = failed.iter().filter_map(|trace| first(trace)).collect();
+        return argmax(
+            services.iter().map(|id| (*id, blamed.iter().filter(|other| *other == id).count() as u64)),
+        );
+    }
+    // Squared Ochiai coefficient in millionths: (failed traces with the service)² / (failed traces × traces
+    // with the service).
+    let count_containing = |traces: &mut dyn Iterator<Item = &Trace>, id: NodeId| {
+        traces.filter(|trace| trace.iter().any(|(other, _)| *other == id)).count() as u64
+    };
+    let score = |id: NodeId| {
+        let (failed_count, total_count) =
+            (count_containing(&mut failed.iter().copied(), id), count_containing(&mut traces.iter(), id));
+        (failed_count * failed_count * 1_000_000).checked_div(failed.len() as u64 * total_count).unwrap_or(0)
+    };
+    argmax(services.iter().map(|id| (*id, score(*id))))
+}

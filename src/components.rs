@@ -1,0 +1,13 @@
+//! UI components that the pages are composed of.
+
+pub(crate) mod diagram;
+pub(crate) mod error_card;
+pub(crate) mod header_controls;
+pub(crate) mod icons;
+pub(crate) mod notice;
+pub(crate) mod panels;
+pub(crate) mod playback_controls;
+pub(crate) mod spacetime;
+pub(crate) mod split_panes;
+pub(crate) mod timeline;
+pub(crate) mod top_bar;

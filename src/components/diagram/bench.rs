@@ -1,0 +1,164 @@
+//! The rendering benchmark at `#bench:stage`, which simulates, draws and paints 1,000 nodes and 2,000
+//! messages every frame.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use faultscope_core::collections::sort_by;
+use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::bench::{LARGE_CLUSTER_LAB, LargeClusterVariant, large_cluster};
+use faultscope_scene::Theme;
+use faultscope_sim::Run;
+use gloo::render::{AnimationFrame, request_animation_frame};
+use wasm_bindgen::prelude::wasm_bindgen;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::{DiagramCanvas, PaintOptions};
+use crate::state::highlight::ResolvedHighlight;
+use crate::state::intent::Selection;
+
+/// The virtual time per frame: about a twentieth of real time.
+const FRAME_US: u64 = 800;
+/// The start time, by which the number of in-flight messages has peaked.
+const WARM_UP_US: u64 = 60_000;
+/// The number of frames summarised in each report.
+const FRAMES_PER_REPORT: usize = 60;
+
+#[wasm_bindgen]
+extern "C" {
+    /// Returns the high-resolution time, in milliseconds.
+    #[wasm_bindgen(js_namespace = performance, js_name = now)]
+    fn now_ms() -> f64;
+}
+
+/// Properties of [`BenchPage`].
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct BenchProps {
+    pub(crate) lang: Lang,
+    pub(crate) resolved_theme: Theme,
+}
+
+/// The diagram benchmark page.
+#[component]
+pub(crate) fn BenchPage(props: &BenchProps) -> Html {
+    let lang = props.lang;
+    let bench = use_memo((), |()| Bench::new());
+    let output = use_node_ref();
+    {
+        let (bench, output) = (bench.clone(), output.clone());
+        use_effect_with(props.clone(), move |props| {
+            Bench::request_frame(&bench, paint_options(props), output);
+            move || drop(bench.frame.take())
+        });
+    }
+    html! {
+        <main class="bench">
+            <p>{ "#bench:stage · " }{ LARGE_CLUSTER_LAB.sentence.get(lang) }</p>
+            <output ref={output} />
+            <canvas class="stage-canvas" ref={bench.canvas.node.clone()} />
+        </main>
+    }
+}
+
+fn paint_options(props: &BenchProps) -> PaintOptions {
+    PaintOptions {
+        lang: props.lang,
+        theme: props.resolved_theme,
+        is_preview: false,
+        is_presentation: false,
+        is_playing: true,
+        reduce_motion: false,
+        hides_answer: false,
+        masked_nodes: Vec::new(),
+        selection: Selection::Nothing,
+        highlight: ResolvedHighlight::default(),
+    }
+}
+
+struct Bench {
+    run: RefCell<Run>,
+    now_us: Cell<u64>,
+    canvas: DiagramCanvas,
+    frame: RefCell<Option<AnimationFrame>>,
+    /// The recent frames' total, simulation, drawing and painting times.
+    timings_ms: RefCell<[Vec<f64>; 4]>,
+}
+
+impl Bench {
+    fn new() -> Self {
+        Self {
+            run: RefCell::new(large_cluster()),
+            now_us: Cell::new(WARM_UP_US),
+            canvas: DiagramCanvas::default(),
+            frame: RefCell::default(),
+            timings_ms: RefCell::default(),
+        }
+    }
+
+    fn request_frame(bench: &Rc<Self>, options: PaintOptions, output: NodeRef) {
+        let this = bench.clone();
+        let frame = request_animation_frame(move |_| {
+            this.paint(&options);
+            this.report(&output);
+            Self::request_frame(&this, options, output);
+        });
+        *bench.frame.borrow_mut() = Some(frame);
+    }
+
+    fn paint(&self, options: &PaintOptions) {
+        self.canvas.fit();
+        let start_ms = now_ms();
+        let now_us = self.now_us.get() + FRAME_US;
+        self.now_us.set(now_us);
+        let mut run = self.run.borrow_mut();
+        run.play_until(now_us, u64::MAX);
+        let (width, height) = self.canvas.size();
+        let frame = RenderOptions {
+            width,
+            height,
+            class: ScreenClass::from_size(width, height),
+            lang: options.lang,
+            now_us,
+            ..RenderOptions::default()
+        };
+        let simulated_ms = now_ms();
+        let scene =
+            self.canvas.build_scene(&LARGE_CLUSTER_LAB, &LargeClusterVariant, &run.head().world, &frame);
+        let drawn_ms = now_ms();
+        self.canvas.present(scene, options);
+        let painted_ms = now_ms();
+        let spans =
+            [painted_ms - start_ms, simulated_ms - start_ms, drawn_ms - simulated_ms, painted_ms - drawn_ms];
+        self.timings_ms.borrow_mut().iter_mut().zip(spans).for_each(|(samples, span)| samples.push(span));
+    }
+
+    /// Displays and resets the timings once enough frames are recorded.
+    fn report(&self, output: &NodeRef) {
+        let mut timings_ms = self.timings_ms.borrow_mut();
+        let Some(element) = output.cast::<Element>().filter(|_| timings_ms[0].len() >= FRAMES_PER_REPORT)
+        else {
+            return;
+        };
+        timings_ms.iter_mut().for_each(|spans| sort_by(spans, f64::total_cmp));
+        let percentile = |phase: usize, percent: usize| {
+            timings_ms[phase][(FRAMES_PER_REPORT * percent / 100).min(FRAMES_PER_REPORT - 1)]
+        };
+        let run = self.run.borrow();
+        let world = &run.head().world;
+        let (nodes, flights) = (world.nodes().count(), world.messages_in_flight().count());
+        let summary = format!(
+            "nodes {nodes} messages {flights} frames {FRAMES_PER_REPORT} median {:.2} p95 {:.2} max {:.2} ms; \
+             medians: simulate {:.2} draw {:.2} paint {:.2} ms",
+            percentile(0, 50),
+            percentile(0, 95),
+            percentile(0, 100),
+            percentile(1, 50),
+            percentile(2, 50),
+            percentile(3, 50)
+        );
+        element.set_text_content(Some(&summary));
+        timings_ms.iter_mut().for_each(Vec::clear);
+    }
+}

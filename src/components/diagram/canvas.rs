@@ -1,0 +1,461 @@
+//! The diagram's canvas and the state kept outside Yew: its size, the current scene, and any drag or gesture
+//! in progress.
+
+use std::cell::{Cell, RefCell};
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::{Lab, Variant};
+use faultscope_framework::render::diagram::render_into;
+use faultscope_framework::run::session::Session;
+use faultscope_scene::{
+    ColorToken, HitTarget, Layer, Point, Scene, Shape, Style, SvgOptions, TextStyle, Theme, svg,
+};
+use faultscope_sim::{NodePosition, World};
+use serde_json::json;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
+use yew::NodeRef;
+
+use super::gesture::{Gesture, GestureEvent};
+use super::painter::Painter;
+use super::popover::Popover;
+use crate::state::actions;
+use crate::state::highlight::ResolvedHighlight;
+use crate::state::intent::{Selection, Tool};
+
+/// The hit radius for touch, which gives a 44 px target.
+const TOUCH_HIT_RADIUS_PX: f64 = 22.0;
+const MOUSE_HIT_RADIUS_PX: f64 = 8.0;
+
+/// The zoom in presentation mode. Cell labels still fit beside a lesson on a 1,280 px screen.
+const PRESENTATION_ZOOM: f64 = 1.35;
+
+/// Display options for one paint.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct PaintOptions {
+    /// The language of labels.
+    pub(crate) lang: Lang,
+    pub(crate) theme: Theme,
+    /// Whether to draw a small preview without text.
+    pub(crate) is_preview: bool,
+    /// Whether to enlarge everything for a projector.
+    pub(crate) is_presentation: bool,
+    pub(crate) is_playing: bool,
+    /// Whether to jump between steps instead of interpolating.
+    pub(crate) reduce_motion: bool,
+    /// Whether a lesson is asking a question that the diagram must not give away.
+    pub(crate) hides_answer: bool,
+    /// The nodes whose labels would reveal the answer.
+    pub(crate) masked_nodes: Vec<NodeId>,
+    pub(crate) selection: Selection,
+    pub(crate) highlight: ResolvedHighlight,
+}
+
+/// The diagram's canvas, with hit testing and gesture state.
+#[derive(Default)]
+pub(crate) struct DiagramCanvas {
+    /// The canvas element.
+    pub(crate) node: NodeRef,
+    painter: RefCell<Option<Painter>>,
+    size: Cell<(f64, f64)>,
+    scale: Cell<f64>,
+    is_presentation: Cell<bool>,
+    scene: RefCell<Option<Scene>>,
+    theme: Cell<Theme>,
+    lang: Cell<Lang>,
+    dragged: Cell<Option<NodePosition>>,
+    /// The item under the pointer.
+    pub(super) hovered: Cell<Selection>,
+    pub(crate) popover: Popover,
+    gesture: RefCell<Gesture>,
+}
+
+impl DiagramCanvas {
+    /// Resizes the backing store to the element's size. Returns whether it changed.
+    pub(crate) fn fit(&self) -> bool {
+        let Some(canvas) = self.node.cast::<HtmlCanvasElement>() else { return false };
+        let scale = web_sys::window().map_or(1.0, |window| window.device_pixel_ratio()).clamp(0.5, 4.0);
+        let zoom = self.zoom();
+        let size = (f64::from(canvas.client_width()) / zoom, f64::from(canvas.client_height()) / zoom);
+        let scale = scale * zoom;
+        let pixels = |length: f64| (length * scale).round() as u32;
+        if size == self.size.get() && scale == self.scale.get() {
+            return false;
+        }
+        self.size.set(size);
+        self.scale.set(scale);
+        canvas.set_width(pixels(size.0));
+        canvas.set_height(pixels(size.1));
+        true
+    }
+
+    /// Returns the number of CSS pixels per scene unit.
+    pub(crate) fn zoom(&self) -> f64 {
+        if self.is_presentation.get() { PRESENTATION_ZOOM } else { 1.0 }
+    }
+
+    /// Returns the width and height in scene units.
+    pub(crate) fn size(&self) -> (f64, f64) {
+        self.size.get()
+    }
+
+    /// Paints the world at the session's cursor.
+    pub(crate) fn paint(&self, session: &Session, options: &PaintOptions) {
+        let zoom_changed = self.is_presentation.replace(options.is_presentation) != options.is_presentation;
+        if (zoom_changed || self.size.get().0 <= 0.0) && !self.fit() {
+            return;
+        }
+        let frame = self.frame(session, options);
+        let mut scene = self.build_scene(session.lab(), session.variant(), session.world(), &frame);
+        let flight = |id| {
+            session.world().message_in_flight(id).map(|flight| (flight.from, flight.to, flight.body.name()))
+        };
+        options.highlight.apply(&mut scene, session.lab(), flight);
+        self.present(scene, options);
+    }
+
+    /// Builds a world's scene, reusing the previous scene's allocations.
+    pub(crate) fn build_scene(
+        &self,
+        lab: &'static Lab,
+        variant: &dyn Variant,
+        world: &World,
+        frame: &RenderOptions,
+    ) -> Scene {
+        let previous = self.scene.take().unwrap_or_default();
+        render_into(previous, lab, variant, world, frame)
+    }
+
+    /// Paints a scene and keeps it for hit testing.
+    pub(crate) fn present(&self, mut scene: Scene, options: &PaintOptions) {
+        if let Some((from, to)) = self.gesture.borrow().line() {
+            let positions = node_centers(&scene);
+            draw_partition_line(&mut scene, from, to, &positions);
+        }
+        if let Err(reason) = self.paint_scene(&scene, options.theme) {
+            self.fall_back_to_list(&reason);
+        }
+        self.theme.set(options.theme);
+        self.lang.set(options.lang);
+        self.popover.follow(&scene, options.selection, self.zoom());
+        *self.scene.borrow_mut() = Some(scene);
+    }
+
+    fn frame(&self, session: &Session, options: &PaintOptions) -> RenderOptions {
+        let (width, height) = self.size.get();
+        // Under reduced motion, show the time of the last step instead of interpolating.
+        let now_us = if options.reduce_motion { session.world().now_us() } else { session.now_us() };
+        RenderOptions {
+            width,
+            height,
+            class: if options.is_preview {
+                ScreenClass::Miniature
+            } else {
+                ScreenClass::from_size(width, height)
+            },
+            lang: options.lang,
+            now_us,
+            is_paused: !options.is_playing,
+            selected: match options.selection {
+                Selection::Node(node) => Some(node),
+                _ => None,
+            },
+            selected_message: match options.selection {
+                Selection::Message(message) => Some(message),
+                _ => None,
+            },
+            is_question_open: options.hides_answer,
+            masked_nodes: options.masked_nodes.clone(),
+            dragged: with_drag(session.node_positions(), self.dragged.get()),
+        }
+    }
+
+    fn paint_scene(&self, scene: &Scene, theme: Theme) -> Result<(), JsValue> {
+        let mut painter = self.painter.borrow_mut();
+        if painter.is_none() {
+            let Some(canvas) = self.node.cast::<HtmlCanvasElement>() else { return Ok(()) };
+            let context = canvas.get_context("2d")?.ok_or("no 2d canvas")?;
+            *painter = Some(Painter::new(context.dyn_into::<CanvasRenderingContext2d>()?));
+        }
+        match painter.as_mut() {
+            Some(painter) => painter.paint(scene, theme, self.scale.get()),
+            None => Ok(()),
+        }
+    }
+
+    /// Has the style sheet show the accessible list when the canvas cannot be painted.
+    fn fall_back_to_list(&self, reason: &JsValue) {
+        let diagram = self.node.cast::<Element>().and_then(|canvas| canvas.parent_element());
+        let Some(diagram) = diagram.filter(|diagram| !diagram.class_list().contains("unpainted")) else {
+            return;
+        };
+        web_sys::console::warn_2(&"failed to paint the diagram:".into(), reason);
+        if let Err(reason) = diagram.class_list().add_1("unpainted") {
+            web_sys::console::warn_2(&"failed to show the fallback list:".into(), &reason);
+        }
+    }
+
+    /// Drops cached state after the canvas element was removed.
+    pub(crate) fn release(&self) {
+        *self.painter.borrow_mut() = None;
+        *self.scene.borrow_mut() = None;
+        self.size.set((0.0, 0.0));
+    }
+
+    /// Returns the subject at a viewport position.
+    pub(crate) fn subject_at(&self, x: f64, y: f64, is_touch: bool) -> HitTarget {
+        let radius = if is_touch { TOUCH_HIT_RADIUS_PX } else { MOUSE_HIT_RADIUS_PX };
+        let at = self.to_scene_point(x, y);
+        self.scene.borrow().as_ref().and_then(|scene| scene.hit_test(at, radius)).unwrap_or_default()
+    }
+
+    /// Converts viewport coordinates to scene coordinates.
+    fn to_scene_point(&self, x: f64, y: f64) -> Point {
+        let origin = self.origin();
+        Point::new(x - origin.x, y - origin.y) * (1.0 / self.zoom())
+    }
+
+    fn origin(&self) -> Point {
+        self.node.cast::<Element>().map_or_else(Point::default, |canvas| {
+            let rect = canvas.get_bounding_client_rect();
+            Point::new(rect.x(), rect.y())
+        })
+    }
+
+    /// Starts a gesture.
+    pub(crate) fn on_press(&self, x: f64, y: f64, is_touch: bool, tool: Option<Tool>) {
+        let subject = owning_subject(self.subject_at(x, y, is_touch));
+        let center = match subject {
+            HitTarget::Node(code) => self.position_of(HitTarget::Node(code)),
+            _ => None,
+        };
+        *self.gesture.borrow_mut() = Gesture::press(self.to_scene_point(x, y), subject, center, tool);
+    }
+
+    /// Updates the gesture and any dragged node.
+    pub(crate) fn on_move(&self, x: f64, y: f64) -> GestureEvent {
+        let outcome = self.gesture.borrow_mut().on_move(self.to_scene_point(x, y));
+        if let GestureEvent::Move(code, to) = outcome {
+            self.drag(code, to);
+        }
+        outcome
+    }
+
+    /// Ends the gesture.
+    pub(crate) fn on_release(&self) -> GestureEvent {
+        self.gesture.borrow_mut().on_release()
+    }
+
+    /// Takes the dragged node and its final position.
+    pub(crate) fn take_dragged(&self) -> Option<NodePosition> {
+        self.dragged.take()
+    }
+
+    /// Abandons the gesture, for example when the browser starts scrolling.
+    pub(crate) fn on_cancel(&self) {
+        self.dragged.set(None);
+        *self.gesture.borrow_mut() = Gesture::Idle;
+    }
+
+    fn drag(&self, code: u16, to: Point) {
+        self.dragged.set(NodeId::from_code(code).map(|node| self.to_stored_position(node, to)));
+    }
+
+    /// Converts a scene position to the per-mille coordinates stored in URLs.
+    fn to_stored_position(&self, node: NodeId, at: Point) -> NodePosition {
+        let (width, height) = self.size.get();
+        let permille =
+            |part: f64, whole: f64| (part / whole.max(1.0) * 1_000.0).round().clamp(0.0, 1000.0) as u16;
+        (node, permille(at.x, width), permille(at.y, height))
+    }
+
+    /// Returns a node's position offset by `by`, or `None` if the node is not drawn.
+    pub(crate) fn nudged(&self, node: NodeId, by: Point) -> Option<NodePosition> {
+        self.position_of(HitTarget::Node(node.code())).map(|at| self.to_stored_position(node, at + by))
+    }
+
+    /// Returns the centre of every node in the scene.
+    pub(crate) fn node_positions(&self) -> Vec<(NodeId, Point)> {
+        self.scene.borrow().as_ref().map(node_centers).unwrap_or_default()
+    }
+
+    fn position_of(&self, subject: HitTarget) -> Option<Point> {
+        self.scene.borrow().as_ref().and_then(|scene| center_of(scene, subject))
+    }
+
+    /// Returns a JSON object from each node and message name to its centre in viewport pixels, such as
+    /// `{"n3":[x,y]}`.
+    pub(crate) fn targets_json(&self) -> String {
+        let (origin, zoom) = (self.origin(), self.zoom());
+        let scene = self.scene.borrow();
+        let mut targets = serde_json::Map::new();
+        for mark in scene.iter().flat_map(Scene::marks) {
+            let name = match mark.hit_target {
+                HitTarget::Node(code) => NodeId::from_code(code).map(|node| node.to_string()),
+                HitTarget::Message(number) => Some(format!("message-{number}")),
+                _ => None,
+            };
+            if let Some(name) = name
+                && !targets.contains_key(&name)
+                && let Some(position) = scene.as_ref().and_then(|scene| center_of(scene, mark.hit_target))
+            {
+                targets.insert(name, json!([position.x * zoom + origin.x, position.y * zoom + origin.y]));
+            }
+        }
+        serde_json::Value::Object(targets).to_string()
+    }
+
+    /// Returns the current scene as SVG.
+    pub(crate) fn svg(&self) -> String {
+        let scene = self.scene.borrow();
+        let options = SvgOptions { language: self.lang.get().code(), ..SvgOptions::default() };
+        scene.as_ref().map(|scene| svg(scene, self.theme.get(), &options)).unwrap_or_default()
+    }
+}
+
+/// Returns the custom node positions, with the drag in progress applied last.
+pub(crate) fn with_drag(stored: &[NodePosition], drag: Option<NodePosition>) -> Vec<NodePosition> {
+    let others =
+        stored.iter().copied().filter(|(node, ..)| drag.is_none_or(|(dragged, ..)| dragged != *node));
+    others.chain(drag).collect()
+}
+
+/// Maps a part of a node to the node itself.
+fn owning_subject(subject: HitTarget) -> HitTarget {
+    match subject {
+        HitTarget::Part { node, .. } => HitTarget::Node(node),
+        other => other,
+    }
+}
+
+/// Returns the selection for a subject, or `None` if it is not selectable.
+pub(crate) fn selection_of(subject: HitTarget) -> Option<Selection> {
+    match owning_subject(subject) {
+        HitTarget::Node(code) => NodeId::from_code(code).map(Selection::Node),
+        HitTarget::Message(number) => Some(Selection::Message(number)),
+        _ => None,
+    }
+}
+
+fn node_centers(scene: &Scene) -> Vec<(NodeId, Point)> {
+    let mut positions: Vec<(NodeId, Point)> = Vec::new();
+    for mark in scene.layer(Layer::Nodes) {
+        if let (HitTarget::Node(code), Shape::Circle { center, .. }) = (mark.hit_target, &mark.shape)
+            && let Some(node) = NodeId::from_code(code)
+            && positions.iter().all(|(other, _)| *other != node)
+        {
+            positions.push((node, *center));
+        }
+    }
+    positions
+}
+
+/// Returns the centre of a node or message.
+pub(super) fn center_of(scene: &Scene, subject: HitTarget) -> Option<Point> {
+    // Nodes also have badges on other layers, whereas a message has a single dot on any layer.
+    let is_disc = |layer: Layer| match subject {
+        HitTarget::Node(_) => layer == Layer::Nodes,
+        HitTarget::Message(_) => true,
+        _ => false,
+    };
+    let mut discs = scene.marks().filter(|mark| mark.hit_target == subject && is_disc(mark.layer));
+    discs.find_map(|mark| match mark.shape {
+        Shape::Circle { center, .. } | Shape::Diamond { center, .. } => Some(center),
+        _ => None,
+    })
+}
+
+/// Draws the partition line being dragged, labelled with the nodes that it would isolate.
+fn draw_partition_line(scene: &mut Scene, from: Point, to: Point, nodes: &[(NodeId, Point)]) {
+    let style = Style::stroke(ColorToken::Danger, 2.0).dashed(8.0, 6.0);
+    let bar = from.direction(to).perpendicular() * 6.0;
+    let cut_off = match actions::partition_along(from, to, nodes) {
+        Some(faultscope_sim::Action::Partition { from, .. }) => {
+            from.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
+        }
+        _ => String::new(),
+    };
+    let mut pen = scene.pen(Layer::Selection, HitTarget::None);
+    pen.line(from, to, style);
+    for end in [from, to] {
+        pen.line(end + bar, end - bar, Style::stroke(ColorToken::Danger, 2.0));
+    }
+    if !cut_off.is_empty() {
+        let at = Point::new(to.x, to.y - 24.0);
+        let lettering = TextStyle::sans(12.0).bold().middle();
+        pen.text(
+            at,
+            format!("✂ {cut_off}"),
+            lettering,
+            Style::fill(ColorToken::Danger).with_halo(ColorToken::Sheet),
+        );
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn scene() -> Scene {
+        let mut scene = Scene::new(200.0, 100.0, "two nodes");
+        for (node, x) in [(NodeId::server(1), 40.0), (NodeId::client(1), 160.0)] {
+            let style = Style::fill(ColorToken::Epoch(1));
+            let subject = HitTarget::Node(node.code());
+            scene.pen(Layer::Nodes, subject).circle(Point::new(x, 50.0), 30.0, style).circle(
+                Point::new(x + 20.0, 30.0),
+                12.0,
+                style,
+            );
+        }
+        scene.pen(Layer::Messages, HitTarget::Message(7)).dot(Point::new(100.0, 50.0), 6, false);
+        scene
+    }
+
+    #[test]
+    fn node_center_is_its_first_circle() {
+        let expected =
+            vec![(NodeId::server(1), Point::new(40.0, 50.0)), (NodeId::client(1), Point::new(160.0, 50.0))];
+        assert_eq!(node_centers(&scene()), expected);
+    }
+
+    #[test]
+    fn drag_overrides_stored_position() {
+        let (one, other) = ((NodeId::server(1), 100, 200), (NodeId::server(2), 300, 400));
+        assert_eq!(with_drag(&[one, other], None), [one, other]);
+        let moved = (NodeId::server(1), 500, 600);
+        assert_eq!(with_drag(&[one, other], Some(moved)), [other, moved]);
+    }
+
+    #[test]
+    fn finds_center_by_subject() {
+        let scene = scene();
+        assert_eq!(center_of(&scene, HitTarget::Message(7)), Some(Point::new(100.0, 50.0)));
+        assert_eq!(center_of(&scene, HitTarget::Node(1)), Some(Point::new(40.0, 50.0)));
+        assert_eq!(center_of(&scene, HitTarget::Message(8)), None);
+        assert_eq!(center_of(&scene, HitTarget::Link(1, 2)), None);
+    }
+
+    #[test]
+    fn node_parts_select_their_node() {
+        let node = NodeId::client(2);
+        let part = HitTarget::Part { node: node.code(), part: 4 };
+        assert_eq!(selection_of(part), Some(Selection::Node(node)));
+        assert_eq!(selection_of(HitTarget::Message(3)), Some(Selection::Message(3)));
+        for subject in [HitTarget::None, HitTarget::Link(1, 2), HitTarget::Partition(1), HitTarget::Node(0)] {
+            assert_eq!(selection_of(subject), None);
+        }
+    }
+
+    #[test]
+    fn partition_line_lists_isolated_nodes() {
+        let mut scene = scene();
+        let positions = node_centers(&scene);
+        draw_partition_line(&mut scene, Point::new(100.0, 0.0), Point::new(100.0, 99.0), &positions);
+        let has_label = scene.layer(Layer::Selection).iter().any(
+            |mark| matches!(&mark.shape, Shape::Text(text) if text.content == "✂ n1" || text.content == "✂ c1"),
+        );
+        assert!(has_label);
+    }
+}

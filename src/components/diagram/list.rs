@@ -1,0 +1,130 @@
+//! The diagram's accessible equivalent for screen readers and keyboards: a button for each node and in-flight
+//! message.
+
+use faultscope_framework::lab::i18n as engine_words;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::units::format_time;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{InFlightMessage, Node};
+use yew::prelude::*;
+
+use crate::components::panels::PanelProps;
+use crate::state::intent::{Intent, Overlay, Selection};
+use crate::strings;
+
+/// The maximum number of nodes listed around the selection. The rest are counted and reachable by shortcut.
+const MAX_NODES: usize = 60;
+const MORE_NODES: LocalizedText =
+    LocalizedText::new("{count} more: N and B pick them up one by one", "另有 {count} 个：按 N、B 逐个选中");
+/// The maximum number of messages listed. The rest are counted.
+const MAX_MESSAGES: usize = 40;
+
+/// A list entry: its Yew key, the item it selects and its label.
+struct Item {
+    key: String,
+    selection: Selection,
+    label: String,
+}
+
+/// Renders the diagram as a list of buttons.
+pub(crate) fn accessible_list(props: &PanelProps) -> Html {
+    let session = props.handle.read();
+    let lang = props.lang;
+    let (nodes, omitted_nodes) = node_items(&session, props.selection, lang);
+    let (messages, omitted) = message_items(&session, lang);
+    let count = omitted.to_string();
+    html! {
+        <div class="stage-list" role="group" aria-label={strings::DIAGRAM_LIST.get(lang)}>
+            <p class="lab">{ strings::NODES.get(lang) }</p>
+            <ul>
+                { for nodes.into_iter().map(|item| row(item, props)) }
+                if omitted_nodes > 0 {
+                    <li key="more">{ MORE_NODES.fill(lang, &[("count", &omitted_nodes.to_string())]) }</li>
+                }
+            </ul>
+            <p class="lab">{ strings::MESSAGES.get(lang) }</p>
+            <ul>
+                { for messages.into_iter().map(|item| row(item, props)) }
+                if omitted > 0 {
+                    <li key="more">{ strings::MORE_MESSAGES.fill(lang, &[("count", &count)]) }</li>
+                }
+            </ul>
+        </div>
+    }
+}
+
+fn row(item: Item, props: &PanelProps) -> Html {
+    let is_selected = props.selection == item.selection;
+    let onclick = {
+        let (on_intent, selection) = (props.on_intent.clone(), item.selection);
+        Callback::from(move |_: MouseEvent| {
+            on_intent.emit(Intent::Select(selection));
+            on_intent.emit(Intent::Overlay(Some(Overlay::Actions)));
+        })
+    };
+    html! {
+        <li key={item.key.clone()}>
+            <button type="button" data-item={item.key} aria-pressed={is_selected.to_string()} {onclick}>
+                { item.label }
+            </button>
+        </li>
+    }
+}
+
+/// Returns the entries for the nodes around the selection, and the number omitted.
+fn node_items(session: &Session, selection: Selection, lang: Lang) -> (Vec<Item>, usize) {
+    let nodes: Vec<&Node> = session.world().nodes().collect();
+    let selected = nodes.iter().position(|node| selection == Selection::Node(node.id)).unwrap_or_default();
+    let first = selected.saturating_sub(MAX_NODES / 2).min(nodes.len().saturating_sub(MAX_NODES));
+    let visible = nodes.iter().skip(first).take(MAX_NODES);
+    let items: Vec<Item> = visible
+        .map(|node| Item {
+            key: node.id.to_string(),
+            selection: Selection::Node(node.id),
+            label: describe_node(session, node, lang),
+        })
+        .collect();
+    let omitted = nodes.len() - items.len();
+    (items, omitted)
+}
+
+/// Describes a node's name, role, status and annotation.
+pub(crate) fn describe_node(session: &Session, node: &Node, lang: Lang) -> String {
+    let appearance = session.variant().appearance(session.world(), node, lang);
+    let status = engine_words::status_label(node.status).get(lang);
+    let mut parts = vec![node.id.to_string()];
+    parts.extend(
+        [appearance.role, status.to_owned(), appearance.remark].into_iter().filter(|part| !part.is_empty()),
+    );
+    // A lab's annotation may repeat the status.
+    parts.dedup();
+    parts.join(strings::LIST_SEPARATOR.get(lang))
+}
+
+fn message_items(session: &Session, lang: Lang) -> (Vec<Item>, usize) {
+    let world = session.world();
+    let items: Vec<Item> = world
+        .messages_in_flight()
+        .take(MAX_MESSAGES)
+        .map(|flight| Item {
+            key: format!("message-{}", flight.id),
+            selection: Selection::Message(flight.id),
+            label: describe_message(session, flight, lang),
+        })
+        .collect();
+    let omitted = world.messages_in_flight().count() - items.len();
+    (items, omitted)
+}
+
+/// Describes a message's content and endpoints, and its arrival time or why it is delayed.
+pub(crate) fn describe_message(session: &Session, flight: &InFlightMessage, lang: Lang) -> String {
+    let message = session.variant().describe_message(&flight.body, true);
+    let (from, to) = (flight.from.to_string(), flight.to.to_string());
+    let text = match (flight.held, flight.waiting) {
+        (true, _) => strings::MESSAGE_HELD,
+        (false, true) => strings::MESSAGE_WAITING,
+        (false, false) => strings::MESSAGE,
+    };
+    let time = format_time(flight.arrives_us.saturating_sub(session.now_us()));
+    text.fill(lang, &[("message", &message), ("from", &from), ("to", &to), ("time", &time)])
+}

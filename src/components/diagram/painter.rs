@@ -1,0 +1,518 @@
+//! Paints a scene on a 2D canvas. All geometry and styling come from the scene.
+//!
+//! Canvas state changes are expensive, so the painter caches the state and batches consecutive marks of one
+//! style into one path.
+
+use faultscope_core::collections::VecMap;
+use faultscope_scene::theme::hex;
+use faultscope_scene::{
+    Anchor, ArcSweep, ColorToken, FontFamily, HALO_WIDTH, HATCH_PITCH, HATCH_WIDTH, Icon, IconPaint, Mark,
+    Point, Rect, Scene, Segment, Shape, Style, Text, TextStyle, Theme, Weight, arc_sweep,
+};
+use js_sys::Array;
+use wasm_bindgen::prelude::*;
+use web_sys::CanvasRenderingContext2d as Context;
+
+use crate::state::preferences::are_colors_forced;
+
+#[wasm_bindgen]
+extern "C" {
+    /// A context binding without exception handling, for calls made thousands of times per frame that cannot
+    /// throw.
+    #[wasm_bindgen(extends = Context)]
+    #[derive(Clone)]
+    type Quick;
+    #[wasm_bindgen(method, js_name = arc)]
+    fn quick_arc(this: &Quick, x: f64, y: f64, radius: f64, start: f64, end: f64);
+}
+
+/// A quarter turn in radians. Canvas angles start at 3 o'clock and scene angles at 12.
+const QUARTER_TURN: f64 = std::f64::consts::FRAC_PI_2;
+const TURN: f64 = std::f64::consts::TAU;
+
+/// A canvas context and its cached state.
+pub(crate) struct Painter {
+    context: Quick,
+    theme: Theme,
+    /// Whether forced-colours mode overrides the theme.
+    has_forced_colors: bool,
+    state: ContextState,
+    /// CSS font strings, keyed by size in tenths of a pixel, weight and face.
+    fonts: VecMap<(u32, u16, u8), String>,
+}
+
+/// The drawing state last set on the context.
+#[derive(Default)]
+struct ContextState {
+    fill: Option<&'static str>,
+    stroke: Option<&'static str>,
+    width: f64,
+    dash: Option<(f32, f32)>,
+    round: bool,
+    opacity: f32,
+    font: Option<(u32, u16, u8)>,
+    anchor: Option<Anchor>,
+}
+
+/// Returns the closest CSS system colour. Shapes and text convey any distinctions that are lost.
+fn forced_color(ink: ColorToken) -> &'static str {
+    match ink {
+        ColorToken::Paper
+        | ColorToken::Sheet
+        | ColorToken::Sunk
+        | ColorToken::NodeDown
+        | ColorToken::Epoch(_)
+        | ColorToken::OnKey => "Canvas",
+        ColorToken::Accent => "Highlight",
+        ColorToken::OnAccent => "HighlightText",
+        ColorToken::Wash | ColorToken::WashStrong | ColorToken::DangerWash | ColorToken::WarnWash => {
+            "transparent"
+        }
+        ColorToken::Hair | ColorToken::Rule | ColorToken::Link | ColorToken::Dot | ColorToken::Hatch => {
+            "GrayText"
+        }
+        _ => "CanvasText",
+    }
+}
+
+impl Painter {
+    pub(crate) fn new(context: Context) -> Self {
+        Self {
+            context: context.unchecked_into(),
+            theme: Theme::Light,
+            has_forced_colors: false,
+            state: ContextState::default(),
+            fonts: VecMap::new(),
+        }
+    }
+
+    /// Paints a scene at `scale` device pixels per scene unit.
+    pub(crate) fn paint(&mut self, scene: &Scene, theme: Theme, scale: f64) -> Result<(), JsValue> {
+        self.theme = theme;
+        self.has_forced_colors = are_colors_forced();
+        // Resizing a canvas resets its state, so do not trust the cache.
+        self.state = ContextState { width: f64::NAN, opacity: f32::NAN, ..ContextState::default() };
+        self.context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0)?;
+        self.context.set_line_dash(&Array::new())?;
+        self.context.set_line_cap("butt");
+        self.context.set_line_join("round");
+        self.context.set_text_baseline("alphabetic");
+        self.context.clear_rect(0.0, 0.0, scene.width, scene.height);
+        let mut marks = scene.marks().filter(|mark| mark.style.is_visible()).peekable();
+        while let Some(mark) = marks.next() {
+            if let Some(dot) = Dot::from_mark(mark)
+                && marks.peek().is_some_and(|next| dot.batches_with(next, mark))
+            {
+                self.context.begin_path();
+                self.trace_dot(dot, &mark.shape);
+                while let Some(next) = marks.next_if(|next| dot.batches_with(next, mark)) {
+                    self.trace_dot(dot, &next.shape);
+                }
+                self.stroke_dots(dot, &mark.style)?;
+            } else if is_batchable(mark) {
+                self.context.begin_path();
+                self.trace(&mark.shape)?;
+                while let Some(next) = marks.next_if(|next| next.style == mark.style && is_batchable(next)) {
+                    self.trace(&next.shape)?;
+                }
+                self.fill_and_stroke(&mark.style)?;
+            } else {
+                self.paint_mark(mark)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn color(&self, ink: ColorToken) -> &'static str {
+        if self.has_forced_colors { forced_color(ink) } else { hex(ink, self.theme) }
+    }
+
+    fn paint_mark(&mut self, mark: &Mark) -> Result<(), JsValue> {
+        match &mark.shape {
+            Shape::Text(text) => self.paint_text(text, &mark.style),
+            Shape::Glyph { icon, at, size } => self.paint_glyph(*icon, *at, *size, &mark.style),
+            shape => {
+                self.context.begin_path();
+                self.trace(shape)?;
+                if mark.style.hatch {
+                    self.paint_hatched(&mark.style, mark.bounds())
+                } else {
+                    self.fill_and_stroke(&mark.style)
+                }
+            }
+        }
+    }
+
+    /// Adds a dot to the path as a short, thick line, which is cheaper than an arc or polygon when there are
+    /// thousands.
+    fn trace_dot(&self, dot: Dot, shape: &Shape) {
+        let (Shape::Circle { center, .. } | Shape::Diamond { center, .. }) = shape else { return };
+        let half = dot.half_line();
+        self.context.move_to(center.x - half, center.y - half);
+        self.context.line_to(center.x + half, center.y + half);
+    }
+
+    fn stroke_dots(&mut self, dot: Dot, style: &Style) -> Result<(), JsValue> {
+        let Some(fill) = style.fill else { return Ok(()) };
+        self.set_opacity(style.opacity);
+        self.set_stroke(fill, dot.line_width());
+        self.set_dash(None)?;
+        self.set_round(dot.is_round);
+        self.context.stroke();
+        Ok(())
+    }
+
+    /// Adds a shape to the path.
+    fn trace(&self, shape: &Shape) -> Result<(), JsValue> {
+        match shape {
+            Shape::Circle { center, radius } => {
+                self.trace_circle(*center, *radius);
+                Ok(())
+            }
+            Shape::Diamond { center, radius } => {
+                self.trace_polygon(&Shape::diamond_corners(*center, *radius));
+                Ok(())
+            }
+            Shape::Arc { center, radius, start, sweep } => {
+                self.trace_arc(*center, *radius, *start, *sweep);
+                Ok(())
+            }
+            Shape::Rect { rect, corner } => self.trace_rect(*rect, *corner),
+            Shape::Line { from, to } => {
+                self.context.move_to(from.x, from.y);
+                self.context.line_to(to.x, to.y);
+                Ok(())
+            }
+            Shape::Arrowhead { tip, direction, length, width } => {
+                self.trace_polygon(&Shape::arrowhead_corners(*tip, *direction, *length, *width));
+                Ok(())
+            }
+            Shape::Path(segments) => {
+                self.trace_segments(segments.iter().copied());
+                Ok(())
+            }
+            Shape::Text(_) | Shape::Glyph { .. } => Ok(()),
+        }
+    }
+
+    fn trace_circle(&self, center: Point, radius: f64) {
+        // A negative radius is the only input that throws.
+        let radius = radius.max(0.0);
+        self.context.move_to(center.x + radius, center.y);
+        self.context.quick_arc(center.x, center.y, radius, 0.0, TURN);
+    }
+
+    fn trace_arc(&self, center: Point, radius: f64, start: f64, sweep: f64) {
+        match arc_sweep(sweep) {
+            ArcSweep::Nothing => {}
+            ArcSweep::Whole => self.trace_circle(center, radius),
+            ArcSweep::Part(sweep) => {
+                let begin = center.polar(radius, start);
+                self.context.move_to(begin.x, begin.y);
+                let from = start * TURN - QUARTER_TURN;
+                self.context.quick_arc(center.x, center.y, radius.max(0.0), from, from + sweep * TURN);
+            }
+        }
+    }
+
+    fn trace_rect(&self, rect: Rect, corner: f64) -> Result<(), JsValue> {
+        let Rect { x, y, width, height } = rect;
+        let corner = corner.min(width / 2.0).min(height / 2.0);
+        if corner <= 0.0 {
+            self.context.rect(x, y, width, height);
+            return Ok(());
+        }
+        self.context.move_to(x + corner, y);
+        self.context.arc_to(rect.right(), y, rect.right(), rect.bottom(), corner)?;
+        self.context.arc_to(rect.right(), rect.bottom(), x, rect.bottom(), corner)?;
+        self.context.arc_to(x, rect.bottom(), x, y, corner)?;
+        self.context.arc_to(x, y, rect.right(), y, corner)?;
+        self.context.close_path();
+        Ok(())
+    }
+
+    fn trace_polygon(&self, corners: &[Point]) {
+        for (index, corner) in corners.iter().enumerate() {
+            if index == 0 {
+                self.context.move_to(corner.x, corner.y);
+            } else {
+                self.context.line_to(corner.x, corner.y);
+            }
+        }
+        self.context.close_path();
+    }
+
+    fn trace_segments(&self, segments: impl Iterator<Item = Segment>) {
+        for segment in segments {
+            match segment {
+                Segment::Move(to) => self.context.move_to(to.x, to.y),
+                Segment::Line(to) => self.context.line_to(to.x, to.y),
+                Segment::Cubic(first, second, to) => {
+                    self.context.bezier_curve_to(first.x, first.y, second.x, second.y, to.x, to.y);
+                }
+                Segment::Close => self.context.close_path(),
+            }
+        }
+    }
+
+    /// Fills and strokes the path.
+    fn fill_and_stroke(&mut self, style: &Style) -> Result<(), JsValue> {
+        self.set_opacity(style.opacity);
+        if let Some(fill) = style.fill {
+            self.set_fill(fill);
+            self.context.fill();
+        }
+        self.stroke(style)
+    }
+
+    fn stroke(&mut self, style: &Style) -> Result<(), JsValue> {
+        let Some(ink) = style.stroke.filter(|_| style.stroke_width() > 0.0) else { return Ok(()) };
+        self.set_stroke(ink, style.stroke_width());
+        self.set_dash(style.dash)?;
+        self.set_round(style.round);
+        self.context.stroke();
+        Ok(())
+    }
+
+    /// Fills and strokes the path, then hatches it at 45 degrees.
+    fn paint_hatched(&mut self, style: &Style, bounds: Rect) -> Result<(), JsValue> {
+        self.fill_and_stroke(&Style { stroke: None, ..*style })?;
+        self.stroke(style)?;
+        self.context.save();
+        self.context.clip();
+        self.set_stroke(ColorToken::Hatch, HATCH_WIDTH);
+        self.set_dash(None)?;
+        self.context.begin_path();
+        // `HATCH_PITCH` is the perpendicular distance between lines.
+        let step = HATCH_PITCH * std::f64::consts::SQRT_2;
+        // Each line has a constant x + y.
+        let mut sum = ((bounds.x + bounds.y) / step).floor() * step;
+        while sum < bounds.right() + bounds.bottom() {
+            self.context.move_to(sum - bounds.y, bounds.y);
+            self.context.line_to(sum - bounds.bottom(), bounds.bottom());
+            sum += step;
+        }
+        self.context.stroke();
+        self.context.restore();
+        // Restoring the context made the cached state stale.
+        self.state = ContextState { width: f64::NAN, opacity: f32::NAN, ..ContextState::default() };
+        self.context.set_line_dash(&Array::new())?;
+        self.context.set_line_cap("butt");
+        Ok(())
+    }
+
+    fn paint_text(&mut self, text: &Text, style: &Style) -> Result<(), JsValue> {
+        self.set_opacity(style.opacity);
+        self.set_font(text.text_style);
+        if let Some(halo) = style.halo {
+            self.set_stroke(halo, HALO_WIDTH);
+            self.set_dash(None)?;
+            self.context.stroke_text(&text.content, text.at.x, text.at.y)?;
+        }
+        if let Some(fill) = style.fill {
+            self.set_fill(fill);
+            self.context.fill_text(&text.content, text.at.x, text.at.y)?;
+        }
+        Ok(())
+    }
+
+    fn paint_glyph(&mut self, icon: Icon, at: Point, size: f64, style: &Style) -> Result<(), JsValue> {
+        let line = Style { dash: None, hatch: false, ..*style }.rounded();
+        for part in icon.parts() {
+            let style = match part.paint {
+                IconPaint::Stroke => Style { fill: None, ..line },
+                IconPaint::FillAndStroke => line,
+                IconPaint::Solid => Style { fill: style.stroke.or(style.fill), stroke: None, ..line },
+            };
+            if style.is_visible() {
+                self.context.begin_path();
+                self.trace_segments(Icon::transformed_outline(part, at, size));
+                self.fill_and_stroke(&style)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn set_fill(&mut self, ink: ColorToken) {
+        let color = self.color(ink);
+        if self.state.fill != Some(color) {
+            self.state.fill = Some(color);
+            self.context.set_fill_style_str(color);
+        }
+    }
+
+    fn set_stroke(&mut self, ink: ColorToken, width: f64) {
+        let color = self.color(ink);
+        if self.state.stroke != Some(color) {
+            self.state.stroke = Some(color);
+            self.context.set_stroke_style_str(color);
+        }
+        if self.state.width != width {
+            self.state.width = width;
+            self.context.set_line_width(width);
+        }
+    }
+
+    fn set_dash(&mut self, dash: Option<(f32, f32)>) -> Result<(), JsValue> {
+        if self.state.dash == dash {
+            return Ok(());
+        }
+        self.state.dash = dash;
+        let lengths = Array::new();
+        if let Some((dash_length, gap_length)) = dash {
+            lengths.push(&dash_length.into());
+            lengths.push(&gap_length.into());
+        }
+        self.context.set_line_dash(&lengths)
+    }
+
+    fn set_round(&mut self, round: bool) {
+        if self.state.round != round {
+            self.state.round = round;
+            self.context.set_line_cap(if round { "round" } else { "butt" });
+        }
+    }
+
+    fn set_opacity(&mut self, opacity: f32) {
+        if self.state.opacity != opacity {
+            self.state.opacity = opacity;
+            self.context.set_global_alpha(f64::from(opacity));
+        }
+    }
+
+    fn set_font(&mut self, text_style: TextStyle) {
+        let key = font_key(text_style);
+        if self.state.font != Some(key) {
+            self.state.font = Some(key);
+            let font = self.fonts.entry(key).or_insert_with(|| css_font(text_style));
+            self.context.set_font(font);
+        }
+        if self.state.anchor != Some(text_style.anchor) {
+            self.state.anchor = Some(text_style.anchor);
+            self.context.set_text_align(match text_style.anchor {
+                Anchor::Start => "left",
+                Anchor::Middle => "center",
+                Anchor::End => "right",
+            });
+        }
+    }
+}
+
+/// A filled disc or diamond that can be batched with others of its size and style.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Dot {
+    is_round: bool,
+    radius: f64,
+}
+
+impl Dot {
+    /// Returns the dot for an opaque, unstroked and unhatched disc or diamond.
+    fn from_mark(mark: &Mark) -> Option<Self> {
+        let style = &mark.style;
+        let is_plain =
+            style.fill.is_some() && style.stroke_width() <= 0.0 && !style.hatch && style.opacity >= 1.0;
+        match mark.shape {
+            Shape::Circle { radius, .. } if is_plain => Some(Self { is_round: true, radius }),
+            Shape::Diamond { radius, .. } if is_plain => Some(Self { is_round: false, radius }),
+            _ => None,
+        }
+    }
+
+    /// Returns whether `other` is the same dot in the same style as `first`.
+    fn batches_with(self, other: &Mark, first: &Mark) -> bool {
+        other.style == first.style && Self::from_mark(other) == Some(self)
+    }
+
+    /// Returns the stroke width. A disc is a round line cap, and a diamond is a diagonal line as wide as it
+    /// is long.
+    fn line_width(self) -> f64 {
+        if self.is_round { 2.0 * self.radius } else { std::f64::consts::SQRT_2 * self.radius }
+    }
+
+    /// Returns half the line's extent on each axis. It is never zero, since zero-length lines are not drawn.
+    fn half_line(self) -> f64 {
+        if self.is_round { 0.01 } else { self.radius / 2.0 }
+    }
+}
+
+/// Returns whether a mark can share a path with others of its style without changing how overlaps look.
+fn is_batchable(mark: &Mark) -> bool {
+    let style = &mark.style;
+    let is_plain = !matches!(mark.shape, Shape::Text(_) | Shape::Glyph { .. });
+    // Dashes are safe: the pattern restarts with each subpath, and each shape begins one.
+    let is_one_pass = style.fill.is_some() != (style.stroke_width() > 0.0);
+    is_plain && is_one_pass && !style.hatch && style.opacity >= 1.0
+}
+
+fn font_key(text_style: TextStyle) -> (u32, u16, u8) {
+    ((text_style.size * 10.0) as u32, text_style.weight.number(), text_style.family as u8)
+}
+
+/// Formats a font in CSS syntax.
+fn css_font(text_style: TextStyle) -> String {
+    let weight = if text_style.weight == Weight::Bold { "600" } else { "400" };
+    let face: FontFamily = text_style.family;
+    format!("{weight} {}px {}", text_style.size, face.css_font_stack())
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_scene::{HitTarget, Layer};
+
+    use super::*;
+
+    fn all_batchable(draw: impl FnOnce(&mut faultscope_scene::Pen<'_>)) -> bool {
+        let mut scene = Scene::new(10.0, 10.0, "");
+        draw(&mut scene.pen(Layer::Links, HitTarget::None));
+        scene.marks().all(is_batchable)
+    }
+
+    #[test]
+    fn only_opaque_single_pass_marks_are_batched() {
+        let (a, b) = (Point::new(0.0, 0.0), Point::new(9.0, 9.0));
+        let line = Style::stroke(ColorToken::Link, 1.0);
+        assert!(all_batchable(|pen| _ = pen.line(a, b, line)));
+        assert!(all_batchable(|pen| _ = pen.circle(a, 3.0, Style::fill(ColorToken::Dot))));
+        assert!(!all_batchable(|pen| _ =
+            pen.circle(a, 3.0, Style::fill(ColorToken::Dot).with_stroke(ColorToken::ColorToken, 1.0))));
+        assert!(!all_batchable(|pen| _ = pen.line(a, b, line.faded(0.5))));
+        assert!(!all_batchable(|pen| _ = pen.circle(a, 3.0, Style::fill(ColorToken::NodeDown).hatched())));
+        assert!(!all_batchable(
+            |pen| _ = pen.text(a, "n1", TextStyle::sans(12.0), Style::fill(ColorToken::ColorToken))
+        ));
+    }
+
+    #[test]
+    fn identical_dots_share_a_path() {
+        let mut scene = Scene::new(10.0, 10.0, "");
+        let at = Point::new(5.0, 5.0);
+        let mut pen = scene.pen(Layer::Links, HitTarget::None);
+        pen.circle(at, 3.0, Style::fill(ColorToken::Dot)).circle(at, 3.0, Style::fill(ColorToken::Dot));
+        pen.circle(at, 4.0, Style::fill(ColorToken::Dot)).circle(
+            at,
+            3.0,
+            Style::fill(ColorToken::ColorToken),
+        );
+        pen.diamond(at, 3.0, Style::fill(ColorToken::Dot)).circle(
+            at,
+            3.0,
+            Style::stroke(ColorToken::Dot, 1.0),
+        );
+        let marks: Vec<&Mark> = scene.marks().collect();
+        let dot = Dot::from_mark(marks[0]).unwrap();
+        let batched: Vec<bool> = marks[1..].iter().map(|mark| dot.batches_with(mark, marks[0])).collect();
+        assert_eq!(batched, [true, false, false, false, false]);
+        // A diamond's radius is half its diagonal.
+        let diamond = Dot::from_mark(marks[4]).unwrap();
+        assert!((diamond.line_width() * std::f64::consts::SQRT_2 / 2.0 - 3.0).abs() < 1e-9);
+        assert!((2.0 * diamond.half_line() * std::f64::consts::SQRT_2 - diamond.line_width()).abs() < 1e-9);
+    }
+
+    #[test]
+    fn fonts_use_css_syntax() {
+        let css = css_font(TextStyle::mono(12.0).bold());
+        assert!(css.starts_with("600 12px ") && css.ends_with("monospace"), "{css}");
+        assert_ne!(font_key(TextStyle::sans(12.0)), font_key(TextStyle::sans(12.0).bold()));
+        assert_ne!(font_key(TextStyle::sans(12.0)), font_key(TextStyle::mono(12.0)));
+    }
+}

@@ -1,0 +1,214 @@
+//! Positions the selection's popover so that it covers as little as possible and avoids the selected item.
+
+use std::cell::{Cell, RefCell};
+
+use faultscope_scene::{HitTarget, Layer, Point, Rect, Scene, Shape};
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
+use yew::NodeRef;
+
+use super::canvas::center_of;
+use crate::state::intent::Selection;
+
+/// The gap between a node's edge and the popover, which clears its arc and selection brackets.
+const NODE_GAP_PX: f64 = 30.0;
+/// The gap between a message and the popover.
+const MESSAGE_GAP_PX: f64 = 26.0;
+/// The minimum distance from the diagram's edges.
+const EDGE_MARGIN_PX: f64 = 8.0;
+
+/// The popover's side relative to the selected item.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Side {
+    Right,
+    Left,
+    Below,
+    Above,
+}
+
+const SIDES: [Side; 4] = [Side::Right, Side::Left, Side::Below, Side::Above];
+
+/// The popover element and its last placement.
+#[derive(Default)]
+pub(crate) struct Popover {
+    pub(crate) node: NodeRef,
+    last_side: Cell<Option<(HitTarget, Side)>>,
+    last_position: RefCell<Option<(HtmlElement, (f64, f64))>>,
+}
+
+impl Popover {
+    /// Positions the popover beside the selection. Called after every paint.
+    pub(super) fn follow(&self, scene: &Scene, selection: Selection, zoom: f64) {
+        let Some(card) = self.node.cast::<HtmlElement>() else { return };
+        let found = subject_of(selection).and_then(|subject| Some((subject, center_of(scene, subject)?)));
+        let Some((subject, at)) = found else { return };
+        let size = (f64::from(card.offset_width()) / zoom, f64::from(card.offset_height()) / zoom);
+        let clearance = clearance_around(scene, subject, at);
+        // Keep the same side while it fits, so that the popover does not jump.
+        let previous_side =
+            self.last_side.get().filter(|(previous, _)| *previous == subject).map(|(_, side)| side);
+        let side = previous_side
+            .filter(|side| fits(*side, at, clearance, size, scene))
+            .unwrap_or_else(|| best_side(scene, subject, at, clearance, size));
+        self.last_side.set(Some((subject, side)));
+        let corner = corner(side, at, clearance, size, scene);
+        let offset = canvas_offset(&card);
+        self.move_to(card, (corner.x * zoom + offset.x, corner.y * zoom + offset.y));
+    }
+
+    fn move_to(&self, card: HtmlElement, corner: (f64, f64)) {
+        // Skip redundant style updates.
+        if self
+            .last_position
+            .borrow()
+            .as_ref()
+            .is_some_and(|(previous, position)| *previous == card && *position == corner)
+        {
+            return;
+        }
+        let position = format!("translate({:.1}px,{:.1}px)", corner.0, corner.1);
+        let style = card.style();
+        for (name, value) in [("transform", position.as_str()), ("opacity", "1")] {
+            if style.set_property(name, value).is_err() {
+                web_sys::console::warn_2(&"failed to set popover style".into(), &name.into());
+            }
+        }
+        *self.last_position.borrow_mut() = Some((card, corner));
+    }
+}
+
+/// Returns the canvas's offset within the parent that it shares with the popover.
+fn canvas_offset(card: &HtmlElement) -> Point {
+    let canvas = card.parent_element().and_then(|parent| parent.query_selector("canvas").ok().flatten());
+    let canvas = canvas.and_then(|canvas| canvas.dyn_into::<HtmlElement>().ok());
+    canvas.map_or_else(Point::default, |canvas| {
+        Point::new(f64::from(canvas.offset_left()), f64::from(canvas.offset_top()))
+    })
+}
+
+fn subject_of(selection: Selection) -> Option<HitTarget> {
+    match selection {
+        Selection::Nothing => None,
+        Selection::Node(node) => Some(HitTarget::Node(node.code())),
+        Selection::Message(number) => Some(HitTarget::Message(number)),
+    }
+}
+
+/// Returns the distance to keep from a subject's centre.
+fn clearance_around(scene: &Scene, subject: HitTarget, at: Point) -> f64 {
+    let radius = scene.marks().filter(|mark| mark.hit_target == subject).find_map(|mark| match mark.shape {
+        Shape::Circle { center, radius } | Shape::Diamond { center, radius } if center == at => Some(radius),
+        _ => None,
+    });
+    radius.unwrap_or_default()
+        + if matches!(subject, HitTarget::Node(_)) { NODE_GAP_PX } else { MESSAGE_GAP_PX }
+}
+
+/// Returns the popover's top-left corner for a side, clamped to the diagram.
+fn corner(side: Side, at: Point, clearance: f64, (width, height): (f64, f64), scene: &Scene) -> Point {
+    let (x, y) = match side {
+        Side::Right => (at.x + clearance, at.y - height / 2.0),
+        Side::Left => (at.x - clearance - width, at.y - height / 2.0),
+        Side::Below => (at.x - width / 2.0, at.y + clearance),
+        Side::Above => (at.x - width / 2.0, at.y - clearance - height),
+    };
+    let clamp = |position: f64, length: f64, extent: f64| {
+        position.clamp(EDGE_MARGIN_PX, (extent - EDGE_MARGIN_PX - length).max(EDGE_MARGIN_PX))
+    };
+    Point::new(clamp(x, width, scene.width), clamp(y, height, scene.height))
+}
+
+/// Returns whether the popover fits on a side without covering its subject.
+fn fits(side: Side, at: Point, clearance: f64, size: (f64, f64), scene: &Scene) -> bool {
+    let corner = corner(side, at, clearance, size, scene);
+    let card = Rect::new(corner.x, corner.y, size.0, size.1);
+    distance(card, at) + 1.0 >= clearance
+}
+
+/// Returns the distance from a point to a rectangle, or 0 inside it.
+fn distance(rect: Rect, at: Point) -> f64 {
+    let nearest = Point::new(at.x.clamp(rect.x, rect.right()), at.y.clamp(rect.y, rect.bottom()));
+    nearest.distance(at)
+}
+
+/// Returns the side that covers the least of other marks or, if none fits, the least of the subject.
+fn best_side(scene: &Scene, subject: HitTarget, at: Point, clearance: f64, size: (f64, f64)) -> Side {
+    let cost = |side: Side| {
+        let corner = corner(side, at, clearance, size, scene);
+        let card = Rect::new(corner.x, corner.y, size.0, size.1);
+        let covered: f64 = scene
+            .marks()
+            .filter(|mark| mark.layer >= Layer::Nodes && mark.style.is_visible())
+            .map(|mark| {
+                // Covering the subject's own labels costs more.
+                let weight = if mark.hit_target == subject { 4.0 } else { 1.0 };
+                weight * overlap_area(card, mark.bounds())
+            })
+            .sum();
+        let shortfall = (clearance - distance(card, at)).max(0.0);
+        covered + shortfall * 10_000.0
+    };
+    let costs = SIDES.map(|side| (cost(side), side));
+    costs.into_iter().min_by(|a, b| a.0.total_cmp(&b.0)).map_or(Side::Right, |(_, side)| side)
+}
+
+fn overlap_area(a: Rect, b: Rect) -> f64 {
+    let width = a.right().min(b.right()) - a.x.max(b.x);
+    let height = a.bottom().min(b.bottom()) - a.y.max(b.y);
+    width.max(0.0) * height.max(0.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_scene::{ColorToken, Style};
+
+    use super::*;
+
+    const CARD: (f64, f64) = (200.0, 180.0);
+
+    fn node_at(at: Point) -> Scene {
+        let mut scene = Scene::new(760.0, 520.0, "");
+        scene.pen(Layer::Nodes, HitTarget::Node(1)).circle(at, 34.0, Style::fill(ColorToken::Sheet));
+        scene
+    }
+
+    fn card_at(scene: &Scene, at: Point) -> Rect {
+        let clearance = clearance_around(scene, HitTarget::Node(1), at);
+        let side = best_side(scene, HitTarget::Node(1), at, clearance, CARD);
+        let corner = corner(side, at, clearance, CARD, scene);
+        Rect::new(corner.x, corner.y, CARD.0, CARD.1)
+    }
+
+    #[test]
+    fn popover_avoids_subject_and_stays_in_bounds() {
+        for x in (34..=726).step_by(20) {
+            for y in (34..=486).step_by(20) {
+                let at = Point::new(f64::from(x), f64::from(y));
+                let scene = node_at(at);
+                let card = card_at(&scene, at);
+                assert!(distance(card, at) >= 34.0 + NODE_GAP_PX - 1.0, "{at:?}: {card:?}");
+                assert!(scene.viewport().contains_rect(card), "{at:?}: {card:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn popover_picks_side_with_least_overlap() {
+        let at = Point::new(380.0, 260.0);
+        let mut scene = node_at(at);
+        assert!(card_at(&scene, at).x > at.x, "should prefer the right side");
+        scene.pen(Layer::Nodes, HitTarget::Node(2)).circle(
+            Point::new(520.0, 260.0),
+            34.0,
+            Style::fill(ColorToken::Sheet),
+        );
+        assert!(card_at(&scene, at).right() < at.x, "should avoid the node on the right");
+    }
+
+    #[test]
+    fn side_stops_fitting_near_edge() {
+        let scene = node_at(Point::new(380.0, 260.0));
+        assert!(fits(Side::Right, Point::new(480.0, 260.0), 64.0, CARD, &scene));
+        assert!(!fits(Side::Right, Point::new(700.0, 260.0), 64.0, CARD, &scene));
+    }
+}

@@ -1,0 +1,112 @@
+//! The notice bar at the top of the page, with buttons that suggest a next step.
+
+use faultscope_framework::analysis::challenge;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::run::session::Session;
+use faultscope_sim::Action;
+use yew::prelude::*;
+
+use crate::components::panels::strings;
+use crate::state::intent::{Intent, LessonIntent, Overlay};
+use crate::strings as page_words;
+
+/// A button's label and the intent it emits.
+pub(crate) type NoticeAction = (LocalizedText, Intent);
+
+const SEARCH_COUNTEREXAMPLE: LocalizedText = LocalizedText::new("Search for a counterexample", "搜索反例");
+const INJECT_FAULTS: LocalizedText = LocalizedText::new("Let random faults strike", "引入随机故障");
+const CHOOSE_CONDITION: LocalizedText = LocalizedText::new("Run until something else", "运行到别的位置");
+
+const MANUAL_MODE_HELP: LocalizedText = LocalizedText::new(
+    "In this run nothing happens by itself: deliver a message, fire a timer, or let time run again",
+    "本次运行中没有什么会自动发生：可以送达消息、触发定时器，或恢复自动推进",
+);
+const RESUME_AUTOMATIC: LocalizedText = LocalizedText::new("Let time run again", "恢复自动推进");
+
+/// A message with optional follow-up actions.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Notice {
+    message: String,
+    actions: Vec<NoticeAction>,
+}
+
+impl From<String> for Notice {
+    fn from(message: String) -> Self {
+        Self { message, actions: Vec::new() }
+    }
+}
+
+impl Notice {
+    /// Creates the notice for a run with no violation, suggesting the variant's counterexample or ways to
+    /// find one.
+    pub(crate) fn no_violation(message: String, session: &Session) -> Self {
+        let mut actions = counterexample_actions(session);
+        if actions.is_empty() {
+            actions.push((INJECT_FAULTS, Intent::Overlay(Some(Overlay::Faults))));
+        }
+        actions.push((SEARCH_COUNTEREXAMPLE, Intent::Overlay(Some(Overlay::Search))));
+        Self { message, actions }
+    }
+
+    /// Creates the notice for a condition that was never reached, suggesting faults or another condition.
+    pub(crate) fn not_found(message: String) -> Self {
+        let actions = [(INJECT_FAULTS, Overlay::Faults), (CHOOSE_CONDITION, Overlay::RunUntil)];
+        Self {
+            message,
+            actions: actions.map(|(title, overlay)| (title, Intent::Overlay(Some(overlay)))).into(),
+        }
+    }
+
+    /// Creates the notice for a run with no further events. In manual mode it offers to resume automatic
+    /// scheduling.
+    pub(crate) fn run_ended(lang: Lang, session: &Session) -> Self {
+        if session.world().is_manual() {
+            let actions = vec![(RESUME_AUTOMATIC, Intent::Act(Action::Automatic))];
+            return Self { message: MANUAL_MODE_HELP.get(lang).to_owned(), actions };
+        }
+        page_words::RUN_ENDED.get(lang).to_owned().into()
+    }
+
+    pub(crate) fn message(&self) -> &str {
+        &self.message
+    }
+
+    /// Renders the notice and its buttons.
+    pub(crate) fn render(
+        &self,
+        lang: Lang,
+        on_intent: &Callback<Intent>,
+        dismiss: Callback<MouseEvent>,
+    ) -> Html {
+        html! {
+            // The page's live region announces the text. One inserted together with its content is often not
+            // read out.
+            <div class="notice">
+                <span>{ &self.message }</span>
+                { action_buttons(&self.actions, "way", lang, on_intent) }
+                <button type="button" onclick={dismiss}>{ strings::CLOSE.get(lang) }</button>
+            </div>
+        }
+    }
+}
+
+/// Returns actions that demonstrate the variant's counterexample. Empty for a correct variant.
+pub(crate) fn counterexample_actions(session: &Session) -> Vec<NoticeAction> {
+    let lessons = challenge::sources(session.variant()).iter();
+    lessons.map(|lesson| (lesson.title, Intent::Lesson(LessonIntent::Open(lesson.id)))).collect()
+}
+
+/// Renders actions as buttons.
+pub(crate) fn action_buttons(
+    actions: &[NoticeAction],
+    class: &'static str,
+    lang: Lang,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let button = |(title, intent): &NoticeAction| {
+        let intent = intent.clone();
+        let onclick = on_intent.reform(move |_: MouseEvent| intent.clone());
+        html! { <button type="button" {class} {onclick}>{ title.get(lang) }</button> }
+    };
+    html! { <>{ for actions.iter().map(button) }</> }
+}

@@ -1,0 +1,180 @@
+//! The introduction to a lab and its variant: summary, flaw, assumptions and commands.
+
+use faultscope_framework::analysis::{ablation, assumptions};
+use faultscope_framework::lab::experiment::{Experiment, ProductPreset};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fault_kind_label};
+use faultscope_framework::lab::{CodeLine, Correctness, Lab};
+use faultscope_framework::run::session::Session;
+use yew::prelude::*;
+
+use super::command::Commands;
+use super::variants::correctness_icon;
+use super::{PanelProps, strings};
+use crate::platform::route;
+use crate::state::intent::{Intent, LessonIntent, Overlay};
+
+/// Properties of [`About`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct AboutProps {
+    pub panel: PanelProps,
+    /// Content inserted between the variant's description and the commands.
+    pub children: Html,
+}
+
+/// The description of the current lab and variant.
+#[component]
+pub(super) fn About(props: &AboutProps) -> Html {
+    let AboutProps { panel, children } = props;
+    let session = panel.handle.read();
+    let lang = panel.lang;
+    let (lab, variant) = (session.lab(), session.variant());
+    let about = variant.info();
+    let disabled_rules = ablation::extra_disabled_rules(&session);
+    html! {
+        <>
+            <p class="lab">{ strings::ABOUT.get(lang) }</p>
+            <h2 tabindex="-1">{ lab.title.get(lang) }</h2>
+            <p class="say">{ lab.sentence.get(lang) }</p>
+            <div class="variant-about">
+                <h3>{ correctness_icon(about.correctness == Correctness::Correct && disabled_rules.is_empty()) }{ about.title.get(lang) }</h3>
+                <p>{ about.sentence.get(lang) }</p>
+                if !disabled_rules.is_empty() {
+                    <p class="flaw">{ strings::WITHOUT_RULES.fill(lang, &[("rules", &disabled_rules.join(", "))]) }</p>
+                }
+                if let Correctness::Naive { flaw, .. } = about.correctness {
+                    <p class="flaw">{ flaw.get(lang) }</p>
+                }
+                { pseudocode(&session, lang) }
+            </div>
+            { children.clone() }
+            <Commands panel={panel.clone()} />
+            { assumptions(&session, lang) }
+            { products(lab, panel) }
+            { model_fidelity(lab, panel) }
+            { violated_assumptions(&session, lang) }
+        </>
+    }
+}
+
+/// Renders the variant's pseudocode, highlighting the lines that the current step executes.
+pub(super) fn pseudocode(session: &Session, lang: Lang) -> Html {
+    let code = session.variant().info().code;
+    if code.is_empty() {
+        return html! {};
+    }
+    let mut active = vec![false; code.len()];
+    session.run().replay(session.step(), session.step(), |_, step| {
+        active.iter_mut().zip(code).for_each(|(active, line)| *active |= line.is_executed_by(step));
+    });
+    let row = |(line, is_active): (&CodeLine, bool)| {
+        let class = classes!(
+            format!("deep-{}", line.depth),
+            is_active.then_some("lit"),
+            line.is_wrong.then_some("wrong")
+        );
+        html! { <li {class} aria-current={is_active.then_some("step")}>{ line.text }</li> }
+    };
+    html! {
+        <figure class="code">
+            <figcaption class="lab">{ strings::PSEUDOCODE.get(lang) }</figcaption>
+            <ol>{ for code.iter().zip(active).map(row) }</ol>
+        </figure>
+    }
+}
+
+/// Renders the variant's fault model and other assumptions.
+fn assumptions(session: &Session, lang: Lang) -> Html {
+    let assumes = session.variant().info().assumptions;
+    let servers = session.world().config().servers.len();
+    let max_down = assumptions::max_tolerated_down(session);
+    let down = (max_down > 0).then(|| {
+        let text = if max_down < servers { strings::MAX_DOWN } else { strings::ALL_DOWN };
+        text.fill(lang, &[("down", &max_down.to_string()), ("servers", &servers.to_string())])
+    });
+    let faults = assumes.faults.iter().map(|kind| fault_kind_label(*kind).get(lang).to_owned());
+    let rules = session.variant().setting_constraints().iter().map(|rule| &rule.description);
+    let conditions = assumes.other.iter().chain(rules).map(|text| text.get(lang).to_owned());
+    let items: Vec<String> = faults.chain(down).chain(conditions).collect();
+    html! {
+        <details class="more">
+            <summary>{ strings::FAULT_MODEL.get(lang) }</summary>
+            <ul>
+                if items.is_empty() { <li>{ strings::NO_FAULTS.get(lang) }</li> }
+                { for items.into_iter().map(|text| html! { <li>{ text }</li> }) }
+            </ul>
+        </details>
+    }
+}
+
+/// Returns a click handler that opens the experiment or lesson with this id.
+fn open_evidence(lab: &'static Lab, id: &'static str, panel: &PanelProps) -> Callback<MouseEvent> {
+    let index = lab.experiments.iter().position(|experiment| experiment.id == id);
+    let intent = index.and_then(|index| u8::try_from(index).ok()).map_or_else(
+        || Intent::Lesson(LessonIntent::Open(id)),
+        |index| Intent::Overlay(Some(Overlay::Experiments(index))),
+    );
+    panel.on_intent.reform(move |_: MouseEvent| intent.clone())
+}
+
+/// Renders links to runs configured like real products, grouped by the experiment that measures them.
+fn products(lab: &'static Lab, panel: &PanelProps) -> Html {
+    if lab.products.is_empty() {
+        return html! {};
+    }
+    let lang = panel.lang;
+    let group = |experiment: &&'static Experiment| {
+        let (id, title) = (experiment.id, experiment.title);
+        let measured: Vec<&ProductPreset> =
+            lab.products.iter().filter(|product| product.experiment_id == id).collect();
+        if measured.is_empty() {
+            return html! {};
+        }
+        let run =
+            |product: &ProductPreset| html! { <a href={route::fragment(product.run)}>{ product.name }</a> };
+        html! { <li>{ for measured.into_iter().map(run) }<button type="button" onclick={open_evidence(lab, id, panel)}>{ strings::MEASURED_IN.fill(lang, &[("experiment", title.get(lang))]) }</button></li> }
+    };
+    html! {
+        <details class="more trust products">
+            <summary>{ strings::PRODUCTS.get(lang) }</summary>
+            <ul>{ for lab.experiments.iter().map(group) }</ul>
+        </details>
+    }
+}
+
+/// Renders the model's scope and omissions, and the source and evidence for each claim.
+fn model_fidelity(lab: &'static Lab, panel: &PanelProps) -> Html {
+    let Some(trust) = &lab.scope else { return html! {} };
+    let lang = panel.lang;
+    let items = [(strings::MODELED, trust.modeled), (strings::NOT_MODELED, trust.omitted)];
+    let measured = lab
+        .experiments
+        .iter()
+        .map(|experiment| (experiment.id, experiment.title, experiment.source.get(lang)));
+    let claims =
+        lab.claims.iter().map(|claim| (claim.shown_by, claim.statement, claim.source)).chain(measured);
+    let claim = |(evidence_id, statement, source): (&'static str, LocalizedText, &'static str)| {
+        let onclick = open_evidence(lab, evidence_id, panel);
+        html! { <li><button type="button" {onclick}>{ statement.get(lang) }</button><small>{ source }</small></li> }
+    };
+    html! {
+        <details class="more trust">
+            <summary>{ strings::MODEL_FIDELITY.get(lang) }</summary>
+            { for items.iter().map(|(title, text)| html! { <p><b>{ title.get(lang) }</b>{ " " }{ text.get(lang) }</p> }) }
+            <ul>{ for claims.map(claim) }</ul>
+        </details>
+    }
+}
+
+/// Renders the assumptions that the run has violated by the cursor.
+fn violated_assumptions(session: &Session, lang: Lang) -> Html {
+    let violated = assumptions::violations(session, session.now_us());
+    if violated.is_empty() {
+        return html! {};
+    }
+    html! {
+        <div class="outside" role="status">
+            <p class="lab">{ strings::ASSUMPTIONS_VIOLATED.get(lang) }</p>
+            <ul>{ for violated.into_iter().map(|assumption| html! { <li>{ assumption.describe(lang) }</li> }) }</ul>
+        </div>
+    }
+}

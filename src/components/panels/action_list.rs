@@ -1,0 +1,144 @@
+//! An editor for the run's past and scheduled actions, which can be added, removed or moved in time. The
+//! opened run is kept as a separate branch.
+
+use faultscope_framework::lab::i18n as engine_words;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::units::{format_scaled, format_thousands, parse_scaled};
+use faultscope_sim::{Action, ActionTime, ScheduledAction};
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use super::{PanelProps, strings};
+use crate::components::icons::{Icon, icon};
+use crate::state::intent::Intent;
+
+const TITLE: LocalizedText = LocalizedText::new("Actions of this run", "本次运行的操作");
+const NO_ACTIONS: LocalizedText =
+    LocalizedText::new("Nobody has done anything to this run.", "还没有对本次运行做过任何操作。");
+const TIME_LABEL: LocalizedText = LocalizedText::new("When, in ms", "时间，毫秒");
+const ACTION_LABEL: LocalizedText =
+    LocalizedText::new("What, as in a run's text", "操作，写法与运行文本相同");
+const REMOVE: LocalizedText = LocalizedText::new("Remove: {what}", "移除：{what}");
+const SEEK_TO_ACTION: LocalizedText = LocalizedText::new("Go there: {what}", "跳到：{what}");
+const ADD: LocalizedText = LocalizedText::new("Add", "添加");
+
+/// The maximum number of actions listed around the cursor.
+const MAX_LISTED: usize = 100;
+
+/// The list of actions and the form for adding one.
+#[component]
+pub(super) fn ActionList(props: &PanelProps) -> Html {
+    let (lang, on_intent) = (props.lang, &props.on_intent);
+    let session = props.handle.read();
+    let (actions, now_us, end_us) = (session.run().actions(), session.now_us(), session.end_us());
+    let boots = session.boot_steps();
+    // Do not reveal actions past the simulated part of the run.
+    let visible = actions.iter().take_while(|pinned| pinned.time.at_us <= end_us).count();
+    let applied = actions[..visible].iter().take_while(|pinned| pinned.time.at_us <= now_us).count();
+    let first = applied.saturating_sub(MAX_LISTED / 2).min(visible.saturating_sub(MAX_LISTED));
+    let last = visible.min(first + MAX_LISTED);
+    let row = |index: usize| {
+        let pinned = &actions[index];
+        let node = pinned.action.node().map(|node| format!("{node} ")).unwrap_or_default();
+        let description = format!("{node}{}", engine_words::describe_action(&pinned.action, lang));
+        let (at_us, all) = (pinned.time.at_us, actions.to_vec());
+        let remove = {
+            let mut rest = all.clone();
+            rest.remove(index);
+            on_intent.reform(move |_: MouseEvent| Intent::ReplaceActions(rest.clone()))
+        };
+        let seek = on_intent.reform(move |_: MouseEvent| Intent::SeekTime(at_us));
+        let (on_intent, label) = (on_intent.clone(), TIME_LABEL.get(lang));
+        let onchange = Callback::from(move |event: Event| {
+            let field = event.target_unchecked_into::<HtmlInputElement>();
+            match parse_scaled(&field.value(), 3) {
+                Some(at_us) => {
+                    let mut moved = all.clone();
+                    moved[index].time = pin_at(at_us, boots);
+                    on_intent.emit(Intent::ReplaceActions(moved));
+                }
+                None => field.set_value(&format_scaled(at_us, 3)),
+            }
+        });
+        html! {
+            <li key={format!("{index} {}", pinned.action)} class={(at_us > now_us).then_some("later")}>
+                <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={label} value={format_scaled(at_us, 3)} {onchange} />
+                <button type="button" class="what" onclick={seek} title={SEEK_TO_ACTION.fill(lang, &[("what", &description)])}>{ &description }</button>
+                <button type="button" class="close" onclick={remove} aria-label={REMOVE.fill(lang, &[("what", &description)])}>{ icon(Icon::Close) }</button>
+            </li>
+        }
+    };
+    let hidden = visible - (last - first);
+    html! {
+        <>
+            <h3 class="lab">{ TITLE.get(lang) }</h3>
+            if visible == 0 { <p class="note">{ NO_ACTIONS.get(lang) }</p> }
+            <ol class="actions-done">{ for (first..last).map(row) }</ol>
+            if hidden > 0 { <p class="note">{ strings::MORE.fill(lang, &[("count", &format_thousands(hidden as u64))]) }</p> }
+            <AddForm {now_us} {boots} actions={actions.to_vec()} {lang} on_intent={on_intent.clone()} />
+        </>
+    }
+}
+
+/// Schedules an action before all other events at `at_us`, except that at time zero the nodes boot first.
+fn pin_at(at_us: u64, boots: u64) -> ActionTime {
+    ActionTime { at_us, after_steps: if at_us == 0 { boots as u32 } else { 0 } }
+}
+
+#[derive(Clone, PartialEq, Properties)]
+struct AddFormProps {
+    now_us: u64,
+    boots: u64,
+    actions: Vec<ScheduledAction>,
+    lang: Lang,
+    on_intent: Callback<Intent>,
+}
+
+/// A form that inserts an action at any time, keeping later ones.
+#[component]
+fn AddForm(props: &AddFormProps) -> Html {
+    let lang = props.lang;
+    let (time_text, action_text) = (use_state(|| None::<String>), use_state(String::new));
+    let time = time_text.as_ref().map_or_else(|| format_scaled(props.now_us, 3), Clone::clone);
+    let action = Action::parse(action_text.trim());
+    let parse_error = match &action {
+        Err(error) if !action_text.trim().is_empty() => {
+            Some(engine_words::describe_syntax_error_kind(error, lang))
+        }
+        _ => None,
+    };
+    let pinned = action.ok().zip(parse_scaled(&time, 3));
+    let pinned = pinned.map(|(action, at_us)| ScheduledAction { time: pin_at(at_us, props.boots), action });
+    let disabled = pinned.is_none();
+    let onsubmit = {
+        let (on_intent, actions, action_text) =
+            (props.on_intent.clone(), props.actions.clone(), action_text.setter());
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            if let Some(pinned) = pinned.clone() {
+                on_intent.emit(Intent::ReplaceActions(actions.iter().cloned().chain([pinned]).collect()));
+                action_text.set(String::new());
+            }
+        })
+    };
+    let input_value = |event: &InputEvent| event.target_unchecked_into::<HtmlInputElement>().value();
+    let on_time_input = {
+        let setter = time_text.setter();
+        Callback::from(move |event: InputEvent| setter.set(Some(input_value(&event))))
+    };
+    let on_action_input = {
+        let setter = action_text.setter();
+        Callback::from(move |event: InputEvent| setter.set(input_value(&event)))
+    };
+    html! {
+        <form class={classes!("add-action", parse_error.is_some().then_some("wrong"))} {onsubmit}>
+            <div class="control">
+                <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={TIME_LABEL.get(lang)} value={time} oninput={on_time_input} />
+                <input class="field code" type="text" autocomplete="off" spellcheck="false" aria-label={ACTION_LABEL.get(lang)} placeholder="crash.n2"
+                    value={(*action_text).clone()} oninput={on_action_input} aria-invalid={parse_error.is_some().then_some("true")} />
+                <button type="submit" class="btn" {disabled}>{ ADD.get(lang) }</button>
+            </div>
+            if let Some(parse_error) = parse_error { <p class="help" role="alert">{ parse_error }</p> }
+        </form>
+    }
+}

@@ -1,0 +1,304 @@
+//! Forms for sending commands to nodes, generated from the variant's command schemas.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::{Lang, status_label};
+use faultscope_framework::lab::schema::{Argument, ArgumentKind, CommandSchema, CommandTarget};
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{Action, Node, Status};
+use web_sys::{HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+use super::{PanelProps, strings};
+use crate::components::icons::{Icon, icon};
+use crate::state::intent::{Intent, Selection};
+
+/// Properties of [`CommandForm`].
+#[derive(Clone, PartialEq, Properties)]
+struct CommandFormProps {
+    pub schema: CommandSchema,
+    pub panel: PanelProps,
+}
+
+/// Properties of [`Commands`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct CommandsProps {
+    pub panel: PanelProps,
+    /// The only nodes that the user may send commands to. Empty means all.
+    #[prop_or_default]
+    pub allowed_nodes: Vec<NodeId>,
+}
+
+/// A command picker and the chosen command's form. Renders nothing if there are no commands.
+#[component]
+pub(super) fn Commands(props: &CommandsProps) -> Html {
+    let CommandsProps { panel, allowed_nodes } = props;
+    let chosen = use_state(|| 0);
+    let commands: Vec<CommandSchema> = {
+        let session = panel.handle.read();
+        let is_allowed = |schema: &&CommandSchema| {
+            let recipients = eligible_recipients(&session, schema.target);
+            allowed_nodes.is_empty()
+                || (!recipients.is_empty() && recipients.iter().all(|(id, _)| allowed_nodes.contains(id)))
+        };
+        session.variant().commands().iter().filter(is_allowed).copied().collect()
+    };
+    // Select by index, since commands for different recipients can share a name.
+    let active = if *chosen < commands.len() { *chosen } else { 0 };
+    let Some(&schema) = commands.get(active) else { return Html::default() };
+    let titles = || commands.iter().map(|schema| schema.title.get(panel.lang)).enumerate();
+    let name = |(index, title): (usize, &'static str)| {
+        let chosen = chosen.clone();
+        let onclick = Callback::from(move |_: MouseEvent| chosen.set(index));
+        html! { <button type="button" {onclick} aria-pressed={(index == active).to_string()}>{ title }</button> }
+    };
+    let choose = chosen.setter();
+    let onchange = Callback::from(move |event: Event| {
+        if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
+            choose.set(select.selected_index().max(0) as usize);
+        }
+    });
+    html! {
+        <div class="commands">
+            <h3 class="lab">{ strings::SEND_COMMAND.get(panel.lang) }</h3>
+            <div class="nodes" role="group" aria-label={strings::SEND_COMMAND.get(panel.lang)}>{ for titles().map(name) }</div>
+            // A compact alternative for small screens.
+            <select class="field" {onchange} aria-label={strings::SEND_COMMAND.get(panel.lang)}>
+                { for titles().map(|(index, title)| html! { <option selected={index == active}>{ title }</option> }) }
+            </select>
+            <CommandForm key={schema.name} {schema} panel={panel.clone()} />
+        </div>
+    }
+}
+
+/// The form for one command.
+#[component]
+fn CommandForm(props: &CommandFormProps) -> Html {
+    let CommandFormProps { schema, panel } = props;
+    let lang = panel.lang;
+    let session = panel.handle.read();
+    let values = use_state(|| default_arguments(schema.arguments, &session));
+    let chosen = use_state(|| None::<NodeId>);
+    let recipients = eligible_recipients(&session, schema.target);
+    let recipient = resolve_recipient(&recipients, *chosen, panel.selection);
+
+    let onsubmit = {
+        let (on_intent, values, name) = (panel.on_intent.clone(), values.clone(), schema.name);
+        let is_joining = schema.target == CommandTarget::JoiningServer;
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            let Some(node) = recipient else { return };
+            if is_joining {
+                on_intent.emit(Intent::Act(Action::Join(node)));
+            }
+            let tokens = std::iter::once(name.to_owned()).chain(values.iter().cloned()).collect();
+            on_intent.emit(Intent::Act(Action::Command { node, tokens }));
+        })
+    };
+    let on_recipient = {
+        let chosen = chosen.clone();
+        Callback::from(move |text: String| chosen.set(text.parse().ok()))
+    };
+    let ids: Vec<NodeId> = recipients.iter().map(|(id, _)| *id).collect();
+    html! {
+        <form class="command" {onsubmit} aria-label={schema.title.get(lang)}>
+            { for schema.arguments.iter().enumerate().map(|(index, argument)| argument_field(argument, index, &values, &session, lang)) }
+            <span class="at">
+                if ids.len() > 1 {
+                    <label><span>{ strings::RECIPIENT.get(lang) }</span>{ recipient_select(&recipients, recipient, lang, on_recipient) }</label>
+                } else if let Some(only) = ids.first() {
+                    <span>{ strings::RECIPIENT.get(lang) }</span><b>{ only.to_string() }</b>
+                }
+            </span>
+            <button type="submit" class="btn" disabled={recipient.is_none()}>
+                if schema.target == CommandTarget::JoiningServer { { icon(Icon::Join) } }{ strings::SEND.get(lang) }
+            </button>
+            if recipient.is_none() { <p class="help">{ strings::NO_RECIPIENT.get(lang) }</p> }
+        </form>
+    }
+}
+
+/// Returns the nodes that can receive a command, with their status. A joining server is still absent.
+fn eligible_recipients(session: &Session, recipient: CommandTarget) -> Vec<(NodeId, Status)> {
+    let world = session.world();
+    let all = |nodes: &mut dyn Iterator<Item = &Node>| nodes.map(|node| (node.id, node.status)).collect();
+    match recipient {
+        // Without clients, commands go directly to servers.
+        CommandTarget::Client if world.clients().next().is_none() => all(&mut world.servers()),
+        CommandTarget::Client => all(&mut world.clients()),
+        CommandTarget::Server => all(&mut world.servers()),
+        CommandTarget::ClientRole(role) => all(&mut world.clients().filter(|node| node.role() == role)),
+        CommandTarget::Role(role) => all(&mut world.servers().filter(|node| node.role() == role)),
+        CommandTarget::JoiningServer => {
+            next_server(session).map(|id| (id, Status::Absent)).into_iter().collect()
+        }
+    }
+}
+
+/// Returns the id of the next server to join, or `None` if the cluster is full.
+fn next_server(session: &Session) -> Option<NodeId> {
+    let world = session.world();
+    let next = world.servers().len() + 1;
+    (next <= world.config().max_servers).then(|| u16::try_from(next).ok().map(NodeId::server)).flatten()
+}
+
+/// Returns the recipient: the node chosen in the form, else the selected node, else the first running one.
+fn resolve_recipient(
+    recipients: &[(NodeId, Status)],
+    chosen: Option<NodeId>,
+    selection: Selection,
+) -> Option<NodeId> {
+    let is_eligible = |candidate: NodeId| recipients.iter().any(|(id, _)| *id == candidate);
+    let selected = match selection {
+        Selection::Node(id) => Some(id),
+        _ => None,
+    };
+    let running =
+        recipients.iter().find(|(_, status)| *status == Status::Up).or(recipients.first()).map(|(id, _)| *id);
+    chosen.filter(|&id| is_eligible(id)).or(selected.filter(|&id| is_eligible(id))).or(running)
+}
+
+fn recipient_select(
+    recipients: &[(NodeId, Status)],
+    recipient: Option<NodeId>,
+    lang: Lang,
+    set: Callback<String>,
+) -> Html {
+    let onchange = Callback::from(move |event: Event| {
+        if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
+            set.emit(select.value());
+        }
+    });
+    let option = |(id, state): &(NodeId, Status)| {
+        let text = match state {
+            Status::Up | Status::Absent => id.to_string(),
+            other => strings::NODE_AND_STATUS
+                .fill(lang, &[("node", &id.to_string()), ("status", status_label(*other).get(lang))]),
+        };
+        html! { <option value={id.to_string()} selected={Some(*id) == recipient}>{ text }</option> }
+    };
+    html! { <select class="field" {onchange}>{ for recipients.iter().map(option) }</select> }
+}
+
+/// Returns the default argument values. Successive server arguments default to different servers.
+fn default_arguments(arguments: &[Argument], session: &Session) -> Vec<String> {
+    let mut server_args = 0;
+    let default_value = |argument: &Argument| match argument.kind {
+        ArgumentKind::Number { default, .. } => default.to_string(),
+        ArgumentKind::Choice(options) => options.first().copied().unwrap_or_default().to_owned(),
+        ArgumentKind::Server | ArgumentKind::Role(_) => {
+            server_args += 1;
+            let servers = server_options(argument.kind, session);
+            servers.get(server_args - 1).or(servers.first()).cloned().unwrap_or_default()
+        }
+    };
+    arguments.iter().map(default_value).collect()
+}
+
+/// Returns the servers that an argument may name.
+fn server_options(kind: ArgumentKind, session: &Session) -> Vec<String> {
+    let is_eligible = |node: &&Node| !matches!(kind, ArgumentKind::Role(role) if node.role() != role);
+    session.world().servers().filter(is_eligible).map(|node| node.id.to_string()).collect()
+}
+
+/// Renders an argument's label and control.
+fn argument_field(
+    argument: &Argument,
+    index: usize,
+    values: &UseStateHandle<Vec<String>>,
+    session: &Session,
+    lang: Lang,
+) -> Html {
+    let current = values.get(index).cloned().unwrap_or_default();
+    let set = {
+        let values = values.clone();
+        Callback::from(move |text: String| {
+            let mut all = (*values).clone();
+            if let Some(slot) = all.get_mut(index) {
+                *slot = text;
+            }
+            values.set(all);
+        })
+    };
+    let control = match argument.kind {
+        ArgumentKind::Number { min, max, .. } => {
+            stepper(current, min, max, argument.title.get(lang), lang, set)
+        }
+        ArgumentKind::Choice(options) => {
+            let options: Vec<String> = options.iter().map(|option| (*option).to_owned()).collect();
+            option_select(&options, &current, argument.title.get(lang), set)
+        }
+        ArgumentKind::Server | ArgumentKind::Role(_) => {
+            option_select(&server_options(argument.kind, session), &current, argument.title.get(lang), set)
+        }
+    };
+    html! { <span class="arg"><span aria-hidden="true">{ argument.title.get(lang) }</span>{ control }</span> }
+}
+
+fn option_select(options: &[String], current: &str, title: &'static str, set: Callback<String>) -> Html {
+    let onchange = Callback::from(move |event: Event| {
+        if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
+            set.emit(select.value());
+        }
+    });
+    html! {
+        <select class="field" {onchange} aria-label={title}>
+            { for options.iter().map(|option| html! {
+                <option value={option.clone()} selected={option == current}>{ option }</option>
+            }) }
+        </select>
+    }
+}
+
+/// Renders a number field with decrement and increment buttons.
+fn stepper(
+    current: String,
+    min: u64,
+    max: u64,
+    title: &'static str,
+    lang: Lang,
+    set: Callback<String>,
+) -> Html {
+    let number = current.parse::<u64>().ok();
+    let oninput = {
+        let set = set.clone();
+        Callback::from(move |event: InputEvent| {
+            if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
+                set.emit(input.value());
+            }
+        })
+    };
+    let step_to = |next: Option<u64>| {
+        let set = set.clone();
+        Callback::from(move |_: MouseEvent| {
+            if let Some(next) = next {
+                set.emit(next.to_string());
+            }
+        })
+    };
+    let decremented = number.and_then(|number| number.checked_sub(1)).filter(|&number| number >= min);
+    let incremented = number.and_then(|number| number.checked_add(1)).filter(|&number| number <= max);
+    let label = |text: faultscope_framework::lab::i18n::LocalizedText| text.fill(lang, &[("what", title)]);
+    html! {
+        <span class="stepper">
+            <button type="button" onclick={step_to(decremented)} disabled={decremented.is_none()} aria-label={label(strings::DECREMENT)}>{ icon(Icon::Minus) }</button>
+            <input class="num" type="number" aria-label={title} value={current} min={min.to_string()} max={max.to_string()} required=true {oninput} />
+            <button type="button" onclick={step_to(incremented)} disabled={incremented.is_none()} aria-label={label(strings::INCREMENT)}>{ icon(Icon::Plus) }</button>
+        </span>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn recipient_prefers_chosen_then_selected_then_running() {
+        let (one, two, three) = (NodeId::server(1), NodeId::server(2), NodeId::server(3));
+        let recipients = [(one, Status::Down), (two, Status::Up), (three, Status::Up)];
+        assert_eq!(resolve_recipient(&recipients, None, Selection::Nothing), Some(two));
+        assert_eq!(resolve_recipient(&recipients, None, Selection::Node(three)), Some(three));
+        assert_eq!(resolve_recipient(&recipients, Some(one), Selection::Node(three)), Some(one));
+        assert_eq!(resolve_recipient(&recipients, Some(NodeId::server(9)), Selection::Nothing), Some(two));
+        assert_eq!(resolve_recipient(&[], Some(one), Selection::Nothing), None);
+    }
+}

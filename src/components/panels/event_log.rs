@@ -1,0 +1,438 @@
+//! The event log, with one line per step.
+//!
+//! A run may have a million steps, so the list is virtualised: only visible lines are rendered, between two
+//! spacers. Their text comes from replaying those few dozen steps, which is fast anywhere in the run.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::units::{format_log_time, format_thousands};
+use faultscope_framework::render::eventlog::{EventCategory, Filter, LogLine, lines, search};
+use faultscope_framework::run::session::Session;
+use faultscope_scene::ColorToken;
+use faultscope_sim::{IndexEntry, ScheduledAction, SimConfig, StepKind};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+use super::{PanelProps, strings};
+use crate::components::icons::{Icon, icon};
+use crate::components::split_panes;
+use crate::components::split_panes::Pane;
+use crate::state::highlight::ResolvedHighlight;
+use crate::state::intent::Intent;
+
+/// The number of extra lines rendered above and below the viewport.
+const OVERSCAN_LINES: u64 = 8;
+/// The number of steps searched on each side of the cursor.
+const SEARCH_RADIUS_STEPS: u64 = 2_000;
+const MAX_SEARCH_RESULTS: usize = 200;
+/// The assumed line height until one has been measured.
+const DEFAULT_ROW_HEIGHT_PX: f64 = 24.0;
+/// The list's scroll position, height and row height, in pixels.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Viewport {
+    top: f64,
+    height: f64,
+    row_height: f64,
+}
+
+impl Default for Viewport {
+    fn default() -> Self {
+        Self { top: 0.0, height: 480.0, row_height: DEFAULT_ROW_HEIGHT_PX }
+    }
+}
+
+/// The event log pane.
+#[component]
+pub(crate) fn EventLog(props: &PanelProps) -> Html {
+    let filter = use_state(Filter::default);
+    let is_search_open = use_state(|| false);
+    let viewport = use_state(Viewport::default);
+    let cache = use_state(|| Rc::new(RefCell::new(FilterCache::default())));
+    let list = use_node_ref();
+    let lang = props.lang;
+    let highlight = use_context::<ResolvedHighlight>().unwrap_or_default();
+    let session = props.handle.read();
+    cache.borrow_mut().update(&session, &filter);
+    let matching = cache.borrow();
+    let cursor = session.step();
+    let index = matching.line_index(cursor);
+    use_viewport(&list, &viewport);
+    use_follow_cursor(&list, &viewport, index, cursor);
+
+    let is_search = filter.needs_replay();
+    let visible = if is_search {
+        search_results(&session, &filter, lang)
+    } else {
+        visible_lines(&session, &matching, *viewport, lang)
+    };
+    let onscroll = {
+        let viewport = viewport.clone();
+        Callback::from(move |event: Event| {
+            if let Some(element) = event.target_dyn_into::<Element>() {
+                viewport.set(Viewport { top: f64::from(element.scroll_top()), ..*viewport });
+            }
+        })
+    };
+    html! {
+        <section class={split_panes::class(Pane::EventLog)} aria-label={strings::LOG.get(lang)}>
+            { filter_header(&session, &filter, &is_search_open, props) }
+            <div class="log" ref={list} {onscroll} onkeydown={arrow_key_handler(&props.on_intent)}>
+                <svg class="gap" width="1" height={visible.above.to_string()} aria-hidden="true" />
+                <ol>{ for visible.lines.iter().map(|row| render_line(row, &session, &highlight, &props.on_intent)) }</ol>
+                <svg class="gap" width="1" height={visible.below.to_string()} aria-hidden="true" />
+                if visible.lines.is_empty() { <p class="note" role="status">{ empty_message(&session, &filter, lang) }</p> }
+            </div>
+        </section>
+    }
+}
+
+/// Returns the message for an empty list, which names the range of steps searched.
+fn empty_message(session: &Session, filter: &Filter, lang: Lang) -> String {
+    let (first, last) = search_range(session);
+    let steps = |text: faultscope_framework::lab::i18n::LocalizedText| {
+        text.fill(
+            lang,
+            &[
+                ("first", &format_thousands(first)),
+                ("last", &format_thousands(last)),
+                ("all", &format_thousands(session.len())),
+            ],
+        )
+    };
+    match (filter.is_empty(), filter.needs_replay()) {
+        (true, _) => strings::LOG_EMPTY.get(lang).to_owned(),
+        (_, true) => steps(strings::LOG_NOT_FOUND),
+        (_, false) => steps(strings::LOG_NONE),
+    }
+}
+
+/// A cache of the steps that match a filter according to the run's index, extended as the run grows.
+#[derive(Default)]
+struct FilterCache {
+    plan: Option<Arc<SimConfig>>,
+    actions: Vec<ScheduledAction>,
+    filter: Filter,
+    len: u64,
+    /// The matching steps, or `None` if all match.
+    steps: Option<Vec<u64>>,
+}
+
+impl FilterCache {
+    fn update(&mut self, session: &Session, filter: &Filter) {
+        let run = session.run();
+        let is_same = self.plan.as_ref().is_some_and(|plan| Arc::ptr_eq(plan, run.config()))
+            && self.filter == *filter
+            && self.len <= run.len()
+            && self.actions == run.actions();
+        if !is_same {
+            *self = Self {
+                plan: Some(run.config().clone()),
+                actions: run.actions().to_vec(),
+                filter: filter.clone(),
+                len: 0,
+                steps: (filter.node.is_some() || filter.category.is_some()).then(Vec::new),
+            };
+        }
+        if let Some(steps) = &mut self.steps {
+            let new_entries = (self.len + 1..).zip(run.index().skip(self.len as usize).iter());
+            steps.extend(new_entries.filter(|(_, entry)| filter.may_match(entry)).map(|(step, _)| step));
+        }
+        self.len = run.len();
+    }
+
+    fn len(&self) -> u64 {
+        self.steps.as_ref().map_or(self.len, |steps| steps.len() as u64)
+    }
+
+    /// Returns the steps of the zero-based lines `first..last`.
+    fn steps(&self, first: u64, last: u64) -> Vec<u64> {
+        match &self.steps {
+            None => (first + 1..=last).collect(),
+            Some(steps) => steps.get(first as usize..last as usize).unwrap_or_default().to_vec(),
+        }
+    }
+
+    /// Returns the zero-based line of `step`, or of the last matching step before it.
+    fn line_index(&self, step: u64) -> u64 {
+        match &self.steps {
+            None => step.saturating_sub(1),
+            Some(steps) => (steps.partition_point(|&candidate| candidate <= step) as u64).saturating_sub(1),
+        }
+    }
+}
+
+/// The lines to render and the heights of the spacers around them, in pixels.
+struct VisibleLines {
+    lines: Vec<LogLine>,
+    above: f64,
+    below: f64,
+}
+
+fn visible_lines(session: &Session, cache: &FilterCache, viewport: Viewport, lang: Lang) -> VisibleLines {
+    let (first, last) = visible_range(viewport, cache.len());
+    let lines = lines(session, &cache.steps(first, last), lang);
+    VisibleLines {
+        lines,
+        above: first as f64 * viewport.row_height,
+        below: (cache.len() - last) as f64 * viewport.row_height,
+    }
+}
+
+/// Returns the half-open range of lines to render, including overscan.
+fn visible_range(viewport: Viewport, length: u64) -> (u64, u64) {
+    let first =
+        ((viewport.top / viewport.row_height).max(0.0) as u64).saturating_sub(OVERSCAN_LINES).min(length);
+    let count = (viewport.height / viewport.row_height).ceil().max(1.0) as u64 + 2 * OVERSCAN_LINES;
+    (first, (first + count).min(length))
+}
+
+/// Returns the inclusive range of steps that a text search covers.
+fn search_range(session: &Session) -> (u64, u64) {
+    let cursor = session.step();
+    (cursor.saturating_sub(SEARCH_RADIUS_STEPS).max(1), (cursor + SEARCH_RADIUS_STEPS).min(session.len()))
+}
+
+/// Returns the lines around the cursor that match a text search.
+fn search_results(session: &Session, filter: &Filter, lang: Lang) -> VisibleLines {
+    let (first, last) = search_range(session);
+    let lines = search(session, filter, first..=last, session.step(), MAX_SEARCH_RESULTS, lang);
+    VisibleLines { lines, above: 0.0, below: 0.0 }
+}
+
+fn filter_header(
+    session: &Session,
+    filter: &UseStateHandle<Filter>,
+    is_search_open: &UseStateHandle<bool>,
+    props: &PanelProps,
+) -> Html {
+    let lang = props.lang;
+    let toggle = {
+        let (filter, is_search_open) = (filter.clone(), is_search_open.clone());
+        Callback::from(move |_: MouseEvent| {
+            is_search_open.set(!*is_search_open);
+            if *is_search_open {
+                filter.set(Filter { text: String::new(), ..(*filter).clone() });
+            }
+        })
+    };
+    let names = session.lab().kinds.iter().map(|kind| EventCategory::MessageType(kind.name));
+    let categories: Rc<[EventCategory]> = EventCategory::COMMON.into_iter().chain(names).collect();
+    let pick_node = {
+        let filter = filter.clone();
+        Callback::from(move |event: Event| {
+            let node =
+                event.target_dyn_into::<HtmlSelectElement>().and_then(|select| select.value().parse().ok());
+            filter.set(Filter { node, ..(*filter).clone() });
+        })
+    };
+    let pick_category = {
+        let (filter, categories) = (filter.clone(), categories.clone());
+        Callback::from(move |event: Event| {
+            let index =
+                event.target_dyn_into::<HtmlSelectElement>().map_or(0, |select| select.selected_index());
+            // The first option means all kinds.
+            let category = usize::try_from(index - 1).ok().and_then(|index| categories.get(index).copied());
+            filter.set(Filter { category, ..(*filter).clone() });
+        })
+    };
+    let on_query_input = {
+        let filter = filter.clone();
+        Callback::from(move |event: InputEvent| {
+            if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
+                filter.set(Filter { text: input.value(), ..(*filter).clone() });
+            }
+        })
+    };
+    let node_option = |id: NodeId| {
+        let is_selected = filter.node == Some(id);
+        html! { <option value={id.to_string()} selected={is_selected}>{ id.to_string() }</option> }
+    };
+    let category_option = |sort: &EventCategory| {
+        let is_selected = filter.category == Some(*sort);
+        html! { <option selected={is_selected}>{ sort.label(lang) }</option> }
+    };
+    html! {
+        <>
+            <header>
+                { split_panes::heading(Pane::EventLog, strings::LOG.get(lang), &props.on_intent) }
+                <select class="bare log-kind" onchange={pick_category} aria-label={strings::LOG_KIND_FILTER.get(lang)}>
+                    <option selected={filter.category.is_none()}>{ strings::ALL_KINDS.get(lang) }</option>
+                    { for categories.iter().map(category_option) }
+                </select>
+                <select class="bare" onchange={pick_node} aria-label={strings::LOG_NODE_FILTER.get(lang)}>
+                    <option value="" selected={filter.node.is_none()}>{ strings::ALL_NODES.get(lang) }</option>
+                    { for session.world().nodes().map(|node| node_option(node.id)) }
+                </select>
+                <button type="button" class="bare" onclick={toggle} aria-expanded={is_search_open.to_string()}
+                    aria-label={strings::LOG_SEARCH.get(lang)}>{ icon(Icon::Search) }</button>
+            </header>
+            if **is_search_open {
+                <input class="field" type="search" value={filter.text.clone()} oninput={on_query_input} autofocus=true
+                    aria-label={strings::LOG_SEARCH.get(lang)} placeholder={strings::LOG_SEARCH.get(lang)} />
+            }
+        </>
+    }
+}
+
+fn render_line(
+    line: &LogLine,
+    session: &Session,
+    highlight: &ResolvedHighlight,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let row = &line.row;
+    let step = row.step;
+    let cursor = session.step();
+    let onclick = on_intent.reform(move |_: MouseEvent| Intent::SeekStep(step));
+    let is_current = step == cursor;
+    let has_violation = !session.hides_verdicts()
+        && session.run().index().get(step as usize - 1).is_some_and(IndexEntry::has_violation);
+    let is_fault = matches!(row.kind, StepKind::Crash | StepKind::Lost);
+    let is_highlighted = highlight.has_line(row.node, line.message.map(|(color, _)| color));
+    let class = classes!(
+        is_current.then_some("now"),
+        (step > cursor).then_some("fut"),
+        is_fault.then_some("hurt"),
+        (!is_highlighted).then_some("dim")
+    );
+    html! {
+        <li key={step} {class}>
+            <button type="button" {onclick} title={row.description.clone()} tabindex={if is_current { "0" } else { "-1" }}
+                aria-current={is_current.then_some("step")}>
+                <span class="t">{ format_log_time(row.at_us) }</span>
+                <span class={classes!("n", epoch_class(line.epoch))}>{ row.node.map(|node| node.to_string()) }</span>
+                { message_marker(line.message) }
+                <span class="m">if has_violation { { icon(Icon::Cross) } }{ &row.description }</span>
+            </button>
+        </li>
+    }
+}
+
+/// Renders a marker in the message's colour and shape.
+fn message_marker(message: Option<(u8, bool)>) -> Html {
+    let Some((color, is_reply)) = message else { return html! { <i></i> } };
+    let shape = if ColorToken::kind_is_diamond(color) { "diamond" } else { "dot" };
+    html! { <i class={classes!(format!("kind-{color}"), shape, is_reply.then_some("reply"))}></i> }
+}
+
+fn epoch_class(epoch: u64) -> Option<String> {
+    epoch.checked_sub(1).map(|before| format!("epoch-{}", before % 8 + 1))
+}
+
+/// Returns a key handler that steps through the run with the up and down arrows.
+fn arrow_key_handler(on_intent: &Callback<Intent>) -> Callback<KeyboardEvent> {
+    let on_intent = on_intent.clone();
+    Callback::from(move |event: KeyboardEvent| {
+        let intent = match event.key().as_str() {
+            "ArrowUp" => Intent::StepBack,
+            "ArrowDown" => Intent::StepForward,
+            _ => return,
+        };
+        event.prevent_default();
+        on_intent.emit(intent);
+    })
+}
+
+/// Measures the heights of the list and its rows after each render.
+#[hook]
+fn use_viewport(list: &NodeRef, viewport: &UseStateHandle<Viewport>) {
+    let (list, viewport) = (list.clone(), viewport.clone());
+    use_effect(move || {
+        let Some(element) = list.cast::<Element>() else { return };
+        let row =
+            element.query_selector("li").ok().flatten().map(|row| row.get_bounding_client_rect().height());
+        let row_height = row.filter(|&height| height > 1.0).unwrap_or(viewport.row_height);
+        let measured = Viewport {
+            top: f64::from(element.scroll_top()),
+            height: f64::from(element.client_height()),
+            row_height,
+        };
+        if measured != *viewport && measured.height > 0.0 {
+            viewport.set(measured);
+        }
+    });
+}
+
+/// Keeps the cursor's line visible, and focused if the focus is in the list.
+#[hook]
+fn use_follow_cursor(list: &NodeRef, viewport: &UseStateHandle<Viewport>, index: u64, cursor: u64) {
+    let list = Rc::new(list.clone());
+    // Rows are taller on touch screens, which is known only after the first render.
+    use_effect_with((cursor, index, viewport.row_height), move |&(_, index, row)| {
+        let Some(element) = list.cast::<Element>() else { return };
+        let height = f64::from(element.client_height());
+        let line_top = index as f64 * row;
+        let top = f64::from(element.scroll_top());
+        if line_top < top + row || line_top + 3.0 * row > top + height {
+            // Align to a whole row. On a phone the list may extend below the screen, so keep the line near
+            // the top.
+            let fraction = if row > 1.5 * DEFAULT_ROW_HEIGHT_PX { 0.2 } else { 0.6 };
+            let lines_above = ((line_top - height * fraction) / row).max(0.0).floor();
+            element.set_scroll_top((lines_above * row) as i32);
+        }
+        follow_focus(&element);
+    });
+}
+
+fn follow_focus(list: &Element) {
+    let focused =
+        web_sys::window().and_then(|window| window.document()).and_then(|document| document.active_element());
+    if focused.is_some_and(|focused| list.contains(Some(&focused)))
+        && let Some(current) = list.query_selector("[aria-current]").ok().flatten()
+        && let Ok(current) = current.dyn_into::<HtmlElement>()
+    {
+        // If this fails, the focus stays where it was.
+        let _ = current.focus();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn visible_range_is_bounded_by_viewport() {
+        let viewport = Viewport { top: 24_000.0, height: 240.0, row_height: 24.0 };
+        assert_eq!(visible_range(viewport, 1_000_000), (992, 1_018));
+        assert_eq!(visible_range(Viewport { top: 0.0, ..viewport }, 5), (0, 5));
+        assert_eq!(visible_range(viewport, 0), (0, 0));
+        assert_eq!(visible_range(Viewport { top: 1e12, ..viewport }, 10), (10, 10));
+    }
+
+    #[test]
+    fn step_maps_to_its_line_or_previous_match() {
+        let cache = FilterCache { len: 99, steps: Some(vec![3, 7, 20]), ..FilterCache::default() };
+        assert_eq!([1, 3, 8, 20, 99].map(|step| cache.line_index(step)), [0, 0, 1, 2, 2]);
+        assert_eq!(cache.steps(1, 3), [7, 20]);
+        assert_eq!(cache.steps(1, 9), [] as [u64; 0]);
+        assert_eq!(FilterCache { len: 9, ..FilterCache::default() }.steps(2, 4), [3, 4]);
+    }
+
+    #[test]
+    fn cache_grows_with_run_and_resets_on_change() {
+        let mut session = faultscope_labs::open("raft:basic;r1;s7").unwrap();
+        let filter = Filter { category: Some(EventCategory::Timers), ..Filter::default() };
+        let mut cache = FilterCache::default();
+        cache.update(&session, &filter);
+        let initial_len = cache.len();
+        session.play_ahead(5_000_000, 100_000);
+        cache.update(&session, &filter);
+        assert!(cache.len() > initial_len);
+        let mut fresh = FilterCache::default();
+        fresh.update(&session, &filter);
+        assert_eq!(cache.steps, fresh.steps);
+        session.seek_step(30);
+        session.apply_action(faultscope_sim::Action::Crash { node: NodeId::server(1), keep: 0 }).unwrap();
+        cache.update(&session, &filter);
+        let mut fresh = FilterCache::default();
+        fresh.update(&session, &filter);
+        assert_eq!(cache.steps, fresh.steps, "changing the actions should invalidate the cache");
+        cache.update(&session, &Filter::default());
+        assert_eq!(cache.len(), session.len());
+    }
+}

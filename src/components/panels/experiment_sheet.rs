@@ -1,0 +1,396 @@
+//! The sheet that configures a lab's experiments, runs them in the web worker and shows the results.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use faultscope_framework::lab::experiment::Experiment;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::units::format_thousands;
+use serde_json::Value;
+use wasm_bindgen_futures::spawn_local;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+use super::settings::Field;
+use super::sheet::Sheet;
+use super::{PanelProps, strings};
+use crate::components::icons::{Icon, icon};
+use crate::worker::{now_ms, send_request};
+
+/// The target duration of one worker request. Cancellation is checked between requests.
+const BATCH_MS: f64 = 100.0;
+/// The maximum chart width, in pixels.
+const MAX_CHART_WIDTH: f64 = 656.0;
+/// The total horizontal margin around a chart on narrow screens, in pixels.
+const CHART_MARGIN: f64 = 48.0;
+
+/// The progress of an experiment.
+#[derive(Clone, Debug, Default, PartialEq)]
+enum Status {
+    /// Not started.
+    #[default]
+    Ready,
+    Running {
+        completed: u64,
+        total: u64,
+    },
+    /// Finished or stopped early.
+    Done {
+        completed: u64,
+        total: u64,
+        results: Results,
+    },
+    /// Failed with this message.
+    Failed(String),
+}
+
+/// A signal from the UI to the task that drives an experiment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Control {
+    Continue,
+    /// Stop and show the partial results.
+    Stop,
+    /// Stop and discard the results.
+    Cancel,
+}
+
+/// The table and chart of an experiment.
+#[derive(Clone, Debug, Default, PartialEq)]
+struct Results {
+    rows: Vec<Vec<String>>,
+    chart: AttrValue,
+    /// A caveat about aborted trials. Empty if all trials finished.
+    remark: AttrValue,
+}
+
+/// The values of the experiment form.
+#[derive(Clone, Debug, PartialEq)]
+struct Form {
+    settings: Settings,
+    trials: String,
+    seed: String,
+}
+
+impl Form {
+    fn new(experiment: &Experiment) -> Self {
+        Self {
+            settings: Settings::defaults(&(experiment.settings)()),
+            trials: experiment.trials.to_string(),
+            seed: "1".to_owned(),
+        }
+    }
+
+    /// Formats the worker request that starts the experiment.
+    fn open_request(&self, lab: &str, experiment: &Experiment, lang: Lang) -> String {
+        let number = |text: &str| {
+            if text.trim().is_empty() { "?".to_owned() } else { text.split_whitespace().collect() }
+        };
+        let (trials, seed) = (number(&self.trials), number(&self.seed));
+        let mut request =
+            format!("experiment open {lab}:{} {trials} {seed} lang={}", experiment.id, lang.code());
+        for setting in (experiment.settings)() {
+            if let Some(value) = self.settings.get(setting.key) {
+                request += &format!(" {}={value}", setting.key);
+            }
+        }
+        request
+    }
+}
+
+/// Properties of [`ExperimentSheet`].
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct ExperimentSheetProps {
+    pub panel: PanelProps,
+    /// The index of the initially selected experiment.
+    pub initial_index: u8,
+}
+
+/// The sheet of the lab's experiments.
+#[component]
+pub(crate) fn ExperimentSheet(props: &ExperimentSheetProps) -> Html {
+    let PanelProps { handle, lang, on_intent, .. } = &props.panel;
+    let (lang, initial_index) = (*lang, usize::from(props.initial_index));
+    let lab = handle.read().lab();
+    let experiments = lab.experiments;
+    html! {
+        <Sheet title={strings::EXPERIMENTS.get(lang)} class="experiments" {lang} on_intent={on_intent.clone()}>
+            if experiments.is_empty() {
+                <p class="note">{ strings::NO_EXPERIMENTS.get(lang) }</p>
+            } else {
+                <ExperimentRunner key={initial_index} lab={lab.id} {lang} {experiments} {initial_index} />
+            }
+        </Sheet>
+    }
+}
+
+/// Properties of [`ExperimentRunner`].
+#[derive(Clone, Properties)]
+struct ExperimentRunnerProps {
+    lab: &'static str,
+    lang: Lang,
+    experiments: &'static [&'static Experiment],
+    initial_index: usize,
+}
+
+impl PartialEq for ExperimentRunnerProps {
+    fn eq(&self, other: &Self) -> bool {
+        self.lang == other.lang
+            && self.initial_index == other.initial_index
+            && std::ptr::eq(self.experiments, other.experiments)
+    }
+}
+
+/// An experiment picker, with the chosen experiment's description, settings and results.
+#[component]
+fn ExperimentRunner(props: &ExperimentRunnerProps) -> Html {
+    let (lab, lang) = (props.lab, props.lang);
+    let chosen = use_state(|| props.initial_index.min(props.experiments.len() - 1));
+    let experiment = props.experiments[*chosen];
+    let form = use_state(|| Form::new(experiment));
+    let status = use_state(Status::default);
+    let control = use_mut_ref(|| Rc::new(Cell::new(Control::Continue)));
+    {
+        // Cancel the experiment when the sheet closes.
+        let control = control.clone();
+        use_effect_with((), move |()| move || control.borrow().set(Control::Cancel));
+    }
+    let choose = {
+        let (chosen, form, status, control, experiments) =
+            (chosen.setter(), form.setter(), status.setter(), control.clone(), props.experiments);
+        Callback::from(move |event: Event| {
+            let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index().max(0) as usize;
+            control.borrow().set(Control::Cancel);
+            let index = index.min(experiments.len() - 1);
+            chosen.set(index);
+            form.set(Form::new(experiments[index]));
+            status.set(Status::Ready);
+        })
+    };
+    let start = {
+        let (form, status, control) = (form.clone(), status.setter(), control.clone());
+        Callback::from(move |_: MouseEvent| {
+            let stop = Rc::new(Cell::new(Control::Continue));
+            control.replace(stop.clone()).set(Control::Cancel);
+            status.set(Status::Running { completed: 0, total: 1 });
+            spawn_local(run_experiment(form.open_request(lab, experiment, lang), lang, stop, status.clone()));
+        })
+    };
+    let stop = Callback::from(move |_: MouseEvent| control.borrow().set(Control::Stop));
+    let is_running = matches!(*status, Status::Running { .. });
+    html! {
+        <>
+            { experiment_select(props.experiments, *chosen, choose, lang) }
+            <p class="note">{ experiment.question.get(lang) }</p>
+            <dl class="about">
+                <dt>{ strings::METHOD.get(lang) }</dt><dd>{ experiment.method.get(lang) }</dd>
+                <dt>{ strings::SOURCE.get(lang) }</dt><dd>{ experiment.source.get(lang) }</dd>
+            </dl>
+            { fields(experiment, &form, lang) }
+            <div class="ends">
+                if is_running {
+                    <button type="button" class="btn" onclick={stop}>{ icon(Icon::Pause) }{ strings::SEARCH_STOP.get(lang) }</button>
+                } else {
+                    <button type="button" class="btn" onclick={start}>{ icon(Icon::Play) }{ strings::MEASURE.get(lang) }</button>
+                }
+            </div>
+            <div class="found" role="status">{ render_status(&status, lang) }</div>
+        </>
+    }
+}
+
+fn experiment_select(
+    experiments: &'static [&'static Experiment],
+    chosen: usize,
+    onchange: Callback<Event>,
+    lang: Lang,
+) -> Html {
+    let option = |(index, experiment): (usize, &&'static Experiment)| {
+        html! { <option selected={index == chosen}>{ experiment.title.get(lang) }</option> }
+    };
+    html! {
+        <div class="bound">
+            <label for="experiment">{ strings::EXPERIMENT.get(lang) }</label>
+            <select class="field" id="experiment" {onchange}>{ for experiments.iter().enumerate().map(option) }</select>
+        </div>
+    }
+}
+
+fn fields(experiment: &'static Experiment, form: &UseStateHandle<Form>, lang: Lang) -> Html {
+    let set = {
+        let form = form.clone();
+        Callback::from(move |(key, text): (&'static str, String)| {
+            let schema = (experiment.settings)();
+            let parsed =
+                schema.iter().find(|setting| setting.key == key).and_then(|setting| setting.parse(&text));
+            if let Some(value) = parsed {
+                let mut changed = (*form).clone();
+                changed.settings.set(key, value);
+                form.set(changed);
+            }
+        })
+    };
+    let field = |setting: faultscope_framework::lab::schema::Setting| {
+        let value = form.settings.get(setting.key).unwrap_or_else(|| setting.default_value());
+        html! { <Field key={format!("{}-{}", experiment.id, setting.key)} {setting} {value} {lang} on_change={set.clone()} /> }
+    };
+    html! {
+        <>
+            <details class="more">
+                <summary>{ strings::EXPERIMENT_SETTINGS.get(lang) }</summary>
+                { for (experiment.settings)().into_iter().map(field) }
+            </details>
+            <div class="bounds">
+                { number_field("experiment-trials", strings::TRIALS.get(lang), &form.trials, form, |form, text| form.trials = text) }
+                { number_field("experiment-seed", strings::SEED.get(lang), &form.seed, form, |form, text| form.seed = text) }
+            </div>
+        </>
+    }
+}
+
+fn number_field(
+    id: &'static str,
+    title: &'static str,
+    value: &str,
+    form: &UseStateHandle<Form>,
+    update: fn(&mut Form, String),
+) -> Html {
+    let form = form.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        let mut changed = (*form).clone();
+        update(&mut changed, event.target_unchecked_into::<HtmlInputElement>().value());
+        form.set(changed);
+    });
+    html! {
+        <div class="bound">
+            <label for={id}>{ title }</label>
+            <input class="field num" {id} type="text" inputmode="numeric" autocomplete="off" value={value.to_owned()} {oninput} />
+        </div>
+    }
+}
+
+fn render_status(status: &Status, lang: Lang) -> Html {
+    match status {
+        Status::Ready => Html::default(),
+        Status::Running { completed, total } => html! {
+            <>
+                <progress aria-label={strings::MEASURING.get(lang)} value={completed.to_string()} max={total.to_string()} />
+                <p>{ progress_label(*completed, *total, lang) }</p>
+            </>
+        },
+        Status::Failed(reason) => html! { <p class="trouble" role="alert">{ reason }</p> },
+        Status::Done { completed, total, results } => html! {
+            <>
+                <p>{ progress_label(*completed, *total, lang) }</p>
+                <figure class="chart">{ Html::from_html_unchecked(results.chart.clone()) }</figure>
+                if !results.remark.is_empty() {
+                    <p class="note">{ &results.remark }</p>
+                }
+                <details class="more" open=true>
+                    <summary>{ strings::NUMBERS.get(lang) }</summary>
+                    <div class="wide">{ table(&results.rows) }</div>
+                </details>
+            </>
+        },
+    }
+}
+
+fn progress_label(completed: u64, total: u64, lang: Lang) -> String {
+    strings::MEASURED
+        .fill(lang, &[("played", &format_thousands(completed)), ("of", &format_thousands(total))])
+}
+
+fn table(rows: &[Vec<String>]) -> Html {
+    let Some((headers, rows)) = rows.split_first() else { return Html::default() };
+    let row = |row: &Vec<String>| {
+        html! { <tr>{ for row.iter().map(|cell| html! { <td>{ cell }</td> }) }</tr> }
+    };
+    html! {
+        <table>
+            <thead><tr>{ for headers.iter().map(|header| html! { <th scope="col">{ header }</th> }) }</tr></thead>
+            <tbody>{ for rows.iter().map(row) }</tbody>
+        </table>
+    }
+}
+
+/// Drives an experiment in the worker until it finishes or is stopped, reporting progress.
+async fn run_experiment(
+    request: String,
+    lang: Lang,
+    control: Rc<Cell<Control>>,
+    status: UseStateSetter<Status>,
+) {
+    let result = run_batches(&request, lang, &control, &status).await;
+    if control.get() != Control::Cancel {
+        status.set(result.unwrap_or_else(Status::Failed));
+    }
+}
+
+async fn run_batches(
+    request: &str,
+    lang: Lang,
+    control: &Cell<Control>,
+    status: &UseStateSetter<Status>,
+) -> Result<Status, String> {
+    let mut response = send_request(request).await?;
+    let mut batch_size = 1_u64;
+    while response["played"] != response["of"] && control.get() == Control::Continue {
+        let start_ms = now_ms();
+        response = send_request(&format!("experiment run {batch_size}")).await?;
+        let elapsed_ms = now_ms() - start_ms;
+        batch_size =
+            if elapsed_ms < BATCH_MS { (batch_size * 2).min(100_000) } else { (batch_size / 2).max(1) };
+        if control.get() == Control::Continue {
+            let (completed, total) = parse_progress(&response);
+            status.set(Status::Running { completed, total });
+        }
+    }
+    let (completed, total) = parse_progress(&response);
+    let results = send_request(&format!("experiment result {} {}", lang.code(), chart_width())).await?;
+    Ok(Status::Done { completed, total, results: parse_results(&results) })
+}
+
+fn parse_progress(response: &Value) -> (u64, u64) {
+    (response["played"].as_u64().unwrap_or_default(), response["of"].as_u64().unwrap_or_default())
+}
+
+fn parse_results(results: &Value) -> Results {
+    let row = |row: &Value| -> Vec<String> {
+        let cells = row.as_array().map(Vec::as_slice).unwrap_or_default();
+        cells.iter().map(|cell| cell.as_str().unwrap_or_default().to_owned()).collect()
+    };
+    Results {
+        rows: results["rows"].as_array().map(|rows| rows.iter().map(row).collect()).unwrap_or_default(),
+        chart: results["chart"].as_str().unwrap_or_default().to_owned().into(),
+        remark: results["remark"].as_str().unwrap_or_default().to_owned().into(),
+    }
+}
+
+/// Returns the chart width that fits the sheet, in pixels.
+fn chart_width() -> u64 {
+    let window =
+        web_sys::window().and_then(|window| window.inner_width().ok()).and_then(|width| width.as_f64());
+    (window.unwrap_or(MAX_CHART_WIDTH) - CHART_MARGIN).clamp(240.0, MAX_CHART_WIDTH) as u64
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_labs::catalogue::experiments;
+
+    use super::*;
+
+    #[test]
+    fn worker_accepts_request_of_every_form() {
+        for (lab, experiment) in experiments() {
+            let form = Form { trials: " 2".to_owned(), ..Form::new(experiment) };
+            let response =
+                crate::worker::handlers::handle_request(&form.open_request(lab.id, experiment, Lang::Zh));
+            assert!(response.starts_with('{'), "{response}");
+            let empty = Form { trials: String::new(), ..form };
+            assert!(
+                crate::worker::handlers::handle_request(&empty.open_request(lab.id, experiment, Lang::En))
+                    .starts_with("error")
+            );
+        }
+    }
+}

@@ -1,0 +1,355 @@
+//! The sheet that lists the active faults and has forms for injecting node, zone and link faults.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n as engine_words;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{Action, ActiveFault};
+use web_sys::{HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+use super::action_list::ActionList;
+use super::fault_forms::{
+    Amount, FaultTarget, LinkFault, NodeFault, Side, links_between, parse_random_faults, partition,
+    unassumed_fault, validate,
+};
+use super::sheet::Sheet;
+use super::{PanelProps, strings};
+use crate::components::icons::{Icon, icon};
+use crate::state::intent::{Intent, Selection};
+use crate::state::session_handle::SessionHandle;
+
+/// The sheet with all fault forms.
+#[component]
+pub(crate) fn FaultSheet(props: &PanelProps) -> Html {
+    let lang = props.lang;
+    let form = FormProps {
+        handle: props.handle.clone(),
+        lang,
+        selection: props.selection,
+        on_intent: props.on_intent.clone(),
+        // The node and zone lists must follow the displayed run.
+        node_count: props.handle.read().world().nodes().count(),
+    };
+    html! {
+        <Sheet title={strings::ALL_FAULTS.get(lang)} class="palette" {lang} on_intent={props.on_intent.clone()}>
+            { active_faults(&props.handle.read(), lang, &props.on_intent) }
+            <ActionList ..props.clone() />
+            <NodeForm ..form.clone() />
+            <LinkForm ..form.clone() />
+            <PartitionForm ..form.clone() />
+            <RandomFaultsForm ..form.clone() />
+            <RawActionForm ..form />
+        </Sheet>
+    }
+}
+
+/// Renders the active faults and a button that repairs them all.
+fn active_faults(session: &Session, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    let faults = session.world().active_faults();
+    let repair = on_intent.reform(|_: MouseEvent| Intent::Act(Action::RepairAll));
+    let nothing_to_repair = faults.iter().all(|fault| *fault == ActiveFault::Lossy);
+    html! {
+        <>
+            <h3 class="lab">{ strings::ACTIVE_FAULTS.get(lang) }</h3>
+            if faults.is_empty() { <p class="note">{ strings::NO_ACTIVE_FAULTS.get(lang) }</p> }
+            <ul class="standing">{ for faults.iter().map(|fault| html! { <li>{ engine_words::describe_active_fault(fault, lang) }</li> }) }</ul>
+            <button type="button" class="btn" onclick={repair} disabled={nothing_to_repair}>{ icon(Icon::Heal) }{ strings::REPAIR_ALL.get(lang) }</button>
+        </>
+    }
+}
+
+/// Properties shared by the fault forms.
+#[derive(Clone, PartialEq, Properties)]
+struct FormProps {
+    handle: SessionHandle,
+    lang: Lang,
+    selection: Selection,
+    on_intent: Callback<Intent>,
+    node_count: usize,
+}
+
+/// The form for a node or zone fault.
+#[component]
+fn NodeForm(props: &FormProps) -> Html {
+    let lang = props.lang;
+    let session = props.handle.read();
+    let targets = FaultTarget::all(session.world());
+    let selected = match props.selection {
+        Selection::Node(node) => targets.iter().position(|target| *target == FaultTarget::Node(node)),
+        _ => None,
+    };
+    let target = use_state(|| selected.unwrap_or(0));
+    let fault = use_state(|| 0);
+    let inputs = use_state(|| NodeFault::ALL[0].0.amount().defaults());
+    let (kind, _) = NodeFault::ALL[*fault];
+    let action = targets.get(*target).and_then(|target| kind.action(*target, &inputs)).and_then(validate);
+    let names: Vec<String> = targets.iter().map(|target| target.name()).collect();
+    let choose_fault = {
+        let (fault, inputs) = (fault.clone(), inputs.clone());
+        Callback::from(move |index: usize| {
+            fault.set(index);
+            inputs.set(NodeFault::ALL[index].0.amount().defaults());
+        })
+    };
+    html! {
+        <fieldset class="form">
+            <legend class="lab">{ strings::NODES_AND_ZONES.get(lang) }</legend>
+            <div class="control">
+                { select(strings::TARGET.get(lang), &names, *target, &index_setter(&target)) }
+                { select(strings::FAULT_KIND.get(lang), &titles(&NodeFault::ALL, lang), *fault, &choose_fault) }
+            </div>
+            { amount_fields(kind.amount(), &inputs, lang) }
+            { apply_button(&session, action, lang, &props.on_intent) }
+        </fieldset>
+    }
+}
+
+/// The form for a link fault.
+#[component]
+fn LinkForm(props: &FormProps) -> Html {
+    let lang = props.lang;
+    let session = props.handle.read();
+    let targets = FaultTarget::all(session.world());
+    let (from, to) = (use_state(|| 0_usize), use_state(|| 0_usize));
+    let fault = use_state(|| 0);
+    let inputs = use_state(|| LinkFault::ALL[0].0.amount().defaults());
+    let (kind, _) = LinkFault::ALL[*fault];
+    let endpoint = |index: usize| index.checked_sub(1).and_then(|index| targets.get(index)).copied();
+    let action = links_between(endpoint(*from), endpoint(*to))
+        .and_then(|links| kind.action(links, &inputs))
+        .and_then(validate);
+    let mut names = vec![strings::ALL_LINKS.get(lang).to_owned()];
+    names.extend(targets.iter().map(|target| target.name()));
+    let choose_fault = {
+        let (fault, inputs) = (fault.clone(), inputs.clone());
+        Callback::from(move |index: usize| {
+            fault.set(index);
+            inputs.set(LinkFault::ALL[index].0.amount().defaults());
+        })
+    };
+    html! {
+        <fieldset class="form">
+            <legend class="lab">{ strings::LINKS.get(lang) }</legend>
+            <div class="control">
+                { select(strings::FROM.get(lang), &names, *from, &index_setter(&from)) }
+                <span class="unit" aria-hidden="true">{ "→" }</span>
+                { select(strings::TO.get(lang), &names, *to, &index_setter(&to)) }
+            </div>
+            <div class="control">{ select(strings::FAULT_KIND.get(lang), &titles(&LinkFault::ALL, lang), *fault, &choose_fault) }</div>
+            { amount_fields(kind.amount(), &inputs, lang) }
+            { apply_button(&session, action, lang, &props.on_intent) }
+        </fieldset>
+    }
+}
+
+/// The form for a partition between two arbitrary groups.
+#[component]
+fn PartitionForm(props: &FormProps) -> Html {
+    let lang = props.lang;
+    let session = props.handle.read();
+    let nodes: Vec<NodeId> = session.world().nodes().map(|node| node.id).collect();
+    let sides = use_state(|| vec![Side::default(); props.node_count]);
+    let one_way = use_state(|| false);
+    let assignments: Vec<(NodeId, Side)> = nodes
+        .iter()
+        .zip(sides.iter().chain(std::iter::repeat(&Side::Neither)))
+        .map(|(node, side)| (*node, *side))
+        .collect();
+    let action = partition(&assignments, *one_way).and_then(validate);
+    let side_button = |(index, (node, side)): (usize, &(NodeId, Side))| {
+        let (sides, side) = (sides.clone(), *side);
+        let onclick = Callback::from(move |_: MouseEvent| {
+            let mut changed = (*sides).clone();
+            changed.resize(changed.len().max(index + 1), Side::default());
+            changed[index] = changed[index].next();
+            sides.set(changed);
+        });
+        let (class, label) = match side {
+            Side::Neither => ("neither", strings::NO_SIDE),
+            Side::A => ("one", strings::SIDE_A),
+            Side::B => ("other", strings::SIDE_B),
+        };
+        let name = node.to_string();
+        html! {
+            <button type="button" {class} {onclick} >
+                <b>{ &name }</b>{ " " }<span>{ label.get(lang) }</span>
+            </button>
+        }
+    };
+    let toggle = {
+        let one_way = one_way.clone();
+        Callback::from(move |_: Event| one_way.set(!*one_way))
+    };
+    html! {
+        <fieldset class="form">
+            <legend class="lab">{ strings::CUT_BETWEEN.get(lang) }</legend>
+            <p class="help">{ strings::CUT_BETWEEN_HELP.get(lang) }</p>
+            <div class="sides">{ for assignments.iter().enumerate().map(side_button) }</div>
+            <label class="check"><input type="checkbox" checked={*one_way} onchange={toggle} />{ strings::ONE_WAY.get(lang) }</label>
+            { apply_button(&session, action, lang, &props.on_intent) }
+        </fieldset>
+    }
+}
+
+/// The form for seeded random faults.
+#[component]
+fn RandomFaultsForm(props: &FormProps) -> Html {
+    let lang = props.lang;
+    let inputs = use_state(|| ["1".to_owned(), "2".to_owned(), "10".to_owned(), "5".to_owned()]);
+    let (heals, exceeds_fault_model) = (use_state(|| true), use_state(|| false));
+    let config = parse_random_faults(&inputs, *heals, *exceeds_fault_model);
+    let field = |index: usize, label: LocalizedText, unit: Option<LocalizedText>| {
+        let (inputs, current) = (inputs.clone(), inputs[index].clone());
+        let oninput = Callback::from(move |event: InputEvent| {
+            let mut changed = (*inputs).clone();
+            changed[index] = event.target_unchecked_into::<HtmlInputElement>().value();
+            inputs.set(changed);
+        });
+        let id = format!("storm-{index}");
+        html! {
+            <div class="bound">
+                <label for={id.clone()}>{ label.get(lang) }</label>
+                <div class="control"><input class="field num" {id} type="text" inputmode="decimal" autocomplete="off" value={current} {oninput} />
+                <span class="unit">{ unit.map(|unit| unit.get(lang)) }</span></div>
+            </div>
+        }
+    };
+    let checkbox = |state: &UseStateHandle<bool>, label: LocalizedText| {
+        let (setter, current) = (state.setter(), **state);
+        let onchange = Callback::from(move |_: Event| setter.set(!current));
+        html! { <label class="check"><input type="checkbox" checked={current} {onchange} />{ label.get(lang) }</label> }
+    };
+    let disabled = config.is_none();
+    let onclick = {
+        let on_intent = props.on_intent.clone();
+        Callback::from(move |_: MouseEvent| {
+            if let Some(config) = &config {
+                on_intent.emit(Intent::RandomFaults(config.clone()));
+            }
+        })
+    };
+    html! {
+        <fieldset class="form">
+            <legend class="lab">{ strings::RANDOM_FAULTS.get(lang) }</legend>
+            <p class="help">{ strings::RANDOM_FAULTS_HELP.get(lang) }</p>
+            <div class="bounds">
+                { field(0, strings::SEED, None) }
+                { field(1, strings::FAULT_RATE, Some(strings::PER_SECOND)) }
+                { field(2, strings::FAULT_BUDGET, Some(strings::TIMES)) }
+                { field(3, strings::FAULT_DURATION, Some(strings::SECONDS)) }
+            </div>
+            { checkbox(&heals, strings::HEAL_AT_END) }
+            { checkbox(&exceeds_fault_model, strings::EXCEED_FAULT_MODEL) }
+            <div class="ends"><button type="button" class="btn" {onclick} {disabled}>{ strings::START_RANDOM_FAULTS.get(lang) }</button></div>
+        </fieldset>
+    }
+}
+
+/// The form for an arbitrary action in run spec syntax.
+#[component]
+fn RawActionForm(props: &FormProps) -> Html {
+    let lang = props.lang;
+    let session = props.handle.read();
+    let draft = use_state(String::new);
+    let parsed = Action::parse(draft.trim());
+    let parse_error = match &parsed {
+        Err(error) if !draft.trim().is_empty() => Some(engine_words::describe_syntax_error_kind(error, lang)),
+        _ => None,
+    };
+    let oninput = {
+        let draft = draft.clone();
+        Callback::from(move |event: InputEvent| {
+            draft.set(event.target_unchecked_into::<HtmlInputElement>().value());
+        })
+    };
+    let is_invalid = parse_error.is_some();
+    html! {
+        <fieldset class={classes!("form", is_invalid.then_some("wrong"))}>
+            <legend class="lab">{ strings::AS_TEXT.get(lang) }</legend>
+            <input class="field code" type="text" autocomplete="off" spellcheck="false" placeholder="delay.n1-n2.3.50000"
+                aria-label={strings::AS_TEXT.get(lang)} value={(*draft).clone()} {oninput} aria-invalid={is_invalid.then_some("true")} />
+            <p class="help" role={is_invalid.then_some("alert")}>{ parse_error.unwrap_or_else(|| strings::AS_TEXT_HELP.get(lang).to_owned()) }</p>
+            { apply_button(&session, parsed.ok(), lang, &props.on_intent) }
+        </fieldset>
+    }
+}
+
+/// Renders the apply button, the action in run spec syntax, and a warning if it is outside the fault model.
+fn apply_button(session: &Session, action: Option<Action>, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    let disabled = action.is_none();
+    let action_text = action.as_ref().map(ToString::to_string).unwrap_or_default();
+    let unassumed = action.as_ref().and_then(|action| unassumed_fault(session, action));
+    let onclick = {
+        let on_intent = on_intent.clone();
+        Callback::from(move |_: MouseEvent| {
+            if let Some(action) = &action {
+                on_intent.emit(Intent::Act(action.clone()));
+            }
+        })
+    };
+    html! {
+        <>
+            <div class="ends">
+                <button type="button" class="btn" {onclick} {disabled}>{ strings::APPLY.get(lang) }</button>
+                <code>{ action_text }</code>
+            </div>
+            if let Some(kind) = unassumed {
+                <p class="beyond">{ strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", engine_words::fault_kind_label(kind).get(lang))]) }</p>
+            }
+        </>
+    }
+}
+
+/// Renders the input fields for a fault's magnitude.
+fn amount_fields(amount: Amount, inputs: &UseStateHandle<[String; 2]>, lang: Lang) -> Html {
+    let field = |index: usize, label: LocalizedText| {
+        let (inputs, current) = (inputs.clone(), inputs[index].clone());
+        let oninput = Callback::from(move |event: InputEvent| {
+            let mut changed = (*inputs).clone();
+            changed[index] = event.target_unchecked_into::<HtmlInputElement>().value();
+            inputs.set(changed);
+        });
+        html! {
+            <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={label.get(lang)} value={current} {oninput} />
+        }
+    };
+    match amount {
+        Amount::None => Html::default(),
+        Amount::Range(..) => html! {
+            <div class="control">
+                { field(0, strings::AT_LEAST) }<span class="unit">{ "–" }</span>{ field(1, strings::UP_TO) }<span class="unit">{ "ms" }</span>
+            </div>
+        },
+        Amount::Millis(_) => {
+            html! { <div class="control">{ field(0, strings::AMOUNT) }<span class="unit">{ "ms" }</span></div> }
+        }
+        Amount::Percent(_) => {
+            html! { <div class="control">{ field(0, strings::AMOUNT) }<span class="unit">{ "%" }</span></div> }
+        }
+    }
+}
+
+fn titles<T: Copy>(options: &[(T, LocalizedText)], lang: Lang) -> Vec<String> {
+    options.iter().map(|(_, title)| title.get(lang).to_owned()).collect()
+}
+
+fn index_setter(state: &UseStateHandle<usize>) -> Callback<usize> {
+    let setter = state.setter();
+    Callback::from(move |index| setter.set(index))
+}
+
+/// Renders a drop-down that reports the selected index.
+fn select(label: &'static str, options: &[String], chosen: usize, choose: &Callback<usize>) -> Html {
+    let choose = choose.clone();
+    let onchange = Callback::from(move |event: Event| {
+        if let Ok(index) =
+            usize::try_from(event.target_unchecked_into::<HtmlSelectElement>().selected_index())
+        {
+            choose.emit(index);
+        }
+    });
+    let option =
+        |(index, title): (usize, &String)| html! { <option selected={index == chosen}>{ title }</option> };
+    html! { <select class="field" aria-label={label} {onchange}>{ for options.iter().enumerate().map(option) }</select> }
+}

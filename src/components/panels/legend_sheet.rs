@@ -1,0 +1,40 @@
+//! The diagram's legend, with each symbol drawn as in the diagram.
+
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::render::diagram::{LegendEntry, legend};
+use faultscope_scene::{SvgOptions, Theme, svg};
+use yew::prelude::*;
+
+use super::PanelProps;
+use super::sheet::Sheet;
+use crate::state::intent::{Intent, Overlay};
+
+const TITLE: LocalizedText = LocalizedText::new("Key to the picture", "图例");
+
+/// The legend sheet.
+#[component]
+pub(crate) fn LegendSheet(props: &PanelProps) -> Html {
+    let lang = props.lang;
+    let entries = legend(props.handle.read().lab(), lang);
+    html! {
+        <Sheet title={TITLE.get(lang)} class="signs" {lang} on_intent={props.on_intent.clone()}>
+            <ul>{ for entries.iter().enumerate().map(|(index, entry)| legend_entry(index, entry)) }</ul>
+        </Sheet>
+    }
+}
+
+fn legend_entry(index: usize, entry: &LegendEntry) -> Html {
+    // Use CSS variables instead of fixed colours, to follow the page's theme.
+    let id = format!("sign-{index}-");
+    let options =
+        SvgOptions { background: None, use_css_variables: true, id_prefix: &id, ..SvgOptions::default() };
+    let symbol = Html::from_html_unchecked(svg(&entry.scene, Theme::Light, &options).into());
+    html! { <li key={index}><span aria-hidden="true">{ symbol }</span><p>{ entry.description }</p></li> }
+}
+
+/// Renders the button in the diagram's corner that opens the legend.
+pub(crate) fn open_button(lang: faultscope_framework::lab::i18n::Lang, on_intent: &Callback<Intent>) -> Html {
+    let onclick = on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Legend)));
+    let title = TITLE.get(lang);
+    html! { <button type="button" class="ask-signs" {onclick} aria-haspopup="dialog" aria-label={title} {title}>{ "?" }</button> }
+}

@@ -1,0 +1,468 @@
+//! The lesson panel. Shows the current lesson step or, if no lesson is open, the lab's introduction and
+//! lessons. The lab page owns the state.
+
+use faultscope_framework::analysis::challenge;
+use faultscope_framework::lab::experiment::Experiment;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::{Lab, LessonSource};
+use faultscope_framework::run::lesson::{GoalStatus, Question};
+use faultscope_framework::run::lesson_progress::LessonProgress;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::about::{self, About};
+use super::annotated_text::AnnotatedText;
+use super::command::Commands;
+use super::{LogTablePanel, PanelProps, pane_strings, strings};
+use crate::components::icons::{Icon, icon};
+use crate::platform::focus;
+use crate::state::intent::{Intent, LessonIntent, Overlay};
+use crate::state::lesson::LessonState;
+use crate::state::progress;
+
+/// Properties of [`LessonPanel`].
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct LessonProps {
+    pub panel: PanelProps,
+    /// The state of the open lesson, if any.
+    pub lesson_state: LessonState,
+}
+
+/// The open lesson, or the lab's introduction.
+#[component]
+pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
+    let LessonProps { panel, lesson_state } = props;
+    let (lab, lang) = (panel.handle.read().lab(), panel.lang);
+    let challenges = challenge::sources(panel.handle.read().variant());
+    let container = use_node_ref();
+    let title = lesson_state.title(lang);
+    use_heading_focus(&container, title.clone(), matches!(lesson_state, LessonState::Loading(..)));
+    // Keep each new step's text and the diagram in view.
+    let position = lesson_state
+        .lesson()
+        .map(|lesson| (lesson.position(), lesson.is_in_transition(), lesson.has_ended()));
+    {
+        let container = container.clone();
+        use_effect_with(position, move |position| {
+            if position.is_some() {
+                scroll_to_top(&container);
+            }
+        });
+    }
+    // After a choice, scroll to the reveal button and then to the explanation.
+    let answer = lesson_state
+        .lesson()
+        .filter(|it| it.choice().is_some() || it.is_revealed())
+        .map(LessonProgress::is_revealed);
+    {
+        let container = container.clone();
+        use_effect_with(answer, move |answer| {
+            let Some((is_revealed, container)) = answer.zip(container.cast::<Element>()) else { return };
+            focus::scroll_into_view(&container, if is_revealed { ".because" } else { ".reveal" });
+            focus::scroll_into_view(&container, ".opt.on + .because");
+        });
+    }
+    // Scroll to the goal's status whenever it changes.
+    let goal_state = lesson_state
+        .lesson()
+        .and_then(LessonProgress::goal)
+        .map(|(_, it)| (actions_used(it), it.is_expired, it.is_achieved()));
+    {
+        let container = container.clone();
+        use_effect_with(
+            goal_state.filter(|goal_state| *goal_state != (0, false, false)),
+            move |goal_state| {
+                let Some(((.., is_won), container)) = goal_state.zip(container.cast::<Element>()) else {
+                    return;
+                };
+                focus::scroll_into_view(&container, if is_won { ".judged, .because" } else { ".judged" });
+            },
+        );
+    }
+    {
+        let on_intent = panel.on_intent.clone();
+        use_effect_with(title.clone(), move |title| on_intent.emit(Intent::Title(title.clone())));
+    }
+    let cx = RenderContext { on_intent: panel.on_intent.clone(), lang };
+    let open = lesson_state.lesson().map(|lesson| lesson.lesson().id.as_str());
+    html! {
+        <section class="tale" ref={container} aria-label={strings::LESSON.get(lang)}>
+            {
+                match lesson_state {
+                    LessonState::About => html! {
+                        <About panel={panel.clone()}>{ start_prompt(lab, &cx) }{ challenge_buttons(challenges, &cx) }{ lesson_list(lab, None, &cx) }{ experiment_list(lab, &cx) }</About>
+                    },
+                    LessonState::Loading(..) => html! {
+                        <>
+                            <p class="lab">{ strings::LESSON.get(lang) }</p>
+                            <h2 tabindex="-1">{ title }</h2>
+                            <p class="note" role="status">{ strings::LOADING.get(lang) }</p>
+                        </>
+                    },
+                    LessonState::Failed(reason) => error_view(reason, &cx),
+                    LessonState::Open(lesson) if lesson.has_ended() => html! {
+                        <>{ end_view(lesson, lab, challenges, &cx) }{ lesson_list(lab, open, &cx) }</>
+                    },
+                    LessonState::Open(lesson) => html! { <>{ step_view(lesson, panel, &cx) }{ lesson_list(lab, open, &cx) }</> },
+                }
+            }
+        </section>
+    }
+}
+
+/// Focuses the new heading when a lesson opens or closes, since that removes the focused element. Leaves a
+/// focus outside the panel alone.
+#[hook]
+fn use_heading_focus(container: &NodeRef, title: Option<String>, is_loading: bool) {
+    let container = container.clone();
+    let previous = use_mut_ref(|| (None::<String>, false));
+    use_effect_with((title, is_loading), move |current| {
+        let old = previous.replace(current.clone());
+        let Some(container) = container.cast::<Element>().filter(|_| *current != old) else { return };
+        if focus::is_lost()
+            || focus::active_element().is_some_and(|element| container.contains(Some(&element)))
+        {
+            focus::set_within(&container, "h2");
+        }
+    });
+}
+
+/// Scrolls the panel's container and the page to the top, so that the text and the diagram are both visible.
+fn scroll_to_top(container: &NodeRef) {
+    let Some(container) = container.cast::<Element>() else { return };
+    let element = container.closest(".story").ok().flatten();
+    let page = container.owner_document().and_then(|document| document.scrolling_element());
+    for scrolled in [element, page].into_iter().flatten() {
+        scrolled.set_scroll_top(0);
+    }
+}
+
+/// The callback and language shared by the panel's rendering functions.
+#[derive(Clone)]
+struct RenderContext {
+    on_intent: Callback<Intent>,
+    lang: Lang,
+}
+
+impl RenderContext {
+    /// Returns a click handler that emits a lesson intent.
+    fn on_click(&self, intent: LessonIntent) -> Callback<MouseEvent> {
+        self.on_intent.reform(move |_: MouseEvent| Intent::Lesson(intent))
+    }
+}
+
+fn step_view(lesson: &LessonProgress, panel: &PanelProps, cx: &RenderContext) -> Html {
+    let lang = cx.lang;
+    let (position, count) = (lesson.position(), lesson.lesson().steps.len());
+    let step_label = strings::LESSON_PROGRESS
+        .fill(lang, &[("place", &(position + 1).to_string()), ("count", &count.to_string())]);
+    let is_at_step = !lesson.is_in_transition();
+    html! {
+        <>
+            <p class="lab">{ step_label }</p>
+            <h2 tabindex="-1">{ lesson.interpolate(&lesson.lesson().title, lang) }</h2>
+            // Screen readers announce the text, then the question and its options, then the explanation.
+            <div class="told" aria-live="polite">
+                if let Some(text) = lesson.narration(lang) {
+                    <AnnotatedText text={text} is_past={!is_at_step} handle={panel.handle.clone()} {lang} on_intent={cx.on_intent.clone()} />
+                }
+                { lesson.question().filter(|_| is_at_step).map(|question| question_view(question, lesson, cx)) }
+                if is_at_step { { goal_view(lesson, cx) } }
+            </div>
+            // Offer the commands that the goal allows.
+            if is_at_step && lesson.goal().is_some_and(|(goal, _)| goal.allows("do")) {
+                <Commands panel={panel.clone()} allowed_nodes={if lesson.is_diagram_hidden() { lesson.spotlight() } else { Vec::new() }} />
+            }
+            // The style sheet shows this only when the sidebar is hidden.
+            if lesson.goal().is_none() && !lesson.is_diagram_hidden() { <LogTablePanel ..panel.clone() /> }
+            { step_controls(lesson, cx) }
+            // Counterexample walkthroughs also show the variant's pseudocode.
+            if [challenge::REPLAY_LESSON.id, challenge::CHALLENGE_LESSON.id].contains(&&*lesson.lesson().id) {
+                { about::pseudocode(&panel.handle.read(), lang) }
+            }
+        </>
+    }
+}
+
+/// Renders the end of a lesson and suggests the next one.
+fn end_view(
+    lesson: &LessonProgress,
+    lab: &'static Lab,
+    variant_lessons: &[&'static LessonSource],
+    cx: &RenderContext,
+) -> Html {
+    let lang = cx.lang;
+    let current = lab.lessons.iter().position(|story| story.id == lesson.lesson().id);
+    // After a walkthrough, offer its hands-on challenge; otherwise offer the next uncompleted lesson.
+    let next_challenge =
+        variant_lessons.iter().copied().skip_while(|story| story.id != lesson.lesson().id).nth(1);
+    let following = lab
+        .lessons
+        .iter()
+        .skip(current.map_or(0, |current| current + 1))
+        .chain(lab.lessons.iter().take(current.unwrap_or(0)));
+    let uncompleted = following.clone().find(|lesson| !progress::is_completed(lab.id, lesson.id));
+    let next = next_challenge.or(uncompleted).or_else(|| following.clone().next());
+    html! {
+        <>
+            <p class="lab">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
+            <h2 tabindex="-1">{ strings::LESSON_ENDED.get(lang) }</h2>
+            <p class="say">{ strings::LESSON_ENDED_HELP.get(lang) }</p>
+            <div class="ending">
+                <button type="button" class="btn" onclick={cx.on_click(LessonIntent::Leave)}>{ strings::LEAVE.get(lang) }</button>
+                if let Some(next) = next {
+                    <button type="button" class="btn pri" onclick={cx.on_click(LessonIntent::Open(next.id))}>
+                        { strings::NEXT_LESSON.fill(lang, &[("title", next.title.get(lang))]) }
+                    </button>
+                }
+            </div>
+        </>
+    }
+}
+
+/// Renders a multiple-choice question and, once revealed, its answers.
+fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContext) -> Html {
+    let lang = cx.lang;
+    let localize = |text: &faultscope_framework::run::lesson::LocalizedString| lesson.interpolate(text, lang);
+    let reveal = {
+        let cx = cx.clone();
+        Callback::from(move |event: MouseEvent| {
+            // The reveal button disappears, so move the focus to Next.
+            let panel =
+                event.target_dyn_into::<Element>().and_then(|target| target.closest(".tale").ok().flatten());
+            if let Some(panel) = panel {
+                focus::set_within(&panel, ".steps .pri");
+            }
+            cx.on_intent.emit(Intent::Lesson(LessonIntent::RevealAnswers));
+        })
+    };
+    let option = |(index, choice): (usize, &faultscope_framework::run::lesson::Choice)| {
+        let is_chosen = lesson.choice() == Some(index);
+        let onclick = cx.on_click(LessonIntent::Choose(index));
+        let is_explained = lesson.is_revealed() && (is_chosen || choice.is_correct);
+        let verdict = lesson.is_revealed().then_some(if choice.is_correct { "right" } else { "wrong" });
+        html! {
+            <>
+                <button type="button" class={classes!("opt", is_chosen.then_some("on"), verdict)} {onclick}
+                    aria-pressed={is_chosen.to_string()} disabled={lesson.is_revealed()}>
+                    <i aria-hidden="true">
+                        if lesson.is_revealed() { { icon(if choice.is_correct { Icon::Check } else { Icon::Cross }) } }
+                    </i>
+                    <span>{ localize(&choice.text) }</span>
+                    if lesson.is_revealed() {
+                        <span class="hid">{ if choice.is_correct { strings::CORRECT_ANSWER } else { strings::WRONG_ANSWER }.get(lang) }</span>
+                    }
+                </button>
+                if is_explained { <p class={classes!("because", verdict)}>{ localize(&choice.explanation) }</p> }
+            </>
+        }
+    };
+    html! {
+        <div class="ask">
+            <p class="lab">{ strings::PREDICT.get(lang) }</p>
+            <p class="q-words" id="question">{ localize(&question.text) }</p>
+            <div role="group" aria-labelledby="question">{ for question.options.iter().enumerate().map(option) }</div>
+            if !lesson.is_revealed() {
+                <button type="button" class="btn reveal" onclick={reveal} disabled={lesson.choice().is_none()}>
+                    { strings::REVEAL.get(lang) }
+                </button>
+            }
+        </div>
+    }
+}
+
+/// Returns the number of actions counted against a goal's budget.
+fn actions_used(judgement: &GoalStatus) -> u32 {
+    judgement.usage.iter().map(|(_, used, _)| used).sum()
+}
+
+/// Returns a hint on how to perform the action with this verb.
+fn action_hint(verb: &str) -> Option<LocalizedText> {
+    Some(match verb {
+        // The command form is already displayed.
+        "do" => return None,
+        "crash" => strings::CRASH_HINT,
+        "pause" => strings::PAUSE_HINT,
+        "cut" => strings::CUT_HINT,
+        "drop" | "duplicate" | "hold" => strings::MESSAGE_HINT,
+        _ => strings::DEFAULT_HINT,
+    })
+}
+
+/// Renders a goal with its status and budget.
+fn goal_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
+    let lang = cx.lang;
+    let Some((goal, judgement)) = lesson.goal() else { return html! {} };
+    let time_limit = format_seconds(goal.within_us);
+    let (glyph, class, text) = match judgement {
+        status if status.is_achieved() && lesson.is_solution_shown() => {
+            (Icon::Seen, "due", strings::GOAL_SHOWN)
+        }
+        status if status.is_achieved() => (Icon::Check, "ok", strings::GOAL_WON),
+        status if status.has_altered_start => (Icon::Cross, "bad", strings::GOAL_CHANGED),
+        status if status.is_over_budget() => (Icon::Cross, "bad", strings::GOAL_OVER_BUDGET),
+        status if status.is_expired => (Icon::Cross, "bad", strings::GOAL_LATE),
+        status if actions_used(status) > 0 => (Icon::Pending, "due", strings::GOAL_BEGUN),
+        _ => (Icon::Pending, "due", strings::GOAL_OPEN),
+    };
+    let hint = judgement
+        .usage
+        .iter()
+        .filter(|(_, used, allowed)| used < allowed)
+        .find_map(|(verb, ..)| action_hint(verb));
+    let is_done = judgement.is_achieved() && !lesson.is_solution_shown();
+    let needs_retry = judgement.is_expired
+        || judgement.has_altered_start
+        || judgement.is_over_budget()
+        || lesson.is_solution_shown();
+    html! {
+        <div class="ask">
+            <div class="turn">
+                <p class="lab">{ strings::GOAL.get(lang) }</p>
+                if !is_done && !lesson.is_solution_shown() {
+                    <button type="button" class="solve" onclick={cx.on_click(LessonIntent::Solve)}>{ strings::SHOW_SOLUTION.get(lang) }</button>
+                    if lesson.is_diagram_hidden() {
+                        <button type="button" class="solve" onclick={cx.on_click(LessonIntent::RevealDiagram)}>{ strings::REVEAL_DIAGRAM.get(lang) }</button>
+                    }
+                }
+            </div>
+            <p class={classes!("judged", class)}>{ icon(glyph) }{ text.fill(lang, &[("time", &time_limit)]) }</p>
+            if let (Some(why), true) = (&goal.explanation, judgement.is_achieved()) { <p class="because">{ lesson.interpolate(why, lang) }</p> }
+            <ul class="budget">
+                { for judgement.usage.iter().map(|(verb, used, allowed)| html! {
+                    <li class={classes!((used > allowed).then_some("bad"))}>
+                        <span>{ strings::verb_label(verb, lang) }</span><b>{ format!("{used} / {allowed}") }</b>
+                    </li>
+                }) }
+            </ul>
+            if let (Some(hint_text), false) = (hint, is_done || needs_retry) { <p class="how">{ hint_text.get(lang) }</p> }
+            if !is_done && needs_retry {
+                <div class="ends">
+                    <button type="button" class="btn" onclick={cx.on_click(LessonIntent::Replay)}>{ strings::TRY_AGAIN.get(lang) }</button>
+                </div>
+            }
+        </div>
+    }
+}
+
+fn step_controls(lesson: &LessonProgress, cx: &RenderContext) -> Html {
+    let lang = cx.lang;
+    let (position, count) = (lesson.position(), lesson.lesson().steps.len());
+    let dot = |index: usize| {
+        let class = if index == position {
+            "c"
+        } else if index < position {
+            "d"
+        } else {
+            ""
+        };
+        html! { <i {class} /> }
+    };
+    let back = if position == 0 { strings::LEAVE } else { strings::BACK };
+    // During an animation the same button becomes Skip, so that the layout does not shift.
+    let (next, intent) = match (lesson.is_in_transition(), lesson.has_next()) {
+        (true, _) => (strings::SKIP, LessonIntent::Skip),
+        (false, true) => (strings::NEXT, LessonIntent::Next),
+        (false, false) => (strings::FINISH, LessonIntent::Next),
+    };
+    html! {
+        <div class="steps">
+            <div class="dots" aria-hidden="true">{ for (0..count).map(dot) }</div>
+            <button type="button" class="btn again" onclick={cx.on_click(LessonIntent::Replay)}
+                aria-label={strings::REPLAY_STEP.get(lang)} title={strings::REPLAY_STEP.get(lang)}>{ icon(Icon::Replay) }</button>
+            <button type="button" class="btn" onclick={cx.on_click(LessonIntent::Back)}>{ back.get(lang) }</button>
+            <button type="button" class="btn pri" onclick={cx.on_click(intent)}>{ next.get(lang) }</button>
+        </div>
+    }
+}
+
+/// Renders the lab's problem statement and a button for the first uncompleted lesson. The style sheet shows
+/// it only in the simple view.
+fn start_prompt(lab: &'static Lab, cx: &RenderContext) -> Html {
+    let uncompleted = lab.lessons.iter().find(|lesson| !progress::is_completed(lab.id, lesson.id));
+    let Some(source) = uncompleted.or(lab.lessons.first()) else { return html! {} };
+    let onclick = cx.on_click(LessonIntent::Open(source.id));
+    html! {
+        <div class="begin">
+            <p class="say">{ lab.problem.get(cx.lang) }</p>
+            <button type="button" class="btn pri" {onclick}>{ strings::BEGIN.get(cx.lang) }</button>
+            <p class="story-name">{ source.title.get(cx.lang) }</p>
+        </div>
+    }
+}
+
+/// Renders buttons to watch or reproduce a flawed variant's counterexample.
+fn challenge_buttons(lessons: &[&'static LessonSource], cx: &RenderContext) -> Html {
+    if lessons.is_empty() {
+        return html! {};
+    }
+    let button = |(index, lesson): (usize, &&'static LessonSource)| {
+        let onclick = cx.on_click(LessonIntent::Open(lesson.id));
+        let class = classes!("btn", (index == 0).then_some("pri"));
+        html! { <button type="button" {class} data-story={lesson.id} {onclick}>{ lesson.title.get(cx.lang) }</button> }
+    };
+    html! { <div class="ends breaking">{ for lessons.iter().enumerate().map(button) }</div> }
+}
+
+/// Renders the list of the lab's experiments, if any.
+fn experiment_list(lab: &'static Lab, cx: &RenderContext) -> Html {
+    if lab.experiments.is_empty() {
+        return html! {};
+    }
+    let line = |(index, experiment): (u8, &&'static Experiment)| {
+        let onclick =
+            cx.on_intent.reform(move |_: MouseEvent| Intent::Overlay(Some(Overlay::Experiments(index))));
+        html! {
+            <li>
+                <button type="button" {onclick} aria-haspopup="dialog">
+                    { icon(Icon::Chart) }<span>{ experiment.title.get(cx.lang) }</span>
+                </button>
+            </li>
+        }
+    };
+    html! {
+        <div class="stories">
+            <h3 class="lab">{ strings::EXPERIMENTS.get(cx.lang) }</h3>
+            <ul>{ for (0..).zip(lab.experiments).map(line) }</ul>
+        </div>
+    }
+}
+
+/// Renders the list of the lab's lessons, except the open one.
+fn lesson_list(lab: &'static Lab, open: Option<&str>, cx: &RenderContext) -> Html {
+    let others: Vec<&'static LessonSource> =
+        lab.lessons.iter().filter(|lesson| open != Some(lesson.id)).collect();
+    if others.is_empty() {
+        return html! {};
+    }
+    let title = if open.is_some() { strings::OTHER_LESSONS } else { strings::LESSONS };
+    let line = |source: &'static LessonSource| {
+        let lang = cx.lang;
+        let name = source.title.get(lang);
+        let onclick = cx.on_click(LessonIntent::Open(source.id));
+        let glyph = if progress::is_completed(lab.id, source.id) {
+            html! { <span class="v">{ icon(Icon::Check) }<span class="hid">{ pane_strings::DONE.get(lang) }</span></span> }
+        } else {
+            icon(Icon::Lesson)
+        };
+        html! { <li><button type="button" {onclick} data-story={source.id}>{ glyph }<span>{ name }</span></button></li> }
+    };
+    html! {
+        <div class="stories">
+            <h3 class="lab">{ title.get(cx.lang) }</h3>
+            <ul>{ for others.into_iter().map(line) }</ul>
+        </div>
+    }
+}
+
+fn error_view(reason: &str, cx: &RenderContext) -> Html {
+    let onclick = cx.on_click(LessonIntent::Leave);
+    html! {
+        <>
+            <p class="lab">{ strings::LESSON.get(cx.lang) }</p>
+            <p class="note bad" role="alert">{ reason.to_owned() }</p>
+            <button type="button" class="btn" {onclick}>{ strings::BACK.get(cx.lang) }</button>
+        </>
+    }
+}

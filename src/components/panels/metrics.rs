@@ -1,0 +1,46 @@
+//! The metrics that operators of the real system monitor, before and after the last step.
+
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::render::metrics::{MetricValue, metric_values};
+use yew::prelude::*;
+
+use super::PanelProps;
+
+const TITLE: LocalizedText = LocalizedText::new("Metrics: was → now", "指标：之前 → 现在");
+const PREVIOUS_VALUE: LocalizedText = LocalizedText::new("was {was}, now", "之前为 {was}，现在为");
+
+/// The metrics pane. Renders nothing if the lab defines none.
+#[component]
+pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
+    let lang = props.lang;
+    let readings = metric_values(&props.handle.read());
+    if readings.is_empty() {
+        return html! {};
+    }
+    let row = |reading: &MetricValue| {
+        let MetricValue { spec, previous, current } = reading;
+        let was = previous.filter(|was| was != current).map(format_thousands);
+        let title = match spec.product {
+            "" => spec.description.get(lang).to_owned(),
+            product => format!("{product}: {}", spec.description.get(lang)),
+        };
+        html! {
+            <div class={classes!("row", was.is_some().then_some("ch"))} key={spec.name} {title}>
+                <dt>{ spec.name }</dt>
+                <dd>
+                    if let Some(was) = was {
+                        <span class="hid">{ PREVIOUS_VALUE.fill(lang, &[("was", &was)]) }</span>
+                        <span aria-hidden="true">{ was }{ " → " }</span>
+                    }
+                    { format_thousands(*current) }
+                </dd>
+            </div>
+        }
+    };
+    html! {
+        <section class="sec vitals" aria-label={TITLE.get(lang)}>
+            <dl class="kv">{ for readings.iter().map(row) }</dl>
+        </section>
+    }
+}

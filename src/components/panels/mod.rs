@@ -1,0 +1,78 @@
+//! The panels around the diagram. They only read the session, and request changes by emitting an [`Intent`].
+
+mod about;
+mod action_list;
+mod annotated_text;
+mod branch_sheet;
+mod command;
+mod compare;
+mod console;
+mod context_actions;
+mod downloads;
+mod event_log;
+mod experiment_sheet;
+mod fault_bar;
+mod fault_forms;
+mod fault_sheet;
+mod inspector;
+pub(crate) mod legend_sheet;
+mod lesson;
+mod log_table;
+mod menu;
+mod metrics;
+mod open_file;
+pub(crate) mod pane_strings;
+mod rules;
+mod run_until_sheet;
+mod search_sheet;
+mod selection_card;
+mod settings;
+mod share;
+mod sheet;
+mod shortcuts_sheet;
+mod statistics;
+pub(crate) mod strings;
+mod value;
+pub(crate) mod variants;
+mod verdicts;
+mod why;
+
+pub(crate) use branch_sheet::BranchSheet;
+pub(crate) use compare::{CompareSheet, ComparisonSummary, cost_table};
+pub(crate) use console::ConsolePanel;
+pub(crate) use event_log::EventLog;
+pub(crate) use experiment_sheet::ExperimentSheet;
+pub(crate) use fault_bar::fault_bar;
+pub(crate) use fault_sheet::FaultSheet;
+use faultscope_framework::lab::i18n::Lang;
+pub(crate) use inspector::{Inspector, inspected_node};
+pub(crate) use legend_sheet::LegendSheet;
+pub(crate) use lesson::{LessonPanel, LessonProps};
+pub(crate) use log_table::LogTablePanel;
+pub(crate) use menu::Menu;
+pub(crate) use metrics::MetricsPanel;
+pub(crate) use rules::Rules;
+pub(crate) use run_until_sheet::RunUntilSheet;
+pub(crate) use search_sheet::SearchSheet;
+pub(crate) use selection_card::{selection_popover, selection_sheet};
+pub(crate) use settings::SettingsSheet;
+pub(crate) use share::ShareSheet;
+pub(crate) use shortcuts_sheet::ShortcutsSheet;
+pub(crate) use statistics::StatisticsPanel;
+pub(crate) use variants::VariantsSheet;
+pub(crate) use verdicts::{Verdicts, assumption_warning};
+use yew::prelude::*;
+
+use crate::state::intent::{Intent, Selection};
+use crate::state::session_handle::SessionHandle;
+
+/// Properties shared by all panels.
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct PanelProps {
+    /// The displayed run.
+    pub handle: SessionHandle,
+    pub lang: Lang,
+    pub selection: Selection,
+    /// Receives the user's intents.
+    pub on_intent: Callback<Intent>,
+}

@@ -1,0 +1,159 @@
+//! The protocol's rules and their sources, highlighting those applied by the current step.
+//!
+//! The user can seek to a rule's next or previous use, disable it, or open a counterexample that shows why it
+//! is needed.
+
+use std::cell::Cell;
+
+use faultscope_framework::analysis::ablation;
+use faultscope_framework::lab::Rule;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Setting};
+use faultscope_framework::run::session::{Breakpoint, Session};
+use faultscope_sim::Payload;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+use super::{PanelProps, pane_strings as words};
+use crate::components::icons::{Icon, icon};
+use crate::components::split_panes;
+use crate::components::split_panes::Pane;
+use crate::state::intent::Intent;
+
+/// The time for which auto-scrolling is suspended after the user scrolls.
+const AUTOSCROLL_PAUSE_MS: f64 = 4_000.0;
+
+thread_local! {
+    static LAST_SCROLL_MS: Cell<f64> = const { Cell::new(f64::NEG_INFINITY) };
+}
+
+/// The rules pane. Renders nothing if the lab has no rules.
+#[component]
+pub(crate) fn Rules(props: &PanelProps) -> Html {
+    let list = use_node_ref();
+    let session = props.handle.read();
+    let (lang, rules) = (props.lang, session.lab().rules);
+    let active = if split_panes::is_collapsed(Pane::Rules) { Vec::new() } else { applied_rules(&session) };
+    {
+        let list = list.clone();
+        use_effect_with((session.step(), active.first().copied()), move |_| scroll_to_active(&list));
+    }
+    if rules.is_empty() {
+        return html! {};
+    }
+    html! {
+        <section class={split_panes::class(Pane::Rules)} aria-label={words::RULES.get(lang)}>
+            <header>
+                { split_panes::heading(Pane::Rules, words::RULES.get(lang), &props.on_intent) }
+                <span class="q">{ words::RULES_NOTE.get(lang) }</span>
+            </header>
+            if !split_panes::is_collapsed(Pane::Rules) {
+                <ol class="scroll" ref={list} onwheel={|_: WheelEvent| record_user_scroll()} ontouchmove={|_: TouchEvent| record_user_scroll()}>
+                    { for rules.iter().map(|rule| rule_row(rule, active.contains(&rule.id), &session, lang, &props.on_intent)) }
+                </ol>
+            }
+        </section>
+    }
+}
+
+fn rule_row(
+    rule: &'static Rule,
+    is_active: bool,
+    session: &Session,
+    lang: Lang,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let is_disabled = session.settings().disabled_rules().any(|id| id == rule.id);
+    let emit = |intent: Intent| on_intent.reform(move |_: MouseEvent| intent.clone());
+    let (next, back) =
+        (Intent::RunTo(Breakpoint::Rule(rule.id)), Intent::RewindTo(Breakpoint::Rule(rule.id)));
+    let sentence = rule.sentence.get(lang);
+    let label = |text: faultscope_framework::lab::i18n::LocalizedText| text.fill(lang, &[("rule", sentence)]);
+    html! {
+        <li class={classes!(is_active.then_some("lit"), is_disabled.then_some("out"))} aria-current={is_active.then_some("step")}
+            data-rule={rule.id}>
+            <details>
+                <summary class="rule">
+                    if is_disabled { <b>{ words::RULE_DISABLED.get(lang) }</b> }
+                    { sentence }<cite>{ rule.source }</cite>
+                </summary>
+                { rule_controls(rule, is_disabled, session, lang, on_intent) }
+            </details>
+            <span class="ways">
+                <button type="button" class="way" title={words::PREVIOUS_USE.get(lang)} aria-label={label(words::PREVIOUS_USE_LABEL)}
+                    onclick={emit(back)}>{ split_panes::arrow(false) }</button>
+                <button type="button" class="way" title={words::NEXT_USE.get(lang)} aria-label={label(words::NEXT_USE_LABEL)}
+                    onclick={emit(next)}>{ split_panes::arrow(true) }</button>
+            </span>
+        </li>
+    }
+}
+
+/// Renders the buttons that toggle a rule and open its counterexample.
+fn rule_controls(
+    rule: &'static Rule,
+    is_disabled: bool,
+    session: &Session,
+    lang: Lang,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let controls_rule = |setting: &&Setting| setting.kind.rules().contains(&rule.id);
+    if !session.schema().iter().any(|setting| controls_rule(&setting)) {
+        return html! { <p class="q">{ words::RULE_NOT_SWITCHABLE.get(lang) }</p> };
+    }
+    let others = session.settings().disabled_rules().filter(|id| *id != rule.id);
+    let disabled: Vec<&str> = others.chain((!is_disabled).then_some(rule.id)).collect();
+    let value = if disabled.is_empty() { "none".to_owned() } else { disabled.join("+") };
+    let toggle = on_intent.reform(move |_: MouseEvent| Intent::Setting(DISABLED_RULES_KEY, value.clone()));
+    let counterexample = ablation::stored_results(session.lab())
+        .find(|need| need.rule == rule.id)
+        .and_then(|need| need.counterexample);
+    let violation = counterexample.map(|(property, run)| {
+        let title = session.lab().property(property).map_or(property, |info| info.title.get(lang));
+        let open = on_intent.reform(move |_: MouseEvent| Intent::Open(run.to_owned()));
+        html! {
+            <>
+                <button type="button" class="btn" onclick={open}>{ icon(Icon::Play) }{ words::SHOW_RULE_COUNTEREXAMPLE.get(lang) }</button>
+                <p class="q">{ words::RULE_VIOLATION.fill(lang, &[("property", title)]) }</p>
+            </>
+        }
+    });
+    html! {
+        <div class="what-for">
+            <button type="button" class="btn" aria-pressed={is_disabled.to_string()} onclick={toggle}>
+                { if is_disabled { words::ENABLE_RULE } else { words::DISABLE_RULE }.get(lang) }
+            </button>
+            { violation.unwrap_or_else(|| html! { <p class="q">{ words::RULE_NO_COUNTEREXAMPLE.get(lang) }</p> }) }
+        </div>
+    }
+}
+
+/// Returns the rules applied by the step at the cursor.
+fn applied_rules(session: &Session) -> Vec<&'static str> {
+    let mut rules = Vec::new();
+    session.run().replay(session.step(), session.step(), |_, step| {
+        rules.extend(step.notes.iter().flat_map(Payload::rules));
+    });
+    rules
+}
+
+fn record_user_scroll() {
+    LAST_SCROLL_MS.set(js_sys::Date::now());
+}
+
+/// Scrolls the list, but not its ancestors, to the highlighted rule, unless the user has just scrolled.
+fn scroll_to_active(list: &NodeRef) {
+    let Some(list) = list.cast::<Element>() else { return };
+    let recently_scrolled = js_sys::Date::now() - LAST_SCROLL_MS.get() < AUTOSCROLL_PAUSE_MS;
+    let active =
+        list.query_selector(".lit").ok().flatten().and_then(|active| active.dyn_into::<HtmlElement>().ok());
+    let Some(active) = active.filter(|_| !recently_scrolled) else { return };
+    let (list_box, active_box) = (list.get_bounding_client_rect(), active.get_bounding_client_rect());
+    let top = f64::from(list.scroll_top()) + active_box.top() - list_box.top();
+    let slack = list_box.height() - active_box.height();
+    let is_visible = active_box.top() >= list_box.top() && active_box.bottom() <= list_box.bottom();
+    if !is_visible {
+        list.set_scroll_top((top - slack / 2.0) as i32);
+    }
+}

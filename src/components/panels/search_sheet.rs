@@ -1,0 +1,376 @@
+//! The sheet that configures a counterexample search, runs it in the web worker and shows the results.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use faultscope_framework::analysis::challenge;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::units::format_thousands;
+use serde_json::Value;
+use wasm_bindgen_futures::spawn_local;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+use super::sheet::Sheet;
+use super::{PanelProps, strings, verdicts};
+use crate::components::icons::{Icon, icon};
+use crate::components::notice;
+use crate::state::intent::Intent;
+use crate::worker::{now_ms, send_request};
+
+/// The number of states explored per worker request. Cancellation is checked between requests.
+const BATCH_STATES: u32 = 20_000;
+
+/// Each bound's request key, label and default value, where "any" means unbounded.
+const BOUNDS: [(&str, LocalizedText, &str); BOUND_COUNT] = [
+    ("crashes", strings::SEARCH_CRASHES, "1"),
+    ("drops", strings::SEARCH_DROPS, "0"),
+    ("duplicates", strings::SEARCH_DUPLICATES, "0"),
+    ("pauses", strings::SEARCH_PAUSES, "0"),
+    ("timers", strings::SEARCH_TIMERS, "6"),
+    ("commands", strings::SEARCH_COMMANDS, "1"),
+    ("depth", strings::SEARCH_DEPTH, "any"),
+    ("states", strings::SEARCH_STATES, "1000000"),
+    ("memory_mb", strings::SEARCH_MEMORY, "512"),
+];
+const BOUND_COUNT: usize = 9;
+
+/// The content of the input field for each bound.
+type BoundInputs = [String; BOUND_COUNT];
+
+/// The state of the search.
+#[derive(Clone, Debug, Default, PartialEq)]
+enum Status {
+    /// Not started.
+    #[default]
+    Ready,
+    Running(Progress),
+    /// Finished, with the result for each property and a statement of completeness.
+    Done(Progress, Vec<PropertyResult>, String),
+    /// Failed with this message.
+    Failed(String),
+}
+
+/// Progress statistics reported by the worker.
+#[derive(Clone, Debug, Default, PartialEq)]
+struct Progress {
+    unique: u64,
+    queued: u64,
+    depth: u64,
+    megabytes: u64,
+    per_second: u64,
+}
+
+/// The search result for one property.
+#[derive(Clone, Debug, PartialEq)]
+struct PropertyResult {
+    title: String,
+    summary: String,
+    detail: Option<String>,
+    run: Option<String>,
+    is_violated: bool,
+    is_found: bool,
+    holds: bool,
+    is_claimed: bool,
+}
+
+/// The counterexample search sheet.
+#[component]
+pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
+    let lang = props.lang;
+    let inputs = use_state(|| BOUNDS.map(|(_, _, default)| default.to_owned()));
+    let pending_writes = use_state(|| false);
+    // If the run has no actions yet, start near a known violation.
+    let session = props.handle.read();
+    let (lab, variant) = (session.lab(), session.variant());
+    let has_counterexample =
+        *use_memo(variant.info().id, |_| challenge::run_before_violation(lab, variant).is_some());
+    let near_violation = use_state(|| has_counterexample && session.run().actions().is_empty());
+    let status = use_state(Status::default);
+    let cancel_flag = use_mut_ref(|| Rc::new(Cell::new(false)));
+    {
+        // Cancel the search when the sheet closes.
+        let cancel_flag = cancel_flag.clone();
+        use_effect_with((), move |()| move || cancel_flag.borrow().set(true));
+    }
+    let start = {
+        let (setter, pending_writes, near_violation, status, cancel_flag) = (
+            inputs.setter(),
+            pending_writes.clone(),
+            near_violation.clone(),
+            status.setter(),
+            cancel_flag.clone(),
+        );
+        let handle = props.handle.clone();
+        Callback::from(move |inputs: BoundInputs| {
+            let request =
+                open_request(&handle.read().spec().to_string(), &inputs, *pending_writes, *near_violation);
+            setter.set(inputs);
+            let stop = Rc::new(Cell::new(false));
+            cancel_flag.replace(stop.clone()).set(true);
+            status.set(Status::Running(Progress::default()));
+            spawn_local(run_search(request, lang, stop, status.clone()));
+        })
+    };
+    let begin = {
+        let inputs = inputs.clone();
+        start.reform(move |_: MouseEvent| (*inputs).clone())
+    };
+    let wider = {
+        let inputs = inputs.clone();
+        start.reform(move |_: MouseEvent| widened(&inputs))
+    };
+    let stop = Callback::from(move |_: MouseEvent| cancel_flag.borrow().set(true));
+    let is_running = matches!(*status, Status::Running(_));
+    let step = format_thousands(props.handle.read().step());
+    let start_labels =
+        [strings::FROM_STEP.fill(lang, &[("step", &step)]), strings::FROM_VIOLATION.get(lang).to_owned()];
+    let position = &start_labels[usize::from(*near_violation)];
+    html! {
+        <Sheet title={strings::SEARCH.get(lang)} class="search" {lang} on_intent={props.on_intent.clone()}>
+            <p class="note">{ strings::SEARCH_NOTE.fill(lang, &[("place", position)]) }</p>
+            <div class="bounds">{ for BOUNDS.iter().enumerate().map(|(position, bound)| bound_field(position, bound, &inputs, lang)) }</div>
+            { binary_select("disks", strings::SEARCH_DISKS, [strings::DISKS_IMMEDIATE.get(lang), strings::DISKS_PENDING.get(lang)], &pending_writes, lang) }
+            if has_counterexample {
+                { binary_select("begin", strings::SEARCH_FROM, [&start_labels[0], &start_labels[1]], &near_violation, lang) }
+            }
+            <div class="ends">
+                if is_running {
+                    <button type="button" class="btn" onclick={stop}>{ icon(Icon::Pause) }{ strings::SEARCH_STOP.get(lang) }</button>
+                } else {
+                    <button type="button" class="btn" onclick={begin}>{ icon(Icon::Search) }{ strings::SEARCH_BEGIN.get(lang) }</button>
+                }
+            </div>
+            { verdicts::assumption_warning(&props.handle.read(), "", lang) }
+            <div class="found" role="status">{ render_status(&status, lang, &props.on_intent) }</div>
+            if let Status::Done(_, findings, _) = &*status
+                && !findings.iter().any(|finding| finding.is_claimed && finding.is_violated) {
+                // No violation was found, so suggest what to try next.
+                <div class="ends">
+                    <button type="button" class="btn" onclick={wider}>{ strings::SEARCH_WIDER.get(lang) }</button>
+                    { notice::action_buttons(&notice::counterexample_actions(&props.handle.read()), "btn", lang, &props.on_intent) }
+                </div>
+            }
+        </Sheet>
+    }
+}
+
+/// Renders the input for one bound.
+fn bound_field(
+    index: usize,
+    &(key, title, _): &(&'static str, LocalizedText, &str),
+    inputs: &UseStateHandle<BoundInputs>,
+    lang: Lang,
+) -> Html {
+    let (state, current) = (inputs.clone(), inputs[index].clone());
+    let oninput = Callback::from(move |event: InputEvent| {
+        let mut changed = (*state).clone();
+        changed[index] = event.target_unchecked_into::<HtmlInputElement>().value();
+        state.set(changed);
+    });
+    let id = format!("search-{key}");
+    html! {
+        <div class="bound">
+            <label for={id.clone()}>{ title.get(lang) }</label>
+            <input class="field num" {id} type="text" autocomplete="off" value={current} {oninput} />
+        </div>
+    }
+}
+
+/// Renders a two-option drop-down bound to a flag.
+fn binary_select(
+    name: &str,
+    title: LocalizedText,
+    options: [&str; 2],
+    is_second: &UseStateHandle<bool>,
+    lang: Lang,
+) -> Html {
+    let (setter, current) = (is_second.setter(), **is_second);
+    let id = format!("search-{name}");
+    let onchange = Callback::from(move |event: Event| {
+        setter.set(event.target_unchecked_into::<HtmlSelectElement>().selected_index() == 1);
+    });
+    html! {
+        <div class="bound">
+            <label for={id.clone()}>{ title.get(lang) }</label>
+            <select class="field" {id} {onchange}>
+                <option selected={!current}>{ options[0].to_owned() }</option>
+                <option selected={current}>{ options[1].to_owned() }</option>
+            </select>
+        </div>
+    }
+}
+
+fn render_status(status: &Status, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    match status {
+        Status::Ready => Html::default(),
+        Status::Running(progress) => html! {
+            <><progress aria-label={strings::SEARCHING.get(lang)} /><p>{ format_progress(progress, lang) }</p></>
+        },
+        Status::Failed(reason) => html! { <p class="trouble" role="alert">{ reason }</p> },
+        Status::Done(progress, findings, summary) => html! {
+            <>
+                <p>{ format_progress(progress, lang) }</p>
+                <p><b>{ summary }</b></p>
+                <ul class="findings">{ for findings.iter().map(|finding| render_result(finding, lang, on_intent)) }</ul>
+            </>
+        },
+    }
+}
+
+fn render_result(finding: &PropertyResult, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    let (class, glyph) = match (finding.is_violated, finding.is_found, finding.holds) {
+        (true, ..) => ("x", Icon::Cross),
+        (false, true, _) => ("seen", Icon::Seen),
+        (false, false, true) => ("v", Icon::Check),
+        (false, false, false) => ("open", Icon::NotYet),
+    };
+    let play = finding.run.clone().map(|run| {
+        let onclick = on_intent.reform(move |_: MouseEvent| Intent::OpenAndPlay(run.clone()));
+        html! { <button type="button" class="btn" {onclick}>{ icon(Icon::Play) }{ strings::SEARCH_PLAY.get(lang) }</button> }
+    });
+    html! {
+        <li class={class}>
+            { icon(glyph) }
+            <div>
+                <b>{ &finding.title }</b>
+                if !finding.is_claimed { <small>{ strings::NOT_CLAIMED.get(lang) }</small> }
+                <p>{ &finding.summary }</p>
+                if let Some(detail) = &finding.detail { <p class="q">{ detail }</p> }
+                { play }
+            </div>
+        </li>
+    }
+}
+
+fn format_progress(progress: &Progress, lang: Lang) -> String {
+    let args = [
+        ("unique", format_thousands(progress.unique)),
+        ("waiting", format_thousands(progress.queued)),
+        ("depth", progress.depth.to_string()),
+        ("rate", format_thousands(progress.per_second)),
+        ("memory", progress.megabytes.to_string()),
+    ];
+    let args: Vec<(&str, &str)> = args.iter().map(|(name, value)| (*name, value.as_str())).collect();
+    strings::SEARCH_PROGRESS.fill(lang, &args)
+}
+
+/// Relaxes the bounds: one more of each event, and twice the states and memory.
+fn widened(inputs: &BoundInputs) -> BoundInputs {
+    std::array::from_fn(|index| {
+        let widen = |number: u64| match BOUNDS[index].0 {
+            "depth" => number,
+            "states" | "memory_mb" => number * 2,
+            _ => number + 1,
+        };
+        inputs[index]
+            .trim()
+            .parse()
+            .map_or_else(|_| inputs[index].clone(), |number| widen(number).to_string())
+    })
+}
+
+/// Formats the worker request that starts a search.
+fn open_request(run: &str, inputs: &BoundInputs, pending_writes: bool, near_violation: bool) -> String {
+    let disks = if pending_writes { "pending" } else { "immediate" };
+    let mut args =
+        vec!["search open".to_owned(), run.to_owned(), format!("disks={disks}"), "goal=first".to_owned()];
+    args.extend(near_violation.then(|| "begin=break".to_owned()));
+    for ((key, ..), value) in BOUNDS.iter().zip(inputs) {
+        // Whitespace would split the argument. The worker reports invalid values by name.
+        let value: String = value.chars().filter(|ch| !ch.is_whitespace()).collect();
+        args.push(format!("{key}={}", if value.is_empty() { "any" } else { &value }));
+    }
+    args.join(" ")
+}
+
+/// Drives a search in the worker until it finishes or is stopped, reporting progress.
+async fn run_search(request: String, lang: Lang, stop: Rc<Cell<bool>>, status: UseStateSetter<Status>) {
+    let result = run_batches(&request, lang, &stop, &status).await;
+    match result {
+        Ok(done) => status.set(done),
+        Err(reason) => status.set(Status::Failed(reason)),
+    }
+}
+
+async fn run_batches(
+    request: &str,
+    lang: Lang,
+    stop: &Cell<bool>,
+    status: &UseStateSetter<Status>,
+) -> Result<Status, String> {
+    let start_ms = now_ms();
+    let mut response = send_request(request).await?;
+    let mut progress = Progress::default();
+    while response["done"] != true {
+        if stop.get() {
+            response = send_request("search stop").await?;
+            progress = parse_progress(&response, start_ms);
+            break;
+        }
+        response = send_request(&format!("search run {BATCH_STATES}")).await?;
+        progress = parse_progress(&response, start_ms);
+        status.set(Status::Running(progress.clone()));
+    }
+    let result = send_request(&format!("search result {}", lang.code())).await?;
+    let findings =
+        result["properties"].as_array().map(|all| all.iter().map(parse_result).collect()).unwrap_or_default();
+    Ok(Status::Done(progress, findings, json_string(&result["says"])))
+}
+
+fn parse_progress(response: &Value, start_ms: f64) -> Progress {
+    let number = |key: &str| response[key].as_u64().unwrap_or_default();
+    let seconds = (now_ms() - start_ms).max(1.0) / 1_000.0;
+    Progress {
+        unique: number("unique"),
+        queued: number("waiting"),
+        depth: number("depth"),
+        megabytes: number("bytes") >> 20,
+        per_second: (number("unique") as f64 / seconds) as u64,
+    }
+}
+
+fn parse_result(response: &Value) -> PropertyResult {
+    PropertyResult {
+        title: json_string(&response["title"]),
+        summary: json_string(&response["says"]),
+        detail: response["finding"].as_str().map(str::to_owned),
+        run: response["run"].as_str().filter(|_| response["replayed"] == true).map(str::to_owned),
+        is_violated: response["broken"] == true,
+        is_found: response["found"] == true,
+        holds: response["holds"] == true,
+        is_claimed: response["claimed"] == true,
+    }
+}
+
+fn json_string(value: &Value) -> String {
+    value.as_str().unwrap_or_default().to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn request_has_one_argument_per_bound() {
+        let mut inputs = BOUNDS.map(|(_, _, default)| default.to_owned());
+        inputs[0] = " 1 ".to_owned();
+        inputs[6] = String::new();
+        assert_eq!(
+            open_request("a:b;r1;s2", &inputs, true, false),
+            "search open a:b;r1;s2 disks=pending goal=first crashes=1 drops=0 duplicates=0 pauses=0 timers=6 commands=1 \
+             depth=any states=1000000 memory_mb=512"
+        );
+        let wider = widened(&inputs);
+        assert_eq!(wider, ["2", "1", "1", "1", "7", "2", "", "2000000", "1024"].map(str::to_owned));
+    }
+
+    #[test]
+    fn worker_accepts_default_bounds() {
+        let lab = faultscope_labs::LABS[0];
+        let run = format!("{}:{}", lab.id, lab.variants[0].info().id);
+        let inputs = BOUNDS.map(|(_, _, default)| default.to_owned());
+        let response = crate::worker::handlers::handle_request(&open_request(&run, &inputs, false, false));
+        assert!(response.starts_with('{'), "{response}");
+    }
+}

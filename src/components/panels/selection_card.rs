@@ -1,0 +1,135 @@
+//! The card of actions for the selection: a popover on wide screens and a bottom sheet on phones.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::InFlightMessage;
+use yew::prelude::*;
+
+use super::sheet::Sheet;
+use super::{PanelProps, context_actions, inspector, strings};
+use crate::components::icons::{Icon, icon};
+use crate::state::intent::{Intent, Overlay, Selection, Tab};
+
+pub(super) const MOVE_KEYS: LocalizedText =
+    LocalizedText::new("move the node on the stage", "在舞台上移动节点");
+pub(super) const RESET_POSITION_KEYS: LocalizedText =
+    LocalizedText::new("put the node, or all nodes, back in place", "把节点或全部节点放回原位");
+const RESET_POSITION: LocalizedText = LocalizedText::new("Put back in place", "放回原位");
+const RESET_ALL_POSITIONS: LocalizedText = LocalizedText::new("Put all back in place", "全部放回原位");
+
+/// Renders the popover, which follows the selection and does not take the focus. The diagram positions it
+/// through `node`.
+pub(crate) fn selection_popover(panel: &PanelProps, node: NodeRef) -> Html {
+    let Some((title, content)) = card_content(panel) else { return html! {} };
+    let onclick = panel.on_intent.reform(|_: MouseEvent| Intent::Select(Selection::Nothing));
+    html! {
+        <div class="beside actions" role="group" aria-label={title} ref={node}>
+            <button type="button" class="close" {onclick} aria-label={strings::CLOSE.get(panel.lang)}>
+                { icon(Icon::Close) }
+            </button>
+            { content }
+        </div>
+    }
+}
+
+/// Renders the actions as a sheet, or nothing if there is no selection.
+pub(crate) fn selection_sheet(props: &PanelProps) -> Html {
+    let Some((title, content)) = card_content(props) else { return html! {} };
+    html! {
+        <Sheet {title} class="actions" lang={props.lang} on_intent={deselect_on_close(&props.on_intent)}>{ content }</Sheet>
+    }
+}
+
+/// Returns the card's title and content for the selection.
+fn card_content(props: &PanelProps) -> Option<(String, Html)> {
+    let session = props.handle.read();
+    match props.selection {
+        Selection::Nothing => None,
+        Selection::Node(id) => node_content(&session, id, props),
+        Selection::Message(id) => {
+            session.world().message_in_flight(id).map(|flight| message_content(&session, flight, props))
+        }
+    }
+}
+
+/// Wraps `on_intent` so that closing the card also clears the selection, which would otherwise reopen it.
+fn deselect_on_close(on_intent: &Callback<Intent>) -> Callback<Intent> {
+    let on_intent = on_intent.clone();
+    Callback::from(move |intent: Intent| {
+        let is_close = intent == Intent::Overlay(None);
+        on_intent.emit(intent);
+        if is_close {
+            on_intent.emit(Intent::Select(Selection::Nothing));
+        }
+    })
+}
+
+fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(String, Html)> {
+    let node = session.world().node(id)?;
+    let actions = context_actions::node_actions(session, id, props.lang);
+    let inspect = {
+        let on_intent = props.on_intent.clone();
+        Callback::from(move |_: MouseEvent| {
+            on_intent.emit(Intent::Tab(Tab::Inspect));
+            on_intent.emit(Intent::Overlay(None::<Overlay>));
+        })
+    };
+    let content = html! {
+        <>
+            { inspector::node_header(session.variant(), session, node, props.lang) }
+            <ul class="deeds">
+                { for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }
+                { reset_buttons(session, id, props) }
+                <li class="narrow">
+                    <button type="button" class="deed" onclick={inspect}>
+                        { icon(Icon::Search) }<span>{ strings::INSPECT.get(props.lang) }</span>
+                    </button>
+                </li>
+            </ul>
+        </>
+    };
+    Some((strings::ACTIONS_OF.fill(props.lang, &[("what", &id.to_string())]), content))
+}
+
+/// Renders buttons that reset a dragged node's position.
+fn reset_buttons(session: &Session, id: NodeId, props: &PanelProps) -> Html {
+    if session.node_positions().iter().all(|(other, ..)| *other != id) {
+        return Html::default();
+    }
+    let button = |text: LocalizedText, key: &'static str, node: Option<NodeId>| {
+        let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::ResetPosition(node));
+        html! {
+            <li>
+                <button type="button" class="deed put-back" {onclick} aria-keyshortcuts={key}>
+                    { icon(Icon::Undo) }<span>{ text.get(props.lang) }</span>
+                    <kbd aria-hidden="true">{ key }</kbd>
+                </button>
+            </li>
+        }
+    };
+    let has_more = session.node_positions().len() > 1;
+    html! {
+        <>
+            { button(RESET_POSITION, "L", Some(id)) }
+            if has_more { { button(RESET_ALL_POSITIONS, "Shift+L", None) } }
+        </>
+    }
+}
+
+fn message_content(session: &Session, flight: &InFlightMessage, props: &PanelProps) -> (String, Html) {
+    let name = flight.body.name();
+    let kind = session.lab().message_kind(name).map_or(0, |kind| kind.ink);
+    let actions = context_actions::message_actions(flight, props.lang);
+    let content = html! {
+        <>
+            <div class="who">
+                { inspector::message_icon(kind, flight.body.is_reply()) }
+                <b>{ name }</b>
+                <span>{ format!("{} → {}", flight.from, flight.to) }</span>
+            </div>
+            <ul class="deeds">{ for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }</ul>
+        </>
+    };
+    (strings::ACTIONS_OF.fill(props.lang, &[("what", name)]), content)
+}

@@ -1,0 +1,389 @@
+//! The settings form for the variant, network and disks, generated from their schema. A change restarts the
+//! run with the same actions, and invalid input is reported inline.
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::{Setting, SettingKind, SettingValue, Unit, engine_settings};
+use faultscope_framework::lab::text_setting::MAX_WORD_LEN;
+use faultscope_framework::lab::units::{format_scaled, parse_scaled};
+use web_sys::{HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
+use yew::prelude::*;
+
+use super::sheet::Sheet;
+use super::{PanelProps, strings};
+use crate::components::icons::{Icon, icon};
+use crate::state::intent::Intent;
+
+/// The widest range of a count that gets a slider.
+const MAX_SLIDER_RANGE: u64 = 1_000;
+
+/// The settings sheet.
+#[component]
+pub(crate) fn SettingsSheet(props: &PanelProps) -> Html {
+    let session = props.handle.read();
+    let lang = props.lang;
+    let engine = engine_settings((0, 0), (0, 0)).map(|setting| setting.key);
+    let is_engine = |setting: &&Setting| engine.contains(&setting.key);
+    let (environment, protocol): (Vec<&Setting>, Vec<&Setting>) =
+        session.schema().iter().partition(is_engine);
+    let set = props.on_intent.reform(|(key, text)| Intent::Setting(key, text));
+    let field = |setting: &Setting| {
+        let value = session.settings().get(setting.key).unwrap_or_else(|| setting.default_value());
+        html! { <Field key={setting.key} setting={*setting} {value} {lang} on_change={set.clone()} /> }
+    };
+    let start_over = props.on_intent.reform(|_: MouseEvent| Intent::StartOver);
+    html! {
+        <Sheet title={strings::SETTINGS.get(lang)} class="settings" {lang} on_intent={props.on_intent.clone()}>
+            <p class="note">{ strings::SETTINGS_NOTE.get(lang) }</p>
+            if !protocol.is_empty() {
+                <h3 class="lab">{ session.variant().info().title.get(lang) }</h3>
+                { for protocol.into_iter().map(field) }
+            }
+            <h3 class="lab">{ strings::NETWORK_AND_DISKS.get(lang) }</h3>
+            { for environment.into_iter().map(field) }
+            <h3 class="lab">{ strings::RUN.get(lang) }</h3>
+            <SeedField seed={session.seed()} {lang} on_intent={props.on_intent.clone()} />
+            <div class="ends">
+                <button type="button" class="btn" onclick={start_over}>{ icon(Icon::Restart) }{ strings::START_OVER.get(lang) }</button>
+                <p class="q">{ strings::START_OVER_HELP.get(lang) }</p>
+            </div>
+        </Sheet>
+    }
+}
+
+/// Properties of [`Field`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct FieldProps {
+    /// The setting's schema.
+    pub setting: Setting,
+    pub value: SettingValue,
+    pub lang: Lang,
+    /// Receives the key and text of each valid new value.
+    pub on_change: Callback<(&'static str, String)>,
+}
+
+/// A setting's label and control, with its help text or validation error.
+#[component]
+pub(super) fn Field(props: &FieldProps) -> Html {
+    let error = use_state(|| None::<String>);
+    let FieldProps { setting, value, lang, .. } = props;
+    let id = format!("set-{}", setting.key);
+    let help_id = format!("{id}-help");
+    let submit = {
+        let (error, on_change, setting, lang) = (error.clone(), props.on_change.clone(), *setting, *lang);
+        Callback::from(move |input: RawInput| {
+            match input.to_spec_value(&setting).filter(|text| setting.parse(text).is_some()) {
+                Some(text) => {
+                    error.set(None);
+                    on_change.emit((setting.key, text));
+                }
+                None => error.set(Some(describe_valid_values(&setting, lang))),
+            }
+        })
+    };
+    let is_invalid = error.is_some();
+    html! {
+        <div class={classes!("setting", is_invalid.then_some("wrong"))}>
+            <label for={id.clone()}>{ setting.title.get(*lang) }</label>
+            { control(setting, *value, &id, &help_id, is_invalid, *lang, &submit) }
+            <p class="help" id={help_id} role={is_invalid.then_some("alert")}>
+                { error.as_deref().unwrap_or(setting.help.get(*lang)) }
+            </p>
+        </div>
+    }
+}
+
+/// Unparsed input from a control.
+enum RawInput {
+    Number(String),
+    Range(String, String),
+    Choice(&'static str),
+    Rules(String),
+    Passage(String),
+}
+
+impl RawInput {
+    /// Converts the input to run spec syntax, or returns `None` if it does not parse.
+    fn to_spec_value(&self, setting: &Setting) -> Option<String> {
+        let decimals = decimals(setting.unit);
+        match self {
+            Self::Choice(key) => Some((*key).to_owned()),
+            Self::Rules(text) => Some(text.clone()),
+            Self::Passage(text) => setting.parse(text).map(|value| value.to_string()),
+            Self::Number(number) => parse_scaled(number, decimals).map(|number| number.to_string()),
+            Self::Range(low, high) => {
+                Some(format!("{}-{}", parse_scaled(low, decimals)?, parse_scaled(high, decimals)?))
+            }
+        }
+    }
+}
+
+/// Returns the power of ten between the displayed and stored units: milliseconds and microseconds, or per
+/// cent and ppm.
+const fn decimals(unit: Unit) -> u32 {
+    match unit {
+        Unit::Count => 0,
+        Unit::Micros => 3,
+        Unit::Ppm => 4,
+    }
+}
+
+const fn unit_symbol(unit: Unit) -> &'static str {
+    match unit {
+        Unit::Count => "",
+        Unit::Micros => "ms",
+        Unit::Ppm => "%",
+    }
+}
+
+fn format_value(number: u64, unit: Unit) -> String {
+    format_scaled(number, decimals(unit))
+}
+
+/// Describes the valid values in the displayed unit.
+fn describe_valid_values(setting: &Setting, lang: Lang) -> String {
+    let unit = setting.unit;
+    let bounds = |min, max| {
+        [
+            ("min", format_value(min, unit)),
+            ("max", format_value(max, unit)),
+            ("unit", unit_symbol(unit).to_owned()),
+        ]
+    };
+    let format_bounds = |text: faultscope_framework::lab::i18n::LocalizedText,
+                         bounds: [(&str, String); 3]| {
+        let args: Vec<(&str, &str)> = bounds.iter().map(|(name, value)| (*name, value.as_str())).collect();
+        text.fill(lang, &args).replace(" .", ".").replace(" 。", "。")
+    };
+    match setting.kind {
+        SettingKind::Number { min, max, .. } => format_bounds(strings::EXPECTED_NUMBER, bounds(min, max)),
+        SettingKind::Range { min, max, .. } => format_bounds(strings::EXPECTED_RANGE, bounds(min, max)),
+        SettingKind::Choice { .. } | SettingKind::Rules { .. } => setting.expected(),
+        SettingKind::FreeText { max_words, .. } => {
+            let args = [("most", &*max_words.to_string()), ("letters", &*MAX_WORD_LEN.to_string())];
+            strings::EXPECTED_PASSAGE.fill(lang, &args)
+        }
+    }
+}
+
+fn control(
+    setting: &Setting,
+    value: SettingValue,
+    id: &str,
+    help_id: &str,
+    is_invalid: bool,
+    lang: Lang,
+    submit: &Callback<RawInput>,
+) -> Html {
+    let unit = setting.unit;
+    let id = id.to_owned();
+    let number = |id: Option<String>, label: Option<&'static str>, value: u64, onchange: Callback<Event>| {
+        html! {
+            <input class="field num" {id} aria-label={label} type="text" inputmode="decimal" autocomplete="off"
+                value={format_value(value, unit)} {onchange} aria-describedby={help_id.to_owned()}
+                aria-invalid={is_invalid.then_some("true")} />
+        }
+    };
+    match (setting.kind, value) {
+        (SettingKind::Number { min, max, .. }, SettingValue::Number(current)) => {
+            let slider = slider_step(min, max, unit).map(|step| {
+                let oninput = number_handler(submit);
+                let label = setting.title.get(lang);
+                html! {
+                    <input class="slide" type="range" min={format_value(min, unit)} max={format_value(max, unit)} {step}
+                        value={format_value(current, unit)} onchange={oninput} aria-label={label} />
+                }
+            });
+            html! {
+                <div class="control">{ slider }{ number(Some(id), None, current, number_handler(submit)) }<span class="unit">{ unit_symbol(unit) }</span></div>
+            }
+        }
+        (SettingKind::Range { .. }, SettingValue::Range(low, high)) => {
+            let (submit_low, submit_high) = (submit.clone(), submit.clone());
+            let on_low =
+                input_handler(move |text| submit_low.emit(RawInput::Range(text, format_value(high, unit))));
+            let on_high =
+                input_handler(move |text| submit_high.emit(RawInput::Range(format_value(low, unit), text)));
+            html! {
+                <div class="control">
+                    { number(Some(id), None, low, on_low) }
+                    <span class="unit">{ "–" }</span>
+                    { number(None, Some(strings::UP_TO.get(lang)), high, on_high) }
+                    <span class="unit">{ unit_symbol(unit) }</span>
+                </div>
+            }
+        }
+        (SettingKind::Choice { options }, SettingValue::Choice(selected, _)) => {
+            let submit = submit.clone();
+            let onchange = Callback::from(move |event: Event| {
+                let picked = event.target_dyn_into::<HtmlSelectElement>().map(|select| select.value());
+                if let Some((key, _)) = options.iter().find(|(key, _)| picked.as_deref() == Some(*key)) {
+                    submit.emit(RawInput::Choice(key));
+                }
+            });
+            let option = |(index, (key, title)): (
+                usize,
+                &(&'static str, faultscope_framework::lab::i18n::LocalizedText),
+            )| {
+                html! { <option value={*key} selected={index == selected}>{ title.get(lang) }</option> }
+            };
+            html! {
+                <div class="control">
+                    <select class="field" {id} {onchange} aria-describedby={help_id.to_owned()}>
+                        { for options.iter().enumerate().map(option) }
+                    </select>
+                </div>
+            }
+        }
+        (SettingKind::Rules { .. }, value) => {
+            let enable_button = |rule: &'static str| {
+                let remaining: Vec<&str> = value.rules().filter(|id| *id != rule).collect();
+                let text = if remaining.is_empty() { "none".to_owned() } else { remaining.join("+") };
+                let submit = submit.clone();
+                let onclick = Callback::from(move |_: MouseEvent| submit.emit(RawInput::Rules(text.clone())));
+                html! { <button type="button" class="btn" {onclick} title={strings::ENABLE_RULE.get(lang)}>{ rule }{ icon(Icon::Close) }</button> }
+            };
+            html! {
+                <div class="control" {id}>
+                    if value.rules().next().is_none() { <span class="q">{ strings::NO_DISABLED_RULES.get(lang) }</span> }
+                    { for value.rules().map(enable_button) }
+                </div>
+            }
+        }
+        (SettingKind::FreeText { .. }, SettingValue::FreeText(text)) => {
+            let submit = submit.clone();
+            let onchange = Callback::from(move |event: Event| {
+                if let Some(area) = event.target_dyn_into::<HtmlTextAreaElement>() {
+                    submit.emit(RawInput::Passage(area.value()));
+                }
+            });
+            html! {
+                <div class="control">
+                    <textarea class="field code" {id} rows="4" autocomplete="off" spellcheck="false" value={text}
+                        {onchange} aria-describedby={help_id.to_owned()} aria-invalid={is_invalid.then_some("true")} />
+                </div>
+            }
+        }
+        // The session parses each value with its schema, so the kinds always match.
+        _ => html! {},
+    }
+}
+
+/// Returns a slider's step in the displayed unit, or `None` if a slider would be too coarse.
+fn slider_step(min: u64, max: u64, unit: Unit) -> Option<&'static str> {
+    match unit {
+        Unit::Ppm => Some("0.5"),
+        Unit::Count if max.saturating_sub(min) <= MAX_SLIDER_RANGE => Some("1"),
+        _ => None,
+    }
+}
+
+fn number_handler(submit: &Callback<RawInput>) -> Callback<Event> {
+    let submit = submit.clone();
+    input_handler(move |text| submit.emit(RawInput::Number(text)))
+}
+
+fn input_handler(handler: impl Fn(String) + 'static) -> Callback<Event> {
+    Callback::from(move |event: Event| {
+        if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
+            handler(input.value());
+        }
+    })
+}
+
+/// Properties of [`SeedField`].
+#[derive(Clone, PartialEq, Properties)]
+struct SeedFieldProps {
+    seed: u64,
+    lang: Lang,
+    on_intent: Callback<Intent>,
+}
+
+/// The seed input and a button for the next seed.
+#[component]
+fn SeedField(props: &SeedFieldProps) -> Html {
+    let is_invalid = use_state(|| false);
+    let lang = props.lang;
+    let onchange = {
+        let (is_invalid, on_intent) = (is_invalid.clone(), props.on_intent.clone());
+        input_handler(move |text| {
+            let seed = parse_scaled(&text, 0);
+            is_invalid.set(seed.is_none());
+            if let Some(seed) = seed {
+                on_intent.emit(Intent::Seed(seed));
+            }
+        })
+    };
+    let on_next = {
+        let seed = props.seed;
+        props.on_intent.reform(move |_: MouseEvent| Intent::Seed(next_seed(seed)))
+    };
+    let help = if *is_invalid { strings::EXPECTED_SEED } else { strings::SEED_HELP };
+    html! {
+        <div class={classes!("setting", is_invalid.then_some("wrong"))}>
+            <label for="set-seed">{ strings::SEED.get(lang) }</label>
+            <div class="control">
+                <input class="field num" id="set-seed" type="text" inputmode="numeric" autocomplete="off"
+                    value={props.seed.to_string()} {onchange} aria-describedby="set-seed-help"
+                    aria-invalid={is_invalid.then_some("true")} />
+                <button type="button" class="btn" onclick={on_next}>{ icon(Icon::Seed) }{ strings::ANOTHER_SEED.get(lang) }</button>
+            </div>
+            <p class="help" id="set-seed-help" role={is_invalid.then_some("alert")}>{ help.get(lang) }</p>
+        </div>
+    }
+}
+
+/// Increments the seed instead of randomising it, so that all users see the same sequence.
+const fn next_seed(seed: u64) -> u64 {
+    if seed >= u32::MAX as u64 { 1 } else { seed + 1 }
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_framework::lab::i18n::LocalizedText;
+
+    use super::*;
+
+    const LATENCY: Setting = Setting {
+        preset: None,
+        limit: None,
+        key: "latency_us",
+        title: LocalizedText::new("Latency", "延迟"),
+        help: LocalizedText::new("", ""),
+        unit: Unit::Micros,
+        kind: SettingKind::Range { min: 0, max: 10_000_000, default: (1_000, 2_000) },
+    };
+
+    #[test]
+    fn millis_input_converts_to_micros() {
+        let text =
+            |low: &str, high: &str| RawInput::Range(low.to_owned(), high.to_owned()).to_spec_value(&LATENCY);
+        assert_eq!(text("1.5", "20").as_deref(), Some("1500-20000"));
+        assert_eq!(text("1.5", "soon"), None);
+    }
+
+    #[test]
+    fn errors_use_displayed_unit() {
+        for lang in Lang::ALL {
+            let message = describe_valid_values(&LATENCY, lang);
+            assert!(message.contains("10000 ms"), "{message}");
+        }
+        let count = Setting {
+            unit: Unit::Count,
+            kind: SettingKind::Number { min: 1, max: 9, default: 5 },
+            ..LATENCY
+        };
+        assert_eq!(describe_valid_values(&count, Lang::En), "Expected a number from 1 to 9.");
+        let text = Setting { kind: SettingKind::FreeText { max_words: 200, default: "" }, ..LATENCY };
+        for lang in Lang::ALL {
+            let message = describe_valid_values(&text, lang);
+            assert!(message.contains("200") && message.contains("60"), "{message}");
+        }
+    }
+
+    #[test]
+    fn next_seed_always_differs() {
+        for seed in [0, 1, 42, u64::from(u32::MAX), u64::MAX] {
+            assert_ne!(next_seed(seed), seed);
+        }
+    }
+}

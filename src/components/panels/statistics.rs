@@ -1,0 +1,236 @@
+//! Run statistics up to the cursor: messages by kind, bytes, latency, availability, writes and timeouts.
+
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::render::statistics::{MessageCounts, Statistics};
+use faultscope_sim::LatencyHistogram;
+use yew::prelude::*;
+
+use super::inspector::message_icon;
+use super::{PanelProps, pane_strings as words};
+use crate::components::split_panes;
+use crate::components::split_panes::Pane;
+
+const HISTOGRAM_BINS: usize = 24;
+
+/// The statistics pane.
+#[component]
+pub(crate) fn StatisticsPanel(props: &PanelProps) -> Html {
+    let session = props.handle.read();
+    let lang = props.lang;
+    let step = words::UP_TO_STEP.fill(lang, &[("step", &format_thousands(session.step()))]);
+    html! {
+        <section class={split_panes::class(Pane::Statistics)} aria-label={words::STATISTICS.get(lang)}>
+            <header>
+                { split_panes::heading(Pane::Statistics, words::STATISTICS.get(lang), &props.on_intent) }
+                <span class="q">{ step }</span>
+            </header>
+            if !split_panes::is_collapsed(Pane::Statistics) {
+                <div class="scroll" tabindex="0" role="group" aria-label={words::STATISTICS.get(lang)}>
+                    { content(&session.statistics(), lang) }
+                </div>
+            }
+        </section>
+    }
+}
+
+fn content(statistics: &Statistics, lang: Lang) -> Html {
+    html! {
+        <>
+            if statistics.kinds.is_empty() {
+                <p class="note">{ words::NO_MESSAGES.get(lang) }</p>
+            } else {
+                { message_table(statistics, lang) }
+            }
+            <dl class="kv figures">
+                { for summary_rows(statistics, lang).into_iter().map(|(name, text)| html! {
+                    <div class="row"><dt>{ name.get(lang) }</dt><dd>{ text }</dd></div>
+                }) }
+            </dl>
+            { histogram(&statistics.latencies, lang) }
+            <details class="more">
+                <summary>{ words::DEFINITIONS.get(lang) }</summary>
+                <ul>{ for DEFINITIONS.iter().map(|text| html! { <li>{ text.get(lang) }</li> }) }</ul>
+            </details>
+        </>
+    }
+}
+
+const DEFINITIONS: [LocalizedText; 5] = [
+    words::BYTES_HELP,
+    words::LATENCY_HELP,
+    words::AVAILABILITY_HELP,
+    words::OUTAGE_HELP,
+    words::WRITES_HELP,
+];
+
+fn message_table(statistics: &Statistics, lang: Lang) -> Html {
+    let total =
+        |kind: &MessageCounts| kind.stats.sent.max(kind.stats.delivered + kind.stats.lost + kind.in_flight);
+    let max_count = statistics.kinds.iter().map(total).max().unwrap_or(0).max(1);
+    let row = |kind: &MessageCounts| {
+        let tally = kind.stats;
+        html! {
+            <tr key={tally.name} data-kind={tally.name}>
+                <th scope="row">{ message_icon(kind.color, tally.is_reply) }<span>{ tally.name }</span></th>
+                <td class="bar">{ bar(kind, max_count, lang) }</td>
+                <td>{ format_thousands(tally.sent) }</td>
+                <td class={(tally.lost > 0).then_some("bad")}>{ format_thousands(tally.lost) }</td>
+                <td>{ format_thousands(kind.in_flight) }</td>
+            </tr>
+        }
+    };
+    let sum = |field: fn(&MessageCounts) -> u64| format_thousands(statistics.sum(field));
+    html! {
+        <table class="kinds">
+            <thead><tr>
+                <th scope="col">{ words::KIND.get(lang) }</th><td></td>
+                <th scope="col">{ words::SENT.get(lang) }</th>
+                <th scope="col">{ words::LOST.get(lang) }</th>
+                <th scope="col">{ words::IN_FLIGHT.get(lang) }</th>
+            </tr></thead>
+            <tbody>{ for statistics.kinds.iter().map(row) }</tbody>
+            <tfoot><tr>
+                <th scope="row">{ words::ALL_KINDS.get(lang) }</th><td></td>
+                <td>{ sum(|kind| kind.stats.sent) }</td><td>{ sum(|kind| kind.stats.lost) }</td><td>{ sum(|kind| kind.in_flight) }</td>
+            </tr></tfoot>
+        </table>
+    }
+}
+
+/// Renders a stacked bar: solid for delivered, red for lost and outlined for in-flight messages.
+fn bar(kind: &MessageCounts, max_count: u64, lang: Lang) -> Html {
+    let (tally, to_width) = (kind.stats, |count: u64| count as f64 / max_count as f64 * 64.0);
+    let (arrived, lost, in_flight) =
+        (to_width(tally.delivered), to_width(tally.lost), to_width(kind.in_flight));
+    let label = words::BAR_LABEL.fill(
+        lang,
+        &[
+            ("sent", &format_thousands(tally.sent)),
+            ("arrived", &format_thousands(tally.delivered)),
+            ("lost", &format_thousands(tally.lost)),
+            ("flying", &format_thousands(kind.in_flight)),
+        ],
+    );
+    let segment = |class: &'static str, from: f64, width: f64| {
+        (width > 0.0).then(|| html! { <rect {class} x={format!("{from:.1}")} y="1" width={format!("{width:.1}")} height="6" /> })
+    };
+    html! {
+        <svg class={format!("kind-{}", kind.color)} viewBox="0 0 64 8" width="64" height="8" role="img" aria-label={label.clone()}>
+            <title>{ label }</title>
+            { segment("arrived", 0.0, arrived) }
+            { segment("lost", arrived, lost) }
+            { segment("flying", arrived + lost, in_flight) }
+        </svg>
+    }
+}
+
+/// Returns the labelled figures other than message counts. Shared with the comparison table.
+pub(super) fn summary_rows(statistics: &Statistics, lang: Lang) -> Vec<(LocalizedText, String)> {
+    let latencies = &statistics.latencies;
+    let latency = |percent| latencies.percentile_us(percent).map_or_else(no_value, format_duration);
+    let answered =
+        [("part", format_thousands(latencies.count())), ("all", format_thousands(statistics.commands))];
+    let answered = answered.each_ref().map(|(name, text)| (*name, text.as_str()));
+    let has_commands = statistics.commands > 0;
+    vec![
+        (words::BYTES, format_thousands(statistics.sum(|kind| kind.stats.bytes))),
+        (words::ANSWERED, words::COUNT_OF_TOTAL.fill(lang, &answered)),
+        (words::MEDIAN, latency(50)),
+        (words::P99, latency(99)),
+        (words::AVAILABILITY, statistics.availability_permille().map_or_else(no_value, format_percent)),
+        (
+            words::LONGEST_OUTAGE,
+            if has_commands {
+                format_duration(statistics.availability.longest_outage_us)
+            } else {
+                no_value()
+            },
+        ),
+        (words::WRITES, format_thousands(statistics.writes)),
+        (words::TIMEOUTS, format_thousands(statistics.timeouts)),
+    ]
+}
+
+fn no_value() -> String {
+    "–".to_owned()
+}
+
+fn format_percent(permille: u64) -> String {
+    match permille % 10 {
+        0 => format!("{} %", permille / 10),
+        tenths => format!("{}.{tenths} %", permille / 10),
+    }
+}
+
+/// Formats a duration to about three digits, the precision of the latency data.
+fn format_duration(us: u64) -> String {
+    match us {
+        0..1_000 => format!("{us} µs"),
+        1_000..10_000 => format!("{}.{} ms", us / 1_000, us / 100 % 10),
+        10_000..1_000_000 => format!("{} ms", us / 1_000),
+        _ => format!("{}.{:02} s", format_thousands(us / 1_000_000), us / 10_000 % 100),
+    }
+}
+
+/// Renders the latency distribution on a log scale.
+fn histogram(latencies: &LatencyHistogram, lang: Lang) -> Html {
+    let buckets: Vec<(u64, u64, u32)> = latencies.buckets().collect();
+    let (Some(&(low, ..)), Some(&(_, high, _))) = (buckets.first(), buckets.last()) else { return html! {} };
+    let bins = bin_latencies(&buckets, low, high);
+    let max_count = bins.iter().copied().max().unwrap_or(1).max(1);
+    let mut path = String::new();
+    for (index, count) in bins.into_iter().enumerate().filter(|(_, count)| *count > 0) {
+        let height = 2.0 + f64::from(count) / f64::from(max_count) * 22.0;
+        path.push_str(&format!("M{:.1} 28v-{height:.1}", index as f64 * 6.0 + 3.0));
+    }
+    let label =
+        words::LATENCIES.fill(lang, &[("low", &format_duration(low)), ("high", &format_duration(high))]);
+    html! {
+        <figure class="spread">
+            <svg viewBox="0 0 144 29" role="img" aria-label={label.clone()} preserveAspectRatio="none">
+                <path class="ground" d="M0 28.5h144" /><path class="columns" d={path} />
+            </svg>
+            <figcaption class="q">{ label }</figcaption>
+        </figure>
+    }
+}
+
+/// Counts the latencies in logarithmically spaced bins from `low_us` to `high_us`.
+fn bin_latencies(buckets: &[(u64, u64, u32)], low_us: u64, high_us: u64) -> Vec<u32> {
+    let log = |us: u64| (us.max(1) as f64).ln();
+    let (first, span) = (log(low_us), (log(high_us) - log(low_us)).max(0.001));
+    let mut bins = vec![0; HISTOGRAM_BINS];
+    for &(low, high, count) in buckets {
+        let middle = log(low / 2 + high / 2 + (low & high & 1));
+        let index = ((middle - first) / span * HISTOGRAM_BINS as f64).clamp(0.0, HISTOGRAM_BINS as f64 - 1.0);
+        bins[index as usize] += count;
+    }
+    bins
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn formats_durations_and_percentages() {
+        let cases =
+            [(0, "0 µs"), (842, "842 µs"), (4_260, "4.2 ms"), (41_983, "41 ms"), (1_346_000, "1.34 s")];
+        for (us, expected) in cases {
+            assert_eq!(format_duration(us), expected);
+        }
+        assert_eq!(
+            (format_percent(1_000), format_percent(982), format_percent(0)),
+            ("100 %".into(), "98.2 %".into(), "0 %".into())
+        );
+    }
+
+    #[test]
+    fn binning_preserves_total_count() {
+        let buckets = [(1_000, 1_000, 3), (10_000, 10_200, 5), (900_000, 1_000_000, 1)];
+        let bins = bin_latencies(&buckets, 1_000, 1_000_000);
+        assert_eq!((bins.len(), bins.iter().sum::<u32>(), bins[0]), (HISTOGRAM_BINS, 9, 3));
+        assert_eq!(bin_latencies(&[(7, 7, 2)], 7, 7).iter().sum::<u32>(), 2);
+    }
+}

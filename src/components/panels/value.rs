@@ -1,0 +1,334 @@
+//! Renders JSON values from node state and messages, with differences from a previous value. Arrays become
+//! cells, objects collapsible lines, and uniform objects tables.
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::units::format_thousands;
+use serde_json::{Map, Value};
+use yew::prelude::*;
+
+use super::strings;
+
+/// The number of array items shown before the rest are collapsed.
+const VISIBLE_ITEMS: usize = 12;
+/// The number of object entries or table rows shown before the rest are collapsed.
+const VISIBLE_LINES: usize = 8;
+/// The maximum number of collapsed items rendered, which bounds the DOM size as logs grow.
+const MAX_COLLAPSED_ITEMS: usize = 200;
+const MAX_COLUMNS: usize = 4;
+/// The maximum length of an inline array summary.
+const MAX_SUMMARY_CHARS: usize = 28;
+
+/// Renders a value.
+pub(crate) fn render(value: &Value, lang: Lang) -> Html {
+    render_diff(value, None, lang)
+}
+
+/// Renders a value and its differences from `previous`: old scalars precede new ones, and added or removed
+/// items are marked.
+pub(crate) fn render_diff(value: &Value, previous: Option<&Value>, lang: Lang) -> Html {
+    let previous = previous.filter(|previous| *previous != value);
+    match (value, previous) {
+        (Value::Array(items), Some(Value::Array(old))) => render_array(items, Some(old), lang),
+        (Value::Array(items), None) if !items.is_empty() => render_array(items, None, lang),
+        (Value::Object(map), _) if table_columns(map.values()).is_some() => render_table(map, previous, lang),
+        (Value::Object(map), Some(Value::Object(old))) => render_object(map, Some(old), lang),
+        (Value::Object(map), None) if !map.is_empty() => render_object(map, None, lang),
+        (_, Some(previous)) => {
+            html! { <>{ render_previous(previous, lang) }{ render_diff(value, None, lang) }</> }
+        }
+        (_, None) => html! { <span class="scalar">{ format_scalar(value, lang) }</span> },
+    }
+}
+
+/// Renders a previous value followed by an arrow.
+fn render_previous(previous: &Value, lang: Lang) -> Html {
+    html! {
+        <>
+            <span class="was"><span class="hid">{ strings::WAS.get(lang) }</span>{ summarize(previous, lang) }</span>
+            <span class="to" aria-hidden="true">{ "→" }</span>
+        </>
+    }
+}
+
+/// Summarises a value. Long or nested collections are reduced to their length.
+pub(crate) fn summarize(value: &Value, lang: Lang) -> String {
+    let text = match value {
+        Value::Array(items) if items.iter().all(is_scalar) => {
+            items.iter().map(|item| format_scalar(item, lang)).collect::<Vec<_>>().join(", ")
+        }
+        Value::Array(items) => format_count(items.len(), lang),
+        Value::Object(map) => format_count(map.len(), lang),
+        other => return format_scalar(other, lang),
+    };
+    match value {
+        Value::Array(items) if items.is_empty() => strings::EMPTY.get(lang).to_owned(),
+        Value::Array(items) if text.chars().count() > MAX_SUMMARY_CHARS => format_count(items.len(), lang),
+        _ => text,
+    }
+}
+
+fn format_count(length: usize, lang: Lang) -> String {
+    match length {
+        0 => strings::EMPTY.get(lang).to_owned(),
+        1 => strings::ONE_ENTRY.get(lang).to_owned(),
+        _ => strings::ENTRIES.fill(lang, &[("count", &format_thousands(length as u64))]),
+    }
+}
+
+fn is_scalar(value: &Value) -> bool {
+    !matches!(value, Value::Array(_) | Value::Object(_))
+}
+
+/// Formats a scalar or an empty collection.
+fn format_scalar(value: &Value, lang: Lang) -> String {
+    match value {
+        Value::Null => strings::NONE.get(lang).to_owned(),
+        Value::Bool(true) => strings::YES.get(lang).to_owned(),
+        Value::Bool(false) => strings::NO.get(lang).to_owned(),
+        Value::String(text) if text.is_empty() => strings::EMPTY.get(lang).to_owned(),
+        Value::String(text) => text.clone(),
+        Value::Array(_) | Value::Object(_) => strings::EMPTY.get(lang).to_owned(),
+        Value::Number(number) => number.to_string(),
+    }
+}
+
+/// The status of an array item in a diff.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Change {
+    Unchanged,
+    Added,
+    Removed,
+}
+
+/// Diffs two arrays, treating their common prefix and suffix as unchanged.
+fn diff_items<'a>(items: &'a [Value], old: Option<&'a Vec<Value>>) -> Vec<(Change, &'a Value)> {
+    let Some(old) = old else { return items.iter().map(|item| (Change::Unchanged, item)).collect() };
+    let prefix = items.iter().zip(old).take_while(|(current, previous)| current == previous).count();
+    let (new_rest, old_rest) = (&items[prefix..], &old[prefix..]);
+    let suffix_len = new_rest
+        .iter()
+        .rev()
+        .zip(old_rest.iter().rev())
+        .take_while(|(current, previous)| current == previous)
+        .count();
+    let (added, kept) = new_rest.split_at(new_rest.len() - suffix_len);
+    let removed = &old_rest[..old_rest.len() - suffix_len];
+    let tag = |change: Change| move |item: &'a Value| (change, item);
+    let prefix = items[..prefix].iter().map(tag(Change::Unchanged));
+    let changed = removed.iter().map(tag(Change::Removed)).chain(added.iter().map(tag(Change::Added)));
+    prefix.chain(changed).chain(kept.iter().map(tag(Change::Unchanged))).collect()
+}
+
+fn render_array(items: &[Value], old: Option<&Vec<Value>>, lang: Lang) -> Html {
+    let has_objects = items.iter().chain(old.into_iter().flatten()).any(Value::is_object);
+    let items = diff_items(items, old);
+    let class = if has_objects { "lines" } else { "cells" };
+    // The newest items are last, so keep the tail and all changes visible.
+    let changed = items.iter().position(|(change, _)| *change != Change::Unchanged).unwrap_or(items.len());
+    let hidden = items.len().saturating_sub(VISIBLE_ITEMS).min(changed);
+    let (first, last) = items.split_at(hidden);
+    let render_item = |(change, item): &(Change, &Value)| {
+        let content = if has_objects { render(item, lang) } else { render_cell(item, lang) };
+        match change {
+            Change::Unchanged => html! { <span class="part">{ content }</span> },
+            Change::Added => {
+                html! { <ins class="part"><span class="hid">{ strings::ADDED.get(lang) }</span>{ content }</ins> }
+            }
+            Change::Removed => {
+                html! { <del class="part"><span class="hid">{ strings::REMOVED.get(lang) }</span>{ content }</del> }
+            }
+        }
+    };
+    html! {
+        <>
+            { collapsed(first.len(), lang, || {
+                let recent = &first[first.len().saturating_sub(MAX_COLLAPSED_ITEMS)..];
+                html! { <span {class}>{ for recent.iter().map(render_item) }</span> }
+            }) }
+            <span {class}>{ for last.iter().map(render_item) }</span>
+            if items.is_empty() { <span class="scalar">{ strings::EMPTY.get(lang) }</span> }
+        </>
+    }
+}
+
+/// Renders an array item. A pair is shown as a key and value, such as an epoch and its entry.
+fn render_cell(item: &Value, lang: Lang) -> Html {
+    match item {
+        Value::Array(pair) => match pair.as_slice() {
+            [key, value] if is_scalar(key) => html! {
+                <span class="cell"><i>{ format_scalar(key, lang) }</i>{ summarize(value, lang) }</span>
+            },
+            _ => html! { <span class="cell">{ summarize(item, lang) }</span> },
+        },
+        other => html! { <span class="cell">{ summarize(other, lang) }</span> },
+    }
+}
+
+/// Renders an object's entries, collapsing all but the first few.
+fn render_object(map: &Map<String, Value>, old: Option<&Map<String, Value>>, lang: Lang) -> Html {
+    let lines = |skip: usize, take: usize| {
+        let lines = map.iter().skip(skip).take(take);
+        lines
+            .map(|(key, value)| render_entry(key, value, old.map(|old| old.get(key)), lang))
+            .collect::<Html>()
+    };
+    let hidden = map.len().saturating_sub(VISIBLE_LINES);
+    let removed = old.into_iter().flatten().filter(|(key, _)| !map.contains_key(*key));
+    html! {
+        <>
+            <span class="lines">
+                { lines(0, VISIBLE_LINES) }
+                { for removed.map(|(key, value)| html! {
+                    <del class="line"><span class="hid">{ strings::REMOVED.get(lang) }</span><i>{ key }</i><span>{ summarize(value, lang) }</span></del>
+                }) }
+            </span>
+            { collapsed(hidden, lang, || html! { <span class="lines">{ lines(VISIBLE_LINES, hidden.min(MAX_COLLAPSED_ITEMS)) }</span> }) }
+        </>
+    }
+}
+
+/// Renders one object entry. Nested values are collapsible.
+fn render_entry(key: &str, value: &Value, previous: Option<Option<&Value>>, lang: Lang) -> Html {
+    let is_new = previous == Some(None);
+    let previous = previous.flatten();
+    let class = classes!(
+        "line",
+        is_new.then_some("new"),
+        previous.is_some_and(|previous| previous != value).then_some("now")
+    );
+    let is_nested = match value {
+        Value::Array(items) => items.iter().any(|item| !is_scalar(item)),
+        Value::Object(map) => !map.is_empty(),
+        _ => false,
+    };
+    html! {
+        <span {class}>
+            <i>{ key.to_owned() }</i>
+            if is_nested {
+                <details class="fold" open={true}><summary>{ summarize(value, lang) }</summary>{ render_diff(value, previous, lang) }</details>
+            } else {
+                <span>{ render_diff(value, previous, lang) }</span>
+            }
+        </span>
+    }
+}
+
+/// Returns the shared keys if the values can form a table: two or more objects with the same few scalar
+/// fields.
+fn table_columns<'a>(mut rows: impl Iterator<Item = &'a Value>) -> Option<Vec<&'a str>> {
+    let Value::Object(first) = rows.next()? else { return None };
+    let columns: Vec<&str> = first.keys().map(String::as_str).collect();
+    let has_columns = |row: &Value| {
+        let Value::Object(row) = row else { return false };
+        row.len() == columns.len() && columns.iter().all(|key| row.get(*key).is_some_and(is_scalar))
+    };
+    let is_few = (1..=MAX_COLUMNS).contains(&columns.len());
+    // A single row is more compact as a line.
+    let mut count = 1;
+    let is_uniform = has_columns(&Value::Object(first.clone()))
+        && rows.all(|row| {
+            count += 1;
+            has_columns(row)
+        });
+    (is_few && is_uniform && count > 1).then_some(columns)
+}
+
+/// Renders an object of uniform objects, one per row.
+fn render_table(map: &Map<String, Value>, previous: Option<&Value>, lang: Lang) -> Html {
+    let columns = table_columns(map.values()).unwrap_or_default();
+    let old = |row: &str| previous.map(|previous| previous.get(row).unwrap_or(&Value::Null));
+    let cell = |row: &str, key: &str, value: &Value| {
+        let previous = old(row).map(|row| row.get(key).unwrap_or(&Value::Null));
+        let class = previous.is_some_and(|previous| previous != value).then_some("now");
+        html! { <td {class}>{ render_diff(value, previous, lang) }</td> }
+    };
+    let row = |(name, value): (&String, &Value)| {
+        html! {
+            <tr><th scope="row">{ name }</th>{ for columns.iter().map(|key| cell(name, key, &value[*key])) }</tr>
+        }
+    };
+    let rows = |skip: usize, take: usize| {
+        html! {
+            <table class="facet">
+                <thead><tr><td></td>{ for columns.iter().map(|key| html! { <th scope="col">{ *key }</th> }) }</tr></thead>
+                <tbody>{ for map.iter().skip(skip).take(take).map(row) }</tbody>
+            </table>
+        }
+    };
+    let hidden = map.len().saturating_sub(VISIBLE_LINES);
+    html! { <>{ rows(0, VISIBLE_LINES) }{ collapsed(hidden, lang, || rows(VISIBLE_LINES, hidden.min(MAX_COLLAPSED_ITEMS))) }</> }
+}
+
+/// Renders collapsed content under its item count.
+fn collapsed(hidden: usize, lang: Lang, content: impl FnOnce() -> Html) -> Html {
+    if hidden == 0 {
+        return html! {};
+    }
+    let more = strings::MORE.fill(lang, &[("count", &format_thousands(hidden as u64))]);
+    let omitted = hidden.saturating_sub(MAX_COLLAPSED_ITEMS);
+    html! {
+        <details class="fold">
+            <summary>{ more }</summary>
+            if omitted > 0 { <span class="scalar">{ "… " }{ format_count(omitted, lang) }</span> }
+            { content() }
+        </details>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn long_array_is_summarized_by_length() {
+        assert_eq!(summarize(&json!([1, 2, 3]), Lang::En), "1, 2, 3");
+        let long: Vec<u64> = (1_000_000..1_000_050).collect();
+        assert_eq!(summarize(&json!(long), Lang::En), "50 entries");
+        assert_eq!(summarize(&json!([[1, "x"], [2, "y"]]), Lang::En), "2 entries");
+        assert_eq!(summarize(&json!([[1, "x"]]), Lang::En), "1 entry");
+    }
+
+    #[test]
+    fn empty_values_have_labels() {
+        for lang in Lang::ALL {
+            for value in [json!(null), json!(""), json!([]), json!({})] {
+                assert!(!summarize(&value, lang).is_empty(), "{value} {lang:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn diff_marks_added_and_removed_items() {
+        let diff = |current: Value, previous: Value| -> String {
+            let (Value::Array(current), Value::Array(previous)) = (current, previous) else {
+                panic!("both values should be arrays")
+            };
+            let format_change = |(change, item): &(Change, &Value)| match change {
+                Change::Unchanged => item.to_string(),
+                Change::Added => format!("+{item}"),
+                Change::Removed => format!("-{item}"),
+            };
+            diff_items(&current, Some(&previous)).iter().map(format_change).collect::<Vec<_>>().join(" ")
+        };
+        assert_eq!(diff(json!([1, 2, 3]), json!([1, 2])), "1 2 +3");
+        assert_eq!(diff(json!([1, 4]), json!([1, 2, 3])), "1 -2 -3 +4");
+        assert_eq!(diff(json!([2, 3]), json!([1, 2, 3])), "-1 2 3");
+        assert_eq!(diff(json!([1, 1]), json!([1, 1, 1])), "1 1 -1");
+        assert_eq!(diff(json!([]), json!([7])), "-7");
+    }
+
+    #[test]
+    fn uniform_objects_form_table() {
+        let columns = |value: Value| match value {
+            Value::Object(map) => table_columns(map.values()).map(|columns| columns.join(" ")),
+            _ => None,
+        };
+        assert_eq!(columns(json!({"n1": {"a": 1, "b": 2}, "n2": {"a": 3, "b": null}})), Some("a b".into()));
+        assert_eq!(columns(json!({"n1": {"a": 1}, "n2": {"b": 3}})), None);
+        assert_eq!(columns(json!({"n1": {"a": [1]}, "n2": {"a": [3]}})), None);
+        assert_eq!(columns(json!({"n1": {"a": 1}})), None, "a single row should not form a table");
+        assert_eq!(columns(json!({"n1": 1, "n2": 2})), None);
+    }
+}

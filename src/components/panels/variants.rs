@@ -1,0 +1,83 @@
+//! The picker for a lab's correct and flawed variants on narrow screens.
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::{Correctness, Variant};
+use yew::prelude::*;
+
+use super::sheet::Sheet;
+use super::{PanelProps, strings};
+use crate::components::icons::{Icon, icon};
+use crate::state::intent::Intent;
+
+/// The variant picker sheet.
+#[component]
+pub(crate) fn VariantsSheet(props: &PanelProps) -> Html {
+    let lang = props.lang;
+    let session = props.handle.read();
+    let (correct, flawed) = split_by_correctness(session.lab().variants);
+    let current_id = session.variant().info().id;
+    html! {
+        <Sheet title={strings::VARIANTS.get(lang)} class="variants-sheet" {lang} on_intent={props.on_intent.clone()}>
+            { group(strings::CORRECT_VARIANTS.get(lang), &correct, current_id, lang, &props.on_intent) }
+            { group(strings::FLAWED_VARIANTS.get(lang), &flawed, current_id, lang, &props.on_intent) }
+        </Sheet>
+    }
+}
+
+/// Splits variants into correct and flawed ones.
+pub(crate) fn split_by_correctness(
+    variants: &'static [&'static dyn Variant],
+) -> (Vec<&'static dyn Variant>, Vec<&'static dyn Variant>) {
+    variants.iter().copied().partition(|variant| variant.info().correctness == Correctness::Correct)
+}
+
+fn group(
+    title: &str,
+    variants: &[&'static dyn Variant],
+    current_id: &str,
+    lang: Lang,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    if variants.is_empty() {
+        return html! {};
+    }
+    html! {
+        <>
+            <h3 class="lab">{ title.to_owned() }</h3>
+            <ul class="choices">{ for variants.iter().map(|variant| variant_item(*variant, current_id, lang, on_intent)) }</ul>
+        </>
+    }
+}
+
+/// Renders a variant's list item: its icon, title, and summary or flaw.
+pub(crate) fn variant_item(
+    variant: &'static dyn Variant,
+    current_id: &str,
+    lang: Lang,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let about = variant.info();
+    let is_current = about.id == current_id;
+    let on_intent = on_intent.clone();
+    let onclick = Callback::from(move |_: MouseEvent| {
+        on_intent.emit(Intent::Variant(about.id));
+        on_intent.emit(Intent::Overlay(None));
+    });
+    let (glyph, text) = match about.correctness {
+        Correctness::Correct => (correctness_icon(true), about.sentence),
+        Correctness::Naive { flaw, .. } => (correctness_icon(false), flaw),
+    };
+    html! {
+        <li>
+            <button type="button" class="choice" {onclick} aria-current={is_current.then_some("true")}>
+                { glyph }<b>{ about.title.get(lang) }</b><span>{ text.get(lang) }</span>
+            </button>
+        </li>
+    }
+}
+
+/// Renders a tick for a correct variant or a cross for a flawed one.
+pub(crate) fn correctness_icon(is_correct: bool) -> Html {
+    let (class, glyph) = if is_correct { ("v", Icon::Check) } else { ("x", Icon::Cross) };
+    html! { <span {class}>{ icon(glyph) }</span> }
+}

@@ -1,0 +1,198 @@
+//! The verdict on each property over all simulated steps, including those past the cursor.
+
+use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
+use faultscope_framework::analysis::{assumptions, verdict};
+use faultscope_framework::lab::PropertyStrings;
+use faultscope_framework::lab::i18n::{Lang, mode_label};
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{Evidence, Property, PropertyKind};
+use yew::prelude::*;
+
+use super::why::CauseAnalysis;
+use super::{PanelProps, strings};
+use crate::components::icons::{Icon, icon};
+use crate::components::split_panes;
+use crate::components::split_panes::Pane;
+use crate::state::intent::{Intent, Overlay};
+
+/// The verdicts pane.
+#[component]
+pub(crate) fn Verdicts(props: &PanelProps) -> Html {
+    let expanded = use_state(|| None::<&'static str>);
+    let session = props.handle.read();
+    let lang = props.lang;
+    let checks: u64 = session.properties().iter().map(|property| property.premise_count).sum();
+    let checked = strings::CHECKED.fill(lang, &[("count", &format_thousands(checks))]);
+    let search = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Search)));
+    html! {
+        <section class={split_panes::class(Pane::Verdicts)} aria-label={strings::VERDICTS.get(lang)}>
+            <header>
+                { split_panes::heading(Pane::Verdicts, strings::VERDICTS.get(lang), &props.on_intent) }
+                <span class="q">{ checked }</span>
+                <button type="button" class="seek" onclick={search} title={strings::SEARCH.get(lang)}
+                    aria-haspopup="dialog" aria-keyshortcuts="S">{ icon(Icon::Search) }<span>{ strings::SEARCH_BEGIN.get(lang) }</span></button>
+            </header>
+            if !split_panes::is_collapsed(Pane::Verdicts) {
+                <div class="scroll" tabindex="0" role="group" aria-label={strings::VERDICTS.get(lang)}>
+                    { assumption_warning(&session, "", lang) }
+                    if session.hides_verdicts() {
+                        <p class="note">{ strings::VERDICTS_HIDDEN.get(lang) }</p>
+                    } else {
+                        { for [PropertyKind::Always, PropertyKind::Eventually, PropertyKind::Sometimes].map(|mode| mode_group(&session, mode, &expanded, props)) }
+                    }
+                </div>
+            }
+        </section>
+    }
+}
+
+/// Renders a warning, shown next to verdicts, if the run exceeds its variant's assumptions. `name` is a
+/// prefix that identifies the run in a comparison.
+pub(crate) fn assumption_warning(session: &Session, name: &str, lang: Lang) -> Html {
+    let warning = assumptions::summarize(&assumptions::violations(session, session.end_us()), lang);
+    warning.map_or_else(Html::default, |warning| html! { <p class="outside">{ name }{ warning }</p> })
+}
+
+fn mode_group(
+    session: &Session,
+    group_mode: PropertyKind,
+    expanded: &UseStateHandle<Option<&'static str>>,
+    props: &PanelProps,
+) -> Html {
+    let properties: Vec<&Property> =
+        session.properties().iter().filter(|property| property.kind == group_mode).collect();
+    if properties.is_empty() {
+        return html! {};
+    }
+    html! {
+        <>
+            <h3 class="grp">{ mode_label(group_mode).get(props.lang) }</h3>
+            <ul class="ver">{ for properties.into_iter().map(|property| verdict_row(session, property, expanded, props)) }</ul>
+        </>
+    }
+}
+
+fn verdict_row(
+    session: &Session,
+    property: &Property,
+    expanded: &UseStateHandle<Option<&'static str>>,
+    props: &PanelProps,
+) -> Html {
+    let lang = props.lang;
+    let result = verdict::evaluate_property(session, property);
+    let outcome = &result.verdict;
+    let (glyph, class) = icon_and_class(outcome);
+    let info = session.lab().property(property.id);
+    let title = info.map_or(property.id, |info| info.title.get(lang));
+    let is_open = **expanded == Some(property.id);
+    let onclick = {
+        let (expanded, id) = (expanded.clone(), property.id);
+        let seek =
+            deciding_step(outcome).map(|step| props.on_intent.reform(move |()| Intent::SeekStep(step)));
+        Callback::from(move |_: MouseEvent| {
+            expanded.set((!is_open).then_some(id));
+            if let Some(seek) = seek.as_ref().filter(|_| !is_open) {
+                seek.emit(());
+            }
+        })
+    };
+    let label = verdict_label(outcome, property.kind, session.step(), lang);
+    html! {
+        <li class={class}>
+            <button type="button" class="line" {onclick} aria-expanded={is_open.to_string()}>
+                { icon(glyph) }<span class="t">{ title }</span><span class="r">{ label }</span>
+            </button>
+            if is_open {
+                <div class="why">{ info.map(|info| verdict_details(&result, info, lang)) }</div>
+            } else if let Some(cause) = &result.stall_reason {
+                <p class="why">{ cause.describe(lang) }</p>
+            }
+            if outcome.is_violated() {
+                <CauseAnalysis handle={props.handle.clone()} {lang} id={property.id} on_intent={props.on_intent.clone()} />
+            }
+        </li>
+    }
+}
+
+/// Renders a property's definition, its finding or the reason there is none, and how often it was checked.
+fn verdict_details(result: &PropertyResult, info: &PropertyStrings, lang: Lang) -> Html {
+    let found = result.reportable_evidence().map(|finding| format_finding(info, finding, lang));
+    let found = found.or_else(|| result.reason(lang));
+    let premises = strings::CHECK_COUNT.fill(lang, &[("count", &format_thousands(result.premises))]);
+    html! {
+        <>
+            if let Some(found) = found { <p class="found">{ found }</p> }
+            <p class="says">{ info.sentence.get(lang) }</p>
+            <p class="q">{ premises }</p>
+        </>
+    }
+}
+
+/// Fills the property's message template from a finding.
+fn format_finding(info: &PropertyStrings, finding: &Evidence, lang: Lang) -> String {
+    let args: Vec<(&str, &str)> = finding.iter().map(|(name, value)| (*name, value.as_str())).collect();
+    info.finding.fill(lang, &args)
+}
+
+const fn icon_and_class(outcome: &PropertyVerdict) -> (Icon, &'static str) {
+    match outcome {
+        PropertyVerdict::Held => (Icon::Check, "ok"),
+        PropertyVerdict::Reached { evidence, .. } if evidence.is_empty() => (Icon::Check, "ok"),
+        PropertyVerdict::Reached { .. } => (Icon::Seen, "ok"),
+        PropertyVerdict::Violated { .. } | PropertyVerdict::Unmet { .. } => (Icon::Cross, "bad"),
+        PropertyVerdict::Unseen
+        | PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous | InconclusiveReason::NoRequests) => {
+            (Icon::NotYet, "open")
+        }
+        PropertyVerdict::Inconclusive(_) | PropertyVerdict::GaveUp { .. } => (Icon::Pending, "due"),
+    }
+}
+
+fn deciding_step(outcome: &PropertyVerdict) -> Option<u64> {
+    outcome.step_and_time().map(|(step, _)| step)
+}
+
+/// Formats a verdict and its step. A violation past the cursor is phrased as upcoming.
+pub(super) fn verdict_label(
+    outcome: &PropertyVerdict,
+    mode: PropertyKind,
+    cursor: u64,
+    lang: Lang,
+) -> String {
+    let step = deciding_step(outcome);
+    let is_ahead = step.is_some_and(|step| step > cursor);
+    let text = match (outcome, mode) {
+        (PropertyVerdict::Held, _) => strings::HELD,
+        (PropertyVerdict::Violated { .. }, _) if is_ahead => strings::UPCOMING_VIOLATION_AT,
+        (PropertyVerdict::Violated { .. }, _) => strings::VIOLATED_AT,
+        (PropertyVerdict::Reached { .. }, PropertyKind::Sometimes) => strings::SEEN_AT,
+        (PropertyVerdict::Reached { .. }, _) => strings::MET_AT,
+        (PropertyVerdict::Unmet { .. }, _) => strings::UNMET,
+        (PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous | InconclusiveReason::NoRequests), _) => {
+            strings::UNTRIED
+        }
+        (PropertyVerdict::Inconclusive(_), _) => strings::PENDING,
+        (PropertyVerdict::Unseen, _) => strings::NOT_YET,
+        (PropertyVerdict::GaveUp { .. }, _) => strings::GAVE_UP_AT,
+    };
+    text.fill(lang, &[("step", &step.map(format_thousands).unwrap_or_default())])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn violation_past_cursor_is_phrased_as_upcoming() {
+        let violated = PropertyVerdict::Violated { step: 302, at_us: 0, evidence: Evidence::new() };
+        let label = |outcome: &PropertyVerdict, cursor| {
+            verdict_label(outcome, PropertyKind::Always, cursor, Lang::En)
+        };
+        assert_eq!(label(&violated, 213), "breaks at step 302");
+        assert_eq!(label(&violated, 302), "broken at step 302");
+        assert_eq!(label(&PropertyVerdict::Held, 0), "held");
+        assert_eq!(label(&PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous), 0), "open");
+        assert_eq!(label(&PropertyVerdict::GaveUp { step: 7, at_us: 0, states: 1 }, 9), "given up at step 7");
+    }
+}

@@ -1,0 +1,177 @@
+//! The *Why?* button of a violated or unmet property, which has the worker find the necessary causes.
+//!
+//! Each cause links to its step and has the same number in the space-time diagram. Changing the run discards
+//! the result.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use faultscope_framework::lab::i18n::Lang;
+use serde_json::Value;
+use wasm_bindgen_futures::spawn_local;
+use yew::prelude::*;
+
+use super::strings;
+use crate::components::notice;
+use crate::state::intent::{Intent, Overlay};
+use crate::state::session_handle::SessionHandle;
+use crate::worker::send_request;
+
+/// The number of replays per worker request. Cancellation is checked between requests.
+const BATCH_REPLAYS: u32 = 4;
+
+/// Properties of [`CauseAnalysis`].
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct CauseAnalysisProps {
+    pub(crate) handle: SessionHandle,
+    pub(crate) lang: Lang,
+    /// The id of the property to explain.
+    pub(crate) id: &'static str,
+    /// Receives the user's intents.
+    pub(crate) on_intent: Callback<Intent>,
+}
+
+/// The state of the analysis.
+#[derive(Clone, Debug, Default, PartialEq)]
+enum Status {
+    /// Not started.
+    #[default]
+    Ready,
+    /// In progress, with the number of replays so far.
+    Running(u64),
+    /// Finished, with each cause's step and description, and a summary of the evidence.
+    Done(Vec<(u64, String)>, String),
+    /// Failed with this message.
+    Failed(String),
+}
+
+/// The key of an analysis: the run spec without its cursor, the property id and the language.
+type Query = (String, &'static str, Lang);
+
+thread_local! {
+    /// Results for the displayed run. They survive unmounting the panel, as when switching tabs on a phone.
+    static CACHE: RefCell<Vec<(Query, Status)>> = const { RefCell::new(Vec::new()) };
+}
+
+fn cached_status(query: &Query) -> Status {
+    CACHE.with_borrow_mut(|cache| {
+        cache.retain(|((run, ..), _)| *run == query.0);
+        cache.iter().find(|(cached, _)| cached == query).map(|(_, status)| status.clone()).unwrap_or_default()
+    })
+}
+
+/// A button that starts the analysis, and its results.
+#[component]
+pub(crate) fn CauseAnalysis(props: &CauseAnalysisProps) -> Html {
+    let CauseAnalysisProps { handle, lang, id, on_intent } = props.clone();
+    let status = use_state(Status::default);
+    let query: Query = (handle.read().spec_without_cursor().to_string(), id, lang);
+    // The cancellation flag of the running analysis.
+    let stop = use_mut_ref(|| Rc::new(Cell::new(false)));
+    {
+        let (status, stop) = (status.setter(), stop.clone());
+        use_effect_with(query.clone(), move |query| {
+            status.set(cached_status(query));
+            move || stop.borrow().set(true)
+        });
+    }
+    let start = {
+        let (status, stop, on_intent) = (status.setter(), stop.clone(), on_intent.clone());
+        Callback::from(move |_: MouseEvent| {
+            let until_us = handle.read().end_us();
+            status.set(Status::Running(0));
+            let cancel_flag = Rc::new(Cell::new(false));
+            stop.replace(cancel_flag.clone()).set(true);
+            spawn_local(run_analysis(
+                query.clone(),
+                until_us,
+                cancel_flag,
+                status.clone(),
+                on_intent.clone(),
+            ));
+        })
+    };
+    let cancel = {
+        let status = status.setter();
+        Callback::from(move |_: MouseEvent| {
+            stop.borrow().set(true);
+            status.set(Status::Ready);
+        })
+    };
+    html! {
+        <div class="why causes">
+            { match &*status {
+                Status::Ready => html! {
+                    <button type="button" class="deed" onclick={start}>{ strings::WHY.get(lang) }</button>
+                },
+                Status::Running(_) => html! {
+                    <button type="button" class="deed" onclick={cancel}>{ strings::WHY_STOP.get(lang) }</button>
+                },
+                // If no change to this run prevents the violation, another variant might.
+                Status::Done(causes, _) if causes.is_empty() => {
+                    let compare = (strings::COMPARE_VARIANTS, Intent::Overlay(Some(Overlay::Compare)));
+                    notice::action_buttons(&[compare], "deed", lang, &on_intent)
+                }
+                Status::Done(causes, _) => html! {
+                    <ol>{ for causes.iter().map(|(step, description)| cause_item(*step, description, causes, &on_intent)) }</ol>
+                },
+                Status::Failed(_) => Html::default(),
+            } }
+            <p class="says" role="status">{ status_text(&status, lang) }</p>
+        </div>
+    }
+}
+
+/// Renders a cause as a button that seeks to its step and marks all causes in the space-time diagram.
+fn cause_item(step: u64, description: &str, causes: &[(u64, String)], on_intent: &Callback<Intent>) -> Html {
+    let (on_intent, steps) = (on_intent.clone(), cause_steps(causes));
+    let onclick = Callback::from(move |_: MouseEvent| {
+        on_intent.emit(Intent::MarkSteps(steps.clone()));
+        on_intent.emit(Intent::SeekStep(step));
+    });
+    html! { <li><button type="button" {onclick}>{ description }</button></li> }
+}
+
+fn cause_steps(causes: &[(u64, String)]) -> Vec<u64> {
+    causes.iter().map(|(step, _)| *step).collect()
+}
+
+fn status_text(status: &Status, lang: Lang) -> String {
+    match status {
+        Status::Ready => String::new(),
+        Status::Running(count) => strings::WHY_PROGRESS.fill(lang, &[("count", &count.to_string())]),
+        Status::Done(_, proof) => proof.clone(),
+        Status::Failed(reason) => reason.clone(),
+    }
+}
+
+/// Drives the analysis in the worker until it finishes or is cancelled.
+async fn run_analysis(
+    query: Query,
+    until_us: u64,
+    stop: Rc<Cell<bool>>,
+    status: UseStateSetter<Status>,
+    on_intent: Callback<Intent>,
+) {
+    let (run, id, lang) = &query;
+    let mut response = send_request(&format!("why open {run} {id} {until_us}")).await;
+    while !stop.get() {
+        match response {
+            Err(reason) => return status.set(Status::Failed(reason)),
+            Ok(response) if response["causes"].is_array() => {
+                let causes = parse_causes(&response);
+                on_intent.emit(Intent::MarkSteps(cause_steps(&causes)));
+                let done = Status::Done(causes, response["proof"].as_str().unwrap_or_default().to_owned());
+                CACHE.with_borrow_mut(|cache| cache.push((query.clone(), done.clone())));
+                return status.set(done);
+            }
+            Ok(response) => status.set(Status::Running(response["replays"].as_u64().unwrap_or_default())),
+        }
+        response = send_request(&format!("why run {id} {BATCH_REPLAYS} {}", lang.code())).await;
+    }
+}
+
+fn parse_causes(response: &Value) -> Vec<(u64, String)> {
+    let cause = |cause: &Value| Some((cause["step"].as_u64()?, cause["words"].as_str()?.to_owned()));
+    response["causes"].as_array().into_iter().flatten().filter_map(cause).collect()
+}

@@ -1,0 +1,190 @@
+//! Playback controls: play and step buttons, the cursor readout, the speed slider and run-to buttons.
+
+use std::rc::Rc;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::run::session::Breakpoint;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::components::timeline::Playhead;
+use crate::state::intent::{Intent, Overlay};
+use crate::state::speed::{FASTEST, SLOWEST, factor, format_speed};
+use crate::strings;
+
+/// The inputs of the playback controls.
+pub(crate) struct PlaybackControlsProps {
+    pub(crate) lang: Lang,
+    pub(crate) is_playing: bool,
+    /// The speed, in hundredths of a power of ten.
+    pub(crate) speed: i32,
+    /// The readouts updated every frame.
+    pub(crate) playhead: Rc<Playhead>,
+    /// Receives the user's intents.
+    pub(crate) on_intent: Callback<Intent>,
+}
+
+/// Renders all controls in one row, for wide screens.
+pub(crate) fn playback_controls(props: &PlaybackControlsProps) -> Html {
+    html! {
+        <div class="trans" role="group" aria-label={strings::PLAYBACK.get(props.lang)}>
+            { step_buttons(props, true) }
+            <div class="where">{ time_readout(props) }{ step_readout(props) }</div>
+            { speed_slider(props) }
+            { run_to_buttons(props) }
+        </div>
+    }
+}
+
+/// Renders the controls that are always visible on a phone.
+pub(crate) fn dock_row(props: &PlaybackControlsProps) -> Html {
+    html! {
+        <div class="row" role="group" aria-label={strings::PLAYBACK.get(props.lang)}>
+            { time_readout(props) }
+            { step_buttons(props, false) }
+            <div class="where">
+                <p class="stepno"><b ref={props.playhead.step.clone()}></b>{ " / " }<span ref={props.playhead.total_steps.clone()}></span></p>
+                <p class="stepno">{ speed_label(props.speed) }</p>
+            </div>
+        </div>
+    }
+}
+
+/// Renders the controls in a phone's time tab.
+pub(crate) fn time_panel(props: &PlaybackControlsProps) -> Html {
+    html! { <div class="time-panel">{ speed_slider(props) }{ run_to_buttons(props) }</div> }
+}
+
+fn step_buttons(props: &PlaybackControlsProps, has_start: bool) -> Html {
+    let (label, icon_path) =
+        if props.is_playing { (strings::PAUSE, PAUSE_ICON) } else { (strings::PLAY, PLAY_ICON) };
+    html! {
+        <div class="keys">
+            if has_start {
+                { icon_button(props, strings::TO_START, "start", Intent::SeekStep(0), START_ICON, "Home") }
+            }
+            { icon_button(props, strings::STEP_BACK, "back", Intent::StepBack, BACK_ICON, "ArrowLeft") }
+            { icon_button(props, label, "play", Intent::TogglePlay, icon_path, "Space") }
+            { icon_button(props, strings::STEP_FORWARD, "forward", Intent::StepForward, FORWARD_ICON, "ArrowRight") }
+        </div>
+    }
+}
+
+const PLAY_ICON: &str = "M5 3l8 5-8 5z";
+const PAUSE_ICON: &str = "M4 3h3v10H4zM9 3h3v10H9z";
+const START_ICON: &str = "M3 3v10M13 3.5 8.5 8l4.5 4.5zM8.5 3.5 4 8l4.5 4.5z";
+const BACK_ICON: &str = "M4 3v10M12 3.5 6 8l6 4.5z";
+const FORWARD_ICON: &str = "M12 3v10M4 3.5 10 8l-6 4.5z";
+
+fn icon_button(
+    props: &PlaybackControlsProps,
+    label: LocalizedText,
+    class: &'static str,
+    intent: Intent,
+    icon_path: &'static str,
+    shortcut: &'static str,
+) -> Html {
+    let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
+    let label = label.get(props.lang);
+    html! {
+        <button type="button" {class} aria-label={label} title={label} aria-keyshortcuts={shortcut} {onclick}>
+            <svg class="ico" viewBox="0 0 16 16" aria-hidden="true"><path d={icon_path} /></svg>
+        </button>
+    }
+}
+
+/// Renders the elements for the cursor time, which [`Playhead`] fills in.
+fn time_readout(props: &PlaybackControlsProps) -> Html {
+    html! {
+        <div class="read"><span ref={props.playhead.time_value.clone()}></span><small ref={props.playhead.time_unit.clone()}></small></div>
+    }
+}
+
+fn step_readout(props: &PlaybackControlsProps) -> Html {
+    let (step, total) = (props.playhead.step.clone(), props.playhead.total_steps.clone());
+    match props.lang {
+        Lang::En => html! {
+            <p class="stepno">{ "step " }<b ref={step}></b>{ " of " }<span ref={total}></span></p>
+        },
+        Lang::Zh => html! {
+            <p class="stepno">{ "第 " }<b ref={step}></b>{ " 步 / 共 " }<span ref={total}></span>{ " 步" }</p>
+        },
+    }
+}
+
+/// Formats a speed such as `1/20×`.
+fn speed_label(speed: i32) -> String {
+    format!("{}×", format_speed(speed))
+}
+
+fn speed_slider(props: &PlaybackControlsProps) -> Html {
+    let on_intent = props.on_intent.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        let slider: Option<HtmlInputElement> = event.target_dyn_into();
+        if let Some(speed) = slider.and_then(|slider| slider.value().parse().ok()) {
+            on_intent.emit(Intent::Speed(speed));
+        }
+    });
+    let speed_text = format_speed(props.speed);
+    let template =
+        if factor(props.speed) >= 0.95 { strings::SPEED_MULTIPLE } else { strings::SPEED_FRACTION };
+    html! {
+        <div class="speed">
+            <span class="lab" aria-hidden="true">{ strings::SPEED.get(props.lang) }</span>
+            <span class="scale">
+                <input id="speed" type="range" min={SLOWEST.to_string()} max={FASTEST.to_string()} step="5"
+                    value={props.speed.to_string()} list="speed-ticks" aria-label={strings::SPEED.get(props.lang)}
+                    aria-valuetext={template.fill(props.lang, &[("speed", &speed_text)])} {oninput} />
+                <span class="scale-words" aria-hidden="true">
+                    <i>{ "1/1000" }</i><i>{ "1/10" }</i><i>{ "1" }</i><i>{ "10×" }</i>
+                </span>
+                <datalist id="speed-ticks">
+                    { for (SLOWEST..=FASTEST).step_by(100).map(|tick| html! { <option value={tick.to_string()} /> }) }
+                </datalist>
+            </span>
+            <output class="speed-now" for="speed" aria-hidden="true">{ speed_label(props.speed) }</output>
+        </div>
+    }
+}
+
+fn run_to_buttons(props: &PlaybackControlsProps) -> Html {
+    let more = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::RunUntil)));
+    html! {
+        <div class="until" role="group" aria-label={strings::RUN_TO.get(props.lang)}>
+            <span class="lab" aria-hidden="true">{ strings::RUN_TO.get(props.lang) }</span>
+            { for STOPS.iter().map(|&(stop, name)| stop_button(props, stop, name)) }
+            <button type="button" data-stop="more" aria-haspopup="dialog" aria-keyshortcuts="R" onclick={more}>{ strings::MORE_STOPS.get(props.lang) }</button>
+        </div>
+    }
+}
+
+/// The events that have a run-to button, with their labels.
+const STOPS: [(Breakpoint, LocalizedText); 4] = [
+    (Breakpoint::Message, strings::MESSAGE_STOP),
+    (Breakpoint::Note, strings::NOTE_STOP),
+    (Breakpoint::Decision, strings::DECISION_STOP),
+    (Breakpoint::Violation, strings::VIOLATION_STOP),
+];
+
+/// Returns the localised name of a run-to target.
+pub(crate) fn stop_label(stop: Breakpoint, lang: Lang) -> String {
+    let with_node = |text: LocalizedText, node: NodeId| text.fill(lang, &[("node", &node.to_string())]);
+    match stop {
+        Breakpoint::Message => strings::MESSAGE_STOP.get(lang).to_owned(),
+        Breakpoint::Note => strings::NOTE_STOP.get(lang).to_owned(),
+        Breakpoint::Decision => strings::DECISION_STOP.get(lang).to_owned(),
+        Breakpoint::Violation => strings::VIOLATION_STOP.get(lang).to_owned(),
+        Breakpoint::Rule(_) => strings::RULE_STOP.get(lang).to_owned(),
+        Breakpoint::MessageTo(node) => with_node(strings::MESSAGE_TO_STOP, node),
+        Breakpoint::MessageFrom(node) => with_node(strings::MESSAGE_FROM_STOP, node),
+        Breakpoint::StepAt(node) => with_node(strings::STEP_AT_STOP, node),
+    }
+}
+
+fn stop_button(props: &PlaybackControlsProps, stop: Breakpoint, name: LocalizedText) -> Html {
+    let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::RunTo(stop));
+    let name = name.get(props.lang);
+    let label = strings::RUN_TO_NEXT.fill(props.lang, &[("what", name)]);
+    html! { <button type="button" data-stop={format!("{stop:?}").to_lowercase()} aria-label={label} {onclick}>{ name }</button> }
+}

@@ -1,0 +1,364 @@
+//! Resizable and collapsible panes. Splitters respond to pointers and arrow keys, and the layout is persisted
+//! on the device.
+//!
+//! Sizes are CSS custom properties on the root element, so resizing re-renders nothing.
+
+use std::cell::RefCell;
+
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, PointerEvent};
+use yew::prelude::*;
+
+use crate::components::panels::pane_strings as words;
+use crate::platform::storage;
+use crate::state::intent::Intent;
+
+const STORAGE_KEY: &str = "faultscope.panes";
+/// The distance that one arrow key press moves a splitter.
+const STEP_PX: i32 = 16;
+/// The largest size accepted from storage.
+const MAX_SIZE_PX: i32 = 4_000;
+
+/// A resizable region of the lab page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Pane {
+    /// The lesson column.
+    Lesson,
+    /// The sidebar.
+    Sidebar,
+    /// The playback controls, timeline and space-time diagram.
+    Timeline,
+    /// The replicated log table in the sidebar, sized to its content.
+    LogTable,
+    Inspector,
+    Verdicts,
+    Rules,
+    Statistics,
+    /// The event log, which fills the rest of the sidebar.
+    EventLog,
+}
+
+const ALL: [Pane; 9] = [
+    Pane::Lesson,
+    Pane::Sidebar,
+    Pane::Timeline,
+    Pane::LogTable,
+    Pane::Inspector,
+    Pane::Verdicts,
+    Pane::Rules,
+    Pane::Statistics,
+    Pane::EventLog,
+];
+
+impl Pane {
+    /// Returns the pane's CSS class, which is also its name in storage.
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Lesson => "story",
+            Self::Sidebar => "side",
+            Self::Timeline => "time",
+            Self::LogTable => "logs",
+            Self::Inspector => "ins",
+            Self::Verdicts => "vers",
+            Self::Rules => "rulebook",
+            Self::Statistics => "costs",
+            Self::EventLog => "events",
+        }
+    }
+
+    const fn splitter_label(self) -> LocalizedText {
+        match self {
+            Self::Lesson => words::LESSON_WIDTH,
+            Self::Sidebar => words::SIDE_WIDTH,
+            Self::Timeline => words::TIME_HEIGHT,
+            Self::LogTable => words::LOGS_HEIGHT,
+            Self::Inspector => words::INSPECTOR_HEIGHT,
+            Self::Verdicts => words::VERDICTS_HEIGHT,
+            Self::Rules => words::RULES_HEIGHT,
+            Self::Statistics => words::STATISTICS_HEIGHT,
+            Self::EventLog => words::LOG_HEIGHT,
+        }
+    }
+
+    const fn is_width(self) -> bool {
+        matches!(self, Self::Lesson | Self::Sidebar)
+    }
+
+    /// Returns whether the pane grows as its splitter moves right or down.
+    const fn grows_forward(self) -> bool {
+        !matches!(self, Self::Sidebar | Self::Timeline)
+    }
+
+    /// Returns the minimum and maximum size on a screen of the given size, in pixels.
+    fn bounds(self, width: i32, height: i32) -> (i32, i32) {
+        let (min, max) = match self {
+            Self::Lesson => (200, width * 2 / 5),
+            Self::Sidebar => (240, width / 2),
+            Self::Timeline => (140, height * 2 / 3),
+            _ => (72, height - 160),
+        };
+        (min, max.max(min))
+    }
+
+    fn element(self) -> Option<HtmlElement> {
+        let document = web_sys::window()?.document()?;
+        document.query_selector(&format!(".frame .{}", self.name())).ok()??.dyn_into().ok()
+    }
+
+    fn splitter(self) -> Option<Element> {
+        let document = web_sys::window()?.document()?;
+        document.query_selector(&format!(".split[data-pane={}]", self.name())).ok()?
+    }
+
+    fn size_px(self) -> Option<i32> {
+        let element = self.element()?;
+        Some(if self.is_width() { element.offset_width() } else { element.offset_height() })
+    }
+}
+
+/// The user's pane sizes and collapsed panes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct PaneLayout {
+    sizes_px: Vec<(Pane, i32)>,
+    collapsed: Vec<Pane>,
+}
+
+impl Default for PaneLayout {
+    /// Collapses the panes that a beginner does not need.
+    fn default() -> Self {
+        Self { sizes_px: Vec::new(), collapsed: vec![Pane::Rules, Pane::Statistics] }
+    }
+}
+
+impl PaneLayout {
+    /// Parses a stored layout, ignoring invalid entries.
+    fn parse(text: &str) -> Self {
+        let mut layout = Self { collapsed: Vec::new(), ..Self::default() };
+        for entry in text.split_ascii_whitespace() {
+            let (name, size) = entry.split_once('=').unwrap_or((entry, ""));
+            let Some(&pane) = ALL.iter().find(|pane| pane.name() == name) else { continue };
+            match size.parse() {
+                Ok(size_px) if (1..=MAX_SIZE_PX).contains(&size_px) => layout.set_size(pane, Some(size_px)),
+                Err(_) if size.is_empty() && !layout.collapsed.contains(&pane) => layout.collapsed.push(pane),
+                _ => {}
+            }
+        }
+        layout
+    }
+
+    /// Serialises the layout, as in `side=400 ins=260 rulebook`. A bare name means collapsed.
+    fn serialize(&self) -> String {
+        let sizes = self.sizes_px.iter().map(|(pane, size_px)| format!("{}={size_px}", pane.name()));
+        let collapsed = self.collapsed.iter().map(|pane| pane.name().to_owned());
+        sizes.chain(collapsed).collect::<Vec<_>>().join(" ")
+    }
+
+    fn set_size(&mut self, pane: Pane, size_px: Option<i32>) {
+        self.sizes_px.retain(|(other, _)| *other != pane);
+        self.sizes_px.extend(size_px.map(|size_px| (pane, size_px)));
+    }
+}
+
+/// A splitter drag in progress.
+#[derive(Clone, Copy)]
+struct Drag {
+    pane: Pane,
+    start_px: i32,
+    size_px: i32,
+}
+
+thread_local! {
+    static LAYOUT: RefCell<PaneLayout> = RefCell::new(storage::get_item(STORAGE_KEY).map_or_else(PaneLayout::default, |text| PaneLayout::parse(&text)));
+    static DRAG: RefCell<Option<Drag>> = const { RefCell::new(None) };
+}
+
+pub(crate) fn is_collapsed(pane: Pane) -> bool {
+    LAYOUT.with_borrow(|layout| layout.collapsed.contains(&pane))
+}
+
+/// Collapses or expands a sidebar pane and persists the change.
+pub(crate) fn toggle(pane: Pane) {
+    LAYOUT.with_borrow_mut(|layout| match layout.collapsed.iter().position(|other| *other == pane) {
+        Some(index) => {
+            layout.collapsed.remove(index);
+        }
+        None => layout.collapsed.push(pane),
+    });
+    persist();
+}
+
+fn persist() {
+    storage::set_item(STORAGE_KEY, LAYOUT.with_borrow(PaneLayout::serialize));
+}
+
+/// Returns the CSS classes of a sidebar pane.
+pub(crate) fn class(pane: Pane) -> Classes {
+    classes!("sec", pane.name(), is_collapsed(pane).then_some("folded"))
+}
+
+/// Renders a sidebar pane's heading as a button that toggles it.
+pub(crate) fn heading(pane: Pane, title: &str, on_intent: &Callback<Intent>) -> Html {
+    let onclick = on_intent.reform(move |_: MouseEvent| Intent::TogglePane(pane));
+    let is_open = !is_collapsed(pane);
+    html! {
+        <h2 class="lab"><button type="button" class="folder" aria-expanded={is_open.to_string()} {onclick}>{ title.to_owned() }</button></h2>
+    }
+}
+
+/// Renders a small chevron pointing forwards or backwards.
+pub(crate) fn arrow(is_forward: bool) -> Html {
+    let path = if is_forward { "M6 3.5 10.5 8 6 12.5" } else { "M10 3.5 5.5 8l4.5 4.5" };
+    html! { <svg class="ico" viewBox="0 0 16 16" aria-hidden="true" focusable="false"><path d={path} /></svg> }
+}
+
+/// Renders a pane's splitter. [`update_aria`] sets its ARIA values outside Yew.
+pub(crate) fn splitter(pane: Pane, lang: Lang) -> Html {
+    let orientation = if pane.is_width() { "vertical" } else { "horizontal" };
+    html! {
+        <div class={classes!("split", orientation)} data-pane={pane.name()} role="separator" tabindex="0" aria-orientation={orientation}
+            aria-label={pane.splitter_label().get(lang)} title={words::SPLIT_HELP.get(lang)} aria-valuemin="0" aria-valuemax="100"
+            aria-valuenow="50" onfocus={Callback::from(|_: FocusEvent| update_aria())}
+            onpointerdown={Callback::from(move |event: PointerEvent| on_drag_start(pane, &event))}
+            onpointermove={Callback::from(move |event: PointerEvent| on_drag(pane, &event))}
+            onpointerup={Callback::from(move |_: PointerEvent| on_drag_end())}
+            onlostpointercapture={Callback::from(move |_: PointerEvent| on_drag_end())}
+            ondblclick={Callback::from(move |_: MouseEvent| reset_size(pane))}
+            onkeydown={Callback::from(move |event: KeyboardEvent| on_key(pane, &event))} />
+    }
+}
+
+fn pointer_position(pane: Pane, event: &PointerEvent) -> i32 {
+    if pane.is_width() { event.client_x() } else { event.client_y() }
+}
+
+fn on_drag_start(pane: Pane, event: &PointerEvent) {
+    let (Some(splitter), Some(size_px)) = (pane.splitter(), pane.size_px()) else { return };
+    // Capturing fails only if the pointer is already gone.
+    let _ = splitter.set_pointer_capture(event.pointer_id());
+    DRAG.set(Some(Drag { pane, start_px: pointer_position(pane, event), size_px }));
+}
+
+fn on_drag(pane: Pane, event: &PointerEvent) {
+    let Some(drag) = DRAG.with_borrow(|drag| *drag).filter(|drag| drag.pane == pane) else { return };
+    let delta = pointer_position(pane, event) - drag.start_px;
+    resize(pane, drag.size_px + if pane.grows_forward() { delta } else { -delta });
+}
+
+fn on_drag_end() {
+    if DRAG.take().is_some() {
+        persist();
+    }
+}
+
+/// Handles splitter keys: arrows move it, Home and End go to its limits, and Enter resets it.
+fn on_key(pane: Pane, event: &KeyboardEvent) {
+    if event.ctrl_key() || event.alt_key() || event.meta_key() {
+        return;
+    }
+    let (Some(size_px), (width, height)) = (pane.size_px(), screen_px()) else { return };
+    let (min, max) = pane.bounds(width, height);
+    let forward = if pane.grows_forward() { STEP_PX } else { -STEP_PX };
+    match (event.key().as_str(), pane.is_width()) {
+        ("ArrowRight", true) | ("ArrowDown", false) => resize(pane, size_px + forward),
+        ("ArrowLeft", true) | ("ArrowUp", false) => resize(pane, size_px - forward),
+        ("Home", _) => resize(pane, min),
+        ("End", _) => resize(pane, max),
+        ("Enter", _) => return reset_size(pane),
+        _ => return,
+    }
+    // This also keeps the page's shortcuts from handling the key.
+    event.prevent_default();
+    persist();
+}
+
+fn reset_size(pane: Pane) {
+    LAYOUT.with_borrow_mut(|layout| layout.set_size(pane, None));
+    apply_size(pane, None);
+    persist();
+    update_aria();
+}
+
+fn screen_px() -> (i32, i32) {
+    let root = web_sys::window().and_then(|window| window.document()?.document_element());
+    root.map_or((0, 0), |root| (root.client_width(), root.client_height()))
+}
+
+fn resize(pane: Pane, size_px: i32) {
+    let (width, height) = screen_px();
+    let (min, max) = pane.bounds(width, height);
+    let size_px = size_px.clamp(min, max);
+    LAYOUT.with_borrow_mut(|layout| layout.set_size(pane, Some(size_px)));
+    apply_size(pane, Some(size_px));
+    update_aria();
+}
+
+/// Sets or clears the CSS custom property for a pane's size.
+fn apply_size(pane: Pane, size_px: Option<i32>) {
+    let root = web_sys::window().and_then(|window| window.document()?.document_element());
+    let Some(root) = root.and_then(|root| root.dyn_into::<HtmlElement>().ok()) else { return };
+    let name = format!("--pane-{}", pane.name());
+    let result = match size_px {
+        Some(size_px) => root.style().set_property(&name, &format!("{size_px}px")),
+        None => root.style().remove_property(&name).map(|_| ()),
+    };
+    if result.is_err() {
+        web_sys::console::warn_1(&"failed to set a CSS property on the root element".into());
+    }
+}
+
+/// Applies all stored sizes.
+pub(crate) fn apply_stored_sizes() {
+    let sizes_px = LAYOUT.with_borrow(|layout| layout.sizes_px.clone());
+    for (pane, size_px) in sizes_px {
+        apply_size(pane, Some(size_px));
+    }
+}
+
+/// Updates the current, minimum and maximum ARIA values of every splitter.
+pub(crate) fn update_aria() {
+    let (width, height) = screen_px();
+    for pane in ALL {
+        let (Some(splitter), Some(size_px)) = (pane.splitter(), pane.size_px()) else { continue };
+        let (min, max) = pane.bounds(width, height);
+        let attributes = [
+            ("aria-valuemin", min.min(size_px)),
+            ("aria-valuemax", max.max(size_px)),
+            ("aria-valuenow", size_px),
+        ];
+        for (name, value) in attributes {
+            if splitter.set_attribute(name, &value.to_string()).is_err() {
+                web_sys::console::warn_1(&"failed to set a splitter attribute".into());
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn layout_round_trips() {
+        let layout = PaneLayout {
+            sizes_px: vec![(Pane::Sidebar, 400), (Pane::Inspector, 260)],
+            collapsed: vec![Pane::Rules, Pane::EventLog],
+        };
+        assert_eq!(layout.serialize(), "side=400 ins=260 rulebook events");
+        assert_eq!(PaneLayout::parse(&layout.serialize()), layout);
+        assert_eq!(PaneLayout::parse(&PaneLayout::default().serialize()), PaneLayout::default());
+    }
+
+    #[test]
+    fn parse_ignores_invalid_entries() {
+        let empty = PaneLayout { sizes_px: Vec::new(), collapsed: Vec::new() };
+        for text in ["", "lanes=4", "side=", "side=-4", "side=99999", "side=4px", "<script>", "=4"] {
+            let mut expected = empty.clone();
+            if text == "side=" {
+                expected.collapsed.push(Pane::Sidebar);
+            }
+            assert_eq!(PaneLayout::parse(text), expected, "{text}");
+        }
+        assert_eq!(PaneLayout::parse("side=300 side=320").sizes_px, [(Pane::Sidebar, 320)]);
+    }
+}

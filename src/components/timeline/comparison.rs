@@ -1,0 +1,49 @@
+//! The comparison run's timeline row: its message density on the main run's scale, and the divergence point.
+
+use faultscope_framework::lab::appearance::ScreenClass;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::run::session::Session;
+use yew::prelude::*;
+
+use super::margins;
+use super::marks::{self, COLUMN_WIDTH_PX};
+use crate::components::panels::pane_strings as words;
+use crate::components::timeline::scale::Scale;
+
+/// Height of the row, in pixels.
+const HEIGHT: f64 = 22.0;
+
+/// Renders the row for `comparison`, labelled `name`. `last_shared_step` is the last step common to both
+/// runs.
+pub(crate) fn comparison_row(
+    main: &Session,
+    comparison: &Session,
+    name: &str,
+    last_shared_step: Option<u64>,
+    class: ScreenClass,
+    width: f64,
+    lang: Lang,
+) -> Html {
+    let (left, right) = margins(class);
+    let scale = Scale::new(main.end_us(), left, width - left - right);
+    let mut path = String::new();
+    for (index, fraction) in
+        marks::density(comparison, &scale).into_iter().enumerate().filter(|(_, fraction)| *fraction > 0.0)
+    {
+        let x = scale.left + index as f64 * COLUMN_WIDTH_PX + COLUMN_WIDTH_PX / 2.0;
+        path.push_str(&format!("M{x:.1} {HEIGHT}v-{:.1}", 2.0 + fraction * 16.0));
+    }
+    let divergence = last_shared_step.map(|step| {
+        let at_us = main.run().index().get(step as usize).map_or_else(|| main.end_us(), |entry| entry.at_us);
+        let label = words::DIVERGENCE_MARK.fill(lang, &[("step", &format_thousands(step))]);
+        html! {
+            <g class="parting"><title>{ label }</title><path d={format!("M{:.1} 0v{HEIGHT}", scale.x(at_us))} /></g>
+        }
+    });
+    html! {
+        <svg class="second-row" viewBox={format!("0 0 {} {HEIGHT}", width.max(1.0))} width={width.to_string()} height={HEIGHT.to_string()} aria-hidden="true">
+            <path class="density" d={path} />{ divergence }<text x={if left > 24.0 { "24" } else { "8" }} y="11">{ name.to_owned() }</text>
+        </svg>
+    }
+}

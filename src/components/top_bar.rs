@@ -1,0 +1,206 @@
+//! The lab page's header: the lab's title, the variant picker and page-wide controls.
+
+use faultscope_framework::analysis::ablation;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::{Correctness, Lab, Variant};
+use yew::prelude::*;
+
+use crate::components::header_controls::{home_link, language_switch, theme_switch};
+use crate::components::icons::{Icon, icon};
+use crate::components::panels::variants::{correctness_icon, split_by_correctness, variant_item};
+use crate::components::panels::{Menu, pane_strings, strings};
+use crate::state::intent::{Intent, Overlay, ThemeChoice};
+use crate::state::session_handle::SessionHandle;
+use crate::state::view_mode::ViewMode;
+
+/// The inputs of [`top_bar`].
+pub(crate) struct TopBarProps {
+    pub handle: SessionHandle,
+    pub lang: Lang,
+    pub theme: ThemeChoice,
+    /// Receives the user's intents.
+    pub on_intent: Callback<Intent>,
+}
+
+/// Renders the lab page's header.
+pub(crate) fn top_bar(props: &TopBarProps) -> Html {
+    let session = props.handle.read();
+    let lab = session.lab();
+    html! {
+        <header class="top">
+            { home_link(props.lang) }
+            <div class="crumb"><span class="sep" aria-hidden="true">{ "/" }</span><h1>{ lab.title.get(props.lang) }</h1></div>
+            { variant_picker(lab, session.variant(), &ablation::extra_disabled_rules(&session), props) }
+            { page_controls(props) }
+        </header>
+    }
+}
+
+/// The maximum total title width of correct variants shown as tabs, as measured by [`display_width`].
+const MAX_TAB_COLUMNS: usize = 36;
+
+/// Renders correct variants as tabs, or as a menu if they do not fit, and flawed ones as a menu. Narrow
+/// screens get a single button.
+fn variant_picker(
+    lab: &'static Lab,
+    current: &'static dyn Variant,
+    disabled_rules: &[&str],
+    props: &TopBarProps,
+) -> Html {
+    let lang = props.lang;
+    let (correct, flawed) = split_by_correctness(lab.variants);
+    let is_correct_variant = current.info().correctness == Correctness::Correct;
+    // A run with a disabled rule is not correct, whatever its variant.
+    let is_correct = is_correct_variant && disabled_rules.is_empty();
+    let disabled_badge = (!disabled_rules.is_empty()).then(|| {
+        let title = strings::WITHOUT_RULES.fill(lang, &[("rules", &disabled_rules.join(", "))]);
+        html! { <span class="less" title={title.clone()} aria-label={title}>{ format!("−{}", disabled_rules.len()) }</span> }
+    });
+    let overlay = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Variants)));
+    let columns: usize = correct.iter().map(|variant| display_width(short_title(lab, *variant, lang))).sum();
+    html! {
+        <>
+            if columns > MAX_TAB_COLUMNS {
+                { variant_menu("of-right", &correct, current, is_correct_variant, is_correct || !is_correct_variant, props) }
+            } else {
+                { variant_tabs(lab, &correct, current, is_correct, props) }
+            }
+            if !flawed.is_empty() {
+                { variant_menu("break-it", &flawed, current, !is_correct_variant, false, props) }
+            }
+            { disabled_badge }
+            <button type="button" class="vchip" onclick={overlay} aria-haspopup="dialog">
+                { correctness_icon(is_correct) }<span>{ short_title(lab, current, lang) }</span>{ icon(Icon::ChevronDown) }
+            </button>
+        </>
+    }
+}
+
+/// Returns a title's width in columns, counting non-ASCII characters twice.
+fn display_width(title: &str) -> usize {
+    title.chars().map(|ch| if ch.is_ascii() { 1 } else { 2 }).sum()
+}
+
+fn variant_tabs(
+    lab: &'static Lab,
+    correct: &[&'static dyn Variant],
+    current: &'static dyn Variant,
+    is_correct: bool,
+    props: &TopBarProps,
+) -> Html {
+    let lang = props.lang;
+    let tab = |variant: &&'static dyn Variant| {
+        let about = variant.info();
+        let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::Variant(about.id));
+        let is_current = about.id == current.info().id;
+        html! {
+            <button type="button" {onclick} aria-pressed={is_current.to_string()} title={about.sentence.get(lang)}>
+                { correctness_icon(is_correct || !is_current) }<span>{ short_title(lab, *variant, lang) }</span>
+            </button>
+        }
+    };
+    html! {
+        <div class="variants" role="group" aria-label={strings::VARIANTS.get(lang)}>{ for correct.iter().map(tab) }</div>
+    }
+}
+
+/// Renders a menu of correct or flawed variants. Its button names the current variant if `contains_current`
+/// is set.
+fn variant_menu(
+    class: &'static str,
+    variants: &[&'static dyn Variant],
+    current: &'static dyn Variant,
+    contains_current: bool,
+    is_correct: bool,
+    props: &TopBarProps,
+) -> Html {
+    let lang = props.lang;
+    let is_flawed = class == "break-it";
+    let count = variants.len();
+    let count_label =
+        if is_flawed { flawed_count_label(count, lang) } else { correct_count_label(count, lang) };
+    let about = current.info();
+    let title = about.title.get(lang);
+    let trigger = html! {
+        <>
+            { correctness_icon(is_correct) }
+            <span>{ if contains_current { title.to_owned() } else { count_label.clone() } }</span>
+            { icon(Icon::ChevronDown) }
+        </>
+    };
+    let name = if contains_current { format!("{title} · {count_label}") } else { count_label };
+    let heading = if is_flawed { strings::FLAWED_VARIANTS } else { strings::CORRECT_VARIANTS };
+    html! {
+        <Menu class={classes!("of-variants", class, contains_current.then_some("on"))} {trigger} {name}>
+            <p class="lab">{ heading.get(lang) }</p>
+            <ul class="choices">{ for variants.iter().map(|variant| variant_item(*variant, about.id, lang, &props.on_intent)) }</ul>
+        </Menu>
+    }
+}
+
+/// Returns a variant's title, or its id if the title repeats the lab's.
+fn short_title(lab: &Lab, variant: &dyn Variant, lang: Lang) -> &'static str {
+    let about = variant.info();
+    let title = about.title.get(lang);
+    if title == lab.title.get(lang) { about.id } else { title }
+}
+
+fn flawed_count_label(count: usize, lang: Lang) -> String {
+    match count {
+        1 => strings::FLAWED_ONE.get(lang).to_owned(),
+        _ => strings::FLAWED_COUNT.fill(lang, &[("count", &count.to_string())]),
+    }
+}
+
+fn correct_count_label(count: usize, lang: Lang) -> String {
+    strings::CORRECT_COUNT.fill(lang, &[("count", &count.to_string())])
+}
+
+fn page_controls(props: &TopBarProps) -> Html {
+    let lang = props.lang;
+    let open = |overlay| props.on_intent.reform(move |_: MouseEvent| Intent::Overlay(Some(overlay)));
+    let settings = || {
+        html! {
+            <button type="button" class="act" onclick={open(Overlay::Settings)} aria-haspopup="dialog"
+                aria-label={strings::SETTINGS.get(lang)} title={strings::SETTINGS.get(lang)}>
+                { icon(Icon::Settings) }<span>{ strings::SETTINGS.get(lang) }</span>
+            </button>
+        }
+    };
+    let compare = || {
+        html! {
+            <button type="button" class="act" onclick={open(Overlay::Compare)} aria-haspopup="dialog" aria-keyshortcuts="="
+                aria-label={pane_strings::COMPARE.get(lang)} title={pane_strings::COMPARE.get(lang)}>
+                { icon(Icon::Compare) }<span>{ pane_strings::COMPARE.get(lang) }</span>
+            </button>
+        }
+    };
+    let presentation = || {
+        let onclick = props.on_intent.reform(|_: MouseEvent| Intent::SetViewMode(ViewMode::Presentation));
+        html! {
+            <button type="button" class="act small to-large" {onclick} aria-keyshortcuts="W" aria-label={strings::PRESENTATION.get(lang)} title={strings::PRESENTATION.get(lang)}>
+                { icon(Icon::Presentation) }
+            </button>
+        }
+    };
+    let shortcuts = || {
+        html! {
+            <button type="button" class="act small" onclick={open(Overlay::Shortcuts)} aria-haspopup="dialog" aria-keyshortcuts="?"
+                aria-label={strings::SHORTCUTS.get(lang)} title={strings::SHORTCUTS.get(lang)}>
+                { icon(Icon::Keyboard) }<span class="when-listed">{ strings::SHORTCUTS.get(lang) }</span>
+            </button>
+        }
+    };
+    html! {
+        <div class="acts">
+            <div class="wide-acts">
+                { settings() }{ compare() }{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }{ presentation() }{ shortcuts() }
+            </div>
+            <button type="button" class="share" onclick={open(Overlay::Share)} aria-haspopup="dialog"
+                aria-label={strings::SHARE.get(lang)}>{ icon(Icon::Share) }<span>{ strings::SHARE.get(lang) }</span></button>
+            <Menu class="narrow-acts" trigger={icon(Icon::More)} name={strings::MENU.get(lang)}>
+                { settings() }{ compare() }{ shortcuts() }{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }
+            </Menu>
+        </div>
+    }
+}

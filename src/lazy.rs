@@ -1,0 +1,201 @@
+//! Lazy loading of the home page, the code that handles runs, and the worker's request handlers.
+//!
+//! The program is split into chunks at functions marked `wasm_split`, and `static/parts.js` fetches them.
+//! Anything reachable without such a function lands in the initial chunk, so the root component accesses runs
+//! only through the traits below.
+
+pub(crate) mod run_loader;
+
+use std::cell::Cell;
+use std::pin::Pin;
+use std::rc::Rc;
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::catalogue::LoadError;
+use faultscope_scene::Theme;
+use wasm_split_helpers::wasm_split;
+use web_sys::{File, FileList};
+use yew::prelude::*;
+
+use crate::components::error_card::LoadFailure;
+use crate::pages::home::{Home, HomeProps};
+use crate::platform::route::UrlWriter;
+use crate::state::intent::{Intent, ThemeChoice};
+use crate::worker::handlers;
+
+/// A boxed future that need not be `Send`.
+pub(crate) type LocalBoxFuture<T> = Pin<Box<dyn Future<Output = T>>>;
+
+/// The interface to the chunk that opens and imports runs.
+pub(crate) trait RunLoader {
+    /// Returns the id of the lab that a link needs, if it is not loaded yet.
+    fn unloaded_lab(&self, link: &str) -> Option<String>;
+    /// Opens a link, using as much of it as can be parsed.
+    fn open(&self, link: String) -> Result<SharedRun, SharedRunError>;
+    /// Opens a link incrementally, yielding to the browser. Returns `None` if it is invalid.
+    fn open_incrementally(&self, link: String) -> LocalBoxFuture<Option<SharedRun>>;
+    /// Extracts the run spec from a file or pasted text.
+    fn read_spec(&self, source: ImportSource) -> LocalBoxFuture<Result<String, SharedRunError>>;
+    /// Extracts the run spec and checks that it opens unchanged.
+    fn read_and_validate(&self, source: ImportSource) -> LocalBoxFuture<Result<String, ImportFailure>>;
+    /// Renders the diagram benchmark page.
+    fn bench_page(&self, lang: Lang, resolved_theme: Theme) -> Html;
+}
+
+/// The root component's interface to an open run.
+pub(crate) trait OpenRun {
+    /// Returns the document title, including the open lesson's title if any.
+    fn title(&self, lesson: Option<&str>, lang: Lang) -> String;
+    /// Renders the run's lab page.
+    fn page(&self, context: PageContext) -> Html;
+    /// Restores the branches stored in the current history entry.
+    fn restore_branches(&self);
+    /// Pushes a history entry for the run.
+    fn push_history(&self);
+    /// Writes the run to the URL immediately, before navigating away.
+    fn flush_url(&self, url_writer: &UrlWriter);
+}
+
+/// The context that the root component passes to a lab page.
+pub(crate) struct PageContext {
+    pub(crate) lang: Lang,
+    /// The user's theme preference.
+    pub(crate) theme: ThemeChoice,
+    /// The resolved theme in which the diagram is painted.
+    pub(crate) resolved_theme: Theme,
+    /// Keeps the URL in sync with the run.
+    pub(crate) url_writer: Rc<UrlWriter>,
+    /// Receives intents that affect the whole application.
+    pub(crate) on_intent: Callback<Intent>,
+    /// Displays another run.
+    pub(crate) on_show_run: Callback<SharedRun>,
+    /// The rendered error card, if any.
+    pub(crate) error_card: Html,
+}
+
+/// A type-erased open run, compared by identity.
+#[derive(Clone)]
+pub(crate) struct SharedRun(pub(crate) Rc<dyn OpenRun>);
+
+impl PartialEq for SharedRun {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+/// A displayable error from opening or importing a run.
+pub(crate) trait RunError {
+    /// Formats the error as one sentence.
+    fn message(&self, lang: Lang) -> String;
+    /// Renders the error as a card.
+    fn card(&self, lang: Lang, dismiss: Callback<()>) -> Html;
+}
+
+/// A type-erased [`RunError`].
+pub(crate) type SharedRunError = Rc<dyn RunError>;
+
+/// User input from which to import a run.
+pub(crate) enum ImportSource {
+    /// Typed or pasted text.
+    Text(String),
+    /// A chosen or dropped file.
+    File(File),
+}
+
+impl ImportSource {
+    /// Takes the first file, if any. Call this before resetting a file input, which empties its list.
+    pub(crate) fn first_file(files: Option<FileList>) -> Option<Self> {
+        files.and_then(|files| files.get(0)).map(Self::File)
+    }
+}
+
+/// The reason an import failed.
+#[derive(Clone)]
+pub(crate) enum ImportFailure {
+    /// The input contains no valid run.
+    Invalid(SharedRunError),
+    /// A required chunk failed to load.
+    LoadFailed(LoadFailure),
+}
+
+impl ImportFailure {
+    /// Formats the failure for the user.
+    pub(crate) fn message(&self, lang: Lang) -> String {
+        match self {
+            Self::Invalid(error) => error.message(lang),
+            Self::LoadFailed(failure) => failure.message().get(lang).to_owned(),
+        }
+    }
+}
+
+type HomeRenderer = fn(HomeProps) -> Html;
+type RequestHandler = fn(String) -> LocalBoxFuture<String>;
+
+thread_local! {
+    static HOME: Cell<Option<HomeRenderer>> = const { Cell::new(None) };
+    static RUN_LOADER: Cell<Option<&'static dyn RunLoader>> = const { Cell::new(None) };
+}
+
+#[wasm_split(home, fallible)]
+fn load_home_chunk() -> Result<HomeRenderer, LoadError> {
+    Ok(|props| html! { <Home ..props /> })
+}
+
+#[wasm_split(stage, fallible)]
+fn load_runs_chunk() -> Result<&'static dyn RunLoader, LoadError> {
+    Ok(&run_loader::Loader)
+}
+
+#[wasm_split(answers, fallible)]
+fn load_handlers_chunk() -> Result<RequestHandler, LoadError> {
+    Ok(|request| Box::pin(handlers::load_and_handle(request)))
+}
+
+/// Returns the home page's renderer, if it has loaded.
+pub(crate) fn home_renderer() -> Option<HomeRenderer> {
+    HOME.get()
+}
+
+/// Returns the run loader, if it has loaded.
+pub(crate) fn runs() -> Option<&'static dyn RunLoader> {
+    RUN_LOADER.get()
+}
+
+/// Loads the home page chunk.
+///
+/// # Errors
+/// Returns [`LoadError`] if the fetch fails. The call can be retried.
+pub(crate) async fn load_home() -> Result<(), LoadError> {
+    if home_renderer().is_none() {
+        HOME.set(Some(load_home_chunk().await?));
+    }
+    Ok(())
+}
+
+/// Loads the chunk that handles runs.
+///
+/// # Errors
+/// Returns [`LoadError`] if the fetch fails. The call can be retried.
+pub(crate) async fn load_runs() -> Result<&'static dyn RunLoader, LoadError> {
+    if runs().is_none() {
+        RUN_LOADER.set(Some(load_runs_chunk().await?));
+    }
+    runs().ok_or(LoadError)
+}
+
+/// Extracts a run spec from user input and checks that it opens.
+///
+/// # Errors
+/// Returns [`ImportFailure`] if the input is invalid or a chunk fails to load.
+pub(crate) async fn read_and_validate(source: ImportSource) -> Result<String, ImportFailure> {
+    let loader = load_runs().await.map_err(|_| ImportFailure::LoadFailed(LoadFailure::last()))?;
+    loader.read_and_validate(source).await
+}
+
+/// Loads the worker's request handlers and handles one request.
+pub(crate) async fn handle_request(request: String) -> String {
+    match load_handlers_chunk().await {
+        Ok(handler) => handler(request).await,
+        Err(_) => "error failed to load the request handlers".to_owned(),
+    }
+}

@@ -1,0 +1,131 @@
+//! Implements the root component's interface for opening and displaying runs. Loaded with the first run.
+
+use std::rc::Rc;
+
+use faultscope_framework::analysis::assumptions;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::import::ImportError;
+use faultscope_framework::run::link;
+use faultscope_labs::catalogue;
+use faultscope_scene::Theme;
+use gloo::timers::future::TimeoutFuture;
+use yew::prelude::*;
+
+use crate::components::diagram::bench::BenchPage;
+use crate::components::error_card::{InvalidRun, invalid_run_card};
+use crate::lazy::{
+    ImportFailure, ImportSource, LocalBoxFuture, OpenRun, PageContext, RunError, RunLoader, SharedRun,
+    SharedRunError,
+};
+use crate::pages::lab::LabPage;
+use crate::platform::route::UrlWriter;
+use crate::platform::{files, route};
+use crate::state::session_handle::SessionHandle;
+use crate::strings;
+
+/// The size of the first batch of steps when opening the initial run. Each later batch doubles.
+const FIRST_BATCH_STEPS: u64 = 64;
+/// The size of the last batch. The lab page simulates any remaining steps.
+const MAX_BATCH_STEPS: u64 = 8_192;
+
+/// The implementation of [`RunLoader`].
+pub(crate) struct Loader;
+
+impl RunLoader for Loader {
+    fn unloaded_lab(&self, link: &str) -> Option<String> {
+        catalogue::pending_lab(link)
+    }
+
+    fn open(&self, link: String) -> Result<SharedRun, SharedRunError> {
+        match catalogue::open_lenient(&link) {
+            Ok(session) => Ok(SessionHandle::new(session).into()),
+            Err(error) => {
+                // Error positions refer to the unpacked run spec.
+                let text = link::decompress(&link).ok().flatten().unwrap_or(link);
+                Err(Rc::new(InvalidRun { text, error: ImportError::Run(error) }))
+            }
+        }
+    }
+
+    fn open_incrementally(&self, link: String) -> LocalBoxFuture<Option<SharedRun>> {
+        Box::pin(async move {
+            let mut session = catalogue::open_at_start(&link).ok()?;
+            session.open_after_boot();
+            let mut steps = FIRST_BATCH_STEPS;
+            // Cold code is slow, so yield between batches to keep the page responsive.
+            while steps <= MAX_BATCH_STEPS && !session.continue_loading(steps) {
+                TimeoutFuture::new(0).await;
+                steps *= 2;
+            }
+            route::restore_branches(&mut session);
+            Some(SessionHandle::new(session).into())
+        })
+    }
+
+    fn read_spec(&self, source: ImportSource) -> LocalBoxFuture<Result<String, SharedRunError>> {
+        Box::pin(async move { files::read_spec(source).await.map_err(import_error) })
+    }
+
+    fn read_and_validate(&self, source: ImportSource) -> LocalBoxFuture<Result<String, ImportFailure>> {
+        Box::pin(files::read_and_validate(source))
+    }
+
+    fn bench_page(&self, lang: Lang, resolved_theme: Theme) -> Html {
+        html! { <BenchPage {lang} {resolved_theme} /> }
+    }
+}
+
+/// Wraps an import error that has no source text to display.
+pub(crate) fn import_error(error: ImportError) -> SharedRunError {
+    Rc::new(InvalidRun { text: String::new(), error })
+}
+
+impl RunError for InvalidRun {
+    fn message(&self, lang: Lang) -> String {
+        self.error.message(lang)
+    }
+
+    fn card(&self, lang: Lang, dismiss: Callback<()>) -> Html {
+        invalid_run_card(self, lang, &dismiss)
+    }
+}
+
+impl From<SessionHandle> for SharedRun {
+    fn from(handle: SessionHandle) -> Self {
+        Self(Rc::new(handle))
+    }
+}
+
+impl OpenRun for SessionHandle {
+    fn title(&self, lesson: Option<&str>, lang: Lang) -> String {
+        let session = self.read();
+        let lab = session.lab().title.get(lang);
+        let variant = session.variant().info().title.get(lang);
+        match lesson {
+            Some(lesson) => format!("{lesson} · {lab} – Faultscope"),
+            None if assumptions::violations(&session, session.now_us()).is_empty() => {
+                format!("{lab} · {variant} – Faultscope")
+            }
+            None => format!("{lab} · {variant} ({}) – Faultscope", strings::OUTSIDE_ASSUMPTIONS.get(lang)),
+        }
+    }
+
+    fn page(&self, context: PageContext) -> Html {
+        let PageContext { lang, theme, resolved_theme, url_writer, on_intent, on_show_run, error_card } =
+            context;
+        let on_show_run = on_show_run.reform(SharedRun::from);
+        html! { <LabPage opened={self.clone()} {lang} {theme} {resolved_theme} {url_writer} {on_show_run} {on_intent} {error_card} /> }
+    }
+
+    fn restore_branches(&self) {
+        self.write(route::restore_branches);
+    }
+
+    fn push_history(&self) {
+        route::push(&self.read());
+    }
+
+    fn flush_url(&self, url_writer: &UrlWriter) {
+        url_writer.flush(&self.read());
+    }
+}

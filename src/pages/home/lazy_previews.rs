@@ -1,0 +1,93 @@
+//! Lazy loading of the home page's previews. Their code loads when the page is idle or a card is hovered;
+//! until then placeholders are shown.
+
+use std::cell::Cell;
+
+use faultscope_labs::catalogue::LoadError;
+use gloo::events::EventListener;
+use wasm_bindgen_futures::spawn_local;
+use wasm_split_helpers::wasm_split;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::hero_diagram::{HeroDiagram, HeroDiagramProps};
+use super::preview::{Preview, PreviewProps};
+use crate::platform::host;
+
+/// A kind of preview, with its properties.
+#[derive(Clone, PartialEq)]
+pub(super) enum PreviewKind {
+    /// The preview on a lab's card.
+    Card(PreviewProps),
+    /// The space-time diagram at the top of the page.
+    Hero(HeroDiagramProps),
+}
+
+type Renderer = fn(PreviewKind) -> Html;
+
+thread_local! {
+    static RENDERER: Cell<Option<Renderer>> = const { Cell::new(None) };
+}
+
+#[wasm_split(minis, fallible)]
+fn load_previews_chunk() -> Result<Renderer, LoadError> {
+    Ok(|view| match view {
+        PreviewKind::Card(props) => html! { <Preview ..props /> },
+        PreviewKind::Hero(props) => html! { <HeroDiagram ..props /> },
+    })
+}
+
+/// Properties of [`LazyPreview`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct LazyPreviewProps {
+    /// The preview to render.
+    pub view: PreviewKind,
+}
+
+/// A preview, or its placeholder while loading.
+#[component]
+pub(super) fn LazyPreview(props: &LazyPreviewProps) -> Html {
+    let placeholder = use_node_ref();
+    let is_hovered = use_state(|| false);
+    let rerender = use_force_update();
+    {
+        let (placeholder, is_hovered) = (placeholder.clone(), is_hovered.setter());
+        use_effect_with((), move |()| {
+            let load = move || {
+                let rerender = rerender.clone();
+                async move {
+                    // A failed load is retried when the card is hovered.
+                    if let Ok(render) = load_previews_chunk().await {
+                        RENDERER.set(Some(render));
+                        rerender.force_update();
+                    }
+                }
+            };
+            let card =
+                placeholder.cast::<Element>().and_then(|placeholder| placeholder.closest("a").ok().flatten());
+            let listeners: Vec<EventListener> = (card.iter())
+                .flat_map(|card| ["pointerenter", "focus"].map(|event| (card, event)))
+                .map(|(card, event)| {
+                    let (load, is_hovered) = (load.clone(), is_hovered.clone());
+                    EventListener::new(card, event, move |_| {
+                        is_hovered.set(true);
+                        spawn_local(load());
+                    })
+                })
+                .collect();
+            spawn_local(async move {
+                host::idle().await;
+                load().await;
+            });
+            move || drop(listeners)
+        });
+    }
+    match (RENDERER.get(), props.view.clone()) {
+        (Some(render), PreviewKind::Card(preview)) => {
+            render(PreviewKind::Card(PreviewProps { load_eagerly: *is_hovered, ..preview }))
+        }
+        (Some(render), view) => render(view),
+        (None, PreviewKind::Card(_)) => html! { <div class="mini" ref={placeholder} /> },
+        (None, PreviewKind::Hero(_)) => html! { <div class="strip waiting" ref={placeholder} /> },
+    }
+}

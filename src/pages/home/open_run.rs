@@ -1,0 +1,109 @@
+//! The home page's form for importing a run from a URL, a run spec or a file.
+
+use faultscope_framework::lab::i18n::Lang;
+use wasm_bindgen_futures::spawn_local;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::components::icons::{Icon, icon};
+use crate::components::panels::strings;
+use crate::lazy::{self, ImportFailure, ImportSource};
+use crate::state::intent::Intent;
+
+/// Properties of [`OpenRun`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct OpenRunProps {
+    pub lang: Lang,
+    /// Receives the user's intents.
+    pub on_intent: Callback<Intent>,
+}
+
+/// A text field and a drop zone that open a run.
+#[component]
+pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
+    let draft = use_state(String::new);
+    let error = use_state(|| None::<ImportFailure>);
+    let is_drag_over = use_state(|| false);
+    let lang = props.lang;
+    let open = {
+        let (error, on_intent) = (error.setter(), props.on_intent.clone());
+        Callback::from(move |source: ImportSource| {
+            let (error, on_intent) = (error.clone(), on_intent.clone());
+            spawn_local(async move {
+                match lazy::read_and_validate(source).await {
+                    Ok(text) => on_intent.emit(Intent::Open(text)),
+                    Err(reason) => error.set(Some(reason)),
+                }
+            });
+        })
+    };
+    let oninput = {
+        let (draft, error) = (draft.setter(), error.setter());
+        Callback::from(move |event: InputEvent| {
+            if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
+                draft.set(input.value());
+                error.set(None);
+            }
+        })
+    };
+    let onsubmit = {
+        let (open, draft) = (open.clone(), draft.clone());
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            open.emit(ImportSource::Text((*draft).clone()));
+        })
+    };
+    let onchange = {
+        let open = open.clone();
+        Callback::from(move |event: Event| {
+            if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
+                ImportSource::first_file(input.files()).into_iter().for_each(|source| open.emit(source));
+                // Reset the input so that choosing the same file again fires another event.
+                input.set_value("");
+            }
+        })
+    };
+    let ondragover = drag_handler(&is_drag_over, true);
+    let ondragleave = drag_handler(&is_drag_over, false);
+    let ondrop = {
+        let is_drag_over = is_drag_over.setter();
+        Callback::from(move |event: DragEvent| {
+            event.prevent_default();
+            is_drag_over.set(false);
+            let files = event.data_transfer().and_then(|transfer| transfer.files());
+            ImportSource::first_file(files).into_iter().for_each(|source| open.emit(source));
+        })
+    };
+    let message = error.as_ref().map(|error| error.message(lang));
+    html! {
+        <div class={classes!("plate", "open-run", is_drag_over.then_some("over"))} {ondragover} {ondragleave} {ondrop}>
+            <div class="hole">
+                <label class="drop">
+                    { icon(Icon::File) }
+                    <span>{ strings::DROP_HERE.get(lang) }{ " " }<u>{ strings::CHOOSE_FILE.get(lang) }</u></span>
+                    <input class="hid" type="file" accept=".run,.txt,.faultscope,text/plain" {onchange} />
+                </label>
+            </div>
+            <h3><span>{ strings::OPEN_A_RUN.get(lang) }</span></h3>
+            <p>{ strings::OPEN_RUN_HELP.get(lang) }</p>
+            <form {onsubmit}>
+                <label class="hid" for="open-run">{ strings::PASTE.get(lang) }</label>
+                <input id="open-run" class="field code" type="text" value={(*draft).clone()} {oninput} autocomplete="off"
+                    spellcheck="false" placeholder={strings::PASTE.get(lang)} aria-describedby="open-run-trouble"
+                    aria-invalid={message.is_some().then_some("true")} />
+                <button type="submit" class="btn">{ strings::OPEN.get(lang) }</button>
+            </form>
+            <p id="open-run-trouble" class="trouble" role="alert">{ message }</p>
+        </div>
+    }
+}
+
+fn drag_handler(is_drag_over: &UseStateHandle<bool>, is_inside: bool) -> Callback<DragEvent> {
+    let is_drag_over = is_drag_over.clone();
+    Callback::from(move |event: DragEvent| {
+        event.prevent_default();
+        if *is_drag_over != is_inside {
+            is_drag_over.set(is_inside);
+        }
+    })
+}

@@ -1,0 +1,292 @@
+//! A lab's live preview: a real run that plays slowly while visible.
+//!
+//! A preview needs its lab's chunk, so visible previews load one at a time while the page is idle, or at once
+//! on hover. They do not animate off screen, in a hidden tab or under reduced motion. Without a mouse, only
+//! the one in the middle of the screen animates.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::session::Session;
+use faultscope_labs::{LabSummary, catalogue};
+use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
+use gloo::render::{AnimationFrame, request_animation_frame};
+use gloo::timers::callback::Timeout;
+use wasm_bindgen_futures::spawn_local;
+use web_sys::{Element, MediaQueryList};
+use yew::prelude::*;
+
+use crate::components::diagram::{DiagramCanvas, PaintOptions};
+use crate::platform::host;
+use crate::state::highlight::ResolvedHighlight;
+use crate::state::intent::{Selection, ThemeChoice};
+use crate::state::preferences::{DARK_QUERY, FORCED_COLORS_QUERY, resolve_theme};
+use crate::state::speed::{DEFAULT_SPEED, FrameClock, rate};
+
+/// The virtual time after which the preview loops.
+const LOOP_US: u64 = 900_000;
+/// The maximum number of new steps simulated per frame.
+const MAX_STEPS_PER_FRAME: u64 = 500;
+
+thread_local! {
+    /// Previews waiting to load when the page is idle.
+    static LOAD_QUEUE: RefCell<Vec<Rc<PreviewPlayer>>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Properties of [`Preview`].
+#[derive(Clone, Properties)]
+pub(super) struct PreviewProps {
+    /// The lab's catalogue entry.
+    pub lab: &'static LabSummary,
+    pub lang: Lang,
+    pub theme: ThemeChoice,
+    /// Whether to skip the load queue because the card was hovered before the preview mounted.
+    pub load_eagerly: bool,
+}
+
+impl PartialEq for PreviewProps {
+    fn eq(&self, other: &Self) -> bool {
+        let key = |props: &Self| (props.lab.id, props.lang, props.theme, props.load_eagerly);
+        key(self) == key(other)
+    }
+}
+
+/// A small animated diagram of a run.
+#[component]
+pub(super) fn Preview(props: &PreviewProps) -> Html {
+    let player = use_memo(props.lab.id, |_| PreviewPlayer::new(props.lab));
+    player.style.set((props.lang, props.theme));
+    {
+        let (player, is_wanted) = (player.clone(), props.load_eagerly);
+        use_effect_with(props.lab.id, move |_| {
+            let listeners = PreviewPlayer::listen(&player);
+            if is_wanted {
+                spawn_local(PreviewPlayer::load(player.clone()));
+            }
+            PreviewPlayer::schedule_refresh(&player);
+            move || {
+                drop(listeners);
+                player.stop();
+            }
+        });
+    }
+    {
+        let player = player.clone();
+        use_effect_with((props.lang, props.theme), move |_| player.paint());
+    }
+    html! { <div class="mini"><canvas ref={player.canvas.node.clone()} aria-hidden="true" /></div> }
+}
+
+/// Plays a run on a small canvas.
+struct PreviewPlayer {
+    lab: &'static LabSummary,
+    canvas: DiagramCanvas,
+    session: RefCell<Option<Session>>,
+    /// The virtual time at which each loop starts.
+    start_us: Cell<u64>,
+    style: Cell<(Lang, ThemeChoice)>,
+    clock: RefCell<FrameClock>,
+    frame: RefCell<Option<AnimationFrame>>,
+    refresh_timer: RefCell<Option<Timeout>>,
+}
+
+impl PreviewPlayer {
+    fn new(lab: &'static LabSummary) -> Self {
+        Self {
+            lab,
+            canvas: DiagramCanvas::default(),
+            session: RefCell::default(),
+            start_us: Cell::new(0),
+            style: Cell::default(),
+            clock: RefCell::default(),
+            frame: RefCell::default(),
+            refresh_timer: RefCell::default(),
+        }
+    }
+
+    /// Registers listeners for changes of visibility, size and colour scheme, and for hovering.
+    fn listen(player: &Rc<Self>) -> Vec<EventListener> {
+        let Some(window) = web_sys::window() else { return Vec::new() };
+        let refresh_handler = |player: &Rc<Self>| {
+            let player = player.clone();
+            move |_: &Event| Self::refresh(&player)
+        };
+        let scroll_options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: true };
+        let mut listeners = vec![
+            EventListener::new_with_options(&window, "scroll", scroll_options, refresh_handler(player)),
+            EventListener::new(&window, "resize", refresh_handler(player)),
+        ];
+        let card = player.canvas.node.cast::<Element>().and_then(|canvas| canvas.closest("a").ok().flatten());
+        for (card, event) in card.iter().flat_map(|card| [(card, "pointerenter"), (card, "focus")]) {
+            let player = player.clone();
+            listeners.push(EventListener::new(card, event, move |_| spawn_local(Self::load(player.clone()))));
+        }
+        for query in [DARK_QUERY, FORCED_COLORS_QUERY, REDUCED_MOTION_QUERY] {
+            listeners.extend(
+                media(query).map(|query| EventListener::new(&query, "change", refresh_handler(player))),
+            );
+        }
+        listeners
+    }
+
+    /// Defers a refresh to its own task, since refreshing all previews at once would block the page.
+    fn schedule_refresh(player: &Rc<Self>) {
+        let this = player.clone();
+        *player.refresh_timer.borrow_mut() = Some(Timeout::new(0, move || Self::refresh(&this)));
+    }
+
+    /// Queues the preview for loading. The first entry spawns the task that drains the queue.
+    fn enqueue(player: &Rc<Self>) {
+        let is_first = LOAD_QUEUE.with_borrow_mut(|queue| {
+            let is_first = queue.is_empty();
+            if !queue.iter().any(|other| Rc::ptr_eq(other, player)) {
+                queue.push(player.clone());
+            }
+            is_first
+        });
+        if is_first {
+            spawn_local(async {
+                while let Some(player) = LOAD_QUEUE.with_borrow(|queue| queue.first().cloned()) {
+                    host::idle().await;
+                    if player.canvas.node.cast::<Element>().is_some_and(|element| is_in_view(&element)) {
+                        Self::load(player).await;
+                    }
+                    LOAD_QUEUE.with_borrow_mut(|queue| queue.remove(0));
+                }
+            });
+        }
+    }
+
+    /// Loads the lab and opens its run. On failure the preview stays blank until it is hovered.
+    async fn load(player: Rc<Self>) {
+        if player.session.borrow().is_none() && catalogue::load_lab(player.lab.id).await.is_ok() {
+            player.open();
+            Self::refresh(&player);
+        }
+    }
+
+    /// Repaints, and starts or stops the animation depending on visibility.
+    fn refresh(player: &Rc<Self>) {
+        let Some(element) = player.canvas.node.cast::<Element>() else { return };
+        if !is_in_view(&element) {
+            player.stop();
+            return;
+        }
+        if player.session.borrow().is_none() {
+            return Self::enqueue(player);
+        }
+        player.canvas.fit();
+        player.paint();
+        if !should_animate(&element) {
+            player.stop();
+        } else if player.frame.borrow().is_none() {
+            Self::request_frame(player);
+        }
+    }
+
+    fn open(&self) {
+        if self.session.borrow().is_some() {
+            return;
+        }
+        // Tests open every preview. If one fails anyway, it stays blank.
+        let Ok(mut session) = faultscope_labs::open(self.lab.preview) else { return };
+        // Without animation only the first frame is seen, so start after every node has booted.
+        session.seek_step(session.step().max(session.boot_steps()));
+        self.start_us.set(session.now_us());
+        *self.session.borrow_mut() = Some(session);
+    }
+
+    fn request_frame(player: &Rc<Self>) {
+        let this = player.clone();
+        let frame = request_animation_frame(move |now_ms| {
+            this.advance(now_ms);
+            this.paint();
+            Self::request_frame(&this);
+        });
+        *player.frame.borrow_mut() = Some(frame);
+    }
+
+    fn advance(&self, now_ms: f64) {
+        let elapsed_us = self.clock.borrow_mut().tick(now_ms) * rate(DEFAULT_SPEED) / 1_000_000;
+        if let Some(session) = self.session.borrow_mut().as_mut() {
+            let target_us = session.now_us() + elapsed_us;
+            if target_us > self.start_us.get() + LOOP_US {
+                session.seek_time(self.start_us.get());
+            } else {
+                session.advance(target_us, MAX_STEPS_PER_FRAME);
+            }
+        }
+    }
+
+    fn paint(&self) {
+        let (lang, theme) = self.style.get();
+        let view = PaintOptions {
+            lang,
+            theme: resolve_theme(theme),
+            is_preview: true,
+            is_presentation: false,
+            is_playing: true,
+            reduce_motion: false,
+            hides_answer: false,
+            masked_nodes: Vec::new(),
+            selection: Selection::Nothing,
+            highlight: ResolvedHighlight::default(),
+        };
+        if let Some(session) = self.session.borrow().as_ref() {
+            self.canvas.paint(session, &view);
+        }
+    }
+
+    fn stop(&self) {
+        *self.refresh_timer.borrow_mut() = None;
+        *self.frame.borrow_mut() = None;
+        self.clock.borrow_mut().reset();
+    }
+}
+
+const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
+/// Matches devices with a mouse.
+const HOVER_QUERY: &str = "(hover: hover)";
+
+fn media(query: &str) -> Option<MediaQueryList> {
+    web_sys::window()?.match_media(query).ok().flatten()
+}
+
+fn media_matches(query: &str) -> bool {
+    media(query).is_some_and(|query| query.matches())
+}
+
+/// Returns an element's top and bottom edges and the window height, in CSS pixels.
+fn vertical_bounds(element: &Element) -> Option<(f64, f64, f64)> {
+    let height = web_sys::window()?.inner_height().ok()?.as_f64()?;
+    let rect = element.get_bounding_client_rect();
+    Some((rect.top(), rect.bottom(), height))
+}
+
+fn is_in_view(element: &Element) -> bool {
+    vertical_bounds(element).is_some_and(|(top, bottom, height)| bottom > 0.0 && top < height && bottom > top)
+}
+
+fn should_animate(element: &Element) -> bool {
+    !media_matches(REDUCED_MOTION_QUERY)
+        && (media_matches(HOVER_QUERY) || vertical_bounds(element).is_some_and(is_centered))
+}
+
+/// Returns whether this preview is closer to the middle of the window than its neighbours in a list.
+fn is_centered((top, bottom, height): (f64, f64, f64)) -> bool {
+    let middle = f64::midpoint(top, bottom);
+    (middle - height / 2.0).abs() <= bottom - top
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_middle_preview_is_centered() {
+        assert!(is_centered((350.0, 434.0, 800.0)));
+        assert!(!is_centered((20.0, 104.0, 800.0)));
+        assert!(!is_centered((700.0, 784.0, 800.0)));
+    }
+}

@@ -1,0 +1,178 @@
+//! The second run of a comparison. It has the main run's seed and actions, differs in one respect, and
+//! follows the main cursor.
+
+use std::rc::Rc;
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::open_error::OpenError;
+use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{Action, ScheduledAction};
+
+use crate::components::diagram::{DiagramCanvas, PointerListeners};
+use crate::components::panels::{ComparisonSummary, pane_strings as words};
+use crate::state::reopen;
+use crate::state::reopen::Reopened;
+use crate::state::session_handle::SessionHandle;
+
+/// The maximum number of new steps simulated per frame.
+const MAX_STEPS_PER_FRAME: u64 = 4_000;
+
+/// A run displayed beside the main one.
+pub(super) struct ComparisonRun {
+    pub(super) handle: SessionHandle,
+    pub(super) canvas: Rc<DiagramCanvas>,
+    /// The pointer listeners on the canvas.
+    pub(super) pointer_listeners: Option<PointerListeners>,
+    versus: ComparisonSpec,
+    /// The main run's actions when this run was last opened.
+    actions: Vec<ScheduledAction>,
+    /// The parts of the main run's spec that do not apply to this run.
+    omitted: Vec<String>,
+    /// For an independent run, whether each mirrored action was accepted. Needed for undo.
+    accepted: Vec<bool>,
+    last_shared_step: Option<u64>,
+    /// Whether this run has yet to reach the main cursor.
+    pub(super) is_behind: bool,
+    /// The lengths of both runs at the last divergence check.
+    checked_lengths: (u64, u64),
+}
+
+impl ComparisonRun {
+    /// Opens the run that `versus` derives from the main run.
+    pub(super) fn open(main: &Session, versus: ComparisonSpec) -> Result<Self, OpenError> {
+        let Reopened { session, omitted } = open_counterpart(main, &versus)?;
+        let mut comparison = Self {
+            handle: SessionHandle::new(session),
+            canvas: Rc::default(),
+            pointer_listeners: None,
+            versus,
+            actions: main.run().actions().to_vec(),
+            omitted,
+            accepted: Vec::new(),
+            last_shared_step: None,
+            is_behind: false,
+            checked_lengths: (0, 0),
+        };
+        comparison.update_divergence(main);
+        Ok(comparison)
+    }
+
+    /// Returns the comparison as recorded in the main run's URL.
+    pub(super) fn versus(&self) -> ComparisonSpec {
+        match &self.versus {
+            ComparisonSpec::Run(_) => ComparisonSpec::Run(Box::new(self.handle.read().spec_without_cursor())),
+            other => other.clone(),
+        }
+    }
+
+    /// Mirrors an action of the main run, returning an error if it does not apply. Does nothing for a derived
+    /// run, which copies all actions when it next catches up.
+    pub(super) fn mirror_action(&mut self, action: Action) -> Result<(), OpenError> {
+        if !matches!(self.versus, ComparisonSpec::Run(_)) {
+            return Ok(());
+        }
+        let result = self.handle.write(|session| session.apply_action(action));
+        self.accepted.push(result.is_ok());
+        self.clear_divergence();
+        result
+    }
+
+    /// Mirrors an undo of the main run.
+    pub(super) fn undo(&mut self) {
+        if self.accepted.pop() == Some(true) {
+            self.handle.write(Session::undo);
+            self.clear_divergence();
+        }
+    }
+
+    /// Simulates up to the main run's cursor, within the per-frame budget.
+    pub(super) fn catch_up(&mut self, main: &Session) {
+        self.sync_actions(main);
+        let last_shared_step = self.last_shared_step;
+        self.is_behind = self.handle.write(|comparison| {
+            let target_us = main.end_us().max(main.now_us());
+            let budget =
+                MAX_STEPS_PER_FRAME.saturating_sub(comparison.play_ahead(target_us, MAX_STEPS_PER_FRAME));
+            comparison.follow(main, last_shared_step, budget);
+            comparison.now_us() != main.now_us()
+        });
+    }
+
+    fn sync_actions(&mut self, main: &Session) {
+        if matches!(self.versus, ComparisonSpec::Run(_)) || self.actions == main.run().actions() {
+            return;
+        }
+        self.actions = main.run().actions().to_vec();
+        // Reopening should succeed as before: actions that do not apply are omitted and reported.
+        if let Ok(Reopened { session, omitted }) = open_counterpart(main, &self.versus) {
+            self.handle.write(|comparison| *comparison = session);
+            self.omitted = omitted;
+            self.clear_divergence();
+        }
+    }
+
+    fn clear_divergence(&mut self) {
+        (self.last_shared_step, self.checked_lengths) = (None, (0, 0));
+    }
+
+    /// Looks for the step at which the runs diverge, if either has grown since the last check.
+    pub(super) fn update_divergence(&mut self, main: &Session) {
+        let comparison = self.handle.read();
+        let lengths = (main.len(), comparison.len());
+        if self.last_shared_step.is_none() && self.checked_lengths != lengths {
+            self.last_shared_step = main.divergence_step(&comparison);
+            self.checked_lengths = lengths;
+        }
+    }
+
+    /// Returns the labels, divergence point and omissions to display.
+    pub(super) fn summary(&self, main: &Session, lang: Lang) -> ComparisonSummary {
+        let comparison = self.handle.read();
+        let title = |session: &Session| session.variant().info().title.get(lang).to_owned();
+        let names = match &self.versus {
+            ComparisonSpec::Variant(_) => [title(main), title(&comparison)],
+            ComparisonSpec::Setting(key, _) => {
+                [main, &comparison].map(|session| setting_label(session, key, lang))
+            }
+            ComparisonSpec::Run(_) => [branch_label(main, main, lang), branch_label(main, &comparison, lang)],
+        };
+        let note = match &self.versus {
+            ComparisonSpec::Run(_) if main.seed() != comparison.seed() => None,
+            ComparisonSpec::Run(_) => Some(words::SAME_SEED),
+            _ => Some(words::SAME_FAULTS),
+        };
+        ComparisonSummary {
+            names,
+            note,
+            last_shared_step: self.last_shared_step,
+            omitted: self.omitted.clone(),
+        }
+    }
+}
+
+fn open_counterpart(main: &Session, versus: &ComparisonSpec) -> Result<Reopened, OpenError> {
+    match versus {
+        ComparisonSpec::Variant(id) => reopen::with_variant(main, id),
+        ComparisonSpec::Setting(key, value) => reopen::with_setting(main, key, value),
+        ComparisonSpec::Run(spec) => {
+            Ok(Reopened { session: faultscope_labs::open_spec(spec)?, omitted: Vec::new() })
+        }
+    }
+}
+
+/// Formats a setting and its value, such as `Servers 5`.
+fn setting_label(session: &Session, key: &str, lang: Lang) -> String {
+    let found = session.schema().iter().find(|setting| setting.key == key);
+    let title = found.map_or(key, |setting| setting.title.get(lang));
+    let value = session.settings().get(key).map(|value| value.to_string()).unwrap_or_default();
+    format!("{title} {value}")
+}
+
+/// Returns the title of the branch with this run's actions, or else of its variant.
+fn branch_label(main: &Session, session: &Session, lang: Lang) -> String {
+    let actions = session.run().actions();
+    let has_same_actions = |id| main.branch_spec(id).is_some_and(|spec| spec.actions == actions);
+    let found = main.branches().into_iter().find(|branch| has_same_actions(branch.id));
+    found.map_or_else(|| session.variant().info().title.get(lang).to_owned(), |branch| branch.title(lang))
+}

@@ -1,0 +1,358 @@
+//! The lab page's markup: a grid on desktops and tablets, and tabs on phones. The style sheet does the
+//! positioning.
+
+use faultscope_framework::lab::appearance::ScreenClass;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{MonitorStatus, Property};
+use yew::prelude::*;
+
+use super::lazy_panels::{LazyPanel, LazyView};
+use super::{LabPage, Msg};
+use crate::components::diagram::{accessible_list, legend};
+use crate::components::icons::{Icon, icon};
+use crate::components::notice::Notice;
+use crate::components::panels::{
+    ComparisonSummary, LessonProps, PanelProps, fault_bar, legend_sheet, pane_strings,
+};
+use crate::components::playback_controls::{PlaybackControlsProps, dock_row, playback_controls, time_panel};
+use crate::components::spacetime::SpaceTimeProps;
+use crate::components::split_panes::{Pane, splitter};
+use crate::components::timeline::{TimelineProps, comparison_row, timeline};
+use crate::components::top_bar::{TopBarProps, top_bar};
+use crate::platform::{embed, focus};
+use crate::state::highlight::ResolvedHighlight;
+use crate::state::intent::{Intent, Overlay, Selection, Tab};
+use crate::strings;
+
+const TABS: [(Tab, LocalizedText); 5] = [
+    (Tab::Lesson, strings::TAB_LESSON),
+    (Tab::Inspect, strings::TAB_INSPECT),
+    (Tab::Verdicts, strings::TAB_VERDICTS),
+    (Tab::Log, strings::TAB_LOG),
+    (Tab::Timeline, strings::TAB_TIME),
+];
+
+impl LabPage {
+    /// Renders the whole page.
+    pub(super) fn view_page(&self, ctx: &Context<Self>) -> Html {
+        let on_intent = ctx.link().callback(Msg::Intent);
+        let (lang, theme) = (ctx.props().lang, ctx.props().theme);
+        let session = self.handle.read();
+        let summary = self.comparison.borrow_mut().as_mut().map(|comparison| {
+            // The panels must show the same step as the diagrams.
+            comparison.catch_up(&session);
+            comparison.update_divergence(&session);
+            comparison.summary(&session, lang)
+        });
+        let is_small = self.screen_class == ScreenClass::Phone;
+        let highlight = ResolvedHighlight::resolve(self.highlight, &session);
+        let is_diagram_hidden = self.lesson_state.lesson().is_some_and(LessonProgress::is_diagram_hidden);
+        // A hidden diagram uses a reduced form of the simple view.
+        let mode_class = if is_diagram_hidden { Some("first dark") } else { self.view_mode.class() };
+        html! {
+            <ContextProvider<ResolvedHighlight> context={highlight}>
+            <div class="app" data-lab={session.lab().id} data-variant={session.variant().info().id}
+                data-step={session.step().to_string()} data-now-us={session.now_us().to_string()}
+                data-playing={self.playback.is_playing().to_string()}>
+                if !embed::is_embedded() {
+                    { top_bar(&TopBarProps { handle: self.handle.clone(), lang, theme, on_intent: on_intent.clone() }) }
+                }
+                { ctx.props().error_card.clone() }
+                if let Some(notice) = &self.notice {
+                    { notice.render(lang, &on_intent, ctx.link().callback(|_: MouseEvent| Msg::Dismiss)) }
+                }
+                <main class={classes!("frame", is_small.then_some("small"), summary.is_some().then_some("comparing"), mode_class)} data-tab={tab_name(self.tab)}>
+                    { self.view_diagram(summary.as_ref(), is_diagram_hidden, lang, &on_intent) }
+                    if embed::is_embedded() {
+                        { self.view_embedded(ctx, &on_intent) }
+                    } else if let Some(summary) = &summary {
+                        { self.view_comparison(summary, lang, &on_intent) }
+                    } else if self.screen_class == ScreenClass::Phone {
+                        { self.view_phone(ctx, &on_intent) }
+                    } else {
+                        { self.view_wide(ctx, &on_intent) }
+                    }
+                </main>
+                { self.view_overlay(lang, &on_intent) }
+                <p class="hid" id="said" aria-live="polite">
+                    if !is_diagram_hidden { { self.live_region.text() } }{ " " }{ self.notice.as_ref().map(Notice::message) }
+                </p>
+            </div>
+            </ContextProvider<ResolvedHighlight>>
+        }
+    }
+
+    fn view_diagram(
+        &self,
+        summary: Option<&ComparisonSummary>,
+        is_diagram_hidden: bool,
+        lang: Lang,
+        on_intent: &Callback<Intent>,
+    ) -> Html {
+        let panel = self.panel_props(lang, on_intent);
+        let session = self.handle.read();
+        let label = session.lab().title.get(lang);
+        html! {
+            <section class={classes!("stage", summary.is_some().then_some("duo"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={self.tool.map(tool_name)}>
+                if !is_diagram_hidden { { fault_bar(&panel, self.tool) } }
+                <canvas class="stage-canvas" ref={self.canvas.node.clone()} role="img"
+                    aria-label={strings::CANVAS_LABEL.fill(lang, &[("label", label)])} />
+                <p class="note unpainted-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
+                if is_diagram_hidden {
+                    <LazyPanel view={LazyView::Console(panel)} />
+                } else {
+                    { self.view_popover(lang, on_intent) }
+                    { self.view_comparison_diagram(summary, label, lang) }
+                    { legend(&session, self.highlight, lang, on_intent) }
+                    { violation_list(&session, lang, on_intent) }
+                    { legend_sheet::open_button(lang, on_intent) }
+                    { self.view_mode.full_view_button(lang, on_intent) }
+                    { accessible_list(&panel) }
+                }
+            </section>
+        }
+    }
+
+    /// Renders the selection's popover, unless the screen is small or another overlay is open.
+    fn view_popover(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+        if self.screen_class == ScreenClass::Phone || self.selection == Selection::Nothing {
+            return Html::default();
+        }
+        let (panel, node) = (self.panel_props(lang, on_intent), self.canvas.popover.node.clone());
+        match self.overlay {
+            None if !self.shows_popover => Html::default(),
+            None => html! { <LazyPanel view={LazyView::Popover(panel, node)} /> },
+            // When opened by keyboard it is a sheet, which takes the focus and restores it on closing.
+            Some(Overlay::Actions) => html! {
+                <div class="beside" ref={node}><LazyPanel view={LazyView::Sheet(Overlay::Actions, panel)} /></div>
+            },
+            Some(_) => Html::default(),
+        }
+    }
+
+    /// Renders the comparison diagram and the labels of both runs.
+    fn view_comparison_diagram(&self, summary: Option<&ComparisonSummary>, label: &str, lang: Lang) -> Html {
+        let comparison = self.comparison.borrow();
+        let (Some(summary), Some(comparison)) = (summary, comparison.as_ref()) else {
+            return Html::default();
+        };
+        let label = pane_strings::COMPARISON_DIAGRAM_LABEL.fill(lang, &[("label", label)]);
+        html! {
+            <>
+                <canvas class="stage-canvas other" ref={comparison.canvas.node.clone()} role="img" aria-label={label} />
+                { for summary.names.iter().zip(["one", "two"]).map(|(name, class)| html! { <p class={classes!("name", class)}>{ name }</p> }) }
+            </>
+        }
+    }
+
+    /// Renders the panels and controls of comparison mode.
+    fn view_comparison(&self, summary: &ComparisonSummary, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+        let comparison = self.comparison.borrow();
+        let Some(comparison) = comparison.as_ref() else { return Html::default() };
+        let (main, other) = (self.handle.read(), comparison.handle.read());
+        let row = comparison_row(
+            &main,
+            &other,
+            &summary.names[1],
+            summary.last_shared_step,
+            self.screen_class,
+            self.timeline_width,
+            lang,
+        );
+        let costs =
+            LazyView::Costs(comparison.handle.clone(), summary.clone(), self.panel_props(lang, on_intent));
+        let costs = html! { <div class="side"><LazyPanel view={costs} /></div> };
+        let timelines = html! { <>{ self.view_timeline(lang, on_intent) }{ row }</> };
+        if self.screen_class == ScreenClass::Phone {
+            return html! {
+                <>
+                    <div class="panel">{ costs }</div>
+                    <div class="dock">{ timelines }{ dock_row(&self.playback_props(lang, on_intent)) }</div>
+                </>
+            };
+        }
+        html! {
+            <>
+                { costs }
+                { splitter(Pane::Sidebar, lang) }
+                <div class="time">{ playback_controls(&self.playback_props(lang, on_intent)) }{ timelines }</div>
+            </>
+        }
+    }
+
+    fn view_wide(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
+        let lang = ctx.props().lang;
+        let panel = self.panel_props(lang, on_intent);
+        html! {
+            <>
+                <div class="story">{ self.view_lesson(panel.clone()) }</div>
+                <div class="side"><LazyPanel view={LazyView::Sidebar(panel)} /></div>
+                { splitter(Pane::Lesson, lang) }
+                { splitter(Pane::Sidebar, lang) }
+                <div class="time">
+                    { playback_controls(&self.playback_props(lang, on_intent)) }
+                    { self.view_timeline(lang, on_intent) }
+                    { self.view_spacetime(ctx, on_intent) }
+                </div>
+                { splitter(Pane::Timeline, lang) }
+            </>
+        }
+    }
+
+    fn view_phone(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
+        let lang = ctx.props().lang;
+        html! {
+            <>
+                <div class="tabs" role="tablist" aria-label={strings::TABS.get(lang)} onkeydown={self.tab_key_handler(on_intent)}>
+                    { for TABS.iter().map(|&(tab, title)| self.tab_button(tab, title.get(lang), on_intent)) }
+                </div>
+                <div class="panel" role="tabpanel" id="panel" aria-labelledby={format!("tab-{}", tab_name(self.tab))}>
+                    { self.view_tab_panel(ctx, on_intent) }
+                </div>
+                <div class="dock">
+                    { self.view_timeline(lang, on_intent) }
+                    { dock_row(&self.playback_props(lang, on_intent)) }
+                </div>
+            </>
+        }
+    }
+
+    pub(super) fn view_timeline(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+        let props = TimelineProps {
+            handle: self.handle.clone(),
+            lang,
+            class: self.screen_class,
+            width: self.timeline_width,
+            playhead: self.playhead.clone(),
+            spacetime: self.spacetime.clone(),
+            is_standalone: self.comparison.borrow().is_some(),
+            on_intent: on_intent.clone(),
+        };
+        html! { <div class="strip" ref={self.timeline_ref.clone()}>{ timeline(&props) }</div> }
+    }
+
+    fn tab_button(&self, tab: Tab, title: &'static str, on_intent: &Callback<Intent>) -> Html {
+        let is_selected = self.tab == tab;
+        let onclick = on_intent.reform(move |_: MouseEvent| Intent::Tab(tab));
+        html! {
+            <button type="button" role="tab" id={format!("tab-{}", tab_name(tab))} aria-controls="panel"
+                aria-selected={is_selected.to_string()} tabindex={if is_selected { "0" } else { "-1" }} {onclick}>{ title }</button>
+        }
+    }
+
+    /// Returns the key handler that moves the selection and focus between tabs, wrapping around.
+    fn tab_key_handler(&self, on_intent: &Callback<Intent>) -> Callback<KeyboardEvent> {
+        let on_intent = on_intent.clone();
+        let current = TABS.iter().position(|(tab, _)| *tab == self.tab).unwrap_or_default();
+        Callback::from(move |event: KeyboardEvent| {
+            let index = match event.key().as_str() {
+                "ArrowLeft" => current + TABS.len() - 1,
+                "ArrowRight" => current + 1,
+                "Home" => 0,
+                "End" => TABS.len() - 1,
+                _ => return,
+            };
+            let (tab, _) = TABS[index % TABS.len()];
+            event.prevent_default();
+            focus::set_by_id(&format!("tab-{}", tab_name(tab)));
+            on_intent.emit(Intent::Tab(tab));
+        })
+    }
+
+    fn view_spacetime(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
+        let view = LazyView::SpaceTime(SpaceTimeProps {
+            handle: self.handle.clone(),
+            lang: ctx.props().lang,
+            theme: ctx.props().resolved_theme,
+            width: self.timeline_width,
+            is_playing: self.playback.is_playing(),
+            selection: self.selection,
+            spacetime: self.spacetime.clone(),
+            on_intent: on_intent.clone(),
+        });
+        html! { <LazyPanel {view} /> }
+    }
+
+    pub(super) fn playback_props(&self, lang: Lang, on_intent: &Callback<Intent>) -> PlaybackControlsProps {
+        let (is_playing, playhead) = (self.playback.is_playing(), self.playhead.clone());
+        PlaybackControlsProps { lang, is_playing, speed: self.speed, playhead, on_intent: on_intent.clone() }
+    }
+
+    pub(super) fn panel_props(&self, lang: Lang, on_intent: &Callback<Intent>) -> PanelProps {
+        PanelProps {
+            handle: self.handle.clone(),
+            lang,
+            selection: self.selection,
+            on_intent: on_intent.clone(),
+        }
+    }
+
+    pub(super) fn view_lesson(&self, panel: PanelProps) -> Html {
+        html! { <LazyPanel view={LazyView::Lesson(LessonProps { panel, lesson_state: self.lesson_state.clone() })} /> }
+    }
+
+    fn view_tab_panel(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
+        let lang = ctx.props().lang;
+        let panel = self.panel_props(lang, on_intent);
+        match self.tab {
+            Tab::Lesson => html! { <div class="story">{ self.view_lesson(panel) }</div> },
+            Tab::Timeline => html! {
+                <>
+                    { self.view_spacetime(ctx, on_intent) }
+                    { time_panel(&self.playback_props(lang, on_intent)) }
+                </>
+            },
+            tab => html! { <div class="side"><LazyPanel view={LazyView::Tab(tab, panel)} /></div> },
+        }
+    }
+
+    fn view_overlay(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+        match self.overlay {
+            None => Html::default(),
+            Some(Overlay::Actions) if self.screen_class != ScreenClass::Phone => Html::default(),
+            Some(overlay) => {
+                html! { <LazyPanel view={LazyView::Sheet(overlay, self.panel_props(lang, on_intent))} /> }
+            }
+        }
+    }
+}
+
+/// Renders the violations up to the cursor over the diagram, so that they are noticed during playback.
+fn violation_list(session: &Session, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    let is_visible = |property: &&Property| property.is_violated() && !session.hides_verdicts();
+    let violated = session.properties().iter().filter(is_visible);
+    let items = violated.filter_map(|property| {
+        let MonitorStatus::Triggered { step, .. } = property.status else { return None };
+        if step > session.step() {
+            return None;
+        }
+        let onclick = on_intent.reform(move |_: MouseEvent| Intent::SeekStep(step));
+        let title = session.lab().property(property.id)?.title.get(lang);
+        Some(html! { <li key={property.id}><button type="button" {onclick}>{ icon(Icon::Cross) }{ title }</button></li> })
+    });
+    html! { <ul class="breaks">{ for items }</ul> }
+}
+
+/// Returns a tab's name in the style sheet.
+fn tab_name(tab: Tab) -> &'static str {
+    match tab {
+        Tab::Lesson => "story",
+        Tab::Inspect => "inspect",
+        Tab::Verdicts => "verdicts",
+        Tab::Log => "log",
+        Tab::Timeline => "time",
+    }
+}
+
+/// Returns a tool's name in the style sheet.
+fn tool_name(tool: crate::state::intent::Tool) -> &'static str {
+    use crate::state::intent::Tool;
+    match tool {
+        Tool::Cut => "cut",
+        Tool::Crash => "crash",
+        Tool::Pause => "freeze",
+        Tool::Drop => "drop",
+    }
+}

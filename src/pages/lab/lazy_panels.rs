@@ -1,0 +1,201 @@
+//! The lab page's panels and sheets, whose code loads when they are first shown.
+
+use std::cell::Cell;
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::catalogue::LoadError;
+use wasm_bindgen_futures::spawn_local;
+use wasm_split_helpers::wasm_split;
+use yew::prelude::*;
+
+use crate::components::error_card::{LoadFailure, load_failure_card};
+use crate::components::panels::{
+    BranchSheet, CompareSheet, ComparisonSummary, ConsolePanel, EventLog, ExperimentSheet, FaultSheet,
+    Inspector, LegendSheet, LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, Rules,
+    RunUntilSheet, SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet,
+    Verdicts, cost_table, selection_popover, selection_sheet,
+};
+use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
+use crate::components::split_panes;
+use crate::components::split_panes::{Pane, splitter};
+use crate::state::intent::{Intent, Overlay, Tab};
+use crate::state::session_handle::SessionHandle;
+
+/// A lazily loaded view, with its properties.
+#[derive(Clone, PartialEq)]
+pub(super) enum LazyView {
+    /// The lesson, or the lab's introduction.
+    Lesson(LessonProps),
+    /// All side panels of the wide layout.
+    Sidebar(PanelProps),
+    /// The content of a tab on a phone.
+    Tab(Tab, PanelProps),
+    /// The on-call console, shown in place of a hidden diagram.
+    Console(PanelProps),
+    /// The actions for the selection. The diagram positions the referenced element.
+    Popover(PanelProps, NodeRef),
+    /// The cost table of a comparison.
+    Costs(SessionHandle, ComparisonSummary, PanelProps),
+    /// The space-time diagram.
+    SpaceTime(SpaceTimeProps),
+    /// An overlay.
+    Sheet(Overlay, PanelProps),
+}
+
+type Renderer = fn(LazyView) -> Html;
+
+thread_local! {
+    static PANEL_RENDERER: Cell<Option<Renderer>> = const { Cell::new(None) };
+    static SHEET_RENDERER: Cell<Option<Renderer>> = const { Cell::new(None) };
+}
+
+#[wasm_split(panels, fallible)]
+fn load_panels_chunk() -> Result<Renderer, LoadError> {
+    Ok(render_panel)
+}
+
+#[wasm_split(sheets, fallible)]
+fn load_sheets_chunk() -> Result<Renderer, LoadError> {
+    Ok(render_sheet)
+}
+
+impl LazyView {
+    fn is_sheet(&self) -> bool {
+        matches!(self, Self::Sheet(..))
+    }
+
+    fn lang_and_callback(&self) -> (Lang, &Callback<Intent>) {
+        match self {
+            Self::Lesson(LessonProps { panel, .. })
+            | Self::Sidebar(panel)
+            | Self::Tab(_, panel)
+            | Self::Console(panel)
+            | Self::Popover(panel, _)
+            | Self::Costs(_, _, panel)
+            | Self::Sheet(_, panel) => (panel.lang, &panel.on_intent),
+            Self::SpaceTime(props) => (props.lang, &props.on_intent),
+        }
+    }
+
+    /// Returns the view's renderer, if its chunk has loaded.
+    fn renderer(&self) -> Option<Renderer> {
+        if self.is_sheet() { SHEET_RENDERER.get() } else { PANEL_RENDERER.get() }
+    }
+}
+
+async fn load_renderer(is_sheet: bool) -> Result<(), LoadError> {
+    if is_sheet {
+        SHEET_RENDERER.set(Some(load_sheets_chunk().await?));
+    } else {
+        PANEL_RENDERER.set(Some(load_panels_chunk().await?));
+    }
+    Ok(())
+}
+
+/// Properties of [`LazyPanel`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct LazyPanelProps {
+    pub view: LazyView,
+}
+
+/// Renders a view once its chunk has loaded, or an error card with a retry button if loading fails.
+#[component]
+pub(super) fn LazyPanel(props: &LazyPanelProps) -> Html {
+    let view = &props.view;
+    let load_error = use_state(|| None::<LoadFailure>);
+    let refresh = use_force_update();
+    let (lang, on_intent) = view.lang_and_callback();
+    let is_sheet = view.is_sheet();
+    let load = {
+        let (load_error, on_intent) = (load_error.setter(), on_intent.clone());
+        Callback::from(move |()| {
+            let (load_error, refresh, on_intent) = (load_error.clone(), refresh.clone(), on_intent.clone());
+            spawn_local(async move {
+                match load_renderer(is_sheet).await {
+                    Ok(()) => {
+                        refresh.force_update();
+                        on_intent.emit(Intent::PanelLoaded);
+                    }
+                    Err(_) => load_error.set(Some(LoadFailure::last())),
+                }
+            });
+        })
+    };
+    let render = view.renderer();
+    {
+        let load = load.clone();
+        use_effect_with((is_sheet, render.is_some()), move |&(_, is_loaded)| {
+            if is_loaded {
+                // The view's splitters exist only from this point on.
+                split_panes::update_aria();
+            } else {
+                load.emit(());
+            }
+        });
+    }
+    match (render, *load_error) {
+        (Some(render), _) => render(view.clone()),
+        (None, None) => Html::default(),
+        (None, Some(failure)) => {
+            let load_error = load_error.setter();
+            let dismiss = Callback::from(move |()| load_error.set(None));
+            let refresh = load.reform(|()| ());
+            load_failure_card(failure, lang, &refresh, &dismiss)
+        }
+    }
+}
+
+fn render_panel(view: LazyView) -> Html {
+    match view {
+        LazyView::Lesson(props) => html! { <LessonPanel ..props /> },
+        LazyView::Sidebar(panel) => html! {
+            <>
+                <MetricsPanel ..panel.clone() />
+                <LogTablePanel ..panel.clone() />
+                <Inspector ..panel.clone() />
+                { splitter(Pane::Inspector, panel.lang) }
+                <Verdicts ..panel.clone() />
+                { splitter(Pane::Verdicts, panel.lang) }
+                <Rules ..panel.clone() />
+                { splitter(Pane::Rules, panel.lang) }
+                <StatisticsPanel ..panel.clone() />
+                { splitter(Pane::Statistics, panel.lang) }
+                <EventLog ..panel />
+            </>
+        },
+        LazyView::Tab(Tab::Inspect, panel) => {
+            html! { <><MetricsPanel ..panel.clone() /><Inspector ..panel /></> }
+        }
+        LazyView::Tab(Tab::Verdicts, panel) => html! {
+            <><Verdicts ..panel.clone() /><Rules ..panel.clone() /><StatisticsPanel ..panel /></>
+        },
+        LazyView::Tab(Tab::Log, panel) => {
+            html! { <><LogTablePanel ..panel.clone() /><EventLog ..panel /></> }
+        }
+        LazyView::Console(panel) => html! { <ConsolePanel ..panel /> },
+        LazyView::Popover(panel, node) => selection_popover(&panel, node),
+        LazyView::Costs(comparison, summary, panel) => {
+            cost_table(&panel.handle.read(), &comparison.read(), &summary, panel.lang, &panel.on_intent)
+        }
+        LazyView::SpaceTime(props) => html! { <SpaceTime ..props /> },
+        LazyView::Tab(Tab::Lesson | Tab::Timeline, _) | LazyView::Sheet(..) => Html::default(),
+    }
+}
+
+fn render_sheet(view: LazyView) -> Html {
+    let LazyView::Sheet(overlay, panel) = view else { return Html::default() };
+    match overlay {
+        Overlay::Settings => html! { <SettingsSheet ..panel /> },
+        Overlay::Faults => html! { <FaultSheet ..panel /> },
+        Overlay::Search => html! { <SearchSheet ..panel /> },
+        Overlay::Experiments(initial_index) => html! { <ExperimentSheet {panel} {initial_index} /> },
+        Overlay::Compare => html! { <CompareSheet ..panel /> },
+        Overlay::Branches => html! { <BranchSheet ..panel /> },
+        Overlay::RunUntil => html! { <RunUntilSheet ..panel /> },
+        Overlay::Shortcuts => html! { <ShortcutsSheet ..panel /> },
+        Overlay::Legend => html! { <LegendSheet ..panel /> },
+        Overlay::Share => html! { <ShareSheet ..panel /> },
+        Overlay::Variants => html! { <VariantsSheet ..panel /> },
+        Overlay::Actions => selection_sheet(&panel),
+    }
+}

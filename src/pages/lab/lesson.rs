@@ -1,0 +1,230 @@
+//! Fetches lessons, plays them in the displayed run and resumes them from URLs.
+
+use std::rc::Rc;
+
+use faultscope_framework::analysis::challenge;
+use faultscope_framework::lab::LessonSource;
+use faultscope_framework::run::lesson::LessonError;
+use faultscope_framework::run::lesson_progress;
+use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::playback::Transition;
+use faultscope_framework::run::session::{Session, SessionEvent};
+use wasm_bindgen_futures::spawn_local;
+use yew::Context;
+
+use super::{LabPage, Msg};
+use crate::components::panels::strings;
+use crate::platform::{embed, host, route};
+use crate::state::intent::{LessonIntent, Selection};
+use crate::state::lesson::LessonState;
+use crate::state::{progress, speed};
+
+impl LabPage {
+    /// Opens or navigates a lesson.
+    pub(super) fn handle_lesson_intent(&mut self, ctx: &Context<Self>, intent: LessonIntent) -> bool {
+        match intent {
+            LessonIntent::Open(id) => {
+                self.notice = None;
+                if let Some(source) = self.available_lessons().find(|source| source.id == id) {
+                    self.load_lesson(ctx, source, None);
+                }
+            }
+            LessonIntent::Next if self.lesson_state.lesson().is_some_and(|lesson| !lesson.has_next()) => {
+                self.end_lesson();
+            }
+            LessonIntent::Next => self.navigate_lesson(ctx, LessonProgress::next),
+            LessonIntent::Replay => self.navigate_lesson(ctx, LessonProgress::replay_step),
+            LessonIntent::Solve => self.navigate_lesson(ctx, LessonProgress::solve),
+            LessonIntent::Back if self.lesson_state.lesson().is_some_and(|lesson| lesson.position() == 0) => {
+                self.leave_lesson();
+            }
+            LessonIntent::Back => self.navigate_lesson(ctx, LessonProgress::back),
+            LessonIntent::Leave => self.leave_lesson(),
+            LessonIntent::Choose(choice) => {
+                self.lesson_state.lesson_mut().into_iter().for_each(|lesson| lesson.choose(choice))
+            }
+            LessonIntent::RevealAnswers => {
+                self.lesson_state.lesson_mut().into_iter().for_each(LessonProgress::reveal)
+            }
+            LessonIntent::RevealDiagram => {
+                self.lesson_state.lesson_mut().into_iter().for_each(LessonProgress::reveal_diagram)
+            }
+            // The caller has already skipped the animation.
+            LessonIntent::Skip => {}
+        }
+        self.sync_panels_to_url(ctx);
+        self.refresh_panels();
+        true
+    }
+
+    /// Returns the lab's lessons and the walkthroughs of the variant's counterexample.
+    fn available_lessons(&self) -> impl Iterator<Item = &'static LessonSource> + use<> {
+        let session = self.handle.read();
+        session.lab().lessons.iter().chain(challenge::sources(session.variant()).iter().copied())
+    }
+
+    /// Opens the lesson named in the run spec or in the embed URL.
+    pub(super) fn open_requested_lesson(&mut self, ctx: &Context<Self>) {
+        let panels = self.handle.read().panels().to_vec();
+        if let Some((source, step)) = lesson_progress::requested_lesson(self.available_lessons(), &panels) {
+            return self.load_lesson(ctx, source, Some(step));
+        }
+        if let Some(param) = lesson_progress::find_link_token(&panels) {
+            self.notice =
+                Some(SessionEvent::FieldsDropped(vec![param.clone()]).message(ctx.props().lang).into());
+        }
+        let requested = embed::take_requested_lesson();
+        if let Some(source) = self.available_lessons().find(|lesson| requested.as_deref() == Some(lesson.id))
+        {
+            self.load_lesson(ctx, source, None);
+        }
+    }
+
+    /// Loads a lesson's source, which may be generated, compiled in or fetched from the site.
+    fn load_lesson(&mut self, ctx: &Context<Self>, source: &'static LessonSource, step: Option<usize>) {
+        self.lesson_state = LessonState::Loading(source, step);
+        let (link, lab) = (ctx.link().clone(), self.handle.read().lab().id);
+        let generated = {
+            let session = self.handle.read();
+            challenge::lesson_text(session.lab(), session.variant(), source)
+        };
+        if let Some(text) = generated.or_else(|| Some(source.text.to_owned()).filter(|text| !text.is_empty()))
+        {
+            return link.send_message(Msg::LessonLoaded(source.id, Ok(text)));
+        }
+        spawn_local(async move {
+            let path = format!("lessons/{lab}.json");
+            let text = fetch_lesson_source(&path, source.id).await.ok_or(path);
+            link.send_message(Msg::LessonLoaded(source.id, text));
+        });
+    }
+
+    /// Starts or resumes a lesson once its source has loaded. An error carries the path that failed.
+    pub(super) fn on_lesson_loaded(
+        &mut self,
+        ctx: &Context<Self>,
+        id: &str,
+        text: Result<String, String>,
+    ) -> bool {
+        let (lang, lab) = (ctx.props().lang, self.handle.read().lab());
+        // The user may have navigated away in the meantime.
+        let step = match &self.lesson_state {
+            LessonState::Loading(source, step) if source.id == id => *step,
+            _ => return false,
+        };
+        let result = match (&text, step) {
+            (Err(path), _) => {
+                self.lesson_state =
+                    LessonState::Failed(strings::LESSON_NOT_FETCHED.fill(lang, &[("path", path)]));
+                return true;
+            }
+            (Ok(text), Some(step)) => {
+                self.handle.write(|current| LessonProgress::resume(text, step, current)).map(|lesson| {
+                    self.lesson_state = LessonState::Open(Rc::new(lesson));
+                    self.hide_future();
+                    self.apply_spotlight();
+                    self.adapt_speed();
+                })
+            }
+            (Ok(text), None) => LessonProgress::begin(lab, text).map(|(session, lesson, animation)| {
+                self.show_run(ctx, session);
+                self.lesson_state = LessonState::Open(Rc::new(lesson));
+                self.play_animation(ctx, animation);
+            }),
+        };
+        if let Err(error) = result {
+            self.lesson_state = LessonState::Failed(error.message(lang));
+        }
+        self.sync_panels_to_url(ctx);
+        self.refresh_panels();
+        true
+    }
+
+    /// Displays another run and pushes a history entry for it.
+    pub(super) fn show_run(&mut self, ctx: &Context<Self>, session: Session) {
+        ctx.props().url_writer.flush(&self.handle.read());
+        self.handle.write(|current| *current = session);
+        self.reset_view_state();
+        self.comparison = std::cell::RefCell::default();
+        self.store_panels();
+        route::push(&self.handle.read());
+    }
+
+    fn navigate_lesson(
+        &mut self,
+        ctx: &Context<Self>,
+        navigate: impl FnOnce(&mut LessonProgress, &mut Session) -> Result<Transition, LessonError>,
+    ) {
+        let Some(lesson) = self.lesson_state.lesson_mut() else { return };
+        match self.handle.write(|session| navigate(lesson, session)) {
+            Ok(animation) => {
+                self.notice = None;
+                self.play_animation(ctx, animation);
+            }
+            Err(error) => self.lesson_state = LessonState::Failed(error.message(ctx.props().lang)),
+        }
+    }
+
+    /// Ends the lesson and, if it is one of the lab's own, records it as completed.
+    fn end_lesson(&mut self) {
+        if let Some(lesson) = self.lesson_state.lesson_mut() {
+            lesson.end();
+            let lab = self.handle.read().lab();
+            let belongs_to_lab = lab.lessons.iter().any(|source| source.id == lesson.lesson().id);
+            if belongs_to_lab {
+                progress::mark_completed(lab.id, &lesson.lesson().id);
+            }
+            self.spotlight.clear();
+            self.handle.write(Session::play_initial_span);
+        }
+    }
+
+    fn leave_lesson(&mut self) {
+        self.lesson_state = LessonState::About;
+        self.spotlight.clear();
+        self.handle.write(Session::play_initial_span);
+    }
+
+    /// Shows a lesson step's text and spotlight once the run has reached it.
+    pub(super) fn on_lesson_step_reached(&mut self) {
+        if let Some(lesson) = self.lesson_state.lesson_mut().filter(|lesson| lesson.is_in_transition()) {
+            lesson.finish_transition();
+            self.apply_spotlight();
+            self.adapt_speed();
+        }
+    }
+
+    /// Emphasises the step's nodes and selects the first without opening its popover.
+    fn apply_spotlight(&mut self) {
+        self.spotlight = self.lesson_state.lesson().map(LessonProgress::spotlight).unwrap_or_default();
+        if let Some(&node) = self.spotlight.first() {
+            (self.selection, self.shows_popover) = (Selection::Node(node), false);
+        }
+    }
+
+    /// Adapts the speed to the goal: five virtual seconds take a hundred at the default speed. On-call
+    /// lessons keep the default, since the user needs that time.
+    fn adapt_speed(&mut self) {
+        if !self.is_speed_chosen {
+            let lesson = self.lesson_state.lesson().filter(|lesson| !lesson.is_diagram_hidden());
+            self.speed = lesson
+                .and_then(|lesson| lesson.solution_us(&self.handle.read()))
+                .map_or(speed::DEFAULT_SPEED, speed::speed_for);
+        }
+    }
+
+    /// Discards the steps simulated past the cursor on opening, so that they do not spoil the lesson.
+    pub(super) fn hide_future(&self) {
+        let is_in_lesson = matches!(self.lesson_state, LessonState::Loading(..) | LessonState::Open(_));
+        if is_in_lesson && !self.handle.read().is_loading() {
+            self.handle.write(Session::discard_future);
+        }
+    }
+}
+
+/// Fetches one lesson's source from the JSON file that holds all lessons of a lab.
+async fn fetch_lesson_source(path: &str, id: &str) -> Option<String> {
+    let lessons = host::file(path).await.ok()?.as_string()?;
+    let lessons: serde_json::Value = serde_json::from_str(&lessons).ok()?;
+    Some(lessons.get(id)?.as_str()?.to_owned())
+}

@@ -1,0 +1,158 @@
+//! The lab page's listeners for resizing, keys and visibility, and its media queries.
+
+use std::rc::Rc;
+
+use faultscope_framework::lab::appearance::ScreenClass;
+use gloo::events::{EventListener, EventListenerOptions};
+use js_sys::Array;
+use wasm_bindgen::JsCast;
+use wasm_bindgen::prelude::*;
+use web_sys::{Element, KeyboardEvent, ResizeObserver, Window};
+use yew::NodeRef;
+use yew::html::Scope;
+
+use super::{LabPage, Msg};
+use crate::components::diagram::{DiagramCanvas, test_api};
+use crate::platform::embed;
+use crate::shortcuts;
+
+/// The phone breakpoint. All breakpoints must match the style sheet.
+const PHONE_QUERY: &str = "(max-width: 760px)";
+const TABLET_QUERY: &str = "(max-width: 1180px)";
+/// Matches windows too short for all panels at any width, such as a landscape phone or 200% zoom.
+const SHORT_QUERY: &str = "(max-height: 640px)";
+/// Matches windows in which the space-time diagram would crowd the main diagram.
+const CRAMPED_QUERY: &str = "(min-width: 761px) and (min-height: 641px) and (max-height: 780px)";
+const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
+
+/// The lab page's event listeners, which are removed on drop.
+pub(super) struct WindowListeners {
+    _listeners: Vec<EventListener>,
+    sizes: Option<SizeObserver>,
+    timeline: Option<Element>,
+}
+
+/// A `ResizeObserver` and the callback it needs kept alive.
+struct SizeObserver {
+    observer: ResizeObserver,
+    _callback: Closure<dyn FnMut(Array)>,
+}
+
+impl WindowListeners {
+    /// Registers the listeners and installs the test API.
+    pub(super) fn register(
+        link: &Scope<LabPage>,
+        canvas: &Rc<DiagramCanvas>,
+        timeline: &NodeRef,
+    ) -> Option<Self> {
+        let window = web_sys::window()?;
+        let document = window.document()?;
+        let mut listeners = Vec::new();
+        for query in [PHONE_QUERY, TABLET_QUERY, SHORT_QUERY, REDUCED_MOTION_QUERY, CRAMPED_QUERY] {
+            // Panes that collapse automatically need a re-render.
+            let msg = if query == CRAMPED_QUERY { || Msg::RefreshPanels } else { || Msg::Resized };
+            if let Ok(Some(query)) = window.match_media(query) {
+                let link = link.clone();
+                listeners.push(EventListener::new(&query, "change", move |_| link.send_message(msg())));
+            }
+        }
+        listeners.push(key_listener(&window, link.clone()));
+        let visibility_link = link.clone();
+        listeners.push(EventListener::new(&document, "visibilitychange", move |_| {
+            visibility_link.send_message(Msg::VisibilityChanged);
+        }));
+        if let Some(element) = canvas.node.cast::<Element>() {
+            // A restored canvas context is blank.
+            let link = link.clone();
+            listeners.push(EventListener::new(&element, "contextrestored", move |_| {
+                link.send_message(Msg::Resized);
+            }));
+        }
+        install_test_api(canvas);
+        let sizes = observe_sizes(link.clone(), canvas, timeline);
+        Some(Self { _listeners: listeners, sizes, timeline: timeline.cast() })
+    }
+
+    /// Returns whether this timeline element is the observed one. Each layout creates its own.
+    pub(super) fn observes(&self, timeline: &NodeRef) -> bool {
+        self.timeline == timeline.cast()
+    }
+}
+
+impl Drop for WindowListeners {
+    fn drop(&mut self) {
+        if let Some(sizes) = &self.sizes {
+            sizes.observer.disconnect();
+        }
+        test_api::remove("faultscope_targets");
+        test_api::remove("faultscope_scene_svg");
+        test_api::remove("faultscope_memory");
+    }
+}
+
+fn key_listener(window: &Window, link: Scope<LabPage>) -> EventListener {
+    let options = EventListenerOptions::enable_prevent_default();
+    EventListener::new_with_options(window, "keydown", options, move |event| {
+        let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
+        if let Some(shortcut) = shortcuts::from_event(event) {
+            event.prevent_default();
+            link.send_message(Msg::Shortcut(shortcut));
+        }
+    })
+}
+
+fn observe_sizes(link: Scope<LabPage>, canvas: &DiagramCanvas, timeline: &NodeRef) -> Option<SizeObserver> {
+    let callback = Closure::<dyn FnMut(Array)>::new(move |_| link.send_message(Msg::Resized));
+    let observer = ResizeObserver::new(callback.as_ref().unchecked_ref()).ok()?;
+    for element in [canvas.node.cast::<Element>(), timeline.cast::<Element>()].into_iter().flatten() {
+        observer.observe(&element);
+    }
+    Some(SizeObserver { observer, _callback: callback })
+}
+
+fn install_test_api(canvas: &Rc<DiagramCanvas>) {
+    let (targets, svg) = (canvas.clone(), canvas.clone());
+    let targets = Closure::<dyn FnMut() -> String>::new(move || targets.targets_json());
+    let svg = Closure::<dyn FnMut() -> String>::new(move || svg.svg());
+    test_api::expose("faultscope_targets", targets.into_js_value());
+    test_api::expose("faultscope_scene_svg", svg.into_js_value());
+    let memory = Closure::<dyn FnMut() -> f64>::new(memory_bytes);
+    test_api::expose("faultscope_memory", memory.into_js_value());
+}
+
+/// Returns the size of WebAssembly memory, which never shrinks.
+fn memory_bytes() -> f64 {
+    let memory = wasm_bindgen::memory().unchecked_into::<js_sys::WebAssembly::Memory>();
+    f64::from(memory.buffer().unchecked_into::<js_sys::ArrayBuffer>().byte_length())
+}
+
+fn media_matches(query: &str) -> bool {
+    let media = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
+    media.is_some_and(|query| query.matches())
+}
+
+/// Returns the screen size class. An embedded page always uses the phone layout.
+pub(crate) fn screen_class() -> ScreenClass {
+    match (
+        media_matches(PHONE_QUERY) || media_matches(SHORT_QUERY) || embed::is_embedded(),
+        media_matches(TABLET_QUERY),
+    ) {
+        (true, _) => ScreenClass::Phone,
+        (false, true) => ScreenClass::Tablet,
+        (false, false) => ScreenClass::Desktop,
+    }
+}
+
+/// Returns whether the space-time diagram should start collapsed to leave space for the main diagram.
+pub(crate) fn is_cramped() -> bool {
+    media_matches(CRAMPED_QUERY)
+}
+
+pub(super) fn prefers_reduced_motion() -> bool {
+    media_matches(REDUCED_MOTION_QUERY)
+}
+
+/// Returns whether the browser tab is hidden.
+pub(super) fn is_hidden() -> bool {
+    web_sys::window().and_then(|window| window.document()).is_some_and(|document| document.hidden())
+}

@@ -1,0 +1,137 @@
+//! Screen reader announcements, made through one ARIA live region.
+//!
+//! Slow playback announces a step whenever there is time to hear it. Fast playback is silent and is
+//! summarised when it stops.
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::units::{format_thousands, format_time};
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{MonitorStatus, Property, PropertyKind, StepKind};
+
+use crate::strings;
+
+/// The minimum wall-clock time between announcements.
+const MIN_INTERVAL_MS: f64 = 2_500.0;
+/// The maximum number of steps between announcements. Faster playback is not announced.
+const MAX_STEPS_PER_ANNOUNCEMENT: u64 = 3;
+/// The maximum number of violated properties named in a summary.
+const MAX_NAMED_VIOLATIONS: usize = 3;
+
+/// The current announcement and its throttling state.
+#[derive(Default)]
+pub(super) struct LiveRegion {
+    text: String,
+    /// The step at which playback started.
+    start_step: u64,
+    /// The wall-clock time in milliseconds and the step of the last announcement during playback.
+    last_announcement: Option<(f64, u64)>,
+}
+
+impl LiveRegion {
+    /// Returns the current announcement.
+    pub(super) fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Clears all state when another run is opened.
+    pub(super) fn reset(&mut self) {
+        *self = Self::default();
+    }
+
+    /// Records the start of playback.
+    pub(super) fn on_playback_start(&mut self, step: u64) {
+        self.text.clear();
+        self.start_step = step;
+        self.last_announcement = None;
+    }
+
+    /// Announces the current step during playback, if there was time to hear the previous one.
+    pub(super) fn announce_throttled(&mut self, session: &Session, now_ms: f64, lang: Lang) {
+        let step = session.step();
+        let (since_ms, previous_step) = self.last_announcement.unwrap_or((now_ms, step));
+        if self.last_announcement.is_some() && now_ms - since_ms < MIN_INTERVAL_MS {
+            return;
+        }
+        self.last_announcement = Some((now_ms, step));
+        if (1..=MAX_STEPS_PER_ANNOUNCEMENT).contains(&(step - previous_step.min(step))) {
+            self.text = describe_step(session, lang);
+        }
+    }
+
+    /// Announces the step at the cursor.
+    pub(super) fn announce_step(&mut self, session: &Session, lang: Lang) {
+        self.text = describe_step(session, lang);
+    }
+
+    /// Summarises the playback that just stopped.
+    pub(super) fn announce_summary(&mut self, session: &Session, lang: Lang) {
+        let step = session.step();
+        let steps = step.saturating_sub(self.start_step);
+        self.text = describe_step(session, lang);
+        if steps > MAX_STEPS_PER_ANNOUNCEMENT {
+            let count = format_thousands(steps);
+            let summary = strings::ANNOUNCE_SUMMARY.fill(
+                lang,
+                &[("count", &count), ("what", &describe_events_since(session, self.start_step, lang))],
+            );
+            self.text = format!("{summary} {}", self.text);
+        }
+    }
+}
+
+/// Describes the step at the cursor and any violations it caused.
+fn describe_step(session: &Session, lang: Lang) -> String {
+    let step = session.step();
+    let Some(row) = session.rows(step, step, lang).pop().filter(|_| step > 0) else {
+        return strings::ANNOUNCE_START.get(lang).to_owned();
+    };
+    let actor = row.node.map(|node| format!("{node} ")).unwrap_or_default();
+    let (number, time) = (step.to_string(), format_time(row.at_us));
+    let parts = [("step", number.as_str()), ("time", &time), ("who", &actor), ("words", &row.description)];
+    let description = strings::ANNOUNCE_STEP.fill(lang, &parts);
+    let violations = format_violations(session, step, step, lang);
+    if violations.is_empty() {
+        description
+    } else {
+        format!("{description} {}", strings::ANNOUNCE_VIOLATIONS.fill(lang, &[("what", &violations)]))
+    }
+}
+
+/// Describes the deliveries, losses, crashes and violations after `start_step`, up to the cursor.
+fn describe_events_since(session: &Session, start_step: u64, lang: Lang) -> String {
+    let entries =
+        session.run().index().iter().skip(start_step as usize).take((session.step() - start_step) as usize);
+    let mut counts = [(StepKind::Deliver, 0_u64), (StepKind::Lost, 0), (StepKind::Crash, 0)];
+    for kind in entries.map(|entry| entry.kind) {
+        if let Some((_, count)) = counts.iter_mut().find(|(counted, _)| *counted == kind) {
+            *count += 1;
+        }
+    }
+    let templates = [strings::ANNOUNCE_DELIVERED, strings::ANNOUNCE_LOST, strings::ANNOUNCE_CRASHES];
+    let mut parts: Vec<String> = counts
+        .iter()
+        .zip(templates)
+        .filter(|((_, count), _)| *count > 0)
+        .map(|((_, count), text)| text.fill(lang, &[("count", &format_thousands(*count))]))
+        .collect();
+    let violations = format_violations(session, start_step + 1, session.step(), lang);
+    if !violations.is_empty() {
+        parts.push(strings::ANNOUNCE_VIOLATIONS.fill(lang, &[("what", &violations)]));
+    }
+    parts.join(strings::LIST_SEPARATOR.get(lang))
+}
+
+/// Formats the titles of the invariants violated in steps `first..=last`.
+fn format_violations(session: &Session, first: u64, last: u64, lang: Lang) -> String {
+    let is_violated = |property: &&Property| {
+        !session.hides_verdicts()
+            && property.kind == PropertyKind::Always
+            && matches!(property.status, MonitorStatus::Triggered { step, .. } if (first..=last).contains(&step))
+    };
+    let name = |property: &Property| {
+        session.lab().property(property.id).map_or(property.id, |info| info.title.get(lang))
+    };
+    let names: Vec<&str> =
+        session.properties().iter().filter(is_violated).take(MAX_NAMED_VIOLATIONS).map(name).collect();
+    names.join(strings::LIST_SEPARATOR.get(lang))
+}

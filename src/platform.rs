@@ -1,0 +1,10 @@
+//! Wrappers around browser facilities: storage, history, files, focus and the hosting page.
+
+pub(crate) mod embed;
+pub(crate) mod files;
+pub(crate) mod focus;
+pub(crate) mod history_state;
+pub(crate) mod host;
+pub(crate) mod panic_screen;
+pub(crate) mod route;
+pub(crate) mod storage;

@@ -1,0 +1,62 @@
+//! Keyboard focus and scrolling. Focusing is best-effort: if an element cannot take the focus, it stays where
+//! it was.
+
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
+
+/// Returns the focused element.
+pub(crate) fn active_element() -> Option<HtmlElement> {
+    web_sys::window()?.document()?.active_element()?.dyn_into().ok()
+}
+
+/// Returns whether nothing is focused, as happens when the focused element is removed.
+pub(crate) fn is_lost() -> bool {
+    active_element().is_none_or(|element| element.tag_name() == "BODY")
+}
+
+/// Focuses an element, unless that would steal the focus from the host page.
+pub(crate) fn set(element: Option<HtmlElement>) {
+    if !is_in_host_page() {
+        let _ = element.map(|element| element.focus());
+    }
+}
+
+/// Returns whether this page is in a frame and the focus is outside it.
+fn is_in_host_page() -> bool {
+    let Some(window) = web_sys::window() else { return false };
+    let is_frame = window.parent().ok().flatten().is_some_and(|parent| parent != window);
+    is_frame && window.document().is_some_and(|document| document.has_focus() == Ok(false))
+}
+
+/// Focuses the element with this id.
+pub(crate) fn set_by_id(id: &str) {
+    let found = web_sys::window()
+        .and_then(|window| window.document())
+        .and_then(|document| document.get_element_by_id(id));
+    set(found.and_then(|found| found.dyn_into().ok()));
+}
+
+/// Focuses the first descendant that matches `selector`.
+pub(crate) fn set_within(container: &Element, selector: &str) {
+    let found = container.query_selector(selector).ok().flatten();
+    set(found.and_then(|found| found.dyn_into().ok()));
+}
+
+/// Scrolls the last descendant that matches `selector` into view by the shortest distance.
+pub(crate) fn scroll_into_view(container: &Element, selector: &str) {
+    let found = container.query_selector_all(selector).ok();
+    let found = found.and_then(|found| found.item(found.length().checked_sub(1)?));
+    let options = ScrollIntoViewOptions::new();
+    options.set_block(ScrollLogicalPosition::Nearest);
+    if let Some(element) = found.and_then(|found| found.dyn_into::<Element>().ok()) {
+        element.scroll_into_view_with_scroll_into_view_options(&options);
+    }
+}
+
+/// Clicks the first element that matches `selector`. Returns whether there was one.
+pub(crate) fn click(selector: &str) -> bool {
+    let document = web_sys::window().and_then(|window| window.document());
+    let found = document.and_then(|document| document.query_selector(selector).ok().flatten());
+    let button = found.and_then(|found| found.dyn_into::<HtmlElement>().ok());
+    button.as_ref().map(HtmlElement::click).is_some()
+}

@@ -1,0 +1,240 @@
+//! Keyboard shortcuts of the lab page. The key map itself is a pure function, independent of browser events.
+
+use wasm_bindgen::JsCast;
+use web_sys::{Element, KeyboardEvent};
+
+/// A command bound to a key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Shortcut {
+    /// Starts or pauses playback.
+    TogglePlay,
+    StepBack,
+    StepForward,
+    /// Seeks to the start.
+    Start,
+    /// Seeks to the last simulated step.
+    End,
+    Slower,
+    Faster,
+    /// Crashes or restarts the selected node, or selects the crash tool.
+    Crash,
+    /// Pauses or resumes the selected node, or selects the pause tool.
+    PauseNode,
+    /// Toggles the partition tool.
+    Cut,
+    /// Drops the selected message, or selects the drop tool.
+    Drop,
+    /// Deselects the current tool.
+    Select,
+    /// Heals all partitions.
+    Heal,
+    /// Opens the fault forms.
+    Faults,
+    /// Opens the counterexample search.
+    Search,
+    /// Opens the lab's experiments.
+    Experiments,
+    /// Opens the comparison dialog.
+    Compare,
+    /// Seeks to the inspected node's previous step.
+    NodeStepBack,
+    /// Seeks to the inspected node's next step.
+    NodeStepForward,
+    /// Opens the branch list.
+    Branches,
+    /// Opens the run-until dialog.
+    RunUntil,
+    Undo,
+    Redo,
+    /// Selects the next node.
+    NextNode,
+    /// Selects the previous node.
+    PreviousNode,
+    /// Selects the next in-flight message.
+    NextMessage,
+    /// Selects the previous in-flight message.
+    PreviousMessage,
+    /// Opens the actions for the selection.
+    Actions,
+    /// Moves the selected node by the given number of steps right and down.
+    Move(i8, i8),
+    /// Resets the selected node to its default position.
+    ResetPosition,
+    ResetAllPositions,
+    /// Toggles presentation mode.
+    Presentation,
+    /// Goes to the previous lesson step.
+    LessonBack,
+    /// Goes to the next lesson step. Bound to the key that presentation remotes send.
+    LessonNext,
+    /// Opens the list of shortcuts.
+    Help,
+    /// Closes the overlay, or clears the tool or selection.
+    Escape,
+}
+
+/// The modifiers of a pressed key.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Modifiers {
+    /// Control, or Command on a Mac.
+    pub(crate) command: bool,
+    pub(crate) alt: bool,
+    pub(crate) shift: bool,
+}
+
+/// Returns the shortcut bound to a key and modifiers.
+pub(crate) fn lookup(name: &str, modifiers: Modifiers) -> Option<Shortcut> {
+    let Modifiers { command, alt, shift } = modifiers;
+    // Letters match in either case; named keys match exactly.
+    let name = if name.chars().count() == 1 { name.to_lowercase() } else { name.to_owned() };
+    match (name.as_str(), command, alt, shift) {
+        ("z", true, false, false) => Some(Shortcut::Undo),
+        ("z", true, false, true) | ("y", true, false, false) => Some(Shortcut::Redo),
+        (_, true, ..) | (_, _, true, _) => None,
+        (" ", _, _, false) => Some(Shortcut::TogglePlay),
+        ("ArrowLeft", _, _, false) => Some(Shortcut::StepBack),
+        ("ArrowRight", _, _, false) => Some(Shortcut::StepForward),
+        ("ArrowLeft", _, _, true) => Some(Shortcut::Move(-1, 0)),
+        ("ArrowRight", _, _, true) => Some(Shortcut::Move(1, 0)),
+        ("ArrowUp", _, _, true) => Some(Shortcut::Move(0, -1)),
+        ("ArrowDown", _, _, true) => Some(Shortcut::Move(0, 1)),
+        ("l", _, _, false) => Some(Shortcut::ResetPosition),
+        ("l", _, _, true) => Some(Shortcut::ResetAllPositions),
+        ("Home", _, _, false) => Some(Shortcut::Start),
+        ("End", _, _, false) => Some(Shortcut::End),
+        ("[", ..) => Some(Shortcut::Slower),
+        ("]", ..) => Some(Shortcut::Faster),
+        ("c", _, _, false) => Some(Shortcut::Crash),
+        ("p", _, _, false) => Some(Shortcut::PauseNode),
+        ("x", _, _, false) => Some(Shortcut::Cut),
+        ("d", _, _, false) => Some(Shortcut::Drop),
+        ("h", _, _, false) => Some(Shortcut::Heal),
+        ("f", _, _, false) => Some(Shortcut::Faults),
+        ("g", _, _, false) => Some(Shortcut::Branches),
+        ("r", _, _, false) => Some(Shortcut::RunUntil),
+        ("s", _, _, false) => Some(Shortcut::Search),
+        ("e", _, _, false) => Some(Shortcut::Experiments),
+        ("=", ..) => Some(Shortcut::Compare),
+        (",", _, _, false) => Some(Shortcut::NodeStepBack),
+        (".", _, _, false) => Some(Shortcut::NodeStepForward),
+        ("v", _, _, false) => Some(Shortcut::Select),
+        ("u", _, _, false) => Some(Shortcut::Undo),
+        ("u", _, _, true) => Some(Shortcut::Redo),
+        ("n", _, _, false) => Some(Shortcut::NextNode),
+        ("b", _, _, false) => Some(Shortcut::PreviousNode),
+        ("m", _, _, false) => Some(Shortcut::NextMessage),
+        ("m", _, _, true) => Some(Shortcut::PreviousMessage),
+        ("a", _, _, false) => Some(Shortcut::Actions),
+        ("w", _, _, false) => Some(Shortcut::Presentation),
+        ("PageUp", _, _, false) => Some(Shortcut::LessonBack),
+        ("PageDown", _, _, false) => Some(Shortcut::LessonNext),
+        ("?", ..) => Some(Shortcut::Help),
+        ("Escape", ..) => Some(Shortcut::Escape),
+        _ => None,
+    }
+}
+
+/// Returns the shortcut for a key event, unless the event's target handles that key itself.
+pub(crate) fn from_event(event: &KeyboardEvent) -> Option<Shortcut> {
+    let modifiers = Modifiers {
+        command: event.ctrl_key() || event.meta_key(),
+        alt: event.alt_key(),
+        shift: event.shift_key(),
+    };
+    let shortcut = lookup(&event.key(), modifiers)?;
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    let is_consumed = event.default_prevented()
+        || event.is_composing()
+        || target.is_some_and(|target| consumes_key(&target, shortcut));
+    (!is_consumed).then_some(shortcut)
+}
+
+/// Returns whether an element consumes a key: text fields take all but Escape, buttons take Space, and
+/// sliders and lists take navigation keys.
+fn consumes_key(element: &Element, shortcut: Shortcut) -> bool {
+    let is_inside = |selector: &str| element.closest(selector).ok().flatten().is_some();
+    match shortcut {
+        Shortcut::Escape => false,
+        _ if is_inside(TEXT_FIELDS) => true,
+        Shortcut::TogglePlay => {
+            is_inside("button, a[href], summary, input, [role=button], [role=option], [role=tab]")
+        }
+        Shortcut::StepBack | Shortcut::StepForward | Shortcut::Start | Shortcut::End | Shortcut::Move(..) => {
+            is_inside("input, [role=slider], [role=tablist], [role=listbox], [role=radiogroup]")
+        }
+        _ => false,
+    }
+}
+
+/// A selector for elements that consume typed characters.
+const TEXT_FIELDS: &str = "textarea, select, [contenteditable]:not([contenteditable=false]), \
+    input:not([type=range]):not([type=checkbox]):not([type=radio]):not([type=button])";
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn assert_binding(chord: &str, expected: Option<Shortcut>) {
+        let mut parts: Vec<&str> = chord.split('-').collect();
+        let name = parts.pop().unwrap();
+        let has = |modifier| parts.contains(&modifier);
+        let modifiers = Modifiers { command: has("ctrl"), alt: has("alt"), shift: has("shift") };
+        assert_eq!(lookup(name, modifiers), expected, "{chord}");
+    }
+
+    #[test]
+    fn keys_map_to_shortcuts() {
+        for (chord, expected) in [
+            (" ", Shortcut::TogglePlay),
+            ("ArrowLeft", Shortcut::StepBack),
+            ("ArrowRight", Shortcut::StepForward),
+            ("Home", Shortcut::Start),
+            ("End", Shortcut::End),
+            ("[", Shortcut::Slower),
+            ("]", Shortcut::Faster),
+            ("c", Shortcut::Crash),
+            ("C", Shortcut::Crash),
+            ("p", Shortcut::PauseNode),
+            ("x", Shortcut::Cut),
+            ("d", Shortcut::Drop),
+            ("h", Shortcut::Heal),
+            ("v", Shortcut::Select),
+            ("u", Shortcut::Undo),
+            ("shift-U", Shortcut::Redo),
+            ("ctrl-z", Shortcut::Undo),
+            ("ctrl-shift-Z", Shortcut::Redo),
+            ("ctrl-y", Shortcut::Redo),
+            ("n", Shortcut::NextNode),
+            ("b", Shortcut::PreviousNode),
+            ("m", Shortcut::NextMessage),
+            ("shift-M", Shortcut::PreviousMessage),
+            ("a", Shortcut::Actions),
+            ("shift-ArrowUp", Shortcut::Move(0, -1)),
+            ("shift-ArrowRight", Shortcut::Move(1, 0)),
+            ("l", Shortcut::ResetPosition),
+            ("shift-L", Shortcut::ResetAllPositions),
+            ("w", Shortcut::Presentation),
+            ("PageDown", Shortcut::LessonNext),
+            ("shift-?", Shortcut::Help),
+            ("Escape", Shortcut::Escape),
+            ("=", Shortcut::Compare),
+            ("shift-=", Shortcut::Compare),
+            (",", Shortcut::NodeStepBack),
+            (".", Shortcut::NodeStepForward),
+        ] {
+            assert_binding(chord, Some(expected));
+        }
+    }
+
+    #[test]
+    fn browser_shortcuts_are_not_captured() {
+        for chord in
+            ["ctrl-c", "ctrl-p", "ctrl-x", "ctrl-d", "ctrl-h", "ctrl-n", "alt-ArrowLeft", "ctrl-Home"]
+        {
+            assert_binding(chord, None);
+        }
+        for chord in ["alt-z", "ctrl-alt-z", "ctrl-u", "ArrowUp", "Tab", "F5", "q", "Enter", ""] {
+            assert_binding(chord, None);
+        }
+    }
+}

@@ -1,0 +1,204 @@
+//! User intents. Every click, key press and gesture becomes an [`Intent`], and all are handled in one place.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::session::{BranchId, Breakpoint, RandomFaults};
+use faultscope_sim::{Action, ScheduledAction};
+
+use crate::components::split_panes::Pane;
+use crate::state::highlight::Highlight;
+use crate::state::view_mode::ViewMode;
+
+/// The item selected in the diagram, a lane or a list.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Selection {
+    #[default]
+    Nothing,
+    Node(NodeId),
+    /// An in-flight message, by id.
+    Message(u64),
+}
+
+/// The user's theme preference.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum ThemeChoice {
+    /// Follows the system colour scheme.
+    #[default]
+    System,
+    Light,
+    Dark,
+}
+
+/// A user request to the lab page.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Intent {
+    /// Starts or pauses playback.
+    TogglePlay,
+    /// Pauses playback.
+    Pause,
+    StepForward,
+    StepBack,
+    /// Moves the cursor to a step.
+    SeekStep(u64),
+    /// Moves the cursor to a virtual time, in microseconds.
+    SeekTime(u64),
+    /// Runs to the next matching event.
+    RunTo(Breakpoint),
+    /// Rewinds to the previous matching event.
+    RewindTo(Breakpoint),
+    /// Runs until a condition given as text.
+    RunUntil(String),
+    /// Injects random faults from the cursor onwards.
+    RandomFaults(RandomFaults),
+    /// Switches to, renames or deletes a branch.
+    Branch(BranchIntent),
+    /// Sets the speed to 10^(n/100) times real time: -300 is 1/1000 and 100 is 10x.
+    Speed(i32),
+    /// Applies an action at the cursor.
+    Act(Action),
+    /// Replaces the run's actions.
+    ReplaceActions(Vec<ScheduledAction>),
+    /// Undoes the last action.
+    Undo,
+    /// Redoes the last undone action.
+    Redo,
+    /// Changes or clears the selection.
+    Select(Selection),
+    /// Selects an item mentioned elsewhere without opening its popover.
+    SelectWithoutPopover(Selection),
+    /// Resets one node, or all nodes, to the default position.
+    ResetPosition(Option<NodeId>),
+    /// Selects the fault tool that the next click or drag applies.
+    Tool(Option<Tool>),
+    /// Opens another variant from the start, keeping the seed and any actions that still apply.
+    Variant(&'static str),
+    /// Changes a setting, given as key and value, and restarts with the same actions.
+    Setting(&'static str, String),
+    /// Changes the seed.
+    Seed(u64),
+    /// Opens a run spec.
+    Open(String),
+    /// Restarts with the same settings and seed but no actions.
+    StartOver,
+    /// Sets or clears the lesson name in the document title.
+    Title(Option<String>),
+    /// Changes the language.
+    Lang(Lang),
+    /// Changes the theme.
+    Theme(ThemeChoice),
+    SetViewMode(ViewMode),
+    /// Opens an overlay, or closes the current one.
+    Overlay(Option<Overlay>),
+    /// Updates the URL and the timeline after the space-time lanes were rearranged or a timeline drag ended.
+    ViewChanged,
+    /// Selects the panel shown below the diagram on a phone.
+    Tab(Tab),
+    /// Opens or navigates a lesson.
+    Lesson(LessonIntent),
+    /// Opens a run spec and animates it up to its cursor.
+    OpenAndPlay(String),
+    /// Highlights an item wherever it appears, or clears the highlight.
+    Highlight(Highlight),
+    /// Marks the steps cited by an explanation in the space-time diagram.
+    MarkSteps(Vec<u64>),
+    /// Collapses or expands a side pane.
+    TogglePane(Pane),
+    /// Reports that a lazy panel has loaded, which may change the layout.
+    PanelLoaded,
+    /// Starts or ends a side-by-side comparison.
+    Compare(Option<ComparisonSpec>),
+}
+
+/// A lesson navigation request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum LessonIntent {
+    /// Opens the lab's lesson with this id, or the walkthrough of its variant's counterexample.
+    Open(&'static str),
+    /// Plays a solution to the goal.
+    Solve,
+    /// Gives up and reveals the hidden diagram.
+    RevealDiagram,
+    /// Plays to the next step, or ends the lesson after the last one.
+    Next,
+    /// Replays the current step.
+    Replay,
+    /// Skips the animation.
+    Skip,
+    /// Returns to the previous step, or leaves the lesson from the first one.
+    Back,
+    /// Chooses an answer by index.
+    Choose(usize),
+    /// Reveals the answers.
+    RevealAnswers,
+    /// Leaves the lesson and keeps the run.
+    Leave,
+}
+
+/// An operation on a branch.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum BranchIntent {
+    /// Makes the branch current.
+    Switch(BranchId),
+    /// Renames the branch. An empty string clears the name.
+    Rename(BranchId, String),
+    Delete(BranchId),
+}
+
+/// A fault injection tool.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Tool {
+    /// Partitions the network along a drawn line.
+    Cut,
+    /// Crashes or restarts the clicked node.
+    Crash,
+    /// Pauses or resumes the clicked node.
+    Pause,
+    /// Drops the clicked message.
+    Drop,
+}
+
+/// A dialog displayed over the page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Overlay {
+    /// The settings of the variant, the network and the disks.
+    Settings,
+    /// The forms for all fault types.
+    Faults,
+    /// The search for a counterexample.
+    Search,
+    /// The lab's experiments, with the index of the selected one.
+    Experiments(u8),
+    /// The branches of the run.
+    Branches,
+    /// The choice of a run to compare with.
+    Compare,
+    /// The form for a run-until condition.
+    RunUntil,
+    /// The keyboard shortcuts.
+    Shortcuts,
+    /// The diagram's legend.
+    Legend,
+    /// The run's shareable link.
+    Share,
+    /// The variants, on a narrow screen.
+    Variants,
+    /// The actions for the selection, on a phone.
+    Actions,
+}
+
+/// The panels on a phone.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Tab {
+    /// The lesson, or the lab's introduction.
+    #[default]
+    Lesson,
+    /// The state of a node.
+    Inspect,
+    /// The properties and their verdicts.
+    Verdicts,
+    /// The event log.
+    Log,
+    /// The timeline.
+    Timeline,
+}

@@ -1,0 +1,146 @@
+//! The user's language and theme, persisted where possible and mirrored on the root element.
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_scene::Theme;
+use web_sys::{Document, Storage};
+
+use crate::platform::embed;
+use crate::state::intent::ThemeChoice;
+
+// `static/first.js` reads these keys too.
+const LANG_KEY: &str = "faultscope.language";
+const THEME_KEY: &str = "faultscope.theme";
+/// Matches when the system uses a dark colour scheme.
+pub(crate) const DARK_QUERY: &str = "(prefers-color-scheme: dark)";
+
+/// Matches when the system overrides all colours.
+pub(crate) const FORCED_COLORS_QUERY: &str = "(forced-colors: active)";
+
+/// Returns the document's language, which `static/first.js` sets before the first paint from the stored
+/// choice or the browser's preference.
+pub(crate) fn language() -> Lang {
+    if root_attribute("lang").starts_with("zh") { Lang::Zh } else { Lang::En }
+}
+
+/// Returns the user's theme preference.
+pub(crate) fn theme() -> ThemeChoice {
+    parse_theme(&root_attribute("data-theme"))
+}
+
+fn root_attribute(attribute: &str) -> String {
+    let root = web_sys::window().and_then(|window| window.document()?.document_element());
+    root.and_then(|root| root.get_attribute(attribute)).unwrap_or_default()
+}
+
+fn parse_theme(name: &str) -> ThemeChoice {
+    match name {
+        "light" => ThemeChoice::Light,
+        "dark" => ThemeChoice::Dark,
+        _ => ThemeChoice::System,
+    }
+}
+
+fn theme_name(theme: ThemeChoice) -> &'static str {
+    match theme {
+        ThemeChoice::System => "system",
+        ThemeChoice::Light => "light",
+        ThemeChoice::Dark => "dark",
+    }
+}
+
+/// Persists the language, if storage is available.
+pub(crate) fn save_language(lang: Lang) {
+    save(LANG_KEY, lang.code());
+}
+
+/// Persists the theme, if storage is available.
+pub(crate) fn save_theme(theme: ThemeChoice) {
+    save(THEME_KEY, theme_name(theme));
+}
+
+/// Resolves a preference to the light or dark theme.
+pub(crate) fn resolve_theme(choice: ThemeChoice) -> Theme {
+    match choice {
+        ThemeChoice::Light => Theme::Light,
+        ThemeChoice::Dark => Theme::Dark,
+        ThemeChoice::System if media_matches(DARK_QUERY) => Theme::Dark,
+        ThemeChoice::System => Theme::Light,
+    }
+}
+
+/// Returns whether forced-colours mode is active.
+pub(crate) fn are_colors_forced() -> bool {
+    media_matches(FORCED_COLORS_QUERY)
+}
+
+fn media_matches(query: &str) -> bool {
+    let media = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
+    media.is_some_and(|query| query.matches())
+}
+
+/// Sets the document's language, theme and title.
+pub(crate) fn apply_to_document(lang: Lang, theme: ThemeChoice, title: &str) {
+    let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
+    if document.title() != title {
+        document.set_title(title);
+    }
+    let Some(root) = document.document_element() else { return };
+    let lang_result = match lang {
+        Lang::En => root.set_attribute("lang", "en"),
+        Lang::Zh => root.set_attribute("lang", "zh-CN"),
+    };
+    let theme_result = match theme {
+        ThemeChoice::System => root.remove_attribute("data-theme"),
+        chosen => root.set_attribute("data-theme", theme_name(chosen)),
+    };
+    if lang_result.and(theme_result).is_err() {
+        web_sys::console::warn_1(&"failed to set an attribute on the root element".into());
+    }
+    set_theme_color(&document, theme);
+}
+
+/// Sets the colour of the mobile browser's chrome. `index.html` has one meta tag per system scheme, and an
+/// explicit choice overrides both.
+fn set_theme_color(document: &Document, theme: ThemeChoice) {
+    use faultscope_scene::ColorToken;
+    use faultscope_scene::theme::hex;
+    for (id, system_theme) in [("frame-light", Theme::Light), ("frame-dark", Theme::Dark)] {
+        let effective = match theme {
+            ThemeChoice::System => system_theme,
+            ThemeChoice::Light => Theme::Light,
+            ThemeChoice::Dark => Theme::Dark,
+        };
+        if let Some(tag) = document.get_element_by_id(id)
+            && tag.set_attribute("content", hex(ColorToken::Paper, effective)).is_err()
+        {
+            web_sys::console::warn_1(&"failed to set the theme-color meta tag".into());
+        }
+    }
+}
+
+/// Returns `localStorage`, unless a sandbox or the user blocks it.
+fn storage() -> Option<Storage> {
+    web_sys::window()?.local_storage().ok().flatten()
+}
+
+fn save(key: &str, value: &str) {
+    if embed::is_embedded() {
+        // The host's choice applies only to its own page.
+        return;
+    }
+    // If storage is unavailable or full, the choice still lasts for this visit.
+    let _ = storage().map(|storage| storage.set_item(key, value));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn theme_names_round_trip() {
+        for theme in [ThemeChoice::System, ThemeChoice::Light, ThemeChoice::Dark] {
+            assert_eq!(parse_theme(theme_name(theme)), theme);
+        }
+        assert_eq!(parse_theme("<script>"), ThemeChoice::System);
+    }
+}

@@ -1,0 +1,244 @@
+//! Diagram interaction: moving nodes by mouse, touch and keyboard, popover placement, partitioning by touch,
+//! and rendering a thousand nodes.
+
+use faultscope_core::NodeId;
+use faultscope_labs::LABS;
+
+use super::harness::{Page, View};
+use super::lab_page::{
+    Point, click_targets, diagram_svg, first_server, horizontal_overflow, node_positions, open_at, reload,
+    step_to_clickable_message, wait_for_url,
+};
+
+fn node_position(page: &mut Page, node: NodeId) -> Point {
+    node_positions(page).into_iter().find(|(other, _)| *other == node).unwrap().1
+}
+
+fn distance(one: Point, other: Point) -> f64 {
+    (one.0 - other.0).hypot(one.1 - other.1)
+}
+
+#[test]
+fn mouse_drag_moves_node_and_survives_reload() {
+    for lab in LABS {
+        let mut page = open_at(lab, 60, View::DESKTOP);
+        let before = diagram_svg(&mut page);
+        let (node, from) = first_server(&mut page);
+        // Drag towards the centre, which is free of nodes.
+        let to = (from.0 + 60.0, from.1 + 40.0);
+        page.drag(from, to);
+        wait_for_url(&mut page, &format!("l{node}."), true);
+        let position = node_position(&mut page, node);
+        assert!(distance(position, from) > 30.0, "{}: {node} did not move from {from:?}", lab.id);
+        assert!(distance(position, to) < 90.0, "{}: {node} went to {position:?}, not {to:?}", lab.id);
+
+        let dragged = diagram_svg(&mut page);
+        reload(&mut page, lab.id);
+        assert_eq!(diagram_svg(&mut page), dragged, "{}: the URL should reproduce the diagram", lab.id);
+
+        page.drag(position, (position.0 + 50.0, position.1));
+        page.wait_for("!document.querySelector('.faults [data-key=U]').disabled");
+        page.key("Control+z");
+        page.wait_for("document.querySelector('.faults [data-key=U]').disabled");
+        assert_eq!(diagram_svg(&mut page), dragged, "{}: one undo should revert one drag", lab.id);
+        page.key("Shift+L");
+        wait_for_url(&mut page, &format!("l{node}."), false);
+        assert_eq!(diagram_svg(&mut page), before, "{}: the layout should be reset", lab.id);
+        page.finish();
+    }
+}
+
+#[test]
+fn touch_drag_moves_node_but_tap_does_not() {
+    for lab in LABS {
+        let mut page = open_at(lab, 60, View::PHONE);
+        let (node, from) = first_server(&mut page);
+        page.tap_at(from.0, from.1);
+        page.wait_for(&format!(
+            "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'"
+        ));
+        assert!(
+            page.eval("!location.hash.includes(';l')").as_bool().unwrap(),
+            "{}: a tap should not move a node",
+            lab.id
+        );
+        // The corner is free in every layout.
+        let corner = page.eval(
+            "(() => { const { left, top } = document.querySelector('.stage-canvas').getBoundingClientRect();
+                return [left + 44, top + 44]; })()",
+        );
+        page.swipe(from, (corner[0].as_f64().unwrap(), corner[1].as_f64().unwrap()));
+        wait_for_url(&mut page, &format!("l{node}."), true);
+        assert!(distance(node_position(&mut page, node), from) > 20.0, "{}", lab.id);
+        assert_eq!(page.eval("scrollY"), 0, "{}: a drag should not scroll", lab.id);
+        assert!(horizontal_overflow(&mut page) <= 0);
+        page.finish();
+    }
+}
+
+#[test]
+fn keys_move_and_reset_node() {
+    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    page.key("Shift+ArrowRight");
+    assert!(
+        page.eval("!location.hash.includes(';l')").as_bool().unwrap(),
+        "nothing should move without a selection"
+    );
+    page.key("n");
+    page.wait_for("document.querySelector('.stage-list [aria-pressed=true]')");
+    let name = page.eval("document.querySelector('.stage-list [aria-pressed=true]').dataset.item");
+    let node: NodeId = name.as_str().unwrap().parse().unwrap();
+    let from = node_position(&mut page, node);
+    for _ in 0..3 {
+        page.key("Shift+ArrowDown");
+    }
+    page.key("Shift+ArrowRight");
+    wait_for_url(&mut page, &format!("l{node}."), true);
+    let moved = node_position(&mut page, node);
+    assert!(
+        (moved.0 - from.0 - 16.0).abs() < 2.0 && (moved.1 - from.1 - 48.0).abs() < 3.0,
+        "{from:?}, {moved:?}"
+    );
+    page.key("u");
+    wait_for_url(&mut page, &format!("l{node}."), false);
+    assert!(distance(node_position(&mut page, node), from) < 1.0, "one undo should revert all key moves");
+    page.key("Shift+U");
+    wait_for_url(&mut page, &format!("l{node}."), true);
+    page.key("l");
+    wait_for_url(&mut page, &format!("l{node}."), false);
+    page.finish();
+}
+
+/// Returns the bounds of the popover and the canvas, each as `[left, top, right, bottom]`.
+fn popover_and_canvas_bounds(page: &mut Page) -> [[f64; 4]; 2] {
+    page.wait_for("getComputedStyle(document.querySelector('.beside')).opacity === '1'");
+    page.settle();
+    let bounds = page.eval(
+        "['.beside', '.stage-canvas'].map(it => document.querySelector(it).getBoundingClientRect())
+            .map(it => [it.left, it.top, it.right, it.bottom])",
+    );
+    serde_json::from_value(bounds).unwrap()
+}
+
+fn distance_to_rect([left, top, right, bottom]: [f64; 4], at: Point) -> f64 {
+    distance((at.0.clamp(left, right), at.1.clamp(top, bottom)), at)
+}
+
+#[test]
+fn popover_does_not_cover_selection() {
+    for lab in LABS {
+        for view in [View::DESKTOP, View { width: 1000, height: 800, ..View::DESKTOP }] {
+            let mut page = open_at(lab, 20, view);
+            for (node, at) in node_positions(&mut page) {
+                page.key("Escape");
+                page.wait_for("!document.querySelector('.beside')");
+                page.click_at(at.0, at.1);
+                let [popover, canvas] = popover_and_canvas_bounds(&mut page);
+                assert!(
+                    distance_to_rect(popover, at) > 30.0,
+                    "{} {}: the popover covers {node}",
+                    lab.id,
+                    view.width
+                );
+                let is_inside = popover[0] >= canvas[0]
+                    && popover[1] >= canvas[1]
+                    && popover[2] <= canvas[2]
+                    && popover[3] <= canvas[3];
+                assert!(is_inside, "{} {}: {popover:?} extends beyond {canvas:?}", lab.id, view.width);
+            }
+            page.key("Escape");
+            let (number, at) = step_to_clickable_message(&mut page);
+            page.click_at(at.0, at.1);
+            let [popover, _] = popover_and_canvas_bounds(&mut page);
+            assert!(
+                distance_to_rect(popover, at) > 12.0,
+                "{} {}: the popover covers message {number}",
+                lab.id,
+                view.width
+            );
+            page.click(".beside .deed[aria-keyshortcuts=D]");
+            wait_for_url(&mut page, "drop.", true);
+            page.wait_for("!document.querySelector('.beside')");
+            page.finish();
+        }
+    }
+}
+
+#[test]
+fn popover_follows_moving_message() {
+    let mut page = open_at(LABS[0], 20, View::DESKTOP);
+    let (number, at) = step_to_clickable_message(&mut page);
+    page.click_at(at.0, at.1);
+    let [before, _] = popover_and_canvas_bounds(&mut page);
+    page.key("Space");
+    page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
+    page.wait_for(&format!(
+        "!document.querySelector('.beside') || Math.hypot(
+            document.querySelector('.beside').getBoundingClientRect().left - {},
+            document.querySelector('.beside').getBoundingClientRect().top - {}) > 8",
+        before[0], before[1]
+    ));
+    page.key("Space");
+    if let Some(&now) = click_targets(&mut page).get(&format!("message-{number}")) {
+        let [popover, _] = popover_and_canvas_bounds(&mut page);
+        assert!(distance_to_rect(popover, now) > 12.0, "{popover:?} covers {now:?}");
+    }
+    page.finish();
+}
+
+#[test]
+fn swipe_creates_partition() {
+    for lab in LABS {
+        let mut page = open_at(lab, 60, View::PHONE);
+        let mut nodes = node_positions(&mut page);
+        nodes.sort_by(|one, other| one.1.0.total_cmp(&other.1.0));
+        let gap =
+            nodes.windows(2).max_by(|a, b| (a[1].1.0 - a[0].1.0).total_cmp(&(b[1].1.0 - b[0].1.0))).unwrap();
+        let x = (gap[0].1.0 + gap[1].1.0) / 2.0;
+        let canvas = page.eval(
+            "(() => { const box = document.querySelector('.stage-canvas').getBoundingClientRect();
+                return [box.top + 20, box.bottom - 20]; })()",
+        );
+        let [top, bottom]: [f64; 2] = serde_json::from_value(canvas).unwrap();
+        page.tap(".faults [data-key=X]");
+        page.wait_for("document.querySelector('.stage').dataset.tool === 'cut'");
+        page.swipe((x, top), (x, bottom));
+        wait_for_url(&mut page, "cut.", true);
+        page.finish();
+    }
+}
+
+/// Prints the frame times of the largest diagram. They depend on the machine, so they are not asserted.
+#[test]
+fn animates_1000_nodes_and_2000_messages() {
+    let mut page = Page::open("#bench:stage", View::DESKTOP);
+    page.wait_for("document.querySelector('.bench output')?.textContent.includes('median')");
+    let read_report = |page: &mut Page| page.eval("document.querySelector('.bench output').textContent");
+    let first = read_report(&mut page).as_str().unwrap().to_owned();
+    let number =
+        |index: usize| first.split(' ').nth(index).and_then(|text| text.parse::<u32>().ok()).unwrap();
+    assert_eq!(number(1), 1_000, "{first}");
+    assert!(number(3) >= 1_900, "{first}");
+    let next = format!("document.querySelector('.bench output').textContent !== {first:?}");
+    let mut durations_ms = page.trace_frame_times_ms(&next);
+    assert!(durations_ms.len() > 20, "only {} frames were rendered", durations_ms.len());
+    durations_ms.sort_by(f64::total_cmp);
+    let percentile =
+        |percent: usize| durations_ms[(durations_ms.len() * percent / 100).min(durations_ms.len() - 1)];
+    println!("page timer: {}", read_report(&mut page).as_str().unwrap());
+    println!(
+        "trace: script time over {} frames: median {:.2} ms, p95 {:.2} ms, max {:.2} ms",
+        durations_ms.len(),
+        percentile(50),
+        percentile(95),
+        percentile(100)
+    );
+    let image = page.eval(
+        "(() => { const canvas = document.querySelector('canvas');
+            const data = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data;
+            return data.filter((value, place) => place % 4 === 3 && value > 0).length / (canvas.width * canvas.height); })()",
+    );
+    let painted_fraction = image.as_f64().unwrap();
+    assert!((0.05..0.95).contains(&painted_fraction), "{painted_fraction} of the diagram is painted");
+    page.finish();
+}

@@ -1,0 +1,66 @@
+//! The *Why?* explanation of a violation: each cause links to its step and is numbered in the space-time
+//! diagram. Changing the run clears it.
+
+use faultscope_framework::lab::Correctness;
+use faultscope_labs::LABS;
+
+use super::harness::{Page, View};
+use super::lab_page::{text_content, wait_for_lab, wait_for_step};
+
+/// Opens a run that violates a property, with the cursor at its end.
+pub(crate) fn open_violating_run(view: View) -> Page {
+    let spec = LABS[0].variants.iter().find_map(|variant| match variant.info().correctness {
+        Correctness::Naive { broken_by, .. } => Some(broken_by),
+        _ => None,
+    });
+    let mut session = faultscope_labs::open(spec.expect("the lab should have a flawed variant")).unwrap();
+    session.play_ahead(session.run().actions().last().unwrap().time.at_us + 500_000, 100_000);
+    session.seek_step(session.len());
+    let mut page = Page::open(&format!("#{}", session.spec_at_cursor()), view);
+    wait_for_lab(&mut page, LABS[0].id);
+    page
+}
+
+/// An expression for the sorted cause numbers shown in the space-time diagram.
+const CAUSE_NUMBERS_JS: &str = "(JSON.parse(faultscope_spacetime()).numbers ?? []).map(Number).sort()";
+
+#[test]
+fn explanation_links_each_cause_to_its_step() {
+    let mut page = open_violating_run(View::DESKTOP);
+    page.click(".ver .bad .causes .deed");
+    page.wait_for("document.querySelectorAll('.causes ol li').length > 1");
+    let count = page.eval("document.querySelectorAll('.causes ol li').length").as_u64().unwrap();
+    assert!(count <= 7, "{count}");
+    assert!(text_content(&mut page, ".causes [role=status]").contains("proved"));
+    for number in 1..=count {
+        page.click(&format!(".causes ol li:nth-child({number}) button"));
+        page.wait_for(&format!("{CAUSE_NUMBERS_JS}.includes({number})"));
+    }
+    let last = text_content(&mut page, ".app .causes ol li:last-child");
+    assert!(last.ends_with('.'), "{last}");
+    // Use the keyboard to jump to the first cause, then to the start of the run.
+    page.eval("document.querySelector('.causes ol button').focus()");
+    page.key("Enter");
+    page.wait_for("Number(document.querySelector('.app').dataset.step) > 0");
+    page.key("Home");
+    wait_for_step(&mut page, 0);
+    page.wait_for("document.querySelector('.causes ol li')");
+    // Changing the run discards the explanation.
+    page.key("h");
+    page.wait_for(&format!("!document.querySelector('.causes ol') && {CAUSE_NUMBERS_JS}.length === 0"));
+    page.finish();
+}
+
+#[test]
+fn explanation_survives_tab_switch_on_phone() {
+    let mut page = open_violating_run(View::PHONE);
+    page.tap("#tab-verdicts");
+    page.tap(".ver .bad .causes .deed");
+    page.wait_for("document.querySelector('.causes ol li')");
+    page.tap(".causes ol li button");
+    page.tap("#tab-time");
+    page.wait_for(&format!("{CAUSE_NUMBERS_JS}.length > 0"));
+    page.tap("#tab-verdicts");
+    page.wait_for("document.querySelector('.causes ol li')");
+    page.finish();
+}

@@ -1,0 +1,183 @@
+//! Functions for driving and inspecting a lab page. They work with any lab: nodes, messages and variants come
+//! from the page and the catalogue.
+
+use std::collections::BTreeMap;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::Lab;
+use faultscope_framework::run::session::Session;
+
+use super::harness::{Page, View};
+
+/// Viewport coordinates, in CSS pixels.
+pub(crate) type Point = (f64, f64);
+
+/// Returns a run spec for a lab's first variant, with the cursor at `step`.
+pub(crate) fn spec_at_step(lab: &Lab, step: u64) -> String {
+    format!("{}:{};r1;s7;t{step}", lab.id, lab.variants[0].info().id)
+}
+
+/// Opens a lab's first variant and waits until the given step is rendered.
+pub(crate) fn open_at(lab: &Lab, step: u64, view: View) -> Page {
+    let mut page = Page::open(&format!("#{}", spec_at_step(lab, step)), view);
+    wait_for_lab(&mut page, lab.id);
+    wait_for_step(&mut page, step);
+    page
+}
+
+/// Waits until the lab's diagram and panels are rendered.
+pub(crate) fn wait_for_lab(page: &mut Page, lab: &str) {
+    page.wait_for(&format!(
+        "document.querySelector('.app')?.dataset.lab === '{lab}' && faultscope_scene_svg().length > 500
+            && !document.querySelector('.story:empty, .side:empty')"
+    ));
+    page.settle();
+}
+
+/// Waits until the run reaches the current lesson step and its text appears.
+#[track_caller]
+pub(crate) fn wait_for_lesson_text(page: &mut Page) {
+    page.wait_for("document.querySelector('.tale .say:not(.past)')");
+    page.settle();
+}
+
+/// Returns a `dataset` entry of the app's root element: "step", "nowUs", "playing" or "variant".
+pub(crate) fn app_data(page: &mut Page, name: &str) -> String {
+    let value = page.eval(&format!("document.querySelector('.app').dataset.{name}"));
+    value.as_str().unwrap_or_else(|| panic!("the app has no data attribute {name}: {value}")).to_owned()
+}
+
+/// Returns the step at the cursor.
+pub(crate) fn current_step(page: &mut Page) -> u64 {
+    app_data(page, "step").parse().unwrap()
+}
+
+/// Returns the virtual time at the cursor.
+pub(crate) fn now_us(page: &mut Page) -> u64 {
+    app_data(page, "nowUs").parse().unwrap()
+}
+
+/// Waits until the cursor is at the given step and the page has rendered it.
+#[track_caller]
+pub(crate) fn wait_for_step(page: &mut Page, step: u64) {
+    page.wait_for(&format!("document.querySelector('.app').dataset.step === '{step}'"));
+    page.settle();
+}
+
+pub(crate) fn diagram_svg(page: &mut Page) -> String {
+    page.settle();
+    page.eval("faultscope_scene_svg()").as_str().unwrap().to_owned()
+}
+
+/// Returns the viewport positions of nodes and messages, by name.
+pub(crate) fn click_targets(page: &mut Page) -> BTreeMap<String, Point> {
+    page.settle();
+    let json = page.eval("JSON.parse(faultscope_targets())");
+    let to_point =
+        |position: &serde_json::Value| (position[0].as_f64().unwrap(), position[1].as_f64().unwrap());
+    json.as_object().unwrap().iter().map(|(name, position)| (name.clone(), to_point(position))).collect()
+}
+
+pub(crate) fn node_positions(page: &mut Page) -> Vec<(NodeId, Point)> {
+    let named = click_targets(page).into_iter();
+    let nodes: Vec<_> = named.filter_map(|(name, position)| Some((name.parse().ok()?, position))).collect();
+    assert!(nodes.len() > 1, "the diagram should have several nodes: {nodes:?}");
+    nodes
+}
+
+pub(crate) fn first_server(page: &mut Page) -> (NodeId, Point) {
+    node_positions(page).into_iter().find(|(node, _)| !node.is_client()).unwrap()
+}
+
+/// Steps forward until a message is far enough from other targets to click unambiguously. Returns its ID and
+/// position.
+pub(crate) fn step_to_clickable_message(page: &mut Page) -> (u64, Point) {
+    for _ in 0..200 {
+        let targets = click_targets(page);
+        let is_isolated = |name: &str, position: Point| {
+            targets.iter().all(|(other, other_position)| {
+                // A click selects the nearest target, and nodes are larger than messages.
+                let clearance = if other.starts_with("message-") { 24.0 } else { 48.0 };
+                other == name
+                    || (other_position.0 - position.0).hypot(other_position.1 - position.1) > clearance
+            })
+        };
+        let isolated = targets.iter().find_map(|(name, &position)| {
+            let id = name.strip_prefix("message-")?.parse().ok()?;
+            is_isolated(name, position).then_some((id, position))
+        });
+        if let Some(isolated) = isolated {
+            return isolated;
+        }
+        let next = current_step(page) + 1;
+        page.key("ArrowRight");
+        wait_for_step(page, next);
+    }
+    panic!("no clickable message within 200 steps: {:?}", click_targets(page))
+}
+
+/// Returns whether the SVG draws `node` hatched, which marks it as crashed.
+pub(crate) fn is_hatched(svg: &str, node: NodeId) -> bool {
+    let subject = format!("data-subject=\"node-{}\"", node.code());
+    assert!(svg.contains(&subject), "{node} is not in the diagram");
+    svg.split('<').any(|element| element.contains("hatch)") && element.contains(&subject))
+}
+
+/// Waits until the node's hatching matches `expected`.
+#[track_caller]
+pub(crate) fn wait_until_hatched(page: &mut Page, node: NodeId, expected: bool) {
+    let subject = format!("data-subject=\"node-{}\"", node.code());
+    page.wait_for(&format!(
+        "faultscope_scene_svg().split('<').some(it => it.includes('hatch)') && it.includes('{subject}')) === {expected}"
+    ));
+    assert_eq!(is_hatched(&diagram_svg(page), node), expected);
+}
+
+/// Waits until the URL fragment contains `needle`, or no longer contains it if `expected` is false.
+#[track_caller]
+pub(crate) fn wait_for_url(page: &mut Page, needle: &str, expected: bool) {
+    page.wait_for(&format!("decodeURIComponent(location.hash).includes('{needle}') === {expected}"));
+}
+
+/// Opens the run in the page's URL natively.
+pub(crate) fn native_session(page: &mut Page) -> Session {
+    let spec = page.eval("decodeURIComponent(location.hash.slice(1))").as_str().unwrap().to_owned();
+    faultscope_labs::open(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"))
+}
+
+/// Reloads the page and waits for the lab.
+pub(crate) fn reload(page: &mut Page, lab: &str) {
+    page.eval("window.isBefore = true, setTimeout(() => location.reload()), true");
+    page.wait_for("window.isBefore === undefined && window.programStarted === true");
+    wait_for_lab(page, lab);
+}
+
+/// Replaces the contents of an input field and presses Enter.
+pub(crate) fn fill_and_submit(page: &mut Page, selector: &str, text: &str) {
+    page.click(selector);
+    page.eval("document.activeElement.select()");
+    page.type_text(text);
+    page.key("Enter");
+}
+
+/// Returns the trimmed `textContent` of the first match, which is unaffected by CSS text transforms.
+pub(crate) fn text_content(page: &mut Page, selector: &str) -> String {
+    page.wait_for(&format!("document.querySelector({selector:?})"));
+    page.eval(&format!("document.querySelector({selector:?}).textContent"))
+        .as_str()
+        .unwrap()
+        .trim()
+        .to_owned()
+}
+
+/// Waits until the focused element matches `selector`.
+#[track_caller]
+pub(crate) fn wait_for_focus(page: &mut Page, selector: &str) {
+    page.wait_for(&format!("document.activeElement?.matches({selector:?})"));
+}
+
+/// Returns the page's width minus the viewport's width, in CSS pixels.
+pub(crate) fn horizontal_overflow(page: &mut Page) -> i64 {
+    page.settle();
+    page.eval("document.documentElement.scrollWidth - innerWidth").as_i64().unwrap()
+}

@@ -1,0 +1,127 @@
+//! Lazy loading of WebAssembly chunks. A missing or corrupt chunk must not lose the user's run.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use faultscope_labs::LABS;
+use serde_json::json;
+
+use super::harness::{Page, Site, View};
+use super::lab_page::{current_step, spec_at_step, wait_for_lab};
+use super::site_fixtures::TempDir;
+
+/// Returns the file names of the chunks requested so far.
+fn requested_chunks(page: &mut Page) -> Vec<String> {
+    let names = page.requests().into_iter().filter_map(|url| Some(url.split_once("/parts/")?.1.to_owned()));
+    names.collect()
+}
+
+fn chunk_path(folder: &Path, chunk: &str) -> PathBuf {
+    let mut files = fs::read_dir(folder.join("parts")).unwrap().map(|file| file.unwrap().path());
+    let prefix = format!("{chunk}-");
+    files.find(|file| file.file_name().unwrap().to_string_lossy().starts_with(&prefix)).unwrap()
+}
+
+fn set_offline(page: &mut Page, offline: bool) {
+    let conditions =
+        json!({"offline": offline, "latency": 0, "downloadThroughput": -1, "uploadThroughput": -1});
+    page.call("Network.emulateNetworkConditions", conditions);
+}
+
+/// Opens the first lab at step 40.
+fn open_first_lab(site: &Site) -> Page {
+    let url = format!("{}#{}", site.url(), spec_at_step(LABS[0], 40));
+    let mut page = Page::open_url(&site.origin(), &url, View::DESKTOP);
+    page.wait_for_app();
+    wait_for_lab(&mut page, LABS[0].id);
+    page
+}
+
+const ERROR_CARD_JS: &str = "document.querySelector('.problem[role=alert]')";
+
+#[test]
+fn offline_navigation_resumes_when_back_online() {
+    let folder = TempDir::with_site_copy();
+    let site = Site::serve(folder.path().to_owned());
+    let mut page = open_first_lab(&site);
+    let next = LABS[1];
+    set_offline(&mut page, true);
+    page.eval(&format!("location.hash = '{}', true", next.miniature));
+    page.wait_for(ERROR_CARD_JS);
+    assert_eq!(page.eval(&format!("{ERROR_CARD_JS}.querySelector('[data-rescue]')")), json!(null));
+    assert_eq!(current_step(&mut page), 40, "the run should be unchanged");
+    set_offline(&mut page, false);
+    wait_for_lab(&mut page, next.id);
+    assert_eq!(page.eval(ERROR_CARD_JS), json!(null));
+    drop(page.close()); // Network errors are expected while offline.
+}
+
+#[test]
+fn chunk_from_another_build_is_rejected() {
+    let folder = TempDir::with_site_copy();
+    let site = Site::serve(folder.path().to_owned());
+    let mut page = open_first_lab(&site);
+    let next = LABS[1];
+    let file = chunk_path(folder.path(), next.id);
+    let content = fs::read(&file).unwrap();
+    let mut corrupted = content.clone();
+    *corrupted.last_mut().unwrap() ^= 1;
+    fs::write(&file, corrupted).unwrap();
+    page.eval(&format!("location.hash = '{}', true", next.miniature));
+    page.wait_for(&format!("{ERROR_CARD_JS}?.querySelector('[data-rescue=reload]')"));
+    assert_eq!(current_step(&mut page), 40, "the run should be unchanged");
+
+    fs::remove_file(&file).unwrap();
+    page.click(".problem button");
+    page.wait_for(&format!("{ERROR_CARD_JS}?.querySelector('[data-rescue=reload]')"));
+
+    fs::write(&file, content).unwrap();
+    page.click(".problem button");
+    wait_for_lab(&mut page, next.id);
+    drop(page.close()); // The rejected chunks cause expected console errors.
+}
+
+#[test]
+fn failed_sheet_load_can_be_retried() {
+    let folder = TempDir::with_site_copy();
+    let site = Site::serve(folder.path().to_owned());
+    let file = chunk_path(folder.path(), "sheets");
+    let backup = file.with_extension("aside");
+    fs::rename(&file, &backup).unwrap();
+    let mut page = open_first_lab(&site);
+    page.key("f");
+    page.wait_for(ERROR_CARD_JS);
+    assert_eq!(page.eval("document.querySelector('.sheet')"), json!(null));
+    assert_eq!(current_step(&mut page), 40, "the run should be unchanged");
+
+    fs::rename(&backup, &file).unwrap();
+    page.click(".problem button");
+    page.wait_for("document.querySelector('.sheet')");
+    assert_eq!(page.eval(ERROR_CARD_JS), json!(null));
+    drop(page.close()); // The missing chunk causes an expected console error.
+}
+
+#[test]
+fn home_prefetches_labs_on_idle_or_hover() {
+    let never_idle = "globalThis.requestIdleCallback = () => 0";
+    let mut page = Page::open_with_script("", View::DESKTOP, never_idle);
+    page.settle();
+    let is_lab = |name: &String| LABS.iter().any(|lab| name.starts_with(&format!("{}-", lab.id)));
+    assert_eq!(requested_chunks(&mut page).iter().filter(|name| is_lab(name)).count(), 0);
+    let lab = LABS[1];
+    let at = page.eval(&format!(
+        "(() => {{ const it = document.querySelector('[data-lab={}] h3').getBoundingClientRect(); return [it.x + 5, it.y + 5]; }})()",
+        lab.id
+    ));
+    page.move_to(at[0].as_f64().unwrap(), at[1].as_f64().unwrap());
+    page.wait_for(&format!(
+        "performance.getEntriesByType('resource').some(it => it.name.includes('/parts/{}-'))",
+        lab.id
+    ));
+    assert_eq!(requested_chunks(&mut page).iter().filter(|name| is_lab(name)).count(), 1);
+    page.finish();
+
+    let mut page = Page::open("", View::DESKTOP);
+    page.wait_for("document.querySelector('a.strip')");
+    page.finish();
+}

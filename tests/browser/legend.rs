@@ -1,0 +1,116 @@
+//! The symbol key, the message legend, inline references in lessons, and the log table.
+
+use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::render::diagram::legend;
+use faultscope_labs::LABS;
+use serde_json::json;
+
+use super::harness::{Language, Page, View};
+use super::lab_page::{open_at, spec_at_step, text_content, wait_for_lesson_text, wait_for_step};
+
+/// An expression that counts the dimmed event log rows and diagram marks.
+const COUNT_DIMMED_JS: &str = "[document.querySelectorAll('.log .dim').length,
+    (faultscope_scene_svg().match(/opacity=\"0\\.[0-3]/g) ?? []).length]";
+
+fn dimmed_counts(page: &mut Page) -> (u64, u64) {
+    page.settle();
+    let counts = page.eval(COUNT_DIMMED_JS);
+    (counts[0].as_u64().unwrap(), counts[1].as_u64().unwrap())
+}
+
+#[test]
+fn symbol_key_describes_every_mark() {
+    for lab in LABS {
+        let mut page = open_at(lab, 60, View::DESKTOP);
+        for (language, lang) in Language::ALL.into_iter().zip(Lang::ALL) {
+            page.click(&format!(".either [lang|={}]", language.tag()));
+            page.click(".ask-signs");
+            page.wait_for("document.querySelector('.sheet.signs')");
+            let actual = page.eval("[...document.querySelectorAll('.signs li')].map(it => [it.querySelector('svg').childElementCount > 0, it.textContent.trim()])");
+            let expected: Vec<_> =
+                legend(lab, lang).iter().map(|line| json!([true, line.description])).collect();
+            assert_eq!(actual, json!(expected), "{} {lang:?}", lab.id);
+            page.key("Escape");
+            page.wait_for("!document.querySelector('.sheet')");
+        }
+        page.finish();
+    }
+}
+
+#[test]
+fn legend_lists_and_highlights_sent_messages() {
+    for lab in LABS {
+        let mut page = open_at(lab, 60, View::DESKTOP);
+        let session = faultscope_labs::open(&spec_at_step(lab, 60)).unwrap();
+        let sent: Vec<&str> = session.run().head().stats.messages().iter().map(|kind| kind.name).collect();
+        let shown = page.eval(
+            "[...document.querySelectorAll('.legend button')].flatMap(it => it.textContent.split(', '))",
+        );
+        let shown: Vec<String> = serde_json::from_value(shown).unwrap();
+        assert!(
+            !shown.is_empty() && shown.iter().all(|name| sent.contains(&name.as_str())),
+            "{}: {shown:?}",
+            lab.id
+        );
+
+        assert_eq!(dimmed_counts(&mut page).0, 0, "{}", lab.id);
+        page.click(".legend button");
+        page.wait_for(
+            "document.querySelector('.legend [aria-pressed=true]') && document.querySelector('.log .dim')",
+        );
+        page.click(".legend button");
+        page.wait_for("!document.querySelector('.log .dim')");
+        page.finish();
+    }
+}
+
+#[test]
+fn lesson_references_highlight_their_targets() {
+    let mut page = open_at(LABS[0], 20, View::DESKTOP);
+    page.click(".stories [data-story]");
+    page.wait_for("document.querySelector('.tale .steps')");
+    wait_for_lesson_text(&mut page);
+    page.click(".tale .steps .pri");
+    page.wait_for(
+        "document.querySelector('.tale .dots .d') && document.querySelector('.say .points:not(.term)')",
+    );
+    let before = dimmed_counts(&mut page);
+    page.eval("document.querySelector('.say .points:not(.term)').focus()");
+    page.wait_for("document.querySelector('.log .dim')");
+    assert!(dimmed_counts(&mut page).1 > before.1, "unrelated marks should be dimmed");
+    page.eval("document.querySelector('.say .term').focus()");
+    page.wait_for("document.querySelector('.gloss')");
+    let actual = text_content(&mut page, ".gloss");
+    assert!(LABS[0].terms.iter().any(|term| term.sentence.get(Lang::En) == actual), "{actual}");
+    page.eval("document.activeElement.blur()");
+    page.wait_for("!document.querySelector('.log .dim')");
+    page.finish();
+}
+
+#[test]
+fn log_table_follows_cursor() {
+    let lab = LABS[0];
+    let mut page = open_at(lab, 300, View::DESKTOP);
+    for step in [300, 301] {
+        wait_for_step(&mut page, step);
+        let session = faultscope_labs::open(&spec_at_step(lab, step)).unwrap();
+        let table =
+            faultscope_framework::render::log_table::log_table(&session, MAX_VISIBLE_CELLS.min(7), Lang::En)
+                .unwrap();
+        let expected: Vec<Vec<String>> = table
+            .rows
+            .iter()
+            .map(|row| {
+                row.cells
+                    .iter()
+                    .map(|cell| cell.as_ref().map_or(String::new(), |cell| cell.label.clone()))
+                    .collect()
+            })
+            .collect();
+        let shown = page.eval("[...document.querySelectorAll('.logs tbody tr')].map(row => [...row.querySelectorAll('td')].map(it => it.querySelector('i')?.textContent ?? ''))");
+        assert_eq!(shown, json!(expected), "step {step}");
+        page.key("ArrowRight");
+    }
+    page.finish();
+}

@@ -1,0 +1,170 @@
+//! Lessons: transitions between steps, hiding answers until they are revealed, and progress in the URL.
+
+use faultscope_framework::lab::Lab;
+use faultscope_framework::run::lesson::Lesson;
+use faultscope_labs::LABS;
+
+use super::harness::{Page, View};
+use super::lab_page::{
+    current_step, diagram_svg, now_us, open_at, wait_for_lab, wait_for_lesson_text, wait_for_url,
+};
+
+/// Opens a lab and clicks its first lesson.
+fn open_lesson(lab: &Lab, view: View) -> Page {
+    let mut page = open_at(lab, 10, view);
+    page.click(&format!(".stories [data-story={:?}]", lab.lessons[0].id));
+    page
+}
+
+/// Clicks Next. Returns the number of distinct clock readings during the transition, and its duration in
+/// milliseconds.
+fn measure_transition(page: &mut Page) -> (u64, f64) {
+    page.eval(
+        "window.seen = new Set(), window.told = null, window.look = () => {
+            seen.add(document.querySelector('.read').textContent);
+            window.left ||= document.querySelector('.tale .say.past') || matchMedia('(prefers-reduced-motion: reduce)').matches;
+            if (left && document.querySelector('.tale .say:not(.past)')) told = performance.now() - pressed;
+            else requestAnimationFrame(look);
+        }, window.left = false, document.querySelector('.steps .pri').click(), window.pressed = performance.now(), requestAnimationFrame(look), true",
+    );
+    page.wait_for("told");
+    (page.eval("seen.size").as_u64().unwrap(), page.eval("told").as_f64().unwrap())
+}
+
+#[test]
+fn lesson_animates_between_steps() {
+    for (lab, view) in LABS.iter().zip([View::DESKTOP, View::PHONE].into_iter().cycle()) {
+        let mut page = open_lesson(lab, view);
+        wait_for_lesson_text(&mut page);
+        let (before_us, before) = (now_us(&mut page), diagram_svg(&mut page));
+        let (clock_readings, elapsed_ms) = measure_transition(&mut page);
+        assert!(clock_readings > 3, "{}: only {clock_readings} distinct clock readings", lab.id);
+        assert!(elapsed_ms > 900.0, "{}: the transition took {elapsed_ms} ms", lab.id);
+        assert!(now_us(&mut page) > before_us && diagram_svg(&mut page) != before, "{}", lab.id);
+
+        // Replay the transition; a key press skips to its end.
+        let target_step = current_step(&mut page);
+        page.click(".steps .again");
+        page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
+        page.key("Escape");
+        wait_for_lesson_text(&mut page);
+        assert_eq!(current_step(&mut page), target_step, "{}", lab.id);
+        page.finish();
+    }
+}
+
+#[test]
+fn reduced_motion_skips_transitions() {
+    let mut page = open_lesson(LABS[0], View { reduced_motion: true, ..View::DESKTOP });
+    wait_for_lesson_text(&mut page);
+    let (clock_readings, _) = measure_transition(&mut page);
+    assert!(clock_readings <= 2, "{clock_readings} distinct clock readings");
+    page.finish();
+}
+
+#[test]
+fn open_question_hides_later_steps() {
+    for lab in LABS {
+        let first_question =
+            |text: &str| Lesson::parse(text).unwrap().steps.iter().position(|step| step.question.is_some());
+        let Some((source, index)) =
+            lab.lessons.iter().find_map(|source| Some((source, first_question(source.text)?)))
+        else {
+            continue;
+        };
+        let view = View { reduced_motion: true, ..View::DESKTOP };
+        let mut page = Page::open(
+            &format!("#{}:{};pstory_{}_{}", lab.id, lab.variants[0].info().id, source.id, index + 1),
+            view,
+        );
+        wait_for_lab(&mut page, lab.id);
+        wait_for_lesson_text(&mut page);
+        assert_eq!(page.eval("Boolean(document.querySelector('.ask .opt'))"), true, "{}", source.id);
+        let cursor = current_step(&mut page).to_string();
+        let furthest = page.eval("document.querySelector('.timeline').getAttribute('aria-valuemax')");
+        assert_eq!(furthest, cursor.as_str(), "{}: the timeline should end at the cursor", source.id);
+        page.finish();
+    }
+}
+
+#[test]
+fn open_question_hides_revealing_verdicts() {
+    // “A restart is noticed” is violated at this step, and the question asks who noticed the restart.
+    let view = View { reduced_motion: true, ..View::DESKTOP };
+    let run = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life";
+    let mut page = Page::open(&format!("#{run};pstory_quick-restart_2"), view);
+    wait_for_lab(&mut page, "detector");
+    wait_for_lesson_text(&mut page);
+    page.wait_for("document.querySelector('.ask .opt') && document.querySelector('.vers .note')");
+    let count_verdicts_js = "document.querySelectorAll('.breaks li, .ver li, .timeline .broken').length";
+    assert_eq!(page.eval(count_verdicts_js), 0);
+    page.click(".ask .opt");
+    page.click(".ask .reveal");
+    page.wait_for("document.querySelector('.breaks li') && document.querySelector('.ver li.bad')");
+    page.finish();
+}
+
+#[test]
+fn on_call_step_shows_only_operator_console() {
+    let on_call_step = LABS.iter().flat_map(|lab| lab.lessons).find_map(|source| {
+        let lesson = Lesson::parse(source.text).unwrap();
+        let index = lesson.steps.iter().position(|step| step.hides_diagram)?;
+        Some((lesson, index + 1))
+    });
+    let (lesson, index) = on_call_step.expect("some lesson should have an on-call step");
+    let count_visible_js = |selector: &str| {
+        format!(
+            "[...document.querySelectorAll('{selector}')].filter(it => it.checkVisibility({{ visibilityProperty: true }})).length"
+        )
+    };
+    let landscape = View { width: 844, height: 390, ..View::PHONE };
+    for view in [View::DESKTOP, View::PHONE, landscape] {
+        let view = View { reduced_motion: true, ..view };
+        let mut page = Page::open(&format!("#{};pstory_{}_{index}", lesson.run, lesson.id), view);
+        wait_for_lab(&mut page, &lesson.run.lab);
+        wait_for_lesson_text(&mut page);
+        page.wait_for("document.querySelector('.console dd') && document.querySelector('.commands button')");
+        let hidden_selectors = ".stage-canvas, .breaks li, .legend, .side, .space, .timeline, .stage-list";
+        assert_eq!(page.eval(&count_visible_js(hidden_selectors)), 0, "{view:?}");
+        let console = "document.querySelector('.console').getBoundingClientRect()";
+        assert!(page.eval(&format!("{console}.height")).as_f64().unwrap() >= 120.0, "{view:?}");
+        page.eval("[...document.querySelectorAll('.solve')].at(-1).click()");
+        page.wait_for(&format!(
+            "!document.querySelector('.console') && {} === 1",
+            count_visible_js(".stage-canvas")
+        ));
+        page.finish();
+    }
+}
+
+#[test]
+fn url_records_lesson_and_step() {
+    let lab = LABS[0];
+    let mut page = open_lesson(lab, View { reduced_motion: true, ..View::DESKTOP });
+    wait_for_lesson_text(&mut page);
+    page.click(".steps .pri");
+    wait_for_lesson_text(&mut page);
+    let url_token = format!("story_{}_2", lab.lessons[0].id);
+    wait_for_url(&mut page, &url_token, true);
+    let before = (page.eval("document.querySelector('.say').textContent"), current_step(&mut page));
+    page.eval("location.reload(), true");
+    page.wait_for_app();
+    wait_for_lesson_text(&mut page);
+    assert_eq!((page.eval("document.querySelector('.say').textContent"), current_step(&mut page)), before);
+
+    // Browser Back leaves the lesson and restores the previous run.
+    page.eval("history.back(), true");
+    page.wait_for("!document.querySelector('.steps')");
+    page.wait_for("document.querySelector('.app').dataset.step === '10'");
+    page.finish();
+}
+
+#[test]
+fn changing_variant_closes_lesson() {
+    let lab = LABS[0];
+    let mut page = open_lesson(lab, View { reduced_motion: true, ..View::DESKTOP });
+    wait_for_lesson_text(&mut page);
+    page.eval(&format!("location.hash = '#{}:{}', true", lab.id, lab.variants[1].info().id));
+    page.wait_for("!document.querySelector('.steps')");
+    page.finish();
+}

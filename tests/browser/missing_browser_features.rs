@@ -1,0 +1,141 @@
+//! Graceful degradation when storage, workers, the clipboard, canvas, WebAssembly or a site file is
+//! unavailable. The page must either fall back or show an error in context.
+
+use faultscope_labs::LABS;
+
+use super::harness::{Language, Page, View};
+use super::lab_page::{app_data, spec_at_step, text_content, wait_for_lab, wait_for_step};
+
+/// Opens the first lab after running `script`.
+fn open_lab_with_script(script: &str, view: View) -> Page {
+    let mut page = Page::open_with_script(&format!("#{}", spec_at_step(LABS[0], 40)), view, script);
+    page.wait_for(&format!("document.querySelector('.app')?.dataset.lab === '{}'", LABS[0].id));
+    page
+}
+
+#[test]
+fn preferences_apply_without_storage() {
+    let script = "for (const name of ['localStorage', 'sessionStorage', 'indexedDB'])
+        Object.defineProperty(window, name, { get() { throw new DOMException('denied', 'SecurityError'); } });";
+    let mut page = open_lab_with_script(script, View::DESKTOP);
+    page.click(".wide-acts .either [lang=zh-CN]");
+    page.wait_for("document.documentElement.lang === 'zh-CN'");
+    page.key("ArrowRight");
+    wait_for_step(&mut page, 41);
+    page.finish();
+}
+
+/// Scripts that make workers fail on construction and on load, respectively.
+const BROKEN_WORKER_SCRIPTS: [&str; 2] = [
+    "window.Worker = class { constructor() { throw new DOMException('denied', 'SecurityError'); } };",
+    "window.Worker = class extends EventTarget {
+        postMessage() { setTimeout(() => this.onerror?.(new Event('error', { cancelable: true }))); }
+        terminate() {}
+    };",
+];
+
+#[test]
+fn missing_worker_falls_back_to_main_thread() {
+    for script in BROKEN_WORKER_SCRIPTS {
+        let mut page = open_lab_with_script(script, View::DESKTOP);
+        let run = spec_at_step(LABS[0], 0);
+        let actual = page.eval(&format!("faultscope_ask('fingerprint {run} 100')"));
+        assert!(actual.as_str().is_some_and(|actual| actual.starts_with("100 ")), "{actual}");
+        page.key("s");
+        page.wait_for("document.querySelector('.sheet .ends .btn')");
+        page.click(".sheet .ends .btn");
+        page.wait_for("document.querySelector('.sheet .found')");
+        page.wait_for("/[1-9]/.test(document.querySelector('.sheet .found').textContent)");
+        page.finish();
+    }
+}
+
+#[test]
+fn missing_clipboard_falls_back_to_selection() {
+    let script = "document.execCommand = () => false;
+        Object.defineProperty(navigator, 'clipboard',
+            { value: { writeText: async () => { throw new DOMException('denied', 'NotAllowedError'); } } });";
+    for (language, keyword) in [(Language::English, "Ctrl C"), (Language::Chinese, "浏览器不允许复制")]
+    {
+        let mut page = open_lab_with_script(script, View { language, ..View::DESKTOP });
+        page.click(".top .share");
+        page.wait_for("document.querySelector('.sheet .control .btn')");
+        page.click(".sheet .control .btn");
+        page.wait_for(&format!("document.querySelector('.sheet').textContent.includes({keyword:?})"));
+        let is_selected = page.eval(
+            "(() => { const it = document.activeElement; return it.value?.length > 9 && it.selectionEnd === it.value.length; })()",
+        );
+        assert_eq!(is_selected, true);
+        page.finish();
+    }
+}
+
+#[test]
+fn missing_canvas_falls_back_to_list() {
+    for (language, keyword) in [(Language::English, "cannot draw"), (Language::Chinese, "无法绘制")] {
+        let script = "HTMLCanvasElement.prototype.getContext = () => null;";
+        let mut page = open_lab_with_script(script, View { language, ..View::DESKTOP });
+        page.wait_for("document.querySelector('.stage.unpainted')");
+        assert!(text_content(&mut page, ".unpainted-note").contains(keyword));
+        let height = page.eval("document.querySelector('.stage-list').getBoundingClientRect().height");
+        assert!(height.as_f64().unwrap() > 200.0, "the list should fill the diagram's area: {height}");
+        page.click("[data-item=n1]");
+        page.wait_for("document.querySelector('.sheet.actions')");
+        page.key("Escape");
+        page.key("ArrowRight");
+        page.wait_for("document.querySelector('.app').dataset.step === '41'");
+        page.finish();
+    }
+}
+
+#[test]
+fn restored_canvas_context_is_repainted() {
+    let mut page = open_lab_with_script("", View::DESKTOP);
+    wait_for_lab(&mut page, LABS[0].id);
+    let is_painted_js = "(() => {
+        const canvas = document.querySelector('.stage-canvas');
+        return canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.some(it => it > 0);
+    })()";
+    assert_eq!(page.eval(is_painted_js), true);
+    page.eval("document.querySelector('.stage-canvas').getContext('2d').reset(), true");
+    assert_eq!(page.eval(is_painted_js), false, "the reset canvas should be blank");
+    page.eval("document.querySelector('.stage-canvas').dispatchEvent(new Event('contextrestored')), true");
+    page.wait_for(is_painted_js);
+    page.finish();
+}
+
+#[test]
+fn missing_webassembly_shows_error() {
+    let mut page = Page::load_with_script("", View::DESKTOP, "delete window.WebAssembly;");
+    page.wait_for("/Faultscope 无法启动/.test(document.body.textContent)");
+    let actual = page.eval("document.body.innerText");
+    assert!(actual.as_str().unwrap().contains("Faultscope cannot start"), "{actual}");
+    // The browser's own error report is expected.
+    assert!(!page.close().is_empty());
+}
+
+#[test]
+fn missing_or_invalid_lesson_shows_inline_error() {
+    let mock_fetch = |response: &str| {
+        format!(
+            "const real = window.fetch;
+            window.fetch = (place, ...rest) => String(place.url ?? place).includes('lessons/') ? {response} : real(place, ...rest);"
+        )
+    };
+    for (response, keyword) in [
+        ("Promise.reject(new TypeError('offline'))", ".json"),
+        ("Promise.resolve(new Response('gone', { status: 404 }))", ".json"),
+        ("Promise.resolve(new Response('no stories at all'))", ".json"),
+        ("Promise.resolve(new Response('{}'))", ".json"),
+        ("Promise.resolve(new Response(JSON.stringify({ 'first-election': 'no story at all' })))", "1"),
+    ] {
+        let mut page = open_lab_with_script(&mock_fetch(response), View::DESKTOP);
+        page.click(".stories ul button");
+        let actual = text_content(&mut page, ".tale [role=alert]");
+        assert!(actual.contains(keyword), "{actual}");
+        page.click(".tale .btn");
+        page.wait_for("document.querySelector('.tale .stories')");
+        assert_eq!(app_data(&mut page, "step"), "40", "the run should be unchanged");
+        page.finish();
+    }
+}

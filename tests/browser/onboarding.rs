@@ -1,0 +1,134 @@
+//! The simplified view for first-time visitors, switching to the full interface, and presenting a lesson with
+//! a remote control.
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::LABS;
+
+use super::harness::{Language, Page, View};
+use super::lab_page::{node_positions, text_content, wait_for_lesson_text};
+
+/// A script that makes the user a first-time visitor.
+pub(crate) const FIRST_VISIT_JS: &str =
+    "try { localStorage.removeItem('faultscope.whole') } catch { /* No storage. */ }";
+
+/// An expression that counts the visible controls.
+const COUNT_CONTROLS_JS: &str =
+    "[...document.querySelectorAll('main button, main a, main input, main select')]
+    .filter(it => it.checkVisibility() && !it.closest('.stage-list')).length";
+
+/// An expression that is true if the start button is visible without scrolling.
+const START_BUTTON_VISIBLE_JS: &str =
+    "document.querySelector('.begin .pri').getBoundingClientRect().bottom <= innerHeight";
+
+#[test]
+fn first_visit_shows_problem_and_start_button() {
+    for (index, lab) in LABS.iter().enumerate() {
+        let phone = View { width: 360, height: 640, ..View::PHONE };
+        let view = [View::DESKTOP, phone][index % 2];
+        for (language, lang) in Language::ALL.into_iter().zip(Lang::ALL) {
+            let mut page =
+                Page::open_with_script(&format!("#{}", lab.id), View { language, ..view }, FIRST_VISIT_JS);
+            page.wait_for("document.querySelector('.begin')?.checkVisibility()");
+            page.settle();
+            assert_eq!(text_content(&mut page, ".begin .say"), lab.problem.get(lang));
+            let controls = page.eval(COUNT_CONTROLS_JS).as_u64().unwrap();
+            assert!(controls <= 3, "{} {lang:?}: {controls} controls", lab.id);
+            for (width, height) in [(844, 390), (360, 640), (view.width, view.height)] {
+                page.set_view(View { width, height, language, ..view });
+                page.settle();
+                page.wait_for(START_BUTTON_VISIBLE_JS);
+            }
+            page.click(".begin .pri");
+            page.wait_for("document.querySelector('.tale .steps')?.checkVisibility()");
+            assert_eq!(page.eval("document.querySelector('.side')?.checkVisibility() ?? false"), false);
+            page.finish();
+        }
+    }
+}
+
+#[test]
+fn full_interface_choice_is_persisted() {
+    let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), View::DESKTOP, FIRST_VISIT_JS);
+    page.wait_for("document.querySelector('.show-all')");
+    page.click(".show-all");
+    page.wait_for("document.querySelector('.side')?.checkVisibility() && document.querySelector('.faults').checkVisibility()");
+    assert_eq!(page.eval("localStorage.getItem('faultscope.whole')"), "yes");
+    page.finish();
+}
+
+#[test]
+fn page_keys_drive_lesson_in_presentation_mode() {
+    let view = View { width: 1280, height: 720, ..View::DESKTOP };
+    let mut page = Page::open(&format!("#{}", LABS[0].id), view);
+    page.click(".stories [data-story]");
+    page.wait_for("document.querySelector('.tale .steps')");
+    page.key("w");
+    page.wait_for(
+        "document.querySelector('main.large') && !document.querySelector('.top').checkVisibility()",
+    );
+    page.wait_for("document.querySelector('.say')");
+    let area_fraction = page.eval("(() => { const box = document.querySelector('.stage-canvas').getBoundingClientRect(); return box.width * box.height / innerWidth / innerHeight })()");
+    assert!(area_fraction.as_f64().unwrap() > 0.45, "{area_fraction}");
+    let size = page.eval("parseFloat(getComputedStyle(document.querySelector('.say')).fontSize)");
+    assert!(size.as_f64().unwrap() >= 24.0, "{size} px");
+    page.key("PageDown");
+    page.wait_for("document.querySelectorAll('.tale .dots .d').length === 1");
+    wait_for_lesson_text(&mut page);
+    // Page Down reveals the answer before advancing, regardless of focus.
+    page.eval("document.querySelector('.timeline').focus()");
+    page.key("PageDown");
+    page.wait_for(
+        "document.querySelector('.because') && document.querySelectorAll('.tale .dots .d').length === 1",
+    );
+    page.key("PageUp");
+    page.wait_for("document.querySelectorAll('.tale .dots .d').length === 0");
+    // During a transition, a key press would only end the transition.
+    wait_for_lesson_text(&mut page);
+    page.key("Escape");
+    page.wait_for("!document.querySelector('main.large')");
+    page.finish();
+}
+
+#[test]
+fn first_question_fits_smallest_phone() {
+    let view = View { width: 360, height: 640, reduced_motion: true, ..View::PHONE };
+    let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), view, FIRST_VISIT_JS);
+    page.tap(".begin .pri");
+    wait_for_lesson_text(&mut page);
+    page.tap(".steps .pri");
+    page.wait_for("document.querySelector('.opt')");
+    let hidden = "[...document.querySelectorAll('.opt span')].filter(answer =>
+        answer.getBoundingClientRect().bottom > document.querySelector('.steps').getBoundingClientRect().top).length";
+    assert_eq!(page.eval(hidden), 0);
+    page.finish();
+}
+
+/// Follows the on-screen hints from a lesson's link to its end.
+#[test]
+fn first_time_visitor_completes_goal_on_phone() {
+    let view = View { width: 360, height: 640, ..View::PHONE };
+    let mut page =
+        Page::open_with_script("#raft:basic;r1;s1;clients=1;pstory_first-election_5", view, FIRST_VISIT_JS);
+    page.wait_for("document.querySelector('main.first .how')?.textContent.includes('freeze')");
+    let toggle_pause = |page: &mut Page| {
+        page.settle();
+        let (_, (x, y)) =
+            node_positions(page).into_iter().find(|(node, _)| node.to_string() == "n1").unwrap();
+        page.tap_at(x, y);
+        page.tap(".sheet.actions .deeds [aria-keyshortcuts=P]");
+        page.wait_for("!document.querySelector('.sheet')");
+    };
+    toggle_pause(&mut page);
+    page.wait_for("document.querySelector('.judged').textContent.includes('▶')");
+    page.tap(".dock .play");
+    page.wait_for("document.querySelector('.app').dataset.nowUs > 620000");
+    page.tap(".dock .play");
+    toggle_pause(&mut page);
+    page.tap(".dock .play");
+    page.wait_for("document.querySelector('.judged.ok')");
+    page.tap(".steps .pri");
+    page.wait_for(
+        "['.ending', '.faults', '.dock'].every(it => document.querySelector(it)?.checkVisibility())",
+    );
+    page.finish();
+}

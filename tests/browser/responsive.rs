@@ -1,0 +1,171 @@
+//! Responsive layout: at every size the diagram stays large and uncovered, no toolbar is clipped, and a
+//! lesson's text and Next button are visible together with the diagram.
+
+use faultscope_framework::lab::LessonSource;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::lesson::Lesson;
+use faultscope_labs::LABS;
+
+use super::harness::{Language, Page, View};
+use super::lab_page::{horizontal_overflow, wait_for_lab, wait_for_lesson_text};
+use super::onboarding::FIRST_VISIT_JS;
+
+/// Width, height, touch input, and the minimum percentage of the viewport that the diagram must fill.
+const VIEWPORTS: [(u32, u32, bool, u32); 5] = [
+    (360, 640, true, 36),
+    (390, 844, true, 34),
+    (844, 390, true, 38),
+    (960, 540, false, 44),
+    (1280, 720, false, 28),
+];
+
+/// An expression that returns overlap and clipping errors, and the diagram's percentage of the viewport.
+const CHECK_LAYOUT_JS: &str = "(() => {
+    const faults = [], box = element => element.getBoundingClientRect();
+    const shown = selector => [...document.querySelectorAll(selector)].filter(it => it.checkVisibility() && box(it).width > 1);
+    const [canvas] = shown('.stage-canvas'), stage = box(canvas);
+    const hits = (one, other) => one.left < other.right - 1 && other.left < one.right - 1
+        && one.top < other.bottom - 1 && other.top < one.bottom - 1;
+    for (const part of shown('.faults, .legend, .time, .dock, .tabs, .panel, .story, .side, .top'))
+        if (hits(box(part), stage)) faults.push(part.className + ' lies over the stage');
+    for (const bar of shown('.faults, .tabs, .trans, .dock .row'))
+        for (const button of bar.querySelectorAll('button'))
+            if (button.checkVisibility() && (box(button).right > box(bar).right + 1 || box(button).bottom > box(bar).bottom + 1
+                || box(button).left < box(bar).left - 1))
+                faults.push(bar.className + ' cuts off ' + (button.ariaLabel ?? button.textContent));
+    return { faults, share: 100 * stage.width * stage.height / (innerWidth * innerHeight) };
+})()";
+
+/// An expression that lists which of the lesson text, the Next button and the diagram are off screen or
+/// covered.
+const OBSCURED_LESSON_ELEMENTS_JS: &str = "['.tale .say', '.tale .steps .pri', '.stage-canvas'].filter(selector => {
+    const element = document.querySelector(selector), { left, top, right, bottom } = element.getBoundingClientRect();
+    const isIn = left >= 0 && top >= 0 && right <= innerWidth + 1 && bottom <= innerHeight + 1;
+    // The key to the picture has a corner of the stage, and a handle its edge.
+    const inset = selector === '.stage-canvas' ? 48 : 4;
+    const at = [[left + inset, top + inset], [right - inset, bottom - inset], [(left + right) / 2, (top + bottom) / 2]];
+    const isFree = at.every(([x, y]) => {
+        const found = document.elementFromPoint(x, y);
+        return found && (element.contains(found) || found.contains(element));
+    });
+    return !(isIn && isFree);
+})";
+
+fn viewports() -> impl Iterator<Item = (View, u32)> {
+    VIEWPORTS.into_iter().flat_map(|(width, height, touch, percent)| {
+        Language::ALL.map(|language| (View { width, height, touch, language, ..View::DESKTOP }, percent))
+    })
+}
+
+#[test]
+fn diagram_stays_large_and_nothing_is_clipped() {
+    // Active faults add a counter badge, which widens the toolbar.
+    let run = "#raft:basic;r1;s1;@300000crash.n1;@310000cut.n2;t90";
+    for (view, min_percent) in viewports() {
+        let mut page = Page::open(run, view);
+        page.settle();
+        let name = format!("{} x {} {}", view.width, view.height, view.language.tag());
+        let layout = page.eval(CHECK_LAYOUT_JS);
+        assert_eq!(layout["faults"], serde_json::json!([]), "{name}");
+        let percent = layout["share"].as_f64().unwrap();
+        assert!(percent >= f64::from(min_percent), "{name}: the diagram fills only {percent:.0}%");
+        assert!(horizontal_overflow(&mut page) <= 0, "{name}: wider than the window");
+        page.finish();
+    }
+}
+
+#[test]
+fn lesson_steps_are_visible_with_diagram() {
+    for (view, _) in viewports() {
+        let mut page = Page::open("#raft:basic;r1;s1;t20", view);
+        page.click("[data-story=first-election]");
+        page.wait_for("document.querySelector('.tale .steps')");
+        let count = page.eval("document.querySelectorAll('.tale .dots i').length").as_u64().unwrap();
+        for step in 1..=count {
+            wait_for_lesson_text(&mut page);
+            page.settle();
+            let hidden = page.eval(OBSCURED_LESSON_ELEMENTS_JS);
+            let name = format!("{} x {} {}, step {step}", view.width, view.height, view.language.tag());
+            assert_eq!(hidden, serde_json::json!([]), "{name}");
+            // Scroll to the bottom first, as a user would.
+            page.eval("document.querySelector('.tale').parentElement.scrollTop = 1e6");
+            page.click(".tale .steps .pri");
+            page.wait_for(&format!("document.querySelectorAll('.tale .dots .d').length === {step} || !document.querySelector('.tale .dots')"));
+        }
+        page.finish();
+    }
+}
+
+/// Checks only English, the longer of the two languages.
+#[test]
+fn all_lesson_text_fits_smallest_phone() {
+    let view = View { width: 360, height: 640, touch: true, reduced_motion: true, ..View::DESKTOP };
+    let mut clipped = Vec::new();
+    for lab in LABS {
+        let mut page = Page::open(&format!("#{}", lab.id), view);
+        wait_for_lab(&mut page, lab.id);
+        for lesson in lab.lessons {
+            let title = serde_json::Value::from(lesson.title.get(Lang::En));
+            page.eval(&format!("document.querySelector('[data-story={}]').click()", lesson.id));
+            page.wait_for(&format!(
+                "document.querySelector('.tale > h2')?.textContent === {title} && document.querySelector('.dots')"
+            ));
+            let count = page.eval("document.querySelectorAll('.dots i').length").as_u64().unwrap();
+            for step in 1..=count {
+                wait_for_lesson_text(&mut page);
+                let edges = "['.say', '.steps'].map(it => document.querySelector(`.tale ${it}`).getBoundingClientRect())";
+                let overflow = page.eval(&format!("(([say, steps]) => say.bottom - steps.top)({edges})"));
+                if overflow.as_f64().unwrap() > 1.0 {
+                    clipped.push(format!("{}/{}, step {step}: {overflow} px", lab.id, lesson.id));
+                }
+                if step < count {
+                    page.eval("document.querySelector('.tale .steps .pri').click()");
+                    page.wait_for(&format!("document.querySelectorAll('.dots .d').length === {step}"));
+                }
+            }
+        }
+        page.finish();
+    }
+    assert!(clipped.is_empty(), "{clipped:#?}");
+}
+
+/// An expression that lists the goal controls that are off screen or covered.
+const OBSCURED_GOAL_CONTROLS_JS: &str = "[...document.querySelectorAll('.commands button, .show-all, .faults button, .solve, .steps button')].filter(button => {
+    if (!button.checkVisibility()) return false;
+    const { left, top, width, height } = button.getBoundingClientRect();
+    return !button.contains(document.elementFromPoint(left + width / 2, top + height / 2));
+}).map(button => button.ariaLabel ?? button.textContent)";
+
+#[test]
+fn goal_controls_are_visible() {
+    let view = View { height: 720, reduced_motion: true, ..View::DESKTOP };
+    let mut hidden = Vec::new();
+    for lab in LABS {
+        let allows_commands = |source: &&LessonSource| {
+            let lesson = Lesson::parse(source.text).unwrap();
+            lesson.steps.last().and_then(|step| step.goal.as_ref()).is_some_and(|goal| goal.allows("do"))
+        };
+        // First-time visitors see the fewest panels.
+        let mut page = Page::open_with_script(&format!("#{}", lab.id), view, FIRST_VISIT_JS);
+        for lesson in lab.lessons.iter().filter(allows_commands) {
+            let button = format!("document.querySelector('[data-story={}]')", lesson.id);
+            page.wait_for(&button);
+            page.eval(&format!("{button}.click()"));
+            let title = serde_json::Value::from(lesson.title.get(Lang::En));
+            page.wait_for(&format!("document.querySelector('.tale > h2')?.textContent === {title}"));
+            wait_for_lesson_text(&mut page);
+            while page.eval("document.querySelector('.dots i:last-child').className") != "c" {
+                page.eval("document.querySelector('.tale .steps .pri').click()");
+                wait_for_lesson_text(&mut page);
+            }
+            page.wait_for("document.querySelector('.commands')");
+            page.settle();
+            let obscured = page.eval(OBSCURED_GOAL_CONTROLS_JS);
+            if obscured != serde_json::json!([]) {
+                hidden.push(format!("{}/{}: {obscured}", lab.id, lesson.id));
+            }
+        }
+        page.finish();
+    }
+    assert!(hidden.is_empty(), "{hidden:#?}");
+}

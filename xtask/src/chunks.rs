@@ -1,0 +1,273 @@
+//! Splits the app into lazily loaded chunks, which `static/chunk-loader.js` fetches.
+//!
+//! `xtask/splitter` divides the linked module into a main module and many small *fragments*, one for each set
+//! of chunks that share code. This module merges them into a few content-addressed files. Development and
+//! single-file builds are not split, and use `static/chunk-loader-stub.js` instead.
+
+mod sections;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use data_encoding::{BASE64, HEXLOWER};
+use sha2::{Digest, Sha256};
+use tinyjson::JsonValue;
+
+use crate::console::{self, Result};
+use crate::postprocess::script;
+use crate::site::APP_NAME;
+use crate::{tools, workspace};
+
+/// Directory of the chunk files within the site.
+pub(crate) const CHUNK_DIR: &str = "parts";
+
+/// The import module of an unsplit build, which the splitter would otherwise replace.
+const PLACEHOLDER_MODULE: &str = "__wasm_split_placeholder__";
+/// The import module that supplies the main module's chunk loader.
+const LOADER_MODULE: &str = "./__wasm_split.js";
+
+/// Start of the chunk manifest that is prepended to the loader script.
+const MANIFEST_PREFIX: &str = "const PACKS = { ";
+
+/// The UI chunks. Every other chunk is a lab.
+const UI_CHUNKS: [&str; 6] = ["home", "minis", "stage", "panels", "sheets", "answers"];
+/// UI chunks that the shell preloads, depending on the URL, before the app starts.
+const PRELOADED_CHUNKS: [&str; 3] = ["home", "stage", "panels"];
+
+/// Uncompressed size from which code shared by only some labs gets its own file.
+const MIN_SHARED_FILE_BYTES: u64 = 20_000;
+
+/// The fragments that each chunk needs.
+type ChunkFragments = BTreeMap<String, Vec<String>>;
+
+/// Returns a command that runs a subcommand of the splitter.
+fn splitter_command(subcommand: &str) -> Result<Command> {
+    let mut cargo = workspace::cargo();
+    cargo.args(["run", "--quiet", "--locked", "--manifest-path", "xtask/splitter/Cargo.toml"]);
+    cargo.arg("--target-dir").arg(tools::tools_dir()?.join("splitter")).args(["--", subcommand]);
+    Ok(cargo)
+}
+
+/// Splits a module into `main.wasm` and fragments in the directory `fragments`.
+pub(crate) fn split(wasm: &Path, fragments: &Path) -> Result<ChunkFragments> {
+    let output = console::read_stdout(splitter_command("split")?.arg(wasm).arg(fragments))?;
+    let fields = output.lines().map(|line| line.split(' ').map(str::to_owned));
+    Ok(fields.filter_map(|mut fields| Some((fields.next()?, fields.collect()))).collect())
+}
+
+/// Merges fragments into chunk files and adds the manifest and loader to the site's script. `site` must
+/// already contain the main module.
+pub(crate) fn bundle(chunk_fragments: &ChunkFragments, fragments: &Path, site: &Path) -> Result<()> {
+    let mut files: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    let mut file_of: BTreeMap<&str, String> = BTreeMap::new();
+    let needed_by = chunks_by_fragment(chunk_fragments);
+    let mut bytes: BTreeMap<&BTreeSet<&str>, u64> = BTreeMap::new();
+    for (fragment, chunks) in &needed_by {
+        let path = fragments.join(format!("{fragment}.wasm"));
+        let file = fs::metadata(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+        *bytes.entry(chunks).or_default() += file.len();
+    }
+    for (fragment, chunks) in &needed_by {
+        let file = bundle_name(chunks, bytes[chunks] >= MIN_SHARED_FILE_BYTES);
+        files.entry(file.clone()).or_default().push(fragment);
+        file_of.insert(fragment, file);
+    }
+    let folder = site.join(CHUNK_DIR);
+    fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    let mut urls = BTreeMap::new();
+    for (file, names) in &files {
+        let content = merge_fragments(fragments, names)?;
+        let digest = Sha256::digest(&content);
+        let url = format!("{CHUNK_DIR}/{file}-{}.wasm", &HEXLOWER.encode(&digest)[..8]);
+        fs::write(site.join(&url), content).map_err(|error| format!("{url}: {error}"))?;
+        urls.insert(file.as_str(), [url, format!("sha256-{}", BASE64.encode(&digest))]);
+    }
+    let chunk_files = |fragments: &Vec<String>| -> JsonValue {
+        let files: BTreeSet<&str> =
+            fragments.iter().map(|fragment| file_of[fragment.as_str()].as_str()).collect();
+        let pair = |file: &str| JsonValue::from(urls[file].clone().map(JsonValue::from).to_vec());
+        files.into_iter().map(pair).collect::<Vec<_>>().into()
+    };
+    let mut entries = Vec::new();
+    for (chunk, fragments) in chunk_fragments {
+        entries.push(format!(
+            "{chunk}: {}",
+            chunk_files(fragments).stringify().map_err(|error| error.to_string())?
+        ));
+    }
+    let loader = workspace::read_text(&workspace::root().join("static").join("parts.js"))?;
+    let loader = format!("{MANIFEST_PREFIX}{} }};\n{}", entries.join(",\n"), script::minify(&loader));
+    install_loader(site, LOADER_MODULE, &loader)
+}
+
+/// Returns whether a chunk belongs to the UI rather than to a lab.
+pub(crate) fn is_ui_chunk(chunk: &str) -> bool {
+    UI_CHUNKS.contains(&chunk)
+}
+
+/// Parses the manifest in a release script into the `[URL, digest]` pairs of each chunk.
+pub(crate) fn parse_manifest(script: &str) -> Result<BTreeMap<String, Vec<[String; 2]>>> {
+    let list = script.split_once(MANIFEST_PREFIX).and_then(|(_, rest)| rest.split_once(" };"));
+    let (list, _) = list.ok_or("the app script has no chunk manifest")?;
+    let parse_line = |line: &str| {
+        let (chunk, files) = line.split_once(": ")?;
+        let files: JsonValue = files.trim_end_matches(',').parse().ok()?;
+        let pair = |pair: &JsonValue| match &pair.get::<Vec<JsonValue>>()?[..] {
+            [url, digest] => Some([url.get::<String>()?.clone(), digest.get::<String>()?.clone()]),
+            _ => None,
+        };
+        let files = files.get::<Vec<JsonValue>>()?.iter().map(pair).collect::<Option<_>>()?;
+        Some((chunk.to_owned(), files))
+    };
+    list.lines()
+        .map(|line| parse_line(line).ok_or_else(|| format!("invalid chunk manifest line: {line}")))
+        .collect()
+}
+
+/// Returns link tags for the files that `static/shell.js` may preload, each listing the chunks that need it.
+/// An unsplit build has none.
+pub(crate) fn preload_links(script: &str) -> Result<String> {
+    if !script.contains(MANIFEST_PREFIX) {
+        return Ok(String::new());
+    }
+    let mut chunks_by_file: BTreeMap<[String; 2], Vec<String>> = BTreeMap::new();
+    for (chunk, files) in parse_manifest(script)? {
+        for file in
+            files.into_iter().filter(|_| PRELOADED_CHUNKS.contains(&chunk.as_str()) || !is_ui_chunk(&chunk))
+        {
+            chunks_by_file.entry(file).or_default().push(chunk.clone());
+        }
+    }
+    let link = |([url, digest], chunks): ([String; 2], Vec<String>)| {
+        let chunks = chunks.join(" ");
+        format!("<link rel=\"part\" href=\"{url}\" integrity=\"{digest}\" data-for=\"{chunks}\">\n")
+    };
+    Ok(chunks_by_file.into_iter().map(link).collect())
+}
+
+/// Adds the stub loader to unsplit wasm-bindgen output.
+pub(crate) fn install_stub_loader(folder: &Path) -> Result<()> {
+    let code = workspace::read_text(&workspace::root().join("static").join("whole.js"))?;
+    install_loader(folder, PLACEHOLDER_MODULE, &script::minify(&code))
+}
+
+/// Strips custom sections, exports the function table, and replaces the script's import of `module` with
+/// `code`.
+fn install_loader(folder: &Path, module: &str, code: &str) -> Result<()> {
+    let (wasm, script) = (folder.join(format!("{APP_NAME}_bg.wasm")), folder.join(format!("{APP_NAME}.js")));
+    let with_path = |error: std::io::Error| format!("{}: {error}", folder.display());
+    let patched = sections::strip_and_export_table(&fs::read(&wasm).map_err(with_path)?)?;
+    fs::write(&wasm, patched).map_err(with_path)?;
+    let patched = replace_import(&workspace::read_text(&script)?, module, code)?;
+    fs::write(&script, patched).map_err(with_path)
+}
+
+fn chunks_by_fragment(chunk_fragments: &ChunkFragments) -> BTreeMap<&str, BTreeSet<&str>> {
+    let mut needed: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+    for (chunk, fragments) in chunk_fragments {
+        for fragment in fragments {
+            needed.entry(fragment).or_default().insert(chunk);
+        }
+    }
+    needed
+}
+
+/// Chooses the file for code shared by the given chunks, according to which of them loads first. Code shared
+/// only by labs gets its own file if it is large.
+fn bundle_name(chunks: &BTreeSet<&str>, is_large: bool) -> String {
+    let has = |chunk: &str| chunks.contains(chunk);
+    let labs: Vec<&str> = chunks.iter().copied().filter(|chunk| !is_ui_chunk(chunk)).collect();
+    let file = match chunks.first() {
+        Some(only) if chunks.len() == 1 => only,
+        _ if has("home") => "common",
+        _ if labs.len() == chunks.len() && is_large => return format!("few-{}", labs.join("-")),
+        _ if labs.len() == chunks.len() => "labs",
+        _ if has("stage") && labs.is_empty() && !has("minis") => "stage",
+        _ if has("stage") => "shared",
+        _ if !labs.is_empty() || has("minis") => "more",
+        _ if has("panels") => "panels",
+        _ => "rest",
+    };
+    file.to_owned()
+}
+
+/// Merges the named fragments into one module.
+fn merge_fragments(folder: &Path, names: &[&str]) -> Result<Vec<u8>> {
+    let file = folder.join("joined");
+    console::run(splitter_command("join")?.arg(folder).arg(&file).args(names))?;
+    fs::read(&file).map_err(|error| format!("{}: {error}", file.display()))
+}
+
+/// Replaces a wasm-bindgen script's import of `module` with `code`, which must define a JavaScript variable
+/// named "parts".
+fn replace_import(script: &str, module: &str, code: &str) -> Result<String> {
+    let (import, member) = (format!(" from \"{module}\""), format!("\"{module}\": "));
+    let mut out = format!("{code}\n");
+    let mut is_replaced = false;
+    for line in script.lines() {
+        if line.starts_with("import ") && line.contains(&import) {
+            continue;
+        }
+        if line.trim_start().starts_with(&member) {
+            if !is_replaced {
+                out.push_str(&format!("{member}parts,\n"));
+            }
+            is_replaced = true;
+            continue;
+        }
+        out.push_str(line);
+        out.push('\n');
+    }
+    if is_replaced { Ok(out) } else { Err(format!("the app script does not import `{module}`")) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn assert_bundle(chunks: &[&str], file: &str) {
+        assert_eq!(bundle_name(&chunks.iter().copied().collect(), false), file, "{chunks:?}");
+    }
+
+    #[test]
+    fn code_loaded_together_shares_a_bundle() {
+        assert_bundle(&["a"], "a");
+        assert_bundle(&["panels"], "panels");
+        assert_bundle(&["a", "b"], "labs");
+        assert_eq!(bundle_name(&["b", "a"].into(), true), "few-a-b");
+        assert_bundle(&["a", "home", "stage"], "common");
+        assert_bundle(&["a", "stage"], "shared");
+        assert_bundle(&["answers", "stage"], "stage");
+        assert_bundle(&["panels", "sheets", "stage"], "stage");
+        assert_bundle(&["a", "panels"], "more");
+        assert_bundle(&["panels", "sheets"], "panels");
+        assert_bundle(&["answers", "sheets"], "rest");
+    }
+
+    #[test]
+    fn parses_manifest() {
+        let script = "x;\nconst PACKS = { a: [[\"parts/a.wasm\",\"sha\"]],\nb: [] };\nrest };";
+        let manifest = parse_manifest(script).unwrap();
+        assert_eq!(manifest["a"], [["parts/a.wasm", "sha"]]);
+        assert!(manifest["b"].is_empty() && parse_manifest("").is_err());
+    }
+
+    #[test]
+    fn links_only_preloadable_chunks() {
+        let file = "[[\"f\",\"sha\"]]";
+        let script = format!("const PACKS = {{ a: {file},\nhome: {file},\nsheets: [[\"g\",\"sha\"]] }};");
+        let link = "<link rel=\"part\" href=\"f\" integrity=\"sha\" data-for=\"a home\">\n";
+        assert_eq!(preload_links(&script).unwrap(), link);
+        assert_eq!(preload_links("in one piece").unwrap(), "");
+    }
+
+    #[test]
+    fn replaces_import_with_inline_code() {
+        let script = "import * as import1 from \"m\"\nimport * as import2 from \"m\"\nreturn {\n  \"m\": import1,\n  \"m\": import2,\n  \"n\": x,\n};\n";
+        let replaced = replace_import(script, "m", "const parts = 1;").unwrap();
+        assert_eq!(replaced, "const parts = 1;\nreturn {\n\"m\": parts,\n  \"n\": x,\n};\n");
+        assert!(replace_import(script, "other", "").is_err());
+    }
+}

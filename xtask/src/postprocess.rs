@@ -1,0 +1,208 @@
+//! Post-processes a built site. Trunk runs this through `cargo xtask postprocess` (see `Trunk.toml`).
+//!
+//! - Bundles each lab's lessons into one file, which the app fetches on demand.
+//! - Merges the style sheets, minifies scripts and lists the labs in the static shell.
+//! - Appends a content hash (`?v=`) to asset URLs, so that browsers can cache them indefinitely without
+//!   mixing versions. File names stay fixed because the worker loads the app's script and shares its compiled
+//!   WebAssembly. Only `index.html` needs revalidation, which static hosts do by default.
+//! - Generates the course and tutorials pages.
+//! - Adds the Content Security Policy and the service worker's manifest.
+
+mod course;
+pub(crate) mod csp;
+pub(crate) mod css;
+pub(crate) mod html;
+pub(crate) mod offline;
+pub(crate) mod script;
+mod search_index;
+pub(crate) mod shell;
+mod static_page;
+mod tutorials;
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::{env, fs};
+
+use flate2::Crc;
+
+use crate::console::Result;
+use crate::site::{APP_NAME, BuildMode};
+use crate::{chunks, json, workspace};
+
+/// Post-processes the site in Trunk's staging directory.
+pub(crate) fn run() -> Result<ExitCode> {
+    let site = env::var_os("TRUNK_STAGING_DIR")
+        .map(PathBuf::from)
+        .ok_or("postprocess: TRUNK_STAGING_DIR is not set; outside Trunk, use `cargo xtask dist`")?;
+    let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
+    let mode = if is_release { BuildMode::Release } else { BuildMode::Development };
+    chunks::install_stub_loader(&site)?;
+    let page = workspace::read_text(&site.join("index.html"))?;
+    finish_site(&site, &page, mode, None)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Runs every post-processing step and writes `index.html`. `labs` is the output of `faultscope labs --json`.
+///
+/// Development builds are not cached for offline use, since that would hide changes.
+pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, labs: Option<&str>) -> Result<()> {
+    write_lessons(&workspace::root(), site)?;
+    let mut page = minify_inline_scripts(&css::bundle(site, page)?);
+    let links = chunks::preload_links(&workspace::read_text(&site.join(format!("{APP_NAME}.js")))?)?;
+    page = page.replacen("</head>", &format!("{links}</head>"), 1);
+    for name in ["worker.js", "fault-scope.js"] {
+        let path = site.join(name);
+        let minified = script::minify(&workspace::read_text(&path)?);
+        fs::write(&path, minified).map_err(|error| format!("{}: {error}", path.display()))?;
+    }
+    if let Some(labs) = labs {
+        page = shell::with_labs(&page, labs)?;
+        search_index::write(site, labs)?;
+    }
+    if mode == BuildMode::Release {
+        page = page.replacen(
+            "<title>",
+            &format!("<meta name=\"faultscope-offline\" content=\"./{}\">\n<title>", offline::FILE_NAME),
+            1,
+        );
+    }
+    page = version_asset_urls(site, page)?;
+    if let Some(labs) = labs {
+        course::write(site, labs)?;
+        tutorials::write(site, labs)?;
+        let link = format!("<link rel=\"help\" href=\"./{}\">\n<title>", course::FILE_NAME);
+        page = page.replacen("<title>", &link, 1);
+    }
+    let deployment = match mode {
+        BuildMode::Release => csp::Deployment::StaticHost,
+        BuildMode::Development => csp::Deployment::Development,
+    };
+    page = csp::with_policy(&page, deployment);
+    let index = site.join("index.html");
+    fs::write(&index, &page).map_err(|error| format!("{}: {error}", index.display()))?;
+    offline::write_manifest(site, |name, content| asset_url(&page, name, content))
+}
+
+/// Applies [`script::minify`] to inline scripts, except the start-up module.
+fn minify_inline_scripts(page: &str) -> String {
+    let mut out = String::with_capacity(page.len());
+    let mut from = 0;
+    for (tag, content) in html::inline_scripts(page) {
+        if html::attribute(&page[tag], "type").is_none() {
+            out.push_str(&page[from..content.start]);
+            out.push_str(&script::minify(&page[content.clone()]));
+            from = content.end;
+        }
+    }
+    out.push_str(&page[from..]);
+    out
+}
+
+/// Returns the URL by which the page requests a file.
+fn asset_url(page: &str, name: &str, content: &[u8]) -> String {
+    let versioned = versioned_url(name, content);
+    match name {
+        "index.html" => "./".to_owned(),
+        _ if page.contains(&versioned) => versioned,
+        _ => format!("./{name}"),
+    }
+}
+
+/// Writes one JSON file per lab that maps lesson names to their sources. This compresses a third better than
+/// separate files, and later lessons need no further request.
+fn write_lessons(root: &Path, site: &Path) -> Result<()> {
+    let labs = root.join("crates").join("labs").join("src");
+    let mut bundles: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for file in workspace::list_files(&labs)? {
+        if let Some((lab, name)) = parse_lesson_path(&file) {
+            let text = workspace::read_text(&labs.join(&file))?;
+            bundles.entry(lab).or_default().push(format!("{}:{}", json::quote(name)?, json::quote(text)?));
+        }
+    }
+    let folder = site.join("lessons");
+    fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    for (lab, lessons) in bundles {
+        let target = folder.join(format!("{lab}.json"));
+        let bundle = format!("{{{}}}", lessons.join(",\n"));
+        fs::write(&target, bundle).map_err(|error| format!("{}: {error}", target.display()))?;
+    }
+    Ok(())
+}
+
+/// Returns the lab and lesson names if the path is that of a lesson file.
+fn parse_lesson_path(file: &Path) -> Option<(String, String)> {
+    let components: Vec<&str> = file.iter().map(|component| component.to_str()).collect::<Option<_>>()?;
+    match components[..] {
+        [lab, "lessons", name] => Some((lab.to_owned(), name.strip_suffix(".lesson")?.to_owned())),
+        _ => None,
+    }
+}
+
+/// Adds a content hash to every asset URL except the service worker's, which must never change.
+fn version_asset_urls(site: &Path, mut page: String) -> Result<String> {
+    for file in workspace::list_files(site)? {
+        let name = file.to_string_lossy().replace('\\', "/");
+        let path = site.join(&file);
+        if name != offline::FILE_NAME {
+            let content = fs::read(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+            page = version_asset_url(&page, &name, &content);
+        }
+    }
+    Ok(page)
+}
+
+/// Rewrites every quoted "./FILE" as "./FILE?v=HASH".
+fn version_asset_url(page: &str, name: &str, content: &[u8]) -> String {
+    let versioned = versioned_url(name, content);
+    ['\'', '"'].iter().fold(page.to_owned(), |text, quote| {
+        text.replace(&format!("{quote}./{name}{quote}"), &format!("{quote}{versioned}{quote}"))
+    })
+}
+
+/// Returns a file's URL with the CRC-32 of its contents as the version.
+fn versioned_url(name: &str, content: &[u8]) -> String {
+    let mut checksum = Crc::new();
+    checksum.update(content);
+    format!("./{name}?v={:08x}", checksum.sum())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn recognizes_only_lesson_paths() {
+        let lesson = |path: &str| parse_lesson_path(Path::new(path));
+        let name = ("raft".to_owned(), "figure-8".to_owned());
+        assert_eq!(lesson("raft/lessons/figure-8.lesson"), Some(name));
+        assert_eq!(lesson("raft/lessons/notes.md"), None);
+        assert_eq!(lesson("raft/figure-8.lesson"), None);
+        assert_eq!(lesson("raft/mod.rs"), None);
+    }
+
+    #[test]
+    fn bundles_lessons_per_lab() {
+        let root = env::temp_dir().join(format!("faultscope-stories-{}", std::process::id()));
+        let folder = root.join("crates").join("labs").join("src").join("a").join("lessons");
+        fs::create_dir_all(&folder).unwrap();
+        fs::write(folder.join("one.lesson"), "say \"one\"\n").unwrap();
+        fs::write(folder.join("two.lesson"), "二").unwrap();
+        write_lessons(&root, &root).unwrap();
+        let bundle = fs::read_to_string(root.join("lessons").join("a.json")).unwrap();
+        let bundle: tinyjson::JsonValue = bundle.parse().unwrap();
+        assert_eq!(json::string_member(&bundle, "one").as_deref(), Some("say \"one\"\n"));
+        assert_eq!(json::string_member(&bundle, "two").as_deref(), Some("二"));
+        fs::remove_dir_all(&root).unwrap();
+    }
+
+    #[test]
+    fn version_depends_on_content() {
+        let page = r#"<link href="./a.css"><script>import './a.js'; './other/a.js'</script>"#;
+        let first = version_asset_url(page, "a.js", b"one");
+        assert_eq!(first, page.replace("'./a.js'", "'./a.js?v=7a6c86f1'"));
+        assert_ne!(first, version_asset_url(page, "a.js", b"two"));
+        assert!(version_asset_url(page, "a.css", b"").contains(r#"href="./a.css?v=00000000""#));
+        assert_eq!(version_asset_url(page, "b.js", b"one"), page);
+    }
+}

@@ -1,0 +1,78 @@
+//! Generates the service worker's manifest: the URL and digest of every file needed offline, and an overall
+//! version.
+
+use std::fs;
+use std::path::Path;
+
+use data_encoding::BASE64;
+use sha2::{Digest, Sha256};
+use tinyjson::JsonValue;
+
+use super::script;
+use crate::console::Result;
+use crate::workspace;
+
+/// The service worker's file name. It must never change, or browsers would keep the old worker indefinitely.
+pub(crate) const FILE_NAME: &str = "offline.js";
+
+/// Length of the truncated digests. Must match `static/offline.js`.
+const DIGEST_BYTES: usize = 12;
+
+/// Prepends the manifest to the service worker. `url_for` maps a file's name and contents to the URL that the
+/// page requests.
+pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> String) -> Result<()> {
+    let mut files = Vec::new();
+    let mut version = Sha256::new();
+    for file in workspace::list_files(site)? {
+        let name = file.to_string_lossy().replace('\\', "/");
+        if should_cache(&name) {
+            let path = site.join(&file);
+            let content = fs::read(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+            version.update(name.as_bytes());
+            version.update(Sha256::digest(&content));
+            let entry = [url_for(&name, &content), encode_digest(&Sha256::digest(&content))];
+            files.push(JsonValue::from(entry.map(JsonValue::from).to_vec()));
+        }
+    }
+    let version = encode_digest(&version.finalize());
+    let path = site.join(FILE_NAME);
+    let worker = script::minify(&workspace::read_text(&path)?);
+    let files = JsonValue::from(files).stringify().map_err(|error| error.to_string())?;
+    let manifest = format!("{{\"version\":\"{version}\",\"files\":{files}}}");
+    fs::write(&path, format!("const site = {manifest};\n{worker}"))
+        .map_err(|error| format!("{}: {error}", path.display()))
+}
+
+/// Returns whether to cache a file. Icons for the browser's own UI, the embed script and the service worker
+/// itself are excluded.
+fn should_cache(name: &str) -> bool {
+    !(name == FILE_NAME || name.ends_with(".png") || name.starts_with("fault-scope"))
+}
+
+fn encode_digest(digest: &[u8]) -> String {
+    BASE64.encode(&digest[..DIGEST_BYTES])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn manifest_depends_on_file_contents() {
+        let site = std::env::temp_dir().join(format!("faultscope-offline-{}", std::process::id()));
+        fs::create_dir_all(&site).unwrap();
+        let manifest = |page: &str| {
+            fs::write(site.join(FILE_NAME), "// says why\nstart();\n").unwrap();
+            fs::write(site.join("index.html"), page).unwrap();
+            write_manifest(&site, |name, _| format!("./{name}")).unwrap();
+            fs::read_to_string(site.join(FILE_NAME)).unwrap()
+        };
+        let first = manifest("hello");
+        // echo -n hello | sha256sum | xxd -r -p | head -c 12 | base64
+        assert!(first.contains(r#"["./index.html","LPJNul+wow4m6Dsq"]"#), "{first}");
+        assert!(first.ends_with(";\nstart();\n"), "{first}");
+        assert_ne!(first, manifest("hello, again"));
+        assert_eq!(first, manifest("hello"));
+        fs::remove_dir_all(&site).unwrap();
+    }
+}

@@ -1,0 +1,141 @@
+//! Checks that the simulator, the web app and the CLI do not refer to any specific protocol.
+
+use super::Finding;
+use super::labs::lab_names;
+use super::tokens::{Token, starts_with_pattern};
+use super::tree::SourceTree;
+
+/// Directories whose code must work with any lab.
+const GENERIC_DIRS: [&str; 3] = ["crates/sim/src/", "src/", "crates/cli/src/"];
+
+/// Lab names that are also common programming terms. They are flagged only in module paths (`ring::`,
+/// `use labs::ring;`), whereas other lab names are flagged in any identifier, such as `RaftView` or
+/// `is_paxos`.
+const AMBIGUOUS_NAMES: [&str; 12] = [
+    "balance",
+    "commit",
+    "detector",
+    "election",
+    "failover",
+    "incident",
+    "lock",
+    "queue",
+    "quorum",
+    "recovery",
+    "replication",
+    "ring",
+];
+
+/// Finds lab names in generic code.
+pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
+    let labs = lab_names(tree);
+    let mut findings = Vec::new();
+    for file in GENERIC_DIRS.iter().flat_map(|dir| tree.rust_files_in(dir)) {
+        let tokens = file.non_test_tokens();
+        for (index, token) in tokens.iter().enumerate() {
+            if let Some(lab) = labs.iter().find(|lab| refers_to_lab(&tokens, index, lab)) {
+                let message =
+                    format!("reference to the lab `{lab}`; lab-specific code belongs in crates/labs");
+                findings.push(Finding::new(file.path, token.line, message));
+            }
+        }
+    }
+    findings
+}
+
+fn refers_to_lab(tokens: &[Token], index: usize, lab: &str) -> bool {
+    let Some(name) = tokens[index].as_ident() else { return false };
+    if AMBIGUOUS_NAMES.contains(&lab) {
+        name == lab && is_in_path(tokens, index)
+    } else {
+        contains_word(name, lab)
+    }
+}
+
+/// Returns whether the token names a module: before `::`, after `mod`, or at the end of a `use` path.
+fn is_in_path(tokens: &[Token], index: usize) -> bool {
+    let after = &tokens[index + 1..];
+    let opens_path = starts_with_pattern(after, ": :");
+    let declared = index > 0 && tokens[index - 1].is("mod");
+    let follows_separator = index > 1 && starts_with_pattern(&tokens[index - 2..], ": :");
+    let imported = is_inside_use(&tokens[..index])
+        && (follows_separator || tokens[index - 1].is("{") || tokens[index - 1].is(","));
+    opens_path || declared || imported
+}
+
+/// Returns whether the tokens end inside a `use` declaration.
+fn is_inside_use(before: &[Token]) -> bool {
+    before.iter().rev().find(|token| token.is("use") || token.is(";")).is_some_and(|token| token.is("use"))
+}
+
+/// Returns whether `lab` is a word of a snake-case or camel-case identifier.
+fn contains_word(name: &str, lab: &str) -> bool {
+    let mut parts = vec![String::new()];
+    for ch in name.chars() {
+        if ch == '_' || ch.is_uppercase() {
+            parts.push(String::new());
+        }
+        if let Some(part) = parts.last_mut().filter(|_| ch != '_') {
+            part.extend(ch.to_lowercase());
+        }
+    }
+    // An all-caps name splits into single letters above, so also check its lowercase form.
+    let lowercase = name.to_lowercase();
+    parts.iter().any(|part| part == lab) || lowercase.split('_').any(|part| part == lab)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const LABS: [(&str, &str); 3] = [
+        ("crates/labs/src/raft/mod.rs", ""),
+        ("crates/labs/src/ring/mod.rs", ""),
+        ("crates/labs/src/lock/mod.rs", ""),
+    ];
+
+    fn flagged_lines(path: &str, text: &str) -> Vec<usize> {
+        let mut files = LABS.to_vec();
+        files.push((path, text));
+        check(&SourceTree::from_files(&files)).iter().map(|finding| finding.line).collect()
+    }
+
+    #[test]
+    fn detects_protocol_name_in_any_identifier() {
+        for name in ["raft", "RaftView", "is_raft", "RAFT", "RAFT_PAGE", "faultscope_labs::raft::LAB"] {
+            assert_eq!(flagged_lines("src/page.rs", &format!("\nfn f() {{ {name} }}")), [2], "{name}");
+        }
+        for name in ["draft", "aircraft", "rafters"] {
+            assert_eq!(flagged_lines("src/page.rs", name), [], "{name}");
+        }
+    }
+
+    #[test]
+    fn detects_ambiguous_name_only_in_paths() {
+        for text in
+            ["use faultscope_labs::ring;", "use faultscope_labs::{a, ring};", "ring::LAB", "mod ring;"]
+        {
+            assert_eq!(flagged_lines("crates/cli/src/main.rs", text), [1], "{text}");
+        }
+        for text in [
+            "mutex.lock()",
+            "Mutex::lock(&a)",
+            "let ring = 3;",
+            "Shape::Ring",
+            "use a::ring_of;",
+            "f(a, ring)",
+        ] {
+            assert_eq!(flagged_lines("crates/cli/src/main.rs", text), [], "{text}");
+        }
+    }
+
+    #[test]
+    fn ignores_comments_strings_tests_and_labs() {
+        assert_eq!(
+            flagged_lines("crates/sim/src/a.rs", "// raft\n\"raft\" #[cfg(test)] mod tests { use raft::A; }"),
+            []
+        );
+        assert_eq!(flagged_lines("crates/labs/src/catalogue.rs", "raft::LAB"), []);
+        assert_eq!(flagged_lines("crates/sim/src/a.rs", "raft::A"), [1]);
+    }
+}

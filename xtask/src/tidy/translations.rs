@@ -1,0 +1,142 @@
+//! Checks that all user-visible text exists in both English and Chinese.
+
+use super::Finding;
+use super::tokens::{Token, starts_with_pattern};
+use super::tree::SourceTree;
+
+/// Finds missing translations in Rust code and lesson files.
+pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for file in tree.rust_files_in("") {
+        findings.extend(check_code(file.path, &file.non_test_tokens()));
+    }
+    for (path, text) in tree.files().filter(|(path, _)| path.ends_with(".lesson")) {
+        findings.extend(check_lesson(path, text));
+    }
+    findings
+}
+
+/// Checks each `Text::new("English", "中文")` call whose first argument is a literal.
+fn check_code(path: &str, tokens: &[Token]) -> Vec<Finding> {
+    let pattern = "Text : : new (";
+    let calls = (0..tokens.len()).filter(|index| starts_with_pattern(&tokens[*index..], pattern));
+    calls
+        .filter_map(|index| {
+            let args = &tokens[index + pattern.split(' ').count()..];
+            let comma = args.get(1).is_some_and(|token| token.is(","));
+            let english = args.first()?.as_string_literal()?;
+            let chinese = args.get(2).filter(|_| comma).and_then(Token::as_string_literal);
+            let error = translation_error(english, chinese)?;
+            Some(Finding::new(path, args[0].line, format!("Text::new(\"{english}\", ..): {error}")))
+        })
+        .collect()
+}
+
+/// Returns the problem with a translation pair, if any.
+fn translation_error(english: &str, chinese: Option<&str>) -> Option<&'static str> {
+    match chinese {
+        None => Some("the Chinese text must be a string literal"),
+        Some(_) if english.trim().is_empty() => Some("the English is empty"),
+        Some(chinese) if chinese.trim().is_empty() => Some("the Chinese is empty"),
+        Some(chinese) if chinese != english && !has_chinese(chinese) => {
+            Some("the translation must contain Chinese or, for a proper name, equal the English")
+        }
+        Some(_) => None,
+    }
+}
+
+/// Returns whether the text has a Chinese character or Chinese punctuation, such as a full-width colon.
+fn has_chinese(text: &str) -> bool {
+    let is_chinese = |ch: char| matches!(ch, '\u{3000}'..='\u{303f}' | '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}' | '\u{ff00}'..='\u{ffef}');
+    text.chars().any(is_chinese)
+}
+
+/// Checks that each `en:` block is followed by a `zh:` block and that neither is empty.
+fn check_lesson(path: &str, text: &str) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    let mut unmatched_english: Option<(usize, &str)> = None;
+    let mut report = |line: usize, message: &str| findings.push(Finding::new(path, line, message));
+    let lines: Vec<&str> = text.lines().collect();
+    for (index, line) in lines.iter().enumerate() {
+        let line_number = index + 1;
+        if let Some(first) = line.trim_start().strip_prefix("en:") {
+            if let Some((english_line, _)) = unmatched_english.replace((line_number, first)) {
+                report(english_line, "this `en:` has no matching `zh:`");
+            }
+            if block_text(first, &lines[line_number..]).trim().is_empty() {
+                report(line_number, "this `en:` is empty");
+            }
+        } else if let Some(first) = line.trim_start().strip_prefix("zh:") {
+            let english = unmatched_english.take();
+            if english.is_none() {
+                report(line_number, "this `zh:` has no `en:` before it");
+            }
+            // Numbers and proper names are the same in both languages.
+            let is_same = english.is_some_and(|(_, english)| english == first && !first.trim().is_empty());
+            if !is_same && !has_chinese(&block_text(first, &lines[line_number..])) {
+                report(line_number, "this `zh:` has no Chinese character");
+            }
+        }
+    }
+    if let Some((english_line, _)) = unmatched_english {
+        report(english_line, "this `en:` has no matching `zh:`");
+    }
+    findings
+}
+
+/// Returns the rest of a block's first line and its continuation lines, up to the next block or blank line.
+fn block_text(first: &str, rest: &[&str]) -> String {
+    let ends = |line: &&&str| {
+        let line = line.trim_start();
+        line.is_empty() || line.starts_with("en:") || line.starts_with("zh:")
+    };
+    let continuation: Vec<&str> = rest.iter().take_while(|line| !ends(line)).copied().collect();
+    format!("{first}\n{}", continuation.join("\n"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn flagged_lines(path: &str, text: &str) -> Vec<usize> {
+        check(&SourceTree::from_files(&[(path, text)])).iter().map(|finding| finding.line).collect()
+    }
+
+    #[test]
+    fn code_needs_both_languages() {
+        for good in [
+            r#"Text::new("crash", "崩溃")"#,
+            r#"Text::new("Raft", "Raft")"#,
+            r#"Text::new("{time}: {node}", "{time}：{node}")"#,
+            r#"#[cfg(test)] mod tests { const WORD: Text = Text::new("made up", ""); }"#,
+            "Text::new(\n  \"crash\",\n  \"崩溃\",\n)",
+            "Text::new(english, chinese)",
+            "// Text::new(\"a\", \"b\")",
+        ] {
+            assert_eq!(flagged_lines("a.rs", good), [], "{good}");
+        }
+        for bad in [
+            r#"Text::new("crash", "")"#,
+            r#"Text::new("", "崩溃")"#,
+            r#"Text::new("crash", "crashed")"#,
+            r#"Text::new("crash")"#,
+            r#"Text::new("crash", word)"#,
+            r#"Text::new(" ", " ")"#,
+        ] {
+            assert_eq!(flagged_lines("a.rs", &format!("\n{bad}")), [2], "{bad}");
+        }
+    }
+
+    #[test]
+    fn lessons_need_both_languages() {
+        let lesson = |text| flagged_lines("crates/labs/src/raft/lessons/a.lesson", text);
+        assert_eq!(lesson("run #raft\n  en: One\n   more\n  zh: 一\n\nen: Two\nzh: 二\n"), []);
+        assert_eq!(lesson("en: One\n\nen: Two\nzh: 二"), [1]);
+        assert_eq!(lesson("en: One"), [1]);
+        assert_eq!(lesson("zh: 一"), [1]);
+        assert_eq!(lesson("en:\nzh: 一"), [1]);
+        assert_eq!(lesson("en: 2\nzh: 2"), []);
+        assert_eq!(lesson("en: One\nzh: one"), [2]);
+        assert_eq!(lesson("en:\n One\nzh:\n 一"), []);
+    }
+}
