@@ -1,0 +1,39 @@
+#!/bin/sh
+# npm bottleneck 2.19.5: the limiter's own retries bypass the rate limit.
+#
+# Expected: a retry is queued like any other call, so the limit holds despite failures.
+# Observed: a retry requested in the "failed" event starts immediately. It ignores `minTime` and does not consume the
+#   `reservoir`: a call with three retries sends four requests using the time and quota of one.
+# Impact: clients retry on "too many requests", so the limiter exceeds its limit just when it is needed.
+# Workaround: return a non-zero delay from the event handler, and resubmit the call if every request must be counted.
+set -eu
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT
+npm install --prefix "$dir" --silent --no-audit --no-fund bottleneck@2.19.5 >&2 || exit 2
+
+NODE_PATH=$dir/node_modules node -e '
+    const Bottleneck = require("bottleneck");
+    const DISTANCE = 300;
+
+    // Sends four requests, as four calls or as one call with retries. Counts early requests and the quota used.
+    async function story(title, asRetries) {
+        const limiter = new Bottleneck({ minTime: DISTANCE, reservoir: 10 });
+        const times = [];
+        limiter.on("failed", () => (times.length < 4 ? 0 : null));
+        const request = async () => {
+            times.push(Date.now());
+            if (asRetries && times.length < 4) throw new Error("too many requests");
+        };
+        await Promise.all(Array.from({ length: asRetries ? 1 : 4 }, () => limiter.schedule(request)));
+        const early = times.filter((time, i) => i > 0 && time - times[i - 1] < DISTANCE / 2).length;
+        const taken = 10 - (await limiter.currentReservoir());
+        console.log(`${title}: ${times.length} requests, ${early} too early, ${taken} counted`);
+        return [times.length, early, taken].join();
+    }
+
+    (async () => {
+        const calls = await story("four calls", false);
+        const retries = await story("one call, three retries", true);
+        process.exit(calls === "4,0,4" && retries === "4,3,1" ? 0 : 1);
+    })();
+'

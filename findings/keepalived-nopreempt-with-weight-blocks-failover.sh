@@ -1,0 +1,96 @@
+#!/bin/sh
+# keepalived 2.2.7 (Debian 12): with both `weight` and `nopreempt`, the virtual IP stays on a host whose service is
+# down.
+#
+# Expected: a failed health check lowers the host's priority (`weight -20`), and the backup, now higher, takes over the
+#   address. `nopreempt` only stops a recovered host from reclaiming it.
+# Observed: each setting works alone, but together they cancel out: `nopreempt` forbids taking over from a live master
+#   with a lower priority, whatever the cause. The healthy host stays on standby while the check keeps failing.
+# Impact: a failover that was tested by powering off the host does not happen when only the service fails.
+# Workaround: omit `weight`. A host whose check fails then releases the address, even with `nopreempt`.
+set -eu
+if [ $# -eq 0 ]; then
+    [ "$(id -u)" -eq 0 ] && command -v ip unshare > /dev/null || exit 2
+    dir=$(mktemp -d)
+    trap 'rm -rf "$dir"' EXIT
+    (
+        cd "$dir"
+        apt-get -qq -o APT::Sandbox::User=root download 'keepalived=1:2.2.7*' libglib2.0-0 libmnl0 libnftnl11 \
+            libnl-3-200 libnl-genl-3-200 libpci3 libsensors5 libsnmp40
+        for package in *.deb; do dpkg-deb -x "$package" .; done
+    ) >&2 || exit 2
+    # Run three scenarios concurrently, each in its own network and PID namespaces.
+    story() {
+        unshare --net --mount --pid --fork --kill-child --mount-proc sh "$0" "$dir" "$@" > "$dir/$1"
+    }
+    story weight 'weight -20' '' &
+    story nopreempt '' nopreempt &
+    story both 'weight -20' nopreempt &
+    wait
+    echo "The service of the master dies. The address, with weight: $(cat "$dir/weight");" \
+        "with nopreempt: $(cat "$dir/nopreempt"); with both: $(cat "$dir/both")"
+    test "$(cat "$dir/weight" "$dir/nopreempt" "$dir/both" | tr '\n' ' ')" = "it moves it moves it stays "
+    exit
+fi
+
+tools=$1
+weight=$3
+nopreempt=$4
+mkdir "$tools/$2.run"
+cd "$tools/$2.run"
+LD_LIBRARY_PATH=$(echo "$tools"/usr/lib/*-linux-gnu):$(echo "$tools"/lib/*-linux-gnu)
+export LD_LIBRARY_PATH
+mount -t tmpfs tmpfs /run
+ip netns add first
+ip netns add second
+ip link add wire netns first type veth peer name wire netns second
+ip -n first link set wire up
+ip -n second link set wire up
+
+# Starts a host, given its name, number and priority. Its service is healthy while a file of that name exists.
+start() {
+    touch "$1"
+    cat > "$1.conf" <<END
+global_defs {
+    script_user root
+    enable_script_security
+}
+vrrp_script service {
+    script "/usr/bin/test -e $PWD/$1"
+    interval 1
+    $weight
+}
+vrrp_instance shared {
+    state BACKUP
+    interface wire
+    virtual_router_id 1
+    priority $3
+    $nopreempt
+    virtual_ipaddress {
+        10.0.0.9/24
+    }
+    track_script {
+        service
+    }
+}
+END
+    ip -n "$1" addr add "10.0.0.$2/24" dev wire
+    ip netns exec "$1" "$tools/usr/sbin/keepalived" -n -l -P -f "$1.conf" -p "$PWD/$1.pid" -r "$PWD/$1.vrrp" \
+        > "$1.log" 2>&1 &
+}
+
+# Succeeds if a host acquires the address within the given number of seconds.
+gets() {
+    for _ in $(seq "$2"); do
+        sleep 1
+        if ip -n "$1" addr show wire | grep -q 10.0.0.9/; then return; fi
+    done
+    return 1
+}
+
+start first 1 100
+gets first 30 || exit 2
+start second 2 90
+sleep 3
+rm first
+if gets second 15; then echo it moves; else echo it stays; fi
