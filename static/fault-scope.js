@@ -1,17 +1,21 @@
-// <fault-scope>: one run of Faultscope in any page. It shows a picture first, and plays the run when the reader touches it,
-// in the same room: nothing on the page moves. The frame follows the page's colours and language, and takes keys only
-// while it has the focus. The wheel always scrolls the page.
+// <fault-scope> embeds a Faultscope run in any page. It shows a poster, which a click replaces with an iframe of the
+// same size, so the layout does not shift. The iframe follows the page's theme and language, and handles keys only
+// while focused. The mouse wheel always scrolls the host page.
 //
-//   run="raft:basic;r1;s42"   the run, as its text or as a link       lab="raft"     a lab, in place of a run
-//   story="first-election"    a story of the lab, opened              lang, theme    in place of those of the page
-//   poster="picture.svg"      the picture                             height="480"   in place of that of its width
-//   src="https://…/"          the folder of Faultscope; by itself that of this script
-//   sandbox="allow-scripts"   for the frame; without `allow-same-origin` it loads the page that is one file
-//   single="faultscope.html"  the name of that file                   load="view"    loads when it comes into view
+//   run="raft:basic;r1;s42"   run spec or link
+//   lab="raft"                lab to open instead of a run
+//   story="first-election"    lesson to open
+//   lang, theme               override the page's language and theme
+//   poster="picture.svg"      poster image
+//   height="480"              height in pixels (default: derived from the width)
+//   src="https://…/"          base URL of Faultscope (default: this script's directory)
+//   sandbox="allow-scripts"   iframe sandbox; without `allow-same-origin`, loads the single-file build
+//   single="faultscope.html"  file name of the single-file build
+//   load="view"               loads the run when it scrolls into view
 
 (() => {
-  const FOLDER = new URL('./', document.currentScript?.src ?? document.baseURI).href;
-  const WORDS = {
+  const BASE_URL = new URL('./', document.currentScript?.src ?? document.baseURI).href;
+  const STRINGS = {
     en: { play: 'Play this run', title: 'Faultscope', all: 'A run of a distributed system' },
     'zh-CN': { play: '播放这次运行', title: 'Faultscope', all: '一次分布式系统的运行' },
   };
@@ -19,11 +23,11 @@
     :host { display: block; position: relative; contain: layout; }
     :host([hidden]) { display: none; }
     button { all: unset; display: block; position: relative; cursor: pointer; overflow: hidden; }
-    /* As high as its width allows, with room for the text of a story; the same before and after the run is loaded. */
+    /* Height follows width, with extra space for a lesson, and is the same before and after loading. */
     button, iframe { box-sizing: border-box; display: block; width: 100%; aspect-ratio: 16 / 10; min-height: 340px; max-height: 560px; }
     :host([story]) :is(button, iframe) { min-height: 560px; max-height: 640px; }
     :host([height]) :is(button, iframe) { aspect-ratio: auto; height: var(--height); min-height: 0; max-height: none; }
-    /* Whatever changes the page's text colour, a transition here tells of it. */
+    /* The transition reports any change of text colour. */
     button, iframe { transition: color 1ms; border: 1px solid color-mix(in srgb, currentColor 24%, transparent); border-radius: 4px; }
     button:focus-visible { outline: 3px solid currentColor; outline-offset: 2px; }
     img { display: block; width: 100%; height: 100%; object-fit: contain; }
@@ -32,206 +36,207 @@
     .sign path { fill: #fffefb; }
     button:hover .sign { background: #000; }`;
 
-  // How light a colour is, 0 to 1, and how much it covers. Only the browser reads every way to write one: it paints it.
+  // Measures a colour's lightness (0 to 1) and whether it is mostly opaque. Painting it handles every CSS colour
+  // syntax.
   const canvas = Object.assign(document.createElement('canvas'), { width: 1, height: 1 });
-  const pixel = canvas.getContext('2d', { willReadFrequently: true });
-  const lightness = (colour) => {
-    pixel.clearRect(0, 0, 1, 1);
-    pixel.fillStyle = colour;
-    pixel.fillRect(0, 0, 1, 1);
-    const [red, green, blue, alpha] = pixel.getImageData(0, 0, 1, 1).data;
+  const context = canvas.getContext('2d', { willReadFrequently: true });
+  const measureColor = (color) => {
+    context.clearRect(0, 0, 1, 1);
+    context.fillStyle = color;
+    context.fillRect(0, 0, 1, 1);
+    const [red, green, blue, alpha] = context.getImageData(0, 0, 1, 1).data;
     return { light: (0.2126 * red + 0.7152 * green + 0.0722 * blue) / 255, covers: alpha > 127 };
   };
 
   class FaultScope extends HTMLElement {
     static observedAttributes = ['run', 'lab', 'story', 'src', 'poster', 'lang', 'theme', 'height', 'sandbox', 'single'];
     #frame = null;
-    #told = '';
-    #ends = new AbortController();
+    #sentPreferences = '';
+    #abortController = new AbortController();
 
     connectedCallback() {
       if (!this.shadowRoot) {
         const root = this.attachShadow({ mode: 'open', delegatesFocus: true });
         const sheet = new CSSStyleSheet();
         sheet.replaceSync(STYLE);
-        root.adoptedStyleSheets = [sheet]; // Not an element: the page's policy may forbid those.
+        root.adoptedStyleSheets = [sheet]; // The page's CSP may forbid style elements.
       }
-      this.#ends = new AbortController();
-      this.#keepHeight();
+      this.#abortController = new AbortController();
+      this.#updateHeight();
       this.#showPoster();
       this.#watchPage();
-      addEventListener('message', (event) => this.#hear(event), { signal: this.#ends.signal });
+      addEventListener('message', (event) => this.#onMessage(event), { signal: this.#abortController.signal });
     }
 
     disconnectedCallback() {
-      this.#ends.abort();
+      this.#abortController.abort();
       this.#frame = null;
       this.shadowRoot.replaceChildren();
     }
 
-    attributeChangedCallback(name, before, after) {
-      if (!this.shadowRoot || !this.isConnected || before === after) return;
-      if (name === 'height') this.#keepHeight();
-      else if (name === 'theme' || name === 'lang') this.#follow();
+    attributeChangedCallback(name, oldValue, newValue) {
+      if (!this.shadowRoot || !this.isConnected || oldValue === newValue) return;
+      if (name === 'height') this.#updateHeight();
+      else if (name === 'theme' || name === 'lang') this.#syncPreferences();
       else if (this.#frame) this.load();
       else this.#showPoster();
     }
 
-    // Loads the run. The page may call it; a touch does, and lets it play.
+    // Loads the run. The host page may call this; clicking the poster calls it and starts playback.
     load({ focus = false, play = false } = {}) {
       const frame = document.createElement('iframe');
-      const asked = new URLSearchParams({ theme: this.#theme(), lang: this.#language() });
-      if (this.getAttribute('story')) asked.set('story', this.getAttribute('story'));
-      if (play) asked.set('play', '');
+      const params = new URLSearchParams({ theme: this.#theme(), lang: this.#language() });
+      if (this.getAttribute('story')) params.set('story', this.getAttribute('story'));
+      if (play) params.set('play', '');
       const sandbox = this.getAttribute('sandbox');
       if (sandbox !== null) frame.setAttribute('sandbox', sandbox);
       frame.allow = 'clipboard-write';
       frame.title = this.#label();
-      frame.src = `${this.#page()}?embed&${asked}#${this.#run()}`;
-      // The run has the focus that its picture had, unless the reader took it elsewhere while it loaded.
+      frame.src = `${this.#pageUrl()}?embed&${params}#${this.#runSpec()}`;
+      // Transfer focus from the poster, unless the user moved it during loading.
       const keepFocus = () => this.shadowRoot.activeElement === frame && frame.contentWindow.focus();
       if (focus) frame.addEventListener('load', keepFocus, { once: true });
-      this.#told = `${this.#theme()} ${this.#language()}`;
+      this.#sentPreferences = `${this.#theme()} ${this.#language()}`;
       this.#frame = frame;
       this.shadowRoot.replaceChildren(frame);
       if (focus) frame.focus();
     }
 
     #showPoster() {
-      const key = document.createElement('button');
-      key.type = 'button';
-      key.setAttribute('aria-label', `${this.#words().play}: ${this.#label()}`);
-      const picture = document.createElement('img');
-      picture.alt = '';
-      this.#ground(picture);
-      picture.src = this.#poster();
-      // A picture that is not there: that of the lab, which always is. And where even that fails, none.
-      picture.addEventListener('error', () => {
-        if (picture.src === this.#ownPoster()) picture.hidden = true;
-        else picture.src = this.#ownPoster();
+      const button = document.createElement('button');
+      button.type = 'button';
+      button.setAttribute('aria-label', `${this.#strings().play}: ${this.#label()}`);
+      const image = document.createElement('img');
+      image.alt = '';
+      this.#setBackground(image);
+      image.src = this.#posterUrl();
+      // Fall back to the lab's default poster, and hide the image if that also fails.
+      image.addEventListener('error', () => {
+        if (image.src === this.#defaultPosterUrl()) image.hidden = true;
+        else image.src = this.#defaultPosterUrl();
       });
-      const sign = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
-      sign.setAttribute('class', 'sign');
-      sign.setAttribute('viewBox', '0 0 64 64');
-      const path = document.createElementNS(sign.namespaceURI, 'path');
+      const icon = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
+      icon.setAttribute('class', 'sign');
+      icon.setAttribute('viewBox', '0 0 64 64');
+      const path = document.createElementNS(icon.namespaceURI, 'path');
       path.setAttribute('d', 'M25 19l22 13-22 13z');
-      sign.append(path);
-      key.append(picture, sign);
-      key.addEventListener('click', () => this.load({ focus: true, play: true }));
-      this.shadowRoot.replaceChildren(key);
+      icon.append(path);
+      button.append(image, icon);
+      button.addEventListener('click', () => this.load({ focus: true, play: true }));
+      this.shadowRoot.replaceChildren(button);
       if (this.getAttribute('load') === 'view') this.#loadInView();
     }
 
     #loadInView() {
-      const observer = new IntersectionObserver((seen) => {
-        if (!seen.some((entry) => entry.isIntersecting)) return;
+      const observer = new IntersectionObserver((entries) => {
+        if (!entries.some((entry) => entry.isIntersecting)) return;
         observer.disconnect();
         if (!this.#frame && this.isConnected) this.load();
       });
       observer.observe(this);
-      this.#ends.signal.addEventListener('abort', () => observer.disconnect());
+      this.#abortController.signal.addEventListener('abort', () => observer.disconnect());
     }
 
-    // Whatever a page does to change its colours, its text becomes light or dark: that is what counts.
+    // Watches for theme changes. However a page switches themes, its text colour changes.
     #watchPage() {
-      // In the next frame once more: what is undone within one frame ends no transition.
-      const follow = () => {
-        this.#follow();
-        requestAnimationFrame(() => this.#follow());
+      // Check again on the next frame: a change reverted within one frame fires no transition event.
+      const sync = () => {
+        this.#syncPreferences();
+        requestAnimationFrame(() => this.#syncPreferences());
       };
-      const { signal } = this.#ends;
-      const observer = new MutationObserver(follow);
+      const { signal } = this.#abortController;
+      const observer = new MutationObserver(sync);
       for (const element of [document.documentElement, document.body]) observer.observe(element, { attributes: true });
       observer.observe(document.head, { attributes: true, childList: true, subtree: true });
       signal.addEventListener('abort', () => observer.disconnect());
-      matchMedia('(prefers-color-scheme: dark)').addEventListener('change', follow, { signal });
-      // Whoever did it, and if the colours glide to their new value: see the transition in the sheet above.
-      for (const place of [document, this.shadowRoot]) {
-        for (const end of ['transitionend', 'transitioncancel']) place.addEventListener(end, follow, { signal });
+      matchMedia('(prefers-color-scheme: dark)').addEventListener('change', sync, { signal });
+      // Catches all other colour changes, including animated ones; see the transition in STYLE.
+      for (const node of [document, this.shadowRoot]) {
+        for (const type of ['transitionend', 'transitioncancel']) node.addEventListener(type, sync, { signal });
       }
     }
 
-    #follow() {
+    #syncPreferences() {
       const [theme, lang] = [this.#theme(), this.#language()];
       if (!this.#frame) {
-        const picture = this.shadowRoot.querySelector('img');
-        if (picture) this.#ground(picture);
-        if (picture && picture.src !== this.#poster()) picture.src = this.#poster();
+        const image = this.shadowRoot.querySelector('img');
+        if (image) this.#setBackground(image);
+        if (image && image.src !== this.#posterUrl()) image.src = this.#posterUrl();
         return;
       }
-      if (this.#told === `${theme} ${lang}`) return;
-      this.#told = `${theme} ${lang}`;
-      for (const wish of [theme, lang]) this.#frame.contentWindow?.postMessage({ faultscope: 'wish', wish }, '*');
+      if (this.#sentPreferences === `${theme} ${lang}`) return;
+      this.#sentPreferences = `${theme} ${lang}`;
+      for (const preference of [theme, lang]) this.#frame.contentWindow?.postMessage({ faultscope: 'wish', wish: preference }, '*');
     }
 
-    #hear({ source, origin, data }) {
+    #onMessage({ source, origin, data }) {
       if (!this.#frame || source !== this.#frame.contentWindow) return;
-      if (origin !== 'null' && origin !== new URL(this.#page()).origin) return;
+      if (origin !== 'null' && origin !== new URL(this.#pageUrl()).origin) return;
       if (data?.faultscope === 'started') {
-        this.#told = '';
-        this.#follow();
+        this.#sentPreferences = '';
+        this.#syncPreferences();
       }
     }
 
-    // A frame without an origin may load no modules from a host that does not allow it by a header.
-    #page() {
-      const folder = new URL(this.getAttribute('src') || FOLDER, document.baseURI);
+    // Returns the URL to load. An iframe with an opaque origin cannot load modules without CORS headers.
+    #pageUrl() {
+      const baseUrl = new URL(this.getAttribute('src') || BASE_URL, document.baseURI);
       const sandbox = this.getAttribute('sandbox');
       const hasOrigin = self.origin !== 'null' && (sandbox === null || /\ballow-same-origin\b/.test(sandbox));
-      const isOneFile = !hasOrigin || folder.protocol === 'file:' || this.hasAttribute('single');
-      return isOneFile ? new URL(this.getAttribute('single') || 'faultscope.html', folder).href : folder.href;
+      const isSingleFile = !hasOrigin || baseUrl.protocol === 'file:' || this.hasAttribute('single');
+      return isSingleFile ? new URL(this.getAttribute('single') || 'faultscope.html', baseUrl).href : baseUrl.href;
     }
 
-    #run() {
+    #runSpec() {
       const run = (this.getAttribute('run') || this.getAttribute('lab') || '').trim();
       return run.slice(run.indexOf('#') + 1);
     }
 
-    #poster() {
+    #posterUrl() {
       const poster = this.getAttribute('poster');
-      return poster ? new URL(poster, document.baseURI).href : this.#ownPoster();
+      return poster ? new URL(poster, document.baseURI).href : this.#defaultPosterUrl();
     }
 
-    // The ground of the stage, where a picture does not fill the room.
-    #ground(picture) {
-      picture.style.background = this.#theme() === 'dark' ? '#0f1114' : '#fffefb';
+    // Fills the area around the poster with the diagram's background colour.
+    #setBackground(image) {
+      image.style.background = this.#theme() === 'dark' ? '#0f1114' : '#fffefb';
     }
 
-    // The picture of the lab, in the colours of the page.
-    #ownPoster() {
-      const lab = this.getAttribute('lab') || this.#run().split(':')[0];
-      const folder = new URL(this.getAttribute('src') || FOLDER, document.baseURI);
-      return new URL(`posters/${encodeURIComponent(lab)}${this.#theme() === 'dark' ? '.dark' : ''}.svg`, folder).href;
+    // Returns the URL of the lab's poster for the current theme.
+    #defaultPosterUrl() {
+      const lab = this.getAttribute('lab') || this.#runSpec().split(':')[0];
+      const baseUrl = new URL(this.getAttribute('src') || BASE_URL, document.baseURI);
+      return new URL(`posters/${encodeURIComponent(lab)}${this.#theme() === 'dark' ? '.dark' : ''}.svg`, baseUrl).href;
     }
 
     #theme() {
-      const told = this.getAttribute('theme');
-      if (told === 'light' || told === 'dark') return told;
-      const text = lightness(getComputedStyle(this).color).light;
-      for (let place = this; place; place = place.parentElement ?? place.getRootNode().host) {
-        const ground = lightness(getComputedStyle(place).backgroundColor);
-        if (ground.covers) return text > ground.light ? 'dark' : 'light';
+      const requested = this.getAttribute('theme');
+      if (requested === 'light' || requested === 'dark') return requested;
+      const textLightness = measureColor(getComputedStyle(this).color).light;
+      for (let node = this; node; node = node.parentElement ?? node.getRootNode().host) {
+        const background = measureColor(getComputedStyle(node).backgroundColor);
+        if (background.covers) return textLightness > background.light ? 'dark' : 'light';
       }
-      // Nothing paints the ground but the browser, or a picture: text is read on either.
+      // The background is the browser default or an image, so assume that the text contrasts with it.
       const scheme = getComputedStyle(this).colorScheme;
       const isDark = scheme.includes('dark') && (!scheme.includes('light') || matchMedia('(prefers-color-scheme: dark)').matches);
-      return text > (isDark ? 0.4 : 0.7) ? 'dark' : 'light';
+      return textLightness > (isDark ? 0.4 : 0.7) ? 'dark' : 'light';
     }
 
     #language() {
-      const told = this.closest('[lang]')?.lang || navigator.language;
-      return /^zh(?![a-z])/i.test(told) ? 'zh-CN' : 'en';
+      const requested = this.closest('[lang]')?.lang || navigator.language;
+      return /^zh(?![a-z])/i.test(requested) ? 'zh-CN' : 'en';
     }
 
-    #words() {
-      return WORDS[this.#language()];
+    #strings() {
+      return STRINGS[this.#language()];
     }
 
     #label() {
-      return this.getAttribute('aria-label') || this.getAttribute('title') || `${this.#words().title}: ${this.#words().all}`;
+      return this.getAttribute('aria-label') || this.getAttribute('title') || `${this.#strings().title}: ${this.#strings().all}`;
     }
 
-    #keepHeight() {
+    #updateHeight() {
       const height = Number.parseInt(this.getAttribute('height') ?? '', 10);
       this.style.setProperty('--height', height > 0 ? `${height}px` : '480px');
     }

@@ -1,25 +1,24 @@
-// Before anything is painted: language, colours and kind of page, said on the root element, where the style sheet and
-// the program look for them.
+// Sets the language, theme and page type on the root element before first paint, for the style sheet and the app.
 
 {
   const root = document.documentElement;
-  const asked = new URLSearchParams(location.search);
-  const isEmbedded = asked.has('embed');
-  const kept = (key) => {
+  const params = new URLSearchParams(location.search);
+  const isEmbedded = params.has('embed');
+  const readStorage = (key) => {
     try {
       return localStorage.getItem(`faultscope.${key}`);
     } catch {
-      return null; // A sandboxed frame has no storage, and some readers forbid it.
+      return null; // Storage is unavailable in a sandbox or if disabled.
     }
   };
-  // In a frame the host decides: what a reader once chose on this site is another matter.
-  const wish = (query, key) => (isEmbedded ? asked.get(query) : kept(key));
-  const language = wish('lang', 'language') || navigator.language;
+  // When embedded, use the host page's settings instead of the user's stored preferences.
+  const preference = (query, key) => (isEmbedded ? params.get(query) : readStorage(key));
+  const language = preference('lang', 'language') || navigator.language;
   root.lang = /^zh(?![a-z])/i.test(language) ? 'zh-CN' : 'en';
-  const theme = wish('theme', 'theme');
+  const theme = preference('theme', 'theme');
   if (theme === 'light' || theme === 'dark') root.dataset.theme = theme;
   if (isEmbedded) root.dataset.embed = '';
-  if (isEmbedded && asked.has('play')) root.dataset.play = '';
-  if (asked.get('story')) root.dataset.story = asked.get('story');
+  if (isEmbedded && params.has('play')) root.dataset.play = '';
+  if (params.get('story')) root.dataset.story = params.get('story');
   root.dataset.start = location.hash.length > 1 ? 'run' : 'home';
 }

@@ -1,71 +1,71 @@
-// What the program asks of the place where it runs: its worker, its files, pictures, and the page around a frame. A
-// static folder, one file on a disk and a sandboxed frame answer differently, and only this file knows how.
+// Host services for the app: the worker, files, image export and messaging with an embedding page. Hides the
+// differences between a static site, the single-file build and a sandboxed iframe.
 
 {
   const root = document.documentElement;
   const isEmbedded = root.dataset.embed !== undefined;
-  const said = (name) => document.querySelector(`meta[name="faultscope-${name}"]`)?.content;
-  const part = (id) => document.getElementById(id)?.textContent;
-  const addressOf = (parts, type) => URL.createObjectURL(new Blob(parts, { type }));
-  const javascript = 'text/javascript';
+  const metaContent = (name) => document.querySelector(`meta[name="faultscope-${name}"]`)?.content;
+  const inlineText = (id) => document.getElementById(id)?.textContent;
+  const blobUrl = (parts, type) => URL.createObjectURL(new Blob(parts, { type }));
+  const JS_MIME_TYPE = 'text/javascript';
 
-  // The worker is given the compiled program, so that it is neither loaded nor compiled again.
+  // Starts a worker and passes it the compiled module, to avoid a second download and compilation.
   const worker = (program) => {
-    const started = startWorker();
+    const instance = startWorker();
     const script = document.querySelector('link[rel=modulepreload]')?.href;
-    started.postMessage({ script, program });
-    return started;
+    instance.postMessage({ script, program });
+    return instance;
   };
 
   const startWorker = () => {
-    if (part('glue')) return new Worker(addressOf([part('glue'), part('worker')], javascript));
-    const address = new URL(said('worker'), document.baseURI).href;
+    if (inlineText('glue')) return new Worker(blobUrl([inlineText('glue'), inlineText('worker')], JS_MIME_TYPE));
+    const url = new URL(metaContent('worker'), document.baseURI).href;
     try {
-      return new Worker(address, { type: 'module' });
+      return new Worker(url, { type: 'module' });
     } catch {
-      // A frame without an origin may start no worker of ours, but one of its own, which imports ours.
-      return new Worker(addressOf([`import ${JSON.stringify(address)}`], javascript), { type: 'module' });
+      // An iframe with an opaque origin cannot start a worker from this URL, but a blob worker can import it.
+      return new Worker(blobUrl([`import ${JSON.stringify(url)}`], JS_MIME_TYPE), { type: 'module' });
     }
   };
 
-  // The text of a file beside the page, or in it.
+  // Returns the text of a file that is inlined in the page or served alongside it.
   const file = async (path) => {
-    const inside = part('files');
-    if (inside) return JSON.parse(inside)[path] ?? Promise.reject(new Error(`${path}: not in this file`));
-    const answer = await fetch(path);
-    if (!answer.ok) throw new Error(`${path}: ${answer.status}`);
-    return answer.text();
+    const inlineFiles = inlineText('files');
+    if (inlineFiles) return JSON.parse(inlineFiles)[path] ?? Promise.reject(new Error(`${path}: not in this file`));
+    const response = await fetch(path);
+    if (!response.ok) throw new Error(`${path}: ${response.status}`);
+    return response.text();
   };
 
-  // An SVG as a PNG with twice its pixels.
+  // Renders an SVG to a PNG at 2x scale.
   const png = async (svg) => {
-    const picture = new Image();
-    const address = addressOf([svg], 'image/svg+xml');
+    const image = new Image();
+    const url = blobUrl([svg], 'image/svg+xml');
     try {
-      picture.src = address;
-      await picture.decode();
+      image.src = url;
+      await image.decode();
       const canvas = document.createElement('canvas');
-      [canvas.width, canvas.height] = [picture.naturalWidth * 2, picture.naturalHeight * 2];
-      canvas.getContext('2d').drawImage(picture, 0, 0, canvas.width, canvas.height);
+      [canvas.width, canvas.height] = [image.naturalWidth * 2, image.naturalHeight * 2];
+      canvas.getContext('2d').drawImage(image, 0, 0, canvas.width, canvas.height);
       return await new Promise((resolve, reject) => {
         canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error('no picture'))), 'image/png');
       });
     } finally {
-      URL.revokeObjectURL(address);
+      URL.revokeObjectURL(url);
     }
   };
 
-  // What was painted first may be a part of the shell: the second frame from there begins when all of it is there. A
-  // frame that is out of view is never painted, and not every browser tells.
-  const seen = new Promise((resolve) => {
+  // The first paint may show only part of the shell; it is complete by the second frame after that. The timeout covers
+  // off-screen iframes, which are never painted, and browsers that do not report paints.
+  const shellPainted = new Promise((resolve) => {
     if (document.hidden) resolve();
     setTimeout(resolve, 500);
-    const inSecondFrame = () => requestAnimationFrame(() => requestAnimationFrame(resolve));
-    new PerformanceObserver(inSecondFrame).observe({ type: 'paint', buffered: true });
+    const resolveAfterTwoFrames = () => requestAnimationFrame(() => requestAnimationFrame(resolve));
+    new PerformanceObserver(resolveAfterTwoFrames).observe({ type: 'paint', buffered: true });
   });
-  const shellSeen = () => seen;
+  const shellSeen = () => shellPainted;
 
-  // For what is pleasant and not needed. Not every browser tells when it is idle.
+  // Resolves when optional work may run. Not every browser has `requestIdleCallback`.
   const idle = () => new Promise((resolve) => {
     if (!navigator.connection?.saveData) (globalThis.requestIdleCallback ?? setTimeout)(resolve);
   });
@@ -76,10 +76,10 @@
   const tellStarted = () => dispatchEvent(new Event('faultscope-started'));
   globalThis.faultscopeHost = { worker, file, png, idle, shellSeen, tellStarted };
 
-  // A frame tells the page around it that it has started.
+  // Notify the embedding page once the app has started.
   if (isEmbedded && parent !== window) {
     started.then(() => parent.postMessage({ faultscope: 'started' }, '*'));
-    // And hears from it, and from nobody else, which colours and language it has.
+    // Accept theme and language updates from the parent only.
     addEventListener('message', ({ source, data }) => {
       if (source === parent && data?.faultscope === 'wish') {
         dispatchEvent(new CustomEvent('faultscope-wish', { detail: String(data.wish) }));
@@ -87,9 +87,9 @@
     });
   }
 
-  // Kept for use without a network. A newer version that waits takes over as soon as this page has loaded, but only if no
-  // other page still uses the version before it.
-  const keepForOffline = async (script) => {
+  // Enables offline use. A waiting update activates once this page has loaded, unless another page still uses the old
+  // version.
+  const registerServiceWorker = async (script) => {
     const { serviceWorker } = navigator;
     const waiting = (await serviceWorker.getRegistration())?.waiting;
     await started;
@@ -99,8 +99,8 @@
     }
     await serviceWorker.register(script, { updateViaCache: 'none' });
   };
-  if (said('offline') && !isEmbedded) {
-    // A browser may refuse for many reasons. The page then works as long as there is a network.
-    keepForOffline(said('offline')).catch((reason) => console.debug('not kept for offline use:', reason));
+  if (metaContent('offline') && !isEmbedded) {
+    // Registration can fail for many reasons; the page still works online.
+    registerServiceWorker(metaContent('offline')).catch((reason) => console.debug('not kept for offline use:', reason));
   }
 }

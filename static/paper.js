@@ -1,24 +1,24 @@
-// A page of lists on a reader's device: what was played through has a tick, and the language can be changed.
+// Marks completed lessons and switches the language on the static index pages.
 
 {
   const root = document.documentElement;
-  const kept = (key) => {
+  const readStorage = (key) => {
     try {
       return localStorage.getItem(`faultscope.${key}`) ?? '';
     } catch {
-      return ''; // Some readers forbid storage: then nothing has a tick.
+      return ''; // Storage may be disabled; show no progress.
     }
   };
-  const tick = () => {
-    const done = new Set(kept('stories').split(' '));
-    for (const story of document.querySelectorAll('[data-story]')) {
-      story.classList.toggle('done', done.has(story.dataset.story));
+  const updateProgress = () => {
+    const completed = new Set(readStorage('stories').split(' '));
+    for (const lesson of document.querySelectorAll('[data-story]')) {
+      lesson.classList.toggle('done', completed.has(lesson.dataset.story));
     }
-    const all = document.querySelectorAll('[data-story]').length;
+    const total = document.querySelectorAll('[data-story]').length;
     const count = document.querySelectorAll('.done').length;
-    for (const place of document.querySelectorAll('.count')) place.textContent = `${count} / ${all}`;
+    for (const counter of document.querySelectorAll('.count')) counter.textContent = `${count} / ${total}`;
   };
-  const say = () => {
+  const updateTitle = () => {
     document.title = document.querySelector(`h1 i[lang=${root.lang}]`).textContent + ' · Faultscope';
   };
   document.querySelector('.language').onclick = () => {
@@ -26,13 +26,13 @@
     try {
       localStorage.setItem('faultscope.language', root.lang === 'en' ? 'en' : 'zh');
     } catch {
-      // It is changed here, and not kept.
+      // The change still applies, but is not persisted.
     }
-    say();
+    updateTitle();
   };
   document.querySelector('.print').onclick = () => print();
-  // Whoever comes back from a story sees its tick.
-  addEventListener('pageshow', tick);
-  tick();
-  say();
+  // Refresh when the user navigates back from a lesson.
+  addEventListener('pageshow', updateProgress);
+  updateProgress();
+  updateTitle();
 }

@@ -1,51 +1,51 @@
-// Brings the parts of the program that come when they are first needed. The build puts it into the page's script, with
-// `PACKS` in front: for each part, the files that it needs, by address and digest. A file holds pieces of the program,
-// which were cut out of it and go back to their places in its memory and its table of functions: a piece of another
-// build would break it, so a file is taken by its digest or not at all.
+// Loads WebAssembly chunks on demand. The build inserts this into the page's script after `PACKS`, which lists the URL
+// and digest of each chunk's files. A file writes to fixed offsets in the main module's memory and function table, so
+// one from another build would corrupt it. Files are therefore accepted only if their digest matches.
 
-const arrived = new Map();
+const chunkFileCache = new Map();
 
-// The program asks for a part: `done` is a place in its table, to be called with `data`, and 1 if the part is there.
-const loader = (part) => async (done, data) => {
-  const files = PACKS[part] ?? [];
-  const isThere = await Promise.all(files.map(bring)).then(() => 1, (reason) => {
-    console.error(`part ${part}:`, reason);
+// Returns a chunk's load function, which calls function table entry `callbackIndex` with `data` and 1 on success or 0
+// on failure.
+const chunkLoader = (chunk) => async (callbackIndex, data) => {
+  const files = PACKS[chunk] ?? [];
+  const loaded = await Promise.all(files.map(loadChunkFile)).then(() => 1, (reason) => {
+    console.error(`part ${chunk}:`, reason);
     return 0;
   });
-  wasm.__indirect_function_table.get(done)(data, isThere);
+  wasm.__indirect_function_table.get(callbackIndex)(data, loaded);
 };
 
-// What failed is forgotten, so that it can be asked for again.
-const bring = ([address, digest]) => {
-  if (!arrived.has(address)) {
-    const coming = ask(address, digest).then((module) => WebAssembly.instantiate(module, { __wasm_split: wasm }));
-    arrived.set(address, coming);
-    coming.catch(() => arrived.delete(address));
+// Loads a file once. Failures are evicted from the cache so that they can be retried.
+const loadChunkFile = ([path, digest]) => {
+  if (!chunkFileCache.has(path)) {
+    const pending = fetchChunkFile(path, digest).then((module) => WebAssembly.instantiate(module, { __wasm_split: wasm }));
+    chunkFileCache.set(path, pending);
+    pending.catch(() => chunkFileCache.delete(path));
   }
-  return arrived.get(address);
+  return chunkFileCache.get(path);
 };
 
-// The page may have asked already, before there was a program (`static/shell.js`).
-const ask = async (address, digest) => {
-  const early = globalThis.faultscopeEarly?.get(address);
-  globalThis.faultscopeEarly?.delete(address);
-  const place = new URL(address, import.meta.url);
+// Fetches a file, reusing any request that `static/shell.js` made before the app started.
+const fetchChunkFile = async (path, digest) => {
+  const prefetched = globalThis.faultscopeEarly?.get(path);
+  globalThis.faultscopeEarly?.delete(path);
+  const url = new URL(path, import.meta.url);
   try {
-    const answer = await (early ?? fetch(place, { integrity: digest }));
-    if (answer.ok) return await answer.arrayBuffer();
+    const response = await (prefetched ?? fetch(url, { integrity: digest }));
+    if (response.ok) return await response.arrayBuffer();
   } catch {
-    // Asked again below, past what the browser has kept.
+    // Retry below, bypassing the HTTP cache.
   }
   try {
-    const answer = await fetch(place, { integrity: digest, cache: 'reload' });
-    if (answer.ok) return await answer.arrayBuffer();
-    throw new Error(`${answer.status}`);
+    const response = await fetch(url, { integrity: digest, cache: 'reload' });
+    if (response.ok) return await response.arrayBuffer();
+    throw new Error(`${response.status}`);
   } catch (reason) {
-    // A browser does not say whether the line or the digest was wrong: what comes without a digest tells.
-    const answer = await fetch(place, { cache: 'reload' }).catch(() => undefined);
-    globalThis.faultscopeTrouble = answer ? 'changed' : 'line';
+    // Browsers report network and integrity errors alike; a fetch without the digest distinguishes them.
+    const response = await fetch(url, { cache: 'reload' }).catch(() => undefined);
+    globalThis.faultscopeTrouble = response ? 'changed' : 'line';
     throw reason;
   }
 };
 
-const parts = new Proxy({}, { get: (_, name) => loader(name.replace('__wasm_split_load_', '')) });
+const parts = new Proxy({}, { get: (_, name) => chunkLoader(name.replace('__wasm_split_load_', '')) });

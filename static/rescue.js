@@ -1,40 +1,40 @@
-// What works when the program does not: the keys of the screen that a failure leaves, and a word in place of a page that
-// never starts. Plain JavaScript, so that it needs nothing of the program.
+// Handles the panic screen's buttons and reports startup failures. Plain JavaScript, so that it works when the
+// WebAssembly module does not.
 
 document.addEventListener('click', async (event) => {
-  const key = event.target.closest?.('[data-rescue]');
-  if (key?.dataset.rescue === 'reload') location.reload();
-  if (key?.dataset.rescue === 'copy') {
-    const area = document.querySelector('textarea');
-    area.select();
+  const button = event.target.closest?.('[data-rescue]');
+  if (button?.dataset.rescue === 'reload') location.reload();
+  if (button?.dataset.rescue === 'copy') {
+    const textarea = document.querySelector('textarea');
+    textarea.select();
     try {
-      await navigator.clipboard.writeText(area.value);
+      await navigator.clipboard.writeText(textarea.value);
     } catch {
-      document.execCommand('copy'); // Without a secure address there is no other way.
+      document.execCommand('copy'); // The only option outside a secure context.
     }
   }
 });
 
-// A browser that cannot load or compile the program would show its shell for ever.
+// Without this, a failure to load or compile the module would leave the shell showing indefinitely.
 {
-  const isOneFile = () => Boolean(document.getElementById('glue'));
-  const lacking = () => {
+  const isSingleFile = () => Boolean(document.getElementById('glue'));
+  const missingFeature = () => {
     if (!globalThis.WebAssembly) return 'WebAssembly';
-    return isOneFile() && !globalThis.DecompressionStream && 'DecompressionStream';
+    return isSingleFile() && !globalThis.DecompressionStream && 'DecompressionStream';
   };
-  const place = () => document.getElementById('loading');
-  const complain = (reason) => {
-    if (!place()) return; // The program runs, and has a screen of its own for what goes wrong.
-    if (isWithoutOrigin()) {
-      // A sandboxed frame may load no module from a host that does not allow it: one file needs none.
+  const statusElement = () => document.getElementById('loading');
+  const reportStartupError = (reason) => {
+    if (!statusElement()) return; // The running app has its own error screen.
+    if (needsSingleFile()) {
+      // A sandboxed iframe cannot load modules without CORS headers; the single-file build needs none.
       location.replace(new URL('faultscope.html', document.baseURI).href + location.search + location.hash);
       return;
     }
-    const said = lacking() ? [`this browser has no ${lacking()}`, `浏览器不支持 ${lacking()}`] : [reason, reason];
-    place().dataset.failed = '';
-    place().textContent = `Faultscope cannot start: ${said[0]} · Faultscope 无法启动：${said[1]}`;
+    const messages = missingFeature() ? [`this browser has no ${missingFeature()}`, `浏览器不支持 ${missingFeature()}`] : [reason, reason];
+    statusElement().dataset.failed = '';
+    statusElement().textContent = `Faultscope cannot start: ${messages[0]} · Faultscope 无法启动：${messages[1]}`;
   };
-  const isWithoutOrigin = () => self.origin === 'null' && /^http/.test(location.protocol) && !isOneFile();
-  addEventListener('error', (event) => complain(event.message ?? 'a file cannot be loaded'), true);
-  addEventListener('unhandledrejection', (event) => complain(event.reason));
+  const needsSingleFile = () => self.origin === 'null' && /^http/.test(location.protocol) && !isSingleFile();
+  addEventListener('error', (event) => reportStartupError(event.message ?? 'a file cannot be loaded'), true);
+  addEventListener('unhandledrejection', (event) => reportStartupError(event.reason));
 }

@@ -1,15 +1,15 @@
-// Starts the page that is one file: the program stands in it, packed. Nothing is asked of any address, so that it works
-// from a disk, where a browser refuses modules and requests.
+// Starts the single-file build from its inlined, compressed module. Makes no requests, so it works from a local file,
+// where browsers block modules and fetches.
 
 {
-  const unpacked = () => {
-    const packed = atob(document.getElementById('program').textContent);
-    const bytes = Uint8Array.from(packed, (letter) => letter.charCodeAt(0));
+  const decompress = () => {
+    const compressed = atob(document.getElementById('program').textContent);
+    const bytes = Uint8Array.from(compressed, (ch) => ch.charCodeAt(0));
     const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
     return new Response(stream, { headers: { 'Content-Type': 'application/wasm' } });
   };
   const start = async () => {
-    const program = await WebAssembly.compileStreaming(unpacked());
+    const program = await WebAssembly.compileStreaming(decompress());
     await faultscope.default({ module_or_path: program });
   };
   start();

@@ -1,8 +1,8 @@
-// The program in one piece: what would be asked for is there. A part is ready at once, and what leads into it is the
-// function of the same name. The build puts this into the page's script.
+// Chunk loader stub for unsplit builds. Every load succeeds immediately, and each chunk import forwards to the export
+// of the same name. The build inserts this into the page's script.
 
 const parts = new Proxy({}, {
   get: (_, name) => name.startsWith('__wasm_split_load_')
-    ? (done, data) => wasm.__indirect_function_table.get(done)(data, 1)
-    : (...given) => wasm[name.replace('_import_', '_export_')](...given),
+    ? (callbackIndex, data) => wasm.__indirect_function_table.get(callbackIndex)(data, 1)
+    : (...args) => wasm[name.replace('_import_', '_export_')](...args),
 });

@@ -1,17 +1,17 @@
-// A web worker that answers questions with the page's own program. The first message brings the program: the address of
-// the page's script and its compiled WebAssembly, which is not compiled again. In a page that is one file, the script
-// stands before this text. Each further message `{ id, text }` is answered with `{ id, text }`, or with
-// `{ id, failure }` if the program failed. A text that begins with `timed ` is answered with the milliseconds that the
-// program took, and then its answer: the way here and back is not in them.
+// Web worker that handles requests using the page's WebAssembly module. The first message supplies the URL of the
+// page's script and the compiled module. In the single-file build, the script is prepended to this file instead.
+//
+// Each later request `{ id, text }` receives `{ id, text }`, or `{ id, failure }` on error. If the text starts with
+// `timed `, the response is prefixed with the processing time in milliseconds, excluding messaging overhead.
 
-const TIMED = 'timed ';
+const TIMED_PREFIX = 'timed ';
 
-const { promise: started, resolve: start } = Promise.withResolvers?.() ?? deferred();
+const { promise: ready, resolve: resolveReady } = Promise.withResolvers?.() ?? deferred();
 
 function deferred() {
-  const made = {};
-  made.promise = new Promise((resolve) => { made.resolve = resolve; });
-  return made;
+  const result = {};
+  result.promise = new Promise((resolve) => { result.resolve = resolve; });
+  return result;
 }
 
 async function load({ script, program }) {
@@ -20,26 +20,26 @@ async function load({ script, program }) {
   return glue;
 }
 
-async function answer(glue, text) {
-  if (!text.startsWith(TIMED)) return glue.faultscope_answer(text);
-  const start = performance.now();
-  const answered = await glue.faultscope_answer(text.slice(TIMED.length));
-  return `${performance.now() - start} ${answered}`;
+async function handleRequest(glue, text) {
+  if (!text.startsWith(TIMED_PREFIX)) return glue.faultscope_answer(text);
+  const startMs = performance.now();
+  const response = await glue.faultscope_answer(text.slice(TIMED_PREFIX.length));
+  return `${performance.now() - startMs} ${response}`;
 }
 
-// One question after the other, also while something that an answer needs is on its way.
-let before = started;
+// Handle requests one at a time, even while one is waiting for a download.
+let queue = ready;
 
 addEventListener('message', ({ data }) => {
   if (data.program) {
-    start(load(data));
+    resolveReady(load(data));
     return;
   }
-  before = before.catch(() => {}).then(async () => {
+  queue = queue.catch(() => {}).then(async () => {
     try {
-      postMessage({ id: data.id, text: await answer(await started, data.text) });
-    } catch (failure) {
-      postMessage({ id: data.id, failure: String(failure) });
+      postMessage({ id: data.id, text: await handleRequest(await ready, data.text) });
+    } catch (error) {
+      postMessage({ id: data.id, failure: String(error) });
     }
   });
 });

@@ -1,4 +1,4 @@
-// mdBook links its `additional-js` from every page; this loads the element from where the runs are.
+// Loads the <fault-scope> element from the Faultscope site. mdBook includes `additional-js` on every page.
 {
   const script = document.createElement('script');
   script.src = new URL('../../faultscope/fault-scope.js', document.baseURI).href;
