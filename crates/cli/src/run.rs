@@ -262,7 +262,7 @@ fn check_setting(spec: &RunSpec, key: &str, value: &str) -> Result<(), CliError>
 
 /// Reads a run spec from a file, or from stdin for `-`. Returns `None` if `name` is a lab or not a file.
 fn read_spec_file(name: &str) -> Result<Option<String>, CliError> {
-    let is_file = name == "-" || (lab(name).is_none() && Path::new(name).is_file());
+    let is_file = name == "-" || (faultscope_labs::lab(name).is_none() && Path::new(name).is_file());
     if !is_file {
         return Ok(None);
     }

@@ -238,7 +238,7 @@ fn correct_positional(index: usize, command: &Command, args: &[String]) -> Optio
 
 /// Returns the lab named in the arguments.
 fn named_lab(args: &[String]) -> Option<&'static Lab> {
-    args.iter().find_map(|arg| lab(arg.split(':').next().unwrap_or_default()))
+    args.iter().find_map(|arg| faultscope_labs::lab(arg.split(':').next().unwrap_or_default()))
 }
 
 /// Returns the settings of the experiment or lab named in the arguments.

@@ -87,7 +87,7 @@ mod tests {
                 Point::new(*x, *y),
                 *content,
                 TextStyle::sans(12.0),
-                Style::fill(ColorToken::ColorToken),
+                Style::fill(ColorToken::Ink),
             );
         }
         scene
@@ -115,7 +115,7 @@ mod tests {
             Point::new(0.0, 50.0),
             "faded",
             TextStyle::sans(12.0),
-            Style::fill(ColorToken::ColorToken).faded(0.0),
+            Style::fill(ColorToken::Ink).faded(0.0),
         );
         assert_eq!(overlaps(&scene), []);
     }
@@ -124,7 +124,7 @@ mod tests {
     fn overlap_removal_keeps_higher_priority_text() {
         let mut scene =
             scene_with_texts(&[(60.0, 50.0, "first"), (40.0, 52.0, "later"), (40.0, 80.0, "apart")]);
-        let style = Style::fill(ColorToken::ColorToken);
+        let style = Style::fill(ColorToken::Ink);
         let mut add = |layer, at, content| {
             scene.pen(layer, HitTarget::None).text(at, content, TextStyle::sans(12.0), style);
         };
@@ -144,7 +144,7 @@ mod tests {
     #[test]
     fn node_name_and_epoch_do_not_overlap() {
         let mut scene = Scene::new(200.0, 100.0, "");
-        let style = Style::fill(ColorToken::ColorToken);
+        let style = Style::fill(ColorToken::Ink);
         scene
             .pen(Layer::Nodes, HitTarget::Node(1))
             .text(Point::new(50.0, 49.0), "S1", TextStyle::sans(17.0).bold().middle(), style)

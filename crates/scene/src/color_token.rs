@@ -10,7 +10,7 @@ pub enum ColorToken {
     /// The background of inset areas and empty slots.
     Sunk,
     /// Primary text and a leader's outline.
-    ColorToken,
+    Ink,
     /// Secondary text.
     InkSoft,
     /// The faintest legible text.

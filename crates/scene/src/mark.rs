@@ -372,10 +372,10 @@ mod tests {
     fn empty_style_is_invisible_but_solid() {
         assert!(!Style::default().is_visible() && Style::default().is_solid());
         assert!(
-            Style::stroke(ColorToken::ColorToken, 1.0).is_visible()
-                && !Style::stroke(ColorToken::ColorToken, 1.0).is_solid()
+            Style::stroke(ColorToken::Ink, 1.0).is_visible()
+                && !Style::stroke(ColorToken::Ink, 1.0).is_solid()
         );
-        assert!(!Style::fill(ColorToken::ColorToken).faded(0.0).is_visible());
+        assert!(!Style::fill(ColorToken::Ink).faded(0.0).is_visible());
     }
 
     #[test]

@@ -248,16 +248,16 @@ mod tests {
     #[test]
     fn only_filled_circle_has_an_interior() {
         let circle = Shape::Circle { center: Point::new(0.0, 0.0), radius: 10.0 };
-        check_distance(circle.clone(), Style::fill(ColorToken::ColorToken), (3.0, 0.0), 0.0);
-        check_distance(circle.clone(), Style::fill(ColorToken::ColorToken), (0.0, 15.0), 5.0);
-        check_distance(circle.clone(), Style::stroke(ColorToken::ColorToken, 2.0), (3.0, 0.0), 6.0);
-        check_distance(circle, Style::stroke(ColorToken::ColorToken, 2.0), (10.5, 0.0), 0.0);
+        check_distance(circle.clone(), Style::fill(ColorToken::Ink), (3.0, 0.0), 0.0);
+        check_distance(circle.clone(), Style::fill(ColorToken::Ink), (0.0, 15.0), 5.0);
+        check_distance(circle.clone(), Style::stroke(ColorToken::Ink, 2.0), (3.0, 0.0), 6.0);
+        check_distance(circle, Style::stroke(ColorToken::Ink, 2.0), (10.5, 0.0), 0.0);
     }
 
     #[test]
     fn arc_distance_respects_sweep() {
         let arc = Shape::Arc { center: Point::default(), radius: 10.0, start: 0.0, sweep: 0.25 };
-        let style = Style::stroke(ColorToken::ColorToken, 0.0);
+        let style = Style::stroke(ColorToken::Ink, 0.0);
         let half = 0.5_f64.sqrt() * 12.0;
         check_distance(arc.clone(), style, (half, -half), 2.0);
         check_distance(arc.clone(), style, (-10.0, 0.0), 200.0_f64.sqrt());
@@ -268,7 +268,7 @@ mod tests {
     #[test]
     fn arc_bounds_include_axis_extremes() {
         let arc = Shape::Arc { center: Point::default(), radius: 10.0, start: 0.9, sweep: 0.5 };
-        let bounds = mark(arc, Style::stroke(ColorToken::ColorToken, 2.0)).bounds();
+        let bounds = mark(arc, Style::stroke(ColorToken::Ink, 2.0)).bounds();
         assert!((bounds.y - -11.0).abs() < 1e-9 && (bounds.right() - 11.0).abs() < 1e-9);
         assert!(bounds.bottom() < 10.0);
     }
@@ -282,10 +282,10 @@ mod tests {
             Segment::Line(corner(10.0, 10.0)),
             Segment::Line(corner(0.0, 10.0)),
         ]);
-        check_distance(open.clone(), Style::fill(ColorToken::ColorToken), (2.0, 5.0), 0.0);
-        check_distance(open.clone(), Style::stroke(ColorToken::ColorToken, 0.0), (2.0, 5.0), 5.0);
-        check_distance(open.clone(), Style::fill(ColorToken::ColorToken), (13.0, 14.0), 5.0);
-        assert_eq!(mark(open, Style::fill(ColorToken::ColorToken)).bounds(), Rect::new(0.0, 0.0, 10.0, 10.0));
+        check_distance(open.clone(), Style::fill(ColorToken::Ink), (2.0, 5.0), 0.0);
+        check_distance(open.clone(), Style::stroke(ColorToken::Ink, 0.0), (2.0, 5.0), 5.0);
+        check_distance(open.clone(), Style::fill(ColorToken::Ink), (13.0, 14.0), 5.0);
+        assert_eq!(mark(open, Style::fill(ColorToken::Ink)).bounds(), Rect::new(0.0, 0.0, 10.0, 10.0));
     }
 
     #[test]
@@ -294,29 +294,29 @@ mod tests {
             Segment::Move(Point::new(0.0, 0.0)),
             Segment::Cubic(Point::new(0.0, 40.0), Point::new(10.0, 40.0), Point::new(10.0, 0.0)),
         ]);
-        let bounds = mark(path, Style::fill(ColorToken::ColorToken)).bounds();
+        let bounds = mark(path, Style::fill(ColorToken::Ink)).bounds();
         assert_eq!((bounds.height, bounds.width), (30.0, 10.0));
     }
 
     #[test]
     fn lines_and_diamonds_measure_to_their_edges() {
         let line = Shape::Line { from: Point::default(), to: Point::new(10.0, 0.0) };
-        check_distance(line.clone(), Style::stroke(ColorToken::ColorToken, 2.0), (5.0, 5.0), 4.0);
-        check_distance(line, Style::stroke(ColorToken::ColorToken, 0.0), (13.0, 4.0), 5.0);
+        check_distance(line.clone(), Style::stroke(ColorToken::Ink, 2.0), (5.0, 5.0), 4.0);
+        check_distance(line, Style::stroke(ColorToken::Ink, 0.0), (13.0, 4.0), 5.0);
         let diamond = Shape::Diamond { center: Point::default(), radius: 7.0 };
-        check_distance(diamond.clone(), Style::fill(ColorToken::ColorToken), (3.0, 3.0), 0.0);
-        check_distance(diamond, Style::fill(ColorToken::ColorToken), (0.0, 10.0), 3.0);
+        check_distance(diamond.clone(), Style::fill(ColorToken::Ink), (3.0, 3.0), 0.0);
+        check_distance(diamond, Style::fill(ColorToken::Ink), (0.0, 10.0), 3.0);
     }
 
     #[test]
     fn empty_shapes_are_infinitely_far() {
         let arc = Shape::Arc { center: Point::default(), radius: 10.0, start: 0.0, sweep: 0.0 };
         assert_eq!(
-            mark(arc, Style::stroke(ColorToken::ColorToken, 2.0)).distance(Point::new(0.0, -10.0)),
+            mark(arc, Style::stroke(ColorToken::Ink, 2.0)).distance(Point::new(0.0, -10.0)),
             f64::INFINITY
         );
         assert_eq!(
-            mark(Shape::Path(vec![]), Style::fill(ColorToken::ColorToken)).distance(Point::default()),
+            mark(Shape::Path(vec![]), Style::fill(ColorToken::Ink)).distance(Point::default()),
             f64::INFINITY
         );
     }

@@ -239,7 +239,7 @@ mod tests {
     #[test]
     fn marks_are_ordered_by_layer_then_insertion() {
         let mut scene = Scene::new(100.0, 100.0, "");
-        let style = Style::fill(ColorToken::ColorToken);
+        let style = Style::fill(ColorToken::Ink);
         for (layer, node) in [(Layer::Nodes, 1), (Layer::Links, 2), (Layer::Nodes, 3), (Layer::Messages, 4)] {
             scene.pen(layer, HitTarget::Node(node)).circle(Point::default(), 1.0, style);
         }

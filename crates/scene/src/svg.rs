@@ -540,7 +540,7 @@ mod tests {
     #[test]
     fn omits_invisible_marks() {
         check_element(|pen| pen.circle(CENTER, 9.0, Style::default()), "");
-        check_element(|pen| pen.circle(CENTER, 9.0, Style::fill(ColorToken::ColorToken).faded(0.0)), "");
+        check_element(|pen| pen.circle(CENTER, 9.0, Style::fill(ColorToken::Ink).faded(0.0)), "");
     }
 
     #[test]
@@ -548,12 +548,7 @@ mod tests {
         let text_style = TextStyle::sans(12.0).bold().middle();
         check_element(
             |pen| {
-                pen.text(
-                    CENTER,
-                    "a<b",
-                    text_style,
-                    Style::fill(ColorToken::ColorToken).with_halo(ColorToken::Sheet),
-                )
+                pen.text(CENTER, "a<b", text_style, Style::fill(ColorToken::Ink).with_halo(ColorToken::Sheet))
             },
             "<text x=\"50\" y=\"50\" font-size=\"12\" font-weight=\"600\" text-anchor=\"middle\" fill=\"#1B1D20\" \
              paint-order=\"stroke\" stroke=\"#FFFEFB\" stroke-width=\"4\" stroke-linejoin=\"round\" \

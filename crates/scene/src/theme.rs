@@ -135,7 +135,7 @@ fn palette_index(color_token: ColorToken) -> usize {
         ColorToken::Paper => 0,
         ColorToken::Sheet => 1,
         ColorToken::Sunk => 2,
-        ColorToken::ColorToken => 3,
+        ColorToken::Ink => 3,
         ColorToken::InkSoft => 4,
         ColorToken::Quiet => 5,
         ColorToken::Hair => 6,
@@ -170,7 +170,7 @@ static PALETTE: [PaletteEntry; 48] = [
     entry(ColorToken::Paper, "--paper", "#F7F5F0", "#15171B"),
     entry(ColorToken::Sheet, "--sheet", "#FFFEFB", "#0F1114"),
     entry(ColorToken::Sunk, "--sunk", "#EFECE4", "#1D2025"),
-    entry(ColorToken::ColorToken, "--ink", "#1B1D20", "#ECE9E2"),
+    entry(ColorToken::Ink, "--ink", "#1B1D20", "#ECE9E2"),
     entry(ColorToken::InkSoft, "--ink-2", "#494D52", "#BDBBB5"),
     entry(ColorToken::Quiet, "--quiet", "#63676C", "#95969A"),
     entry(ColorToken::Hair, "--hair", "#E0DCD3", "#282B30"),
@@ -272,7 +272,7 @@ mod tests {
     #[test]
     fn text_has_contrast_on_every_background() {
         let tokens = [
-            ColorToken::ColorToken,
+            ColorToken::Ink,
             ColorToken::InkSoft,
             ColorToken::Quiet,
             ColorToken::Accent,
@@ -289,14 +289,14 @@ mod tests {
         check_contrast(ColorToken::OnKey, ColorToken::Key, 4.5);
         for epoch in 0..=8 {
             check_contrast(ColorToken::EpochInk(epoch), ColorToken::Epoch(epoch), 4.5);
-            check_contrast(ColorToken::ColorToken, ColorToken::Epoch(epoch), 4.5);
+            check_contrast(ColorToken::Ink, ColorToken::Epoch(epoch), 4.5);
         }
     }
 
     #[test]
     fn text_has_contrast_on_tints() {
         let pairs = [
-            (ColorToken::ColorToken, ColorToken::WashStrong),
+            (ColorToken::Ink, ColorToken::WashStrong),
             (ColorToken::Danger, ColorToken::DangerWash),
             (ColorToken::Warn, ColorToken::WarnWash),
         ];

@@ -1,7 +1,7 @@
 //! The diagram's accessible equivalent for screen readers and keyboards: a button for each node and in-flight
 //! message.
 
-use faultscope_framework::lab::i18n as engine_words;
+use faultscope_framework::lab::i18n;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::session::Session;
@@ -91,7 +91,7 @@ fn node_items(session: &Session, selection: Selection, lang: Lang) -> (Vec<Item>
 /// Describes a node's name, role, status and annotation.
 pub(crate) fn describe_node(session: &Session, node: &Node, lang: Lang) -> String {
     let appearance = session.variant().appearance(session.world(), node, lang);
-    let status = engine_words::status_label(node.status).get(lang);
+    let status = i18n::status_label(node.status).get(lang);
     let mut parts = vec![node.id.to_string()];
     parts.extend(
         [appearance.role, status.to_owned(), appearance.remark].into_iter().filter(|part| !part.is_empty()),

@@ -473,12 +473,13 @@ mod tests {
         let line = Style::stroke(ColorToken::Link, 1.0);
         assert!(all_batchable(|pen| _ = pen.line(a, b, line)));
         assert!(all_batchable(|pen| _ = pen.circle(a, 3.0, Style::fill(ColorToken::Dot))));
-        assert!(!all_batchable(|pen| _ =
-            pen.circle(a, 3.0, Style::fill(ColorToken::Dot).with_stroke(ColorToken::ColorToken, 1.0))));
+        assert!(!all_batchable(
+            |pen| _ = pen.circle(a, 3.0, Style::fill(ColorToken::Dot).with_stroke(ColorToken::Ink, 1.0))
+        ));
         assert!(!all_batchable(|pen| _ = pen.line(a, b, line.faded(0.5))));
         assert!(!all_batchable(|pen| _ = pen.circle(a, 3.0, Style::fill(ColorToken::NodeDown).hatched())));
         assert!(!all_batchable(
-            |pen| _ = pen.text(a, "n1", TextStyle::sans(12.0), Style::fill(ColorToken::ColorToken))
+            |pen| _ = pen.text(a, "n1", TextStyle::sans(12.0), Style::fill(ColorToken::Ink))
         ));
     }
 
@@ -488,11 +489,7 @@ mod tests {
         let at = Point::new(5.0, 5.0);
         let mut pen = scene.pen(Layer::Links, HitTarget::None);
         pen.circle(at, 3.0, Style::fill(ColorToken::Dot)).circle(at, 3.0, Style::fill(ColorToken::Dot));
-        pen.circle(at, 4.0, Style::fill(ColorToken::Dot)).circle(
-            at,
-            3.0,
-            Style::fill(ColorToken::ColorToken),
-        );
+        pen.circle(at, 4.0, Style::fill(ColorToken::Dot)).circle(at, 3.0, Style::fill(ColorToken::Ink));
         pen.diamond(at, 3.0, Style::fill(ColorToken::Dot)).circle(
             at,
             3.0,

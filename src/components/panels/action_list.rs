@@ -1,7 +1,7 @@
 //! An editor for the run's past and scheduled actions, which can be added, removed or moved in time. The
 //! opened run is kept as a separate branch.
 
-use faultscope_framework::lab::i18n as engine_words;
+use faultscope_framework::lab::i18n;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::units::{format_scaled, format_thousands, parse_scaled};
 use faultscope_sim::{Action, ActionTime, ScheduledAction};
@@ -40,7 +40,7 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
     let row = |index: usize| {
         let pinned = &actions[index];
         let node = pinned.action.node().map(|node| format!("{node} ")).unwrap_or_default();
-        let description = format!("{node}{}", engine_words::describe_action(&pinned.action, lang));
+        let description = format!("{node}{}", i18n::describe_action(&pinned.action, lang));
         let (at_us, all) = (pinned.time.at_us, actions.to_vec());
         let remove = {
             let mut rest = all.clone();
@@ -102,9 +102,7 @@ fn AddForm(props: &AddFormProps) -> Html {
     let time = time_text.as_ref().map_or_else(|| format_scaled(props.now_us, 3), Clone::clone);
     let action = Action::parse(action_text.trim());
     let parse_error = match &action {
-        Err(error) if !action_text.trim().is_empty() => {
-            Some(engine_words::describe_syntax_error_kind(error, lang))
-        }
+        Err(error) if !action_text.trim().is_empty() => Some(i18n::describe_syntax_error_kind(error, lang)),
         _ => None,
     };
     let pinned = action.ok().zip(parse_scaled(&time, 3));

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::i18n as engine_words;
+use faultscope_framework::lab::i18n;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::session::Session;
@@ -270,7 +270,7 @@ pub(super) fn button(
     on_intent: &Callback<Intent>,
 ) -> Html {
     let warning = fault_forms::unassumed_fault(session, &item.action).map(|kind| {
-        strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", engine_words::fault_kind_label(kind).get(lang))])
+        strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", i18n::fault_kind_label(kind).get(lang))])
     });
     let onclick = {
         let (on_intent, action) = (on_intent.clone(), item.action.clone());

@@ -1,7 +1,7 @@
 //! The sheet that lists the active faults and has forms for injecting node, zone and link faults.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n as engine_words;
+use faultscope_framework::lab::i18n;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{Action, ActiveFault};
@@ -53,7 +53,7 @@ fn active_faults(session: &Session, lang: Lang, on_intent: &Callback<Intent>) ->
         <>
             <h3 class="lab">{ strings::ACTIVE_FAULTS.get(lang) }</h3>
             if faults.is_empty() { <p class="note">{ strings::NO_ACTIVE_FAULTS.get(lang) }</p> }
-            <ul class="standing">{ for faults.iter().map(|fault| html! { <li>{ engine_words::describe_active_fault(fault, lang) }</li> }) }</ul>
+            <ul class="standing">{ for faults.iter().map(|fault| html! { <li>{ i18n::describe_active_fault(fault, lang) }</li> }) }</ul>
             <button type="button" class="btn" onclick={repair} disabled={nothing_to_repair}>{ icon(Icon::Heal) }{ strings::REPAIR_ALL.get(lang) }</button>
         </>
     }
@@ -254,7 +254,7 @@ fn RawActionForm(props: &FormProps) -> Html {
     let draft = use_state(String::new);
     let parsed = Action::parse(draft.trim());
     let parse_error = match &parsed {
-        Err(error) if !draft.trim().is_empty() => Some(engine_words::describe_syntax_error_kind(error, lang)),
+        Err(error) if !draft.trim().is_empty() => Some(i18n::describe_syntax_error_kind(error, lang)),
         _ => None,
     };
     let oninput = {
@@ -295,7 +295,7 @@ fn apply_button(session: &Session, action: Option<Action>, lang: Lang, on_intent
                 <code>{ action_text }</code>
             </div>
             if let Some(kind) = unassumed {
-                <p class="beyond">{ strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", engine_words::fault_kind_label(kind).get(lang))]) }</p>
+                <p class="beyond">{ strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", i18n::fault_kind_label(kind).get(lang))]) }</p>
             }
         </>
     }

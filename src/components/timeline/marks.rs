@@ -1,7 +1,7 @@
 //! Computes the timeline's content: epochs, branches, actions, decisions, violations and message density.
 
 use faultscope_core::collections::sort_by;
-use faultscope_framework::lab::i18n as engine_words;
+use faultscope_framework::lab::i18n;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_time;
 use faultscope_framework::render::spacetime::sampled;
@@ -145,7 +145,7 @@ fn action_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Mark> {
     played
         .map(|pinned| {
             let node = pinned.action.node().map(|node| node.to_string()).unwrap_or_default();
-            let description = engine_words::describe_action(&pinned.action, lang);
+            let description = i18n::describe_action(&pinned.action, lang);
             let at = format_time(pinned.time.at_us);
             Mark {
                 x: scale.x(pinned.time.at_us),

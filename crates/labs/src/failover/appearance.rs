@@ -154,16 +154,10 @@ pub(super) fn draw_outage_chart(world: &World, diagram: &mut Diagram<'_>) {
             Point::new(8.0, bottom),
             Point::new(right, bottom),
         ];
-        diagram.try_draw_label(&candidates, &line, TITLE_STYLE, ColorToken::ColorToken, target);
+        diagram.try_draw_label(&candidates, &line, TITLE_STYLE, ColorToken::Ink, target);
         return;
     };
-    diagram.draw_label(
-        Point::new(corner.x, corner.y + 12.0),
-        &title,
-        TITLE_STYLE,
-        ColorToken::ColorToken,
-        target,
-    );
+    diagram.draw_label(Point::new(corner.x, corner.y + 12.0), &title, TITLE_STYLE, ColorToken::Ink, target);
     let (epoch, mut from_us) = (u64::from(site.view.epoch), 0);
     for (row, (phase_us, name)) in phases.into_iter().zip(names).enumerate() {
         let top = corner.y + ROW_HEIGHT * (row as f64 + 1.0);
@@ -174,7 +168,7 @@ pub(super) fn draw_outage_chart(world: &World, diagram: &mut Diagram<'_>) {
         let rect = Rect::new(left, top + 3.0, (right - left).max(1.0), ROW_HEIGHT - 6.0);
         diagram.scene.pen(Layer::Strips, target).rect(rect, 1.0, style);
         let position = Point::new(corner.x + label_width + BARS_WIDTH + 6.0, top + 12.0);
-        diagram.draw_label(position, &format_duration(phase_us), LABEL_STYLE, ColorToken::ColorToken, target);
+        diagram.draw_label(position, &format_duration(phase_us), LABEL_STYLE, ColorToken::Ink, target);
         from_us += phase_us;
     }
     diagram.reserve(Rect::new(corner.x - 4.0, corner.y, width + 8.0, height));

@@ -171,7 +171,7 @@ pub(super) fn draw_incident_chart(world: &World, diagram: &mut Diagram<'_>) {
         Point::new(corner.x, corner.y + 12.0),
         &title,
         TITLE_STYLE,
-        ColorToken::ColorToken,
+        ColorToken::Ink,
         HitTarget::None,
     );
     let mut from_us = 0;
@@ -196,7 +196,7 @@ pub(super) fn draw_incident_chart(world: &World, diagram: &mut Diagram<'_>) {
             position,
             &format!("{prefix}{}", format_duration(duration_us)),
             LABEL_STYLE,
-            ColorToken::ColorToken,
+            ColorToken::Ink,
             HitTarget::None,
         );
         from_us += duration_us;
@@ -219,7 +219,7 @@ pub(super) fn draw_incident_chart(world: &World, diagram: &mut Diagram<'_>) {
             Point::new(x + 5.0, corner.y + 12.0),
             Point::new(x - LABEL_STYLE.width_of(&label) - 5.0, corner.y + 12.0),
         ];
-        diagram.try_draw_label(&candidates, &label, LABEL_STYLE, ColorToken::ColorToken, HitTarget::None);
+        diagram.try_draw_label(&candidates, &label, LABEL_STYLE, ColorToken::Ink, HitTarget::None);
     }
     diagram.reserve(Rect::new(corner.x - 4.0, corner.y, label_width + bars_width + 52.0, ROW_HEIGHT * 5.0));
 }
@@ -234,7 +234,7 @@ fn draw_summary_line(diagram: &mut Diagram<'_>, title: &str, durations: &[u64]) 
         (diagram.options.width - TITLE_STYLE.width_of(&line) - 8.0, diagram.options.height - 6.0);
     let candidates =
         [Point::new(8.0, 14.0), Point::new(right, 14.0), Point::new(8.0, bottom), Point::new(right, bottom)];
-    diagram.try_draw_label(&candidates, &line, TITLE_STYLE, ColorToken::ColorToken, HitTarget::None);
+    diagram.try_draw_label(&candidates, &line, TITLE_STYLE, ColorToken::Ink, HitTarget::None);
 }
 
 /// Returns the top-left point of the first free corner.

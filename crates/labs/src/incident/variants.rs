@@ -99,14 +99,14 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
         "buy" => Command::Buy,
         "hang" => Command::Hang,
         "deploy" => Command::Deploy,
-        "restart" => Command::OperatorAction(OperatorAction::Restart(parsed.node(0))),
-        "drain" => Command::OperatorAction(OperatorAction::Drain(parsed.node(0))),
-        "rollback" => Command::OperatorAction(OperatorAction::Rollback),
+        "restart" => Command::Order(OperatorAction::Restart(parsed.node(0))),
+        "drain" => Command::Order(OperatorAction::Drain(parsed.node(0))),
+        "rollback" => Command::Order(OperatorAction::Rollback),
         "add" if SERVICES[parsed.number(0) as usize] == "stock" => {
-            Command::OperatorAction(OperatorAction::Add(Service::Stock))
+            Command::Order(OperatorAction::Add(Service::Stock))
         }
-        "add" => Command::OperatorAction(OperatorAction::Add(Service::Shop)),
-        _ => Command::OperatorAction(OperatorAction::Dismiss),
+        "add" => Command::Order(OperatorAction::Add(Service::Shop)),
+        _ => Command::Order(OperatorAction::Dismiss),
     })
 }
 

@@ -136,7 +136,7 @@ pub(super) fn draw(world: &World, diagram: &mut Diagram<'_>) {
             Point::new(area.x + 10.0, top + 12.5),
             statement,
             CODE,
-            ColorToken::ColorToken,
+            ColorToken::Ink,
             HitTarget::None,
         );
         let left = area.x + 10.0 + code;
@@ -154,7 +154,7 @@ pub(super) fn draw(world: &World, diagram: &mut Diagram<'_>) {
 fn draw_cell(diagram: &mut Diagram<'_>, cell: Rect, part: &PartitionCell, job: Option<u64>) {
     let (style, ink) = match (&part.contents, job) {
         (Some(_), Some(job)) => (Style::fill(ColorToken::Epoch(job)), ColorToken::EpochInk(job)),
-        (Some(_), None) => (Style::stroke(ColorToken::Control, 1.0), ColorToken::ColorToken),
+        (Some(_), None) => (Style::stroke(ColorToken::Control, 1.0), ColorToken::Ink),
         (None, _) => (Style::stroke(ColorToken::Hair, 1.0).dashed(3.0, 2.0), ColorToken::InkSoft),
     };
     diagram.scene.pen(Layer::Strips, HitTarget::None).rect(cell, 2.0, style);

@@ -63,7 +63,7 @@ pub(super) fn draw(world: &World, diagram: &mut Diagram<'_>) {
                     Point::new(rect.center().x, rect.center().y + 4.0),
                     name,
                     LABEL.middle(),
-                    Style::fill(ColorToken::ColorToken),
+                    Style::fill(ColorToken::Ink),
                 );
             }
         }

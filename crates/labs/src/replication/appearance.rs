@@ -164,7 +164,7 @@ pub(super) fn draw_positions(world: &World, diagram: &mut Diagram<'_>) {
     let tracked = tracked_write(world).map(|(write, _)| write);
     if let Some(write) = tracked {
         let at = Point::new(corner.x, corner.y + 12.0);
-        diagram.draw_label(at, &write.to_string(), NUMBER, ColorToken::ColorToken, HitTarget::None);
+        diagram.draw_label(at, &write.to_string(), NUMBER, ColorToken::Ink, HitTarget::None);
     }
     let tracked = tracked.and_then(|write| find_lsn(&server.log, write));
     let middle = |index: usize| corner.x + NAME_COLUMN_WIDTH + column * (index as f64 + 0.5);

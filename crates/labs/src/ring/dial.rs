@@ -53,7 +53,7 @@ fn draw_remarks(world: &World, diagram: &mut Diagram<'_>) {
             _ if appearance::rejected_last_command(node) => {
                 (diagram.localize(strings::REFUSED).to_owned(), ColorToken::Danger)
             }
-            Some((key, item)) => (format!("{key}: {}", item.value), ColorToken::ColorToken),
+            Some((key, item)) => (format!("{key}: {}", item.value), ColorToken::Ink),
             None => continue,
         };
         let Some(position) = diagram.placement(node.id) else { continue };
@@ -222,9 +222,9 @@ impl Dial {
             pen.line(
                 self.center.polar(foot, turn),
                 self.center.polar(head, turn),
-                Style::stroke(ColorToken::ColorToken, 1.25),
+                Style::stroke(ColorToken::Ink, 1.25),
             );
-            pen.circle(self.center.polar(head, turn), 1.8, Style::fill(ColorToken::ColorToken));
+            pen.circle(self.center.polar(head, turn), 1.8, Style::fill(ColorToken::Ink));
         }
     }
 

@@ -77,7 +77,7 @@ impl Panel {
         self.draw_headline(diagram, keys.copies.total, &captions);
         self.y += 18.0;
         let change_label = format!("{} {}", pending.node, strings::does(&pending.kind, lang));
-        self.write(diagram, 0.0, &change_label, small.bold(), ColorToken::ColorToken);
+        self.write(diagram, 0.0, &change_label, small.bold(), ColorToken::Ink);
         self.y += 17.0;
         let phase_label = strings::how(&pending.phase, lang);
         self.write(diagram, 0.0, &phase_label, small, ColorToken::InkSoft);
@@ -102,7 +102,7 @@ impl Panel {
         );
         self.y += 18.0;
         let label = diagram.localize(strings::NONE_MOVES);
-        self.write(diagram, 0.0, label, TextStyle::sans(12.0).bold(), ColorToken::ColorToken);
+        self.write(diagram, 0.0, label, TextStyle::sans(12.0).bold(), ColorToken::Ink);
         self.y += 4.0;
     }
 
@@ -111,7 +111,7 @@ impl Panel {
         let (large, small) = (TextStyle::sans(24.0), TextStyle::sans(12.0));
         let number = format_thousands(number);
         self.y += 22.0;
-        self.write(diagram, 0.0, &number, large, ColorToken::ColorToken);
+        self.write(diagram, 0.0, &number, large, ColorToken::Ink);
         let x = large.width_of(&number) + 8.0;
         let [full, short] = captions;
         let label = if x + small.width_of(full) <= self.area.width { full } else { short };
@@ -218,7 +218,7 @@ impl Panel {
         diagram.scene.pen(Layer::Strips, HitTarget::None).line(
             Point::new(x, top),
             Point::new(x, self.y + 5.0),
-            Style::stroke(ColorToken::ColorToken, 1.0),
+            Style::stroke(ColorToken::Ink, 1.0),
         );
     }
 
@@ -243,7 +243,7 @@ impl Panel {
             pen.rect(migrating, 0.0, Style::stroke(ink, 1.0).dashed(3.0, 2.0));
         }
         let name = TextStyle::sans(12.0);
-        self.write(diagram, 0.0, &load.node.to_string(), name, ColorToken::ColorToken);
+        self.write(diagram, 0.0, &load.node.to_string(), name, ColorToken::Ink);
         let deviation = ((load.held as f64 / scale.ideal.max(1.0) - 1.0) * 100.0).round() as i64;
         let percent = if deviation < 0 { format!("−{} %", -deviation) } else { format!("+{deviation} %") };
         let at = Point::new(self.area.right(), self.y);
@@ -252,7 +252,7 @@ impl Panel {
             at,
             &percent,
             text_style,
-            if deviation >= 20 { ColorToken::ColorToken } else { ColorToken::InkSoft },
+            if deviation >= 20 { ColorToken::Ink } else { ColorToken::InkSoft },
             HitTarget::None,
         );
     }

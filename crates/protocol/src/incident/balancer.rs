@@ -81,7 +81,7 @@ impl Balancer {
                 let traces = std::mem::take(&mut self.traces);
                 fx.send(from, Message::Traffic { number, ok, failed, traces });
             }
-            Input::Command { op, body: Command::OperatorAction(_) | Command::Buy | Command::Watch }
+            Input::Command { op, body: Command::Order(_) | Command::Buy | Command::Watch }
             | Input::Command { op, body: Command::Hang | Command::Deploy } => fx.reply(op, Reply::Refused),
             Input::Message { .. } | Input::Timer(_) => {}
         }

@@ -112,7 +112,7 @@ impl Console {
                 self.is_dismissed &= !news.is_alert();
             }
             Input::Command { op, body: Command::Watch } => self.watching.push(op),
-            Input::Command { op, body: Command::OperatorAction(order) } => {
+            Input::Command { op, body: Command::Order(order) } => {
                 self.last_number += 1;
                 self.pending_actions.insert(self.last_number, (op, order));
                 if self.pending_actions.len() == 1 {
@@ -126,7 +126,7 @@ impl Console {
                     self.send_next_action(fx);
                 }
             }
-            Input::Timer(Timer::OperatorAction) => self.send_next_action(fx),
+            Input::Timer(Timer::Order) => self.send_next_action(fx),
             Input::Command { op, .. } => fx.reply(op, Reply::Refused),
             Input::Message { .. } | Input::Timer(_) => {}
         }
@@ -136,10 +136,10 @@ impl Console {
     fn send_next_action(&self, fx: &mut Fx<'_>) {
         match self.pending_actions.first_key_value() {
             Some((&number, &(_, order))) => {
-                fx.send(MONITOR_ID, Message::OperatorAction { number, order });
-                fx.set_timer(Timer::OperatorAction, fx.params().check_us);
+                fx.send(MONITOR_ID, Message::Order { number, order });
+                fx.set_timer(Timer::Order, fx.params().check_us);
             }
-            None => fx.cancel_timer(Timer::OperatorAction),
+            None => fx.cancel_timer(Timer::Order),
         }
     }
 }

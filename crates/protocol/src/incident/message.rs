@@ -142,8 +142,7 @@ pub enum Message {
     /// The controller's request to restart a host's replica.
     Restart,
     /// An operator action from the console.
-    #[serde(rename = "Order")]
-    OperatorAction { number: u64, order: OperatorAction },
+    Order { number: u64, order: OperatorAction },
     /// The controller's acknowledgement of an operator action.
     Obeyed { number: u64 },
     /// Health check results for the console.
@@ -169,7 +168,7 @@ impl faultscope_core::Message for Message {
             Self::Routes { .. } => "Routes",
             Self::Run { .. } => "Run",
             Self::Restart => "Restart",
-            Self::OperatorAction { .. } => "Order",
+            Self::Order { .. } => "Order",
             Self::Obeyed { .. } => "Obeyed",
             Self::Report { .. } => "Report",
             Self::Page { .. } => "Page",
@@ -212,8 +211,7 @@ pub enum Timer {
     /// The current health check times out.
     CheckTimeout,
     /// The console retransmits an operator action.
-    #[serde(rename = "Order")]
-    OperatorAction,
+    Order,
 }
 
 impl faultscope_core::Timer for Timer {
@@ -228,7 +226,7 @@ impl faultscope_core::Timer for Timer {
             Self::Backoff => "back-off",
             Self::Check => "next check",
             Self::CheckTimeout => "check timeout",
-            Self::OperatorAction => "order again",
+            Self::Order => "order again",
         }
     }
 }
@@ -246,8 +244,7 @@ pub enum Command {
     /// Upgrades one more shop replica to version 2.
     Deploy,
     /// Submits an operator action at the console.
-    #[serde(rename = "order")]
-    OperatorAction(OperatorAction),
+    Order(OperatorAction),
 }
 
 impl faultscope_core::Command for Command {
@@ -257,11 +254,11 @@ impl faultscope_core::Command for Command {
             Self::Watch => "watch",
             Self::Hang => "hang",
             Self::Deploy => "deploy",
-            Self::OperatorAction(OperatorAction::Restart(_)) => "restart",
-            Self::OperatorAction(OperatorAction::Drain(_)) => "drain",
-            Self::OperatorAction(OperatorAction::Rollback) => "rollback",
-            Self::OperatorAction(OperatorAction::Add(_)) => "add",
-            Self::OperatorAction(OperatorAction::Dismiss) => "dismiss",
+            Self::Order(OperatorAction::Restart(_)) => "restart",
+            Self::Order(OperatorAction::Drain(_)) => "drain",
+            Self::Order(OperatorAction::Rollback) => "rollback",
+            Self::Order(OperatorAction::Add(_)) => "add",
+            Self::Order(OperatorAction::Dismiss) => "dismiss",
         }
     }
 }

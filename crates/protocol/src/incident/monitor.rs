@@ -133,7 +133,7 @@ impl Monitor {
             {
                 (self.traffic, self.traces) = ((ok, failed), traces);
             }
-            Input::Message { from, body: Message::OperatorAction { number, order } } => {
+            Input::Message { from, body: Message::Order { number, order } } => {
                 if number > self.last_action {
                     self.last_action = number;
                     self.apply_action(order, fx);

@@ -121,7 +121,7 @@ fn crash_loop_backs_off_until_rollback() {
         })
         .collect();
     assert_eq!(backoffs[..4], [100_000, 200_000, 400_000, 800_000]);
-    let op = cluster.command(c(2), Command::OperatorAction(OperatorAction::Rollback));
+    let op = cluster.command(c(2), Command::Order(OperatorAction::Rollback));
     cluster.advance_by(2_000_000);
     assert_eq!(cluster.replies[&op], Reply::Done);
     assert!(monitor(&cluster).incident.restored_us > 0);
@@ -137,7 +137,7 @@ fn manual_remediation_waits_for_operator() {
     let IncidentNode::Console(console) = cluster.node(c(2)) else { panic!("c2 is not the console") };
     let has_entry = |event: ConsoleEvent| console.lines.iter().any(|line| line.news == event);
     assert!(has_entry(ConsoleEvent::Errors) && has_entry(ConsoleEvent::NoAnswer(n(4))), "{console:?}");
-    cluster.command(c(2), Command::OperatorAction(OperatorAction::Drain(n(4))));
+    cluster.command(c(2), Command::Order(OperatorAction::Drain(n(4))));
     cluster.advance_by(1_000_000);
     assert_eq!(count_failed_purchases(&mut cluster, 1_000_000), 0);
     assert!(monitor(&cluster).incident.restored_us > 0);

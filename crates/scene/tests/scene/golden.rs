@@ -81,13 +81,13 @@ fn draw_message(
             at + Point::new(0.0, 22.0),
             name,
             TextStyle::sans(12.0).bold().middle(),
-            Style::fill(ColorToken::ColorToken).with_halo(ColorToken::Sheet),
+            Style::fill(ColorToken::Ink).with_halo(ColorToken::Sheet),
         );
 }
 
 fn draw_name(scene: &mut Scene, node: u16, at: Point, name: &'static str, epoch: Option<u64>) {
     let mut pen = scene.pen(Layer::Nodes, HitTarget::Node(node));
-    let name_color = if epoch.is_some() { ColorToken::ColorToken } else { ColorToken::Quiet };
+    let name_color = if epoch.is_some() { ColorToken::Ink } else { ColorToken::Quiet };
     pen.text(
         at + Point::new(0.0, if epoch.is_some() { -1.0 } else { 6.0 }),
         name,
@@ -109,16 +109,11 @@ fn draw_leader(scene: &mut Scene, at: Point) {
     scene
         .pen(Layer::Nodes, HitTarget::Node(1))
         .circle(at, 34.0, Style::fill(ColorToken::Epoch(2)))
-        .circle(at, 33.5, Style::stroke(ColorToken::ColorToken, 1.0))
-        .circle(at, 38.5, Style::stroke(ColorToken::ColorToken, 5.0))
+        .circle(at, 33.5, Style::stroke(ColorToken::Ink, 1.0))
+        .circle(at, 38.5, Style::stroke(ColorToken::Ink, 5.0))
         .circle(badge, 12.0, Style::fill(ColorToken::Sheet).with_stroke(ColorToken::Hair, 1.0))
         .arc(badge, 12.0, 0.0, 0.6, Style::stroke(ColorToken::Accent, 2.5))
-        .glyph(
-            Icon::Cylinder,
-            badge,
-            14.0,
-            Style::stroke(ColorToken::ColorToken, 1.3).with_fill(ColorToken::Sheet),
-        );
+        .glyph(Icon::Cylinder, badge, 14.0, Style::stroke(ColorToken::Ink, 1.3).with_fill(ColorToken::Sheet));
     draw_name(scene, 1, at, "S1", Some(2));
 }
 
@@ -153,7 +148,7 @@ fn draw_strip(scene: &mut Scene) {
     let origin = Point::new(40.0, 200.0);
     scene
         .pen(Layer::Labels, HitTarget::None)
-        .text(origin, "leader", TextStyle::sans(13.0).bold(), Style::fill(ColorToken::ColorToken))
+        .text(origin, "leader", TextStyle::sans(13.0).bold(), Style::fill(ColorToken::Ink))
         .text(
             origin + Point::new(128.0, 0.0),
             "commit 1",
@@ -172,7 +167,7 @@ fn draw_strip(scene: &mut Scene) {
                 cell.center() + Point::new(0.0, 4.0),
                 entry,
                 TextStyle::sans(11.0).middle(),
-                Style::fill(ColorToken::ColorToken),
+                Style::fill(ColorToken::Ink),
             );
     }
 }
@@ -183,7 +178,7 @@ fn legend_matches_golden() {
     let mut scene = Scene::new(400.0, 180.0, "图例 <\"&'> 与转义");
     for (index, icon) in Icon::ALL.into_iter().enumerate() {
         let at = Point::new(30.0 + 50.0 * index as f64, 30.0);
-        let style = Style::stroke(ColorToken::ColorToken, 1.4).with_fill(ColorToken::Sheet);
+        let style = Style::stroke(ColorToken::Ink, 1.4).with_fill(ColorToken::Sheet);
         scene.pen(Layer::Nodes, HitTarget::None).glyph(icon, at, 24.0, style);
     }
     for number in 1..=8_u8 {
@@ -213,7 +208,7 @@ fn legend_matches_golden() {
             Point::new(20.0, 144.0),
             "领导者 a<b & \"c\"",
             TextStyle::sans(13.0),
-            Style::fill(ColorToken::ColorToken),
+            Style::fill(ColorToken::Ink),
         )
         .text(
             Point::new(380.0, 144.0),
@@ -225,7 +220,7 @@ fn legend_matches_golden() {
             Point::new(200.0, 168.0),
             "Two leaders",
             TextStyle::serif(17.0).middle(),
-            Style::fill(ColorToken::ColorToken),
+            Style::fill(ColorToken::Ink),
         );
     let options =
         SvgOptions { use_css_variables: true, language: "zh-CN", background: None, id_prefix: "legend-" };

@@ -112,8 +112,7 @@ fn invalid_numbers_produce_valid_svg() {
     for value in [f64::NAN, f64::INFINITY, f64::NEG_INFINITY, 1e300, -1.0] {
         let mut scene = Scene::new(value, value, "senseless");
         let at = Point::new(value, value);
-        let style =
-            Style::fill(ColorToken::ColorToken).with_stroke(ColorToken::ColorToken, value as f32).hatched();
+        let style = Style::fill(ColorToken::Ink).with_stroke(ColorToken::Ink, value as f32).hatched();
         scene
             .pen(Layer::Nodes, HitTarget::Node(1))
             .circle(at, value, style)

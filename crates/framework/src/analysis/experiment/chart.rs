@@ -166,7 +166,7 @@ fn draw_row(scene: &mut Scene, scale: &Scale, series: &SeriesReport, lang: Lang,
     let up = if remark.is_some() { HALF_LINE } else { 0.0 };
     let mut pen = scene.pen(Layer::Labels, HitTarget::None);
     let at = Point::new(SIDE_MARGIN, y + BASELINE_OFFSET - up);
-    pen.text(at, series.name.clone(), label_style(), Style::fill(ColorToken::ColorToken));
+    pen.text(at, series.name.clone(), label_style(), Style::fill(ColorToken::Ink));
     if let Some(remark) = remark {
         let at = Point::new(SIDE_MARGIN, y + BASELINE_OFFSET + HALF_LINE);
         pen.text(at, remark, label_style(), Style::fill(ColorToken::Quiet));
@@ -254,8 +254,7 @@ fn draw_spread(scene: &mut Scene, left: f64, right: f64, y: f64) {
 
 /// Draws a reference value as a diamond, in the danger colour if it is outside the interval.
 fn draw_reference(scene: &mut Scene, x: f64, y: f64, position: Option<ReferencePosition>) {
-    let ink =
-        if position == Some(ReferencePosition::Within) { ColorToken::ColorToken } else { ColorToken::Danger };
+    let ink = if position == Some(ReferencePosition::Within) { ColorToken::Ink } else { ColorToken::Danger };
     scene.pen(Layer::Selection, HitTarget::None).diamond(Point::new(x, y), 8.5, Style::stroke(ink, 1.6));
 }
 

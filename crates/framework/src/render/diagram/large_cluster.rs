@@ -117,9 +117,7 @@ pub(super) fn draw_discs(diagram: &mut Diagram<'_>, variant: &dyn Variant, world
         }
     };
     circles(Layer::Nodes, &|disc_style| disc_style.is_blocked.then(|| (3.5, Style::fill(ColorToken::Warn))));
-    circles(Layer::Nodes, &|disc_style| {
-        (disc_style.ring == 1).then(|| (2.0, Style::fill(ColorToken::ColorToken)))
-    });
+    circles(Layer::Nodes, &|disc_style| (disc_style.ring == 1).then(|| (2.0, Style::fill(ColorToken::Ink))));
     // Draw the outline as a larger disc underneath, because two fills are cheaper than a fill and a stroke.
     circles(Layer::Nodes, &|disc_style| (disc_style.ring != 2).then(|| (0.5, Style::fill(disc_style.edge))));
     if has_outline {

@@ -133,7 +133,7 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
                 Icon::Lock,
                 placement.center,
                 18.0,
-                Style::fill(ColorToken::ColorToken).with_stroke(ColorToken::ColorToken, 1.2),
+                Style::fill(ColorToken::Ink).with_stroke(ColorToken::Ink, 1.2),
             );
         }
     }

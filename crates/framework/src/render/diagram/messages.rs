@@ -280,7 +280,7 @@ fn draw_label(
             &[position],
             &content,
             anchored,
-            ColorToken::ColorToken,
+            ColorToken::Ink,
             HitTarget::Message(message.id),
         ) {
             return true;

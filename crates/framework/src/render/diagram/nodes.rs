@@ -84,16 +84,8 @@ pub(super) fn paint_disc(
         }
         (_, Edge::Thick) => {
             let width = if is_mini { 3.0 } else { 5.0 };
-            pen.circle(
-                center,
-                radius,
-                Style::fill(fill_color(appearance)).with_stroke(ColorToken::ColorToken, 1.0),
-            );
-            pen.circle(
-                center,
-                radius + 2.0 + f64::from(width) / 2.0,
-                Style::stroke(ColorToken::ColorToken, width),
-            );
+            pen.circle(center, radius, Style::fill(fill_color(appearance)).with_stroke(ColorToken::Ink, 1.0));
+            pen.circle(center, radius + 2.0 + f64::from(width) / 2.0, Style::stroke(ColorToken::Ink, width));
         }
         (_, Edge::Tentative) => {
             let style = Style::fill(fill_color(appearance))
@@ -145,7 +137,7 @@ fn draw_name(diagram: &mut Diagram<'_>, placement: NodePlacement, node: &Node, a
         let plate = Rect::new(center.x - width / 2.0, center.y - height / 2.0, width, height);
         pen.rect(plate, 2.0, Style::fill(ColorToken::NodeDown));
     }
-    pen.text(at, name, font, Style::fill(if is_down { ColorToken::InkSoft } else { ColorToken::ColorToken }));
+    pen.text(at, name, font, Style::fill(if is_down { ColorToken::InkSoft } else { ColorToken::Ink }));
     if has_epoch {
         let small = TextStyle::sans(if radius >= 28.0 { 12.0 } else { 11.0 }).bold().middle();
         let color =
@@ -404,7 +396,7 @@ fn draw_labels_beside(
     };
     let role_at = Point::new(left, role_baseline);
     if fits(diagram, role_at, role, role_style) {
-        diagram.draw_label(role_at, role, role_style, ColorToken::ColorToken, target);
+        diagram.draw_label(role_at, role, role_style, ColorToken::Ink, target);
     }
     if !remark.is_empty() {
         let at = if in_one_line {
@@ -455,7 +447,7 @@ fn draw_lab_badges(
     from: Point,
 ) {
     let font = TextStyle::sans(12.0);
-    let color = if appearance.is_blocked { ColorToken::Warn } else { ColorToken::ColorToken };
+    let color = if appearance.is_blocked { ColorToken::Warn } else { ColorToken::Ink };
     let mut at = from;
     for (icon, label) in appearance.badges.iter().take(2) {
         diagram.scene.pen(Layer::Strips, HitTarget::Node(placement.id.code())).glyph(
@@ -548,7 +540,7 @@ fn draw_labels_stacked(
     let half_remark = (text_width - role_style.width_of(role)) / 2.0;
     let role_at = Point::new(if is_wide { x - half_remark } else { x }, text_top + 11.0);
     if !role.is_empty() && fits(diagram, role_at, role, role_style) {
-        diagram.draw_label(role_at, role, role_style, ColorToken::ColorToken, target);
+        diagram.draw_label(role_at, role, role_style, ColorToken::Ink, target);
     }
     let remark_at = if is_wide {
         Point::new(x + (text_width - remark_style.width_of(remark)) / 2.0, text_top + 11.0)
@@ -572,7 +564,7 @@ fn draw_lab_badges_outside(diagram: &mut Diagram<'_>, placement: NodePlacement, 
     let outwards = if is_left { -1.0 } else { 1.0 };
     let font =
         TextStyle { anchor: if is_left { Anchor::End } else { Anchor::Start }, ..TextStyle::sans(12.0) };
-    let color = if appearance.is_blocked { ColorToken::Warn } else { ColorToken::ColorToken };
+    let color = if appearance.is_blocked { ColorToken::Warn } else { ColorToken::Ink };
     let target = HitTarget::Node(placement.id.code());
     let edge = placement.center.x + outwards * (placement.radius + MAX_RIM + 10.0);
     let rows = appearance.badges.len().min(2);
@@ -732,7 +724,7 @@ impl<'a> Strip<'a> {
 
 pub(super) fn draw_commit_bar(pen: &mut Pen<'_>, edge: Rect) {
     let (top, bottom) = (Point::new(edge.x, edge.y), Point::new(edge.x, edge.bottom()));
-    pen.line(top, bottom, Style::stroke(ColorToken::ColorToken, 2.0));
+    pen.line(top, bottom, Style::stroke(ColorToken::Ink, 2.0));
 }
 
 pub(super) fn draw_cell(pen: &mut Pen<'_>, rect: Rect, cell: &Cell, has_labels: bool) {
@@ -747,7 +739,7 @@ pub(super) fn draw_cell(pen: &mut Pen<'_>, rect: Rect, cell: &Cell, has_labels: 
     let font = cell_font();
     if has_labels && font.width_of(&cell.label) <= rect.width - 2.0 {
         let at = Point::new(rect.center().x, rect.center().y + 4.0);
-        pen.text(at, cell.label.clone(), font, Style::fill(ColorToken::ColorToken));
+        pen.text(at, cell.label.clone(), font, Style::fill(ColorToken::Ink));
     }
 }
 

@@ -117,12 +117,7 @@ fn scene_at(session: &Session, at_us: u64, timing: &AnimationOptions, options: &
         .line(Point::new(0.0, top), Point::new(options.width, top), style)
         .line(Point::new(left, middle), Point::new(right, middle), Style::stroke(ColorToken::Rule, 2.0))
         .line(Point::new(left, middle), here, Style::stroke(ColorToken::Accent, 2.0))
-        .text(
-            Point::new(16.0, top + 16.0),
-            time,
-            TextStyle::sans(12.0).bold(),
-            Style::fill(ColorToken::ColorToken),
-        );
+        .text(Point::new(16.0, top + 16.0), time, TextStyle::sans(12.0).bold(), Style::fill(ColorToken::Ink));
     scene
 }
 

@@ -352,14 +352,7 @@ fn draw_lane_names(canvas: &mut Canvas<'_>, labels: &mut Labels) {
         let target = placement.row.nodes.first().map_or(HitTarget::None, |node| HitTarget::Node(node.code()));
         let at = Point::new(NAME_X, canvas.top + placement.middle() + 4.0);
         let font = TextStyle::sans(12.0).bold();
-        labels.try_draw(
-            &mut canvas.scene,
-            &[at],
-            &placement.row.name(),
-            font,
-            ColorToken::ColorToken,
-            target,
-        );
+        labels.try_draw(&mut canvas.scene, &[at], &placement.row.name(), font, ColorToken::Ink, target);
     }
 }
 
@@ -522,7 +515,7 @@ pub(super) fn draw_marks(canvas: &mut Canvas<'_>, labels: &mut Labels, marks: &[
                 9.0
             }
             MarkKind::Decision => {
-                pen.glyph(Icon::Star, at, 14.0, star_style(ColorToken::ColorToken));
+                pen.glyph(Icon::Star, at, 14.0, star_style(ColorToken::Ink));
                 12.0
             }
             MarkKind::Crash => {

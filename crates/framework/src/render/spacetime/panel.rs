@@ -191,15 +191,11 @@ fn draw_cause_markers(canvas: &mut Canvas<'_>, session: &Session, steps: &[u64])
     let mut pen = canvas.scene.pen(Layer::Selection, HitTarget::None);
     for pair in markers.windows(2) {
         if let Some((from, to)) = arrows::clip_horizontally(pair[0].0, pair[1].0, view) {
-            pen.line(from, to, Style::stroke(ColorToken::ColorToken, 1.5).dashed(1.5, 3.0));
+            pen.line(from, to, Style::stroke(ColorToken::Ink, 1.5).dashed(1.5, 3.0));
         }
     }
     for (at, number) in markers.into_iter().filter(|(at, _)| view.contains(*at)) {
-        pen.circle(
-            at,
-            CAUSE_MARKER_RADIUS,
-            Style::fill(ColorToken::ColorToken).with_stroke(ColorToken::Sheet, 1.5),
-        );
+        pen.circle(at, CAUSE_MARKER_RADIUS, Style::fill(ColorToken::Ink).with_stroke(ColorToken::Sheet, 1.5));
         let font = TextStyle::sans(11.0).bold().middle();
         pen.text(Point::new(at.x, at.y + 4.0), number.to_string(), font, Style::fill(ColorToken::Sheet));
     }
