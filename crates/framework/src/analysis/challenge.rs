@@ -48,7 +48,7 @@ pub fn lesson_text(lab: &'static Lab, variant: &dyn Variant, source: &LessonSour
     let violation =
         Violation::find(lab, &run, run.actions.first().map_or(0, |scheduled| scheduled.time.at_us))?;
     let mut text =
-        format!("story {}\ntitle\n{}", source.id, per_language("  ", |lang| source.title.get(lang).into()));
+        format!("lesson {}\ntitle\n{}", source.id, per_language("  ", |lang| source.title.get(lang).into()));
     if source.id == REPLAY_LESSON.id {
         violation.write_replay(&run, &mut text)
     } else {

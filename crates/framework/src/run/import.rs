@@ -111,7 +111,7 @@ impl DetectedFormat {
             '@' => Some(Self::Script),
             '(' if begins("(?<") => Some(Self::Export),
             _ if begins("sequenceDiagram") => Some(Self::Export),
-            _ if begins("story ") && text.lines().count() > 1 => Some(Self::Lesson),
+            _ if (begins("lesson ") || begins("story ")) && text.lines().count() > 1 => Some(Self::Lesson),
             _ if text.lines().count() > 1 && has_words() => Some(Self::MultilineText),
             _ => None,
         }
@@ -285,6 +285,7 @@ mod tests {
             (b" [\n  1, 2]", DetectedFormat::Json),
             (b"<!DOCTYPE html>\n<a href='#a:b'>a run</a>", DetectedFormat::Html),
             (b"<svg xmlns='http://www.w3.org/2000/svg'/>", DetectedFormat::Image),
+            (b"lesson x\ntitle\n  en: X\n", DetectedFormat::Lesson),
             (b"story x\ntitle\n  en: X\n", DetectedFormat::Lesson),
             (b"@153200 crash.n2\n@400ms heal\n", DetectedFormat::Script),
             (b"name,age\nada,36\n", DetectedFormat::MultilineText),

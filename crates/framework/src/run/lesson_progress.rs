@@ -419,7 +419,7 @@ mod tests {
 
     #[test]
     fn hidden_diagram_is_revealed_on_success_or_giving_up() {
-        let text = LAB.lessons[0].text.replace("  goal\n", "  dark\n  goal\n");
+        let text = LAB.lessons[0].text.replace("  goal\n", "  hide-diagram\n  goal\n");
         let (mut session, mut progress, transition) = LessonProgress::begin(&LAB, &text).unwrap();
         play(transition, &mut progress, &mut session);
         assert!(!progress.is_diagram_hidden());

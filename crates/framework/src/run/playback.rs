@@ -150,8 +150,8 @@ pub enum Pace {
 
 impl Pace {
     /// The keywords that select a non-default pace in a lesson file.
-    pub const KEYWORDS: [(&str, Self); 3] =
-        [("slow", Self::Slow), ("quick", Self::Quick), ("cut", Self::Instant)];
+    pub const KEYWORDS: [(&str, Self); 4] =
+        [("slow", Self::Slow), ("quick", Self::Quick), ("instant", Self::Instant), ("cut", Self::Instant)];
 
     /// Returns the minimum and maximum duration, in microseconds of real time.
     const fn bounds_us(self) -> (u64, u64) {

@@ -1,0 +1,156 @@
+//! The data types of a parsed lesson.
+
+use faultscope_sim::RunSpec;
+
+use super::{LessonError, LessonErrorKind};
+use crate::lab::i18n::Lang;
+use crate::lab::open_error::OpenError;
+use crate::run::playback::Pace;
+
+/// An owned string in every supported language.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct LocalizedString {
+    pub(super) en: String,
+    pub(super) zh: String,
+}
+
+impl LocalizedString {
+    /// Returns the string in `lang`.
+    pub fn get(&self, lang: Lang) -> &str {
+        match lang {
+            Lang::En => &self.en,
+            Lang::Zh => &self.zh,
+        }
+    }
+}
+
+/// A parsed lesson file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Lesson {
+    /// The id, which matches the file name.
+    pub id: String,
+    /// The display name.
+    pub title: LocalizedString,
+    /// The run in which the lesson starts.
+    pub run: RunSpec,
+    /// The steps, in order.
+    pub steps: Vec<LessonStep>,
+    pub(super) run_line: usize,
+}
+
+impl Lesson {
+    /// Wraps `error` with the line number of the lesson's run spec.
+    pub fn run_error(&self, error: OpenError) -> LessonError {
+        LessonError::new(self.run_line, LessonErrorKind::Run(error))
+    }
+
+    /// Returns a copy with a different seed, under which the lesson's claims may not hold.
+    #[must_use]
+    pub fn with_seed(&self, seed: u64) -> Self {
+        let mut lesson = self.clone();
+        lesson.run.seed = seed;
+        lesson
+    }
+}
+
+/// One step of a lesson.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct LessonStep {
+    /// The one-based line number in the file.
+    pub line: usize,
+    /// The narration shown when the step is reached.
+    pub narration: LocalizedString,
+    /// An optional multiple-choice question.
+    pub question: Option<Question>,
+    /// An optional task for the reader.
+    pub goal: Option<Goal>,
+    /// The pace of the transition to this step.
+    pub pace: Pace,
+    /// Whether the diagram is hidden until the goal is reached.
+    pub hides_diagram: bool,
+    pub(super) directives: Vec<Directive>,
+    pub(super) spotlight: Vec<String>,
+    pub(super) masked: Vec<String>,
+}
+
+/// An `until`, `do` or `assert` line. It is kept as source text because names are bound only during playback.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Directive {
+    pub(super) line: usize,
+    pub(super) kind: DirectiveKind,
+    pub(super) source: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum DirectiveKind {
+    Until,
+    Do,
+    Assert,
+}
+
+/// A multiple-choice question that asks the reader for a prediction.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Question {
+    /// The question text.
+    pub text: LocalizedString,
+    /// The possible answers.
+    pub options: Vec<Choice>,
+}
+
+/// One answer to a question.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Choice {
+    /// Whether this is the correct answer.
+    pub is_correct: bool,
+    /// The answer text.
+    pub text: LocalizedString,
+    /// The reason why the answer is correct or incorrect.
+    pub explanation: LocalizedString,
+}
+
+/// A condition that the reader must reach within a fault budget.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Goal {
+    /// The one-based line number in the file.
+    pub line: usize,
+    /// The limit on virtual time, in microseconds.
+    pub within_us: u64,
+    /// The maximum number of uses of each action verb.
+    pub allowed: Vec<(String, u32)>,
+    /// The explanation shown once the goal is reached.
+    pub explanation: Option<LocalizedString>,
+    pub(super) condition: String,
+    pub(super) solution: Vec<Directive>,
+}
+
+impl Goal {
+    /// Returns whether the budget lists `verb`.
+    pub fn allows(&self, verb: &str) -> bool {
+        self.allowed.iter().any(|(allowed, _)| allowed == verb)
+    }
+}
+
+/// The result of evaluating a goal against a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct GoalStatus {
+    /// The step at which the goal was reached, if any.
+    pub reached: Option<u64>,
+    /// Whether the time limit has passed.
+    pub is_expired: bool,
+    /// Whether the run differs from the lesson's before the goal begins, which disqualifies it.
+    pub has_altered_start: bool,
+    /// `(verb, used, allowed)` for each action verb that was used or is allowed.
+    pub usage: Vec<(String, u32, u32)>,
+}
+
+impl GoalStatus {
+    /// Returns whether any action was used more often than allowed.
+    pub fn is_over_budget(&self) -> bool {
+        self.usage.iter().any(|(_, done, allowed)| done > allowed)
+    }
+
+    /// Returns whether the goal was reached within budget, from the lesson's starting state.
+    pub fn is_achieved(&self) -> bool {
+        self.reached.is_some() && !self.is_over_budget() && !self.has_altered_start
+    }
+}

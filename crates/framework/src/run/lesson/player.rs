@@ -1,0 +1,523 @@
+//! Plays a lesson in a session and evaluates its goals.
+
+use std::sync::Arc;
+
+use faultscope_core::NodeId;
+use faultscope_sim::{ActionTime, RunSpec, ScheduledAction, SimState};
+
+use super::model::{
+    Directive, DirectiveKind, Goal, GoalStatus, Lesson, LessonStep, LocalizedString, Question,
+};
+use super::parser::{parse_predicate, resolve_node};
+use super::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, MAX_UNTIL_US, is_free_action};
+use crate::lab::Lab;
+use crate::lab::i18n::{self, Lang};
+use crate::run::playback::{Pace, Transition};
+use crate::run::predicate::{Predicate, PredicateMatcher};
+use crate::run::session::{CursorPosition, Session};
+
+/// The number of steps replayed at a time.
+const CHUNK_STEPS: u64 = 256;
+
+/// The state needed to return to a lesson step and replay the transition to it.
+#[derive(Clone)]
+struct Checkpoint {
+    run: RunSpec,
+    position: CursorPosition,
+    /// The earliest time for the reader's actions. Any position up to the end of booting counts as the start.
+    earliest_action: ActionTime,
+    bindings: Vec<(String, NodeId)>,
+    /// The cursor after each of the step's directives. The last is the step's position.
+    waypoints: Vec<CursorPosition>,
+}
+
+impl Checkpoint {
+    fn new(session: &Session, bindings: Vec<(String, NodeId)>, waypoints: Vec<CursorPosition>) -> Self {
+        let at_us = session.now_us();
+        let earliest_action = if session.step() <= session.boot_steps() {
+            ActionTime::default()
+        } else {
+            ActionTime { at_us, after_steps: session.world().steps_at(at_us) }
+        };
+        Self {
+            run: session.spec_without_cursor(),
+            position: session.cursor_position(),
+            earliest_action,
+            bindings,
+            waypoints,
+        }
+    }
+}
+
+/// A driver that moves a session through the steps of a lesson.
+#[derive(Clone)]
+pub struct Player {
+    lesson: Arc<Lesson>,
+    /// The start, followed by one checkpoint per step reached.
+    checkpoints: Vec<Checkpoint>,
+    /// The actions of the most recently shown solution.
+    solution_actions: Vec<ScheduledAction>,
+}
+
+impl Player {
+    /// Opens a lesson's run, positioned before the first step.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the run cannot be opened or a step names an unknown property.
+    pub fn new(lab: &'static Lab, lesson: &Lesson) -> Result<(Session, Self), LessonError> {
+        let session = Session::open(lab, &lesson.run).map_err(|error| lesson.run_error(error))?;
+        for step in &lesson.steps {
+            check_properties(step, &session)?;
+        }
+        let start = Checkpoint::new(&session, Vec::new(), Vec::new());
+        Ok((
+            session,
+            Self { lesson: Arc::new(lesson.clone()), checkpoints: vec![start], solution_actions: Vec::new() },
+        ))
+    }
+
+    /// Returns the lesson being played.
+    pub fn lesson(&self) -> &Lesson {
+        &self.lesson
+    }
+
+    /// Returns the zero-based index of the current step, or `None` before the first.
+    pub fn position(&self) -> Option<usize> {
+        self.checkpoints.len().checked_sub(2)
+    }
+
+    /// Returns the current step, or `None` before the first.
+    pub fn step(&self) -> Option<&LessonStep> {
+        self.lesson.steps.get(self.position()?)
+    }
+
+    /// Returns whether another step follows.
+    pub fn has_next(&self) -> bool {
+        self.checkpoints.len() <= self.lesson.steps.len()
+    }
+
+    /// Restores the current step and plays to the next. Returns whether there was one.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if a directive fails. The session is left at the point of failure.
+    pub fn next(&mut self, session: &mut Session) -> Result<bool, LessonError> {
+        let lesson = self.lesson.clone();
+        let Some(step) = lesson.steps.get(self.checkpoints.len() - 1) else { return Ok(false) };
+        self.restore(session)?;
+        let (mut bindings, mut waypoints) = (self.bindings().to_vec(), Vec::new());
+        for directive in &step.directives {
+            execute_directive(directive, session, &mut bindings)?;
+            waypoints.push(session.cursor_position());
+        }
+        self.checkpoints.push(Checkpoint::new(session, bindings, waypoints));
+        Ok(true)
+    }
+
+    /// Moves to the previous step. Returns whether there was one.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the run cannot be reopened.
+    pub fn back(&mut self, session: &mut Session) -> Result<bool, LessonError> {
+        if self.checkpoints.len() <= 1 {
+            return Ok(false);
+        }
+        let is_lesson_run = self.is_lesson_run(session);
+        self.checkpoints.pop();
+        self.restore_checkpoint(session, is_lesson_run)?;
+        Ok(true)
+    }
+
+    /// Restores the session to the current step. The reader's later actions are kept as a branch.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the run cannot be reopened.
+    pub fn restore(&self, session: &mut Session) -> Result<(), LessonError> {
+        self.restore_checkpoint(session, self.is_lesson_run(session))
+    }
+
+    /// Returns whether the session's run is one that the lesson itself produced.
+    fn is_lesson_run(&self, session: &Session) -> bool {
+        let actions = session.run().actions();
+        self.solution_actions == actions
+            || self.checkpoints.iter().any(|checkpoint| checkpoint.run.actions == actions)
+    }
+
+    fn restore_checkpoint(&self, session: &mut Session, is_lesson_run: bool) -> Result<(), LessonError> {
+        let Some(checkpoint) = self.checkpoints.last() else { return Ok(()) };
+        let spec = session.spec_without_cursor();
+        if (RunSpec { actions: checkpoint.run.actions.clone(), ..spec }) == checkpoint.run {
+            session.switch_to_actions(&checkpoint.run.actions, !is_lesson_run);
+        } else {
+            *session = Session::open(session.lab(), &checkpoint.run)
+                .map_err(|error| self.error(LessonErrorKind::Run(error)))?;
+        }
+        session.go_to(checkpoint.position, MAX_UNTIL_STEPS);
+        Ok(())
+    }
+
+    /// Rewinds a session from the current lesson step to the previous one, discards later simulation steps
+    /// and returns the transition forward.
+    pub fn transition(&self, session: &mut Session) -> Transition {
+        let (from, waypoints, pace) = match &self.checkpoints[..] {
+            [.., before, here] => {
+                (before.position, &here.waypoints[..], self.step().map_or(Pace::Instant, |step| step.pace))
+            }
+            _ => (session.cursor_position(), &[][..], Pace::Instant),
+        };
+        rewind_for_transition(session, from, waypoints, pace)
+    }
+
+    /// Returns the current step's narration, or the title before the first step.
+    pub fn narration(&self, lang: Lang) -> String {
+        self.interpolate(self.step().map_or(&self.lesson.title, |step| &step.narration), lang)
+    }
+
+    /// Substitutes bound node names into a narration, question or option.
+    pub fn interpolate(&self, text: &LocalizedString, lang: Lang) -> String {
+        let nodes: Vec<(&str, String)> =
+            self.bindings().iter().rev().map(|(name, node)| (name.as_str(), node.to_string())).collect();
+        let values: Vec<(&str, &str)> = nodes.iter().map(|(name, node)| (*name, node.as_str())).collect();
+        join_units(&i18n::fill(text.get(lang), &values))
+    }
+
+    /// Returns the nodes whose labels would reveal the answer to the current question.
+    pub fn masked_nodes(&self) -> Vec<NodeId> {
+        self.step().map_or_else(Vec::new, |step| self.nodes(step, &step.masked))
+    }
+
+    fn nodes(&self, step: &LessonStep, named: &[String]) -> Vec<NodeId> {
+        named.iter().filter_map(|name| resolve_node(name, self.bindings(), step.line).ok()).collect()
+    }
+
+    /// Returns the nodes to highlight: those listed by `highlight` and, if there are any, those mentioned in the
+    /// text.
+    pub fn spotlight(&self) -> Vec<NodeId> {
+        let Some(step) = self.step() else { return Vec::new() };
+        // The node names were validated during parsing.
+        let mut nodes = self.nodes(step, &step.spotlight);
+        if !nodes.is_empty() {
+            let question_text =
+                step.question.as_ref().map(|question| self.interpolate(&question.text, Lang::En));
+            for text in [Some(self.narration(Lang::En)), question_text].iter().flatten() {
+                let words = text.split(|ch: char| !ch.is_ascii_alphanumeric());
+                for node in words.filter_map(|word| word.parse::<NodeId>().ok()) {
+                    if !nodes.contains(&node) {
+                        nodes.push(node);
+                    }
+                }
+            }
+        }
+        nodes
+    }
+
+    /// Returns the current step's question.
+    pub fn question(&self) -> Option<&Question> {
+        self.step()?.question.as_ref()
+    }
+
+    /// Returns the current step's goal.
+    pub fn goal(&self) -> Option<&Goal> {
+        self.step()?.goal.as_ref()
+    }
+
+    /// Returns whether the run matches the lesson's up to the current step, with all other actions coming
+    /// later.
+    pub(crate) fn has_lesson_prefix(&self, session: &Session) -> bool {
+        self.checkpoints.last().is_none_or(|checkpoint| {
+            let reader_actions = session.run().actions().strip_prefix(&checkpoint.run.actions[..]);
+            reader_actions.is_some_and(|reader_actions| {
+                reader_actions.iter().all(|scheduled| scheduled.time >= checkpoint.earliest_action)
+            })
+        })
+    }
+
+    /// Evaluates the current goal, if any, from the lesson's position up to the session's cursor.
+    pub fn evaluate_goal(&self, session: &Session) -> Option<GoalStatus> {
+        self.evaluate_goal_from(session, 0)
+    }
+
+    /// Evaluates the goal, skipping steps before `checked_until`, which were already checked. Rechecking long
+    /// runs is slow.
+    pub(crate) fn evaluate_goal_from(&self, session: &Session, checked_until: u64) -> Option<GoalStatus> {
+        let (goal, checkpoint) = (self.goal()?, self.checkpoints.last()?);
+        let condition = parse_predicate(&goal.condition, &checkpoint.bindings).ok()?;
+        let done = session.run().actions().iter().skip(checkpoint.run.actions.len());
+        let mut usage: Vec<(String, u32, u32)> =
+            goal.allowed.iter().map(|(verb, allowed)| (verb.clone(), 0, *allowed)).collect();
+        for scheduled in done {
+            let verb = scheduled.action.verb();
+            match usage.iter_mut().find(|(listed, ..)| *listed == verb) {
+                Some((_, count, _)) => *count += 1,
+                None if is_free_action(verb) => {}
+                None => usage.push((verb.to_owned(), 1, 0)),
+            }
+        }
+        // Stop at the cursor so that the status does not reveal the future.
+        let until_us = checkpoint.position.now_us.saturating_add(goal.within_us);
+        let last = session.run().steps_until(until_us).min(session.step());
+        let from = checkpoint.position.step.max(checked_until.min(last));
+        let reached = first_match(session, &condition, from, last).map(|(step, _)| step);
+        let is_expired = session.now_us() > until_us;
+        Some(GoalStatus { reached, is_expired, has_altered_start: !self.has_lesson_prefix(session), usage })
+    }
+
+    /// Verifies a lesson by playing every step and every goal's solution.
+    ///
+    /// # Errors
+    /// Returns the first failure.
+    pub fn verify(lab: &'static Lab, lesson: &Lesson) -> Result<(), LessonError> {
+        let (mut session, mut player) = Self::new(lab, lesson)?;
+        while player.next(&mut session)? {
+            player.verify_goal(&session)?;
+        }
+        Ok(())
+    }
+
+    /// Verifies the current goal, if any, on copies of the session.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the solution misses the goal, or the goal is reached without any action.
+    pub fn verify_goal(&self, session: &Session) -> Result<(), LessonError> {
+        let Some(goal) = self.goal() else { return Ok(()) };
+        self.verify_goal_needs_action(session)?;
+        let until_us = session.now_us().saturating_add(goal.within_us);
+        let mut solved = session.fork();
+        self.play_solution(goal, &mut solved)?;
+        solved.advance(until_us, MAX_UNTIL_STEPS);
+        if self.evaluate_goal(&solved).is_some_and(|status| status.is_achieved()) {
+            Ok(())
+        } else {
+            Err(LessonError::new(goal.line, LessonErrorKind::SolutionFails))
+        }
+    }
+
+    /// Verifies on a copy of the session that the goal requires an action.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the step has no goal, or the goal is reached without any action.
+    pub fn verify_goal_needs_action(&self, session: &Session) -> Result<(), LessonError> {
+        let line = self.step().map_or(self.lesson.run_line, |step| step.line);
+        let goal = self.goal().ok_or(LessonError::new(line, LessonErrorKind::Missing("goal")))?;
+        let mut idle = session.fork();
+        idle.advance(session.now_us().saturating_add(goal.within_us), MAX_UNTIL_STEPS);
+        if self.evaluate_goal(&idle).is_some_and(|status| status.is_achieved()) {
+            return Err(LessonError::new(goal.line, LessonErrorKind::TrivialGoal));
+        }
+        Ok(())
+    }
+
+    /// Applies the stored solution from the current step and returns its transition, or `None` if there is no
+    /// goal. The reader's attempt is kept as a branch.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the solution fails.
+    pub fn solve(&mut self, session: &mut Session) -> Result<Option<Transition>, LessonError> {
+        let Some(goal) = self.goal() else { return Ok(None) };
+        self.restore(session)?;
+        let from = session.cursor_position();
+        let waypoints = self.play_solution(goal, session)?;
+        self.solution_actions = session.run().actions().to_vec();
+        Ok(Some(rewind_for_transition(session, from, &waypoints, Pace::Slow)))
+    }
+
+    /// See [`crate::run::lesson_progress::LessonProgress::solution_us`].
+    pub(crate) fn solution_us(&self, session: &Session) -> Option<u64> {
+        let goal = self.goal()?;
+        let mut solved = session.fork();
+        self.restore(&mut solved).ok()?;
+        let from_us = solved.now_us();
+        self.play_solution(goal, &mut solved).ok()?;
+        Some(solved.now_us().saturating_sub(from_us))
+    }
+
+    /// Plays the solution until the goal is reached, and returns the waypoints.
+    fn play_solution(&self, goal: &Goal, session: &mut Session) -> Result<Vec<CursorPosition>, LessonError> {
+        let (mut bindings, mut waypoints) = (self.bindings().to_vec(), Vec::new());
+        let condition =
+            Directive { line: goal.line, kind: DirectiveKind::Until, source: goal.condition.clone() };
+        for directive in goal.solution.iter().chain([&condition]) {
+            execute_directive(directive, session, &mut bindings)?;
+            waypoints.push(session.cursor_position());
+        }
+        Ok(waypoints)
+    }
+
+    fn bindings(&self) -> &[(String, NodeId)] {
+        self.checkpoints.last().map_or(&[], |checkpoint| &checkpoint.bindings)
+    }
+
+    fn error(&self, kind: LessonErrorKind) -> LessonError {
+        LessonError::new(self.lesson.run_line, kind)
+    }
+}
+
+/// Rewinds the session to `from` and returns the transition through the waypoints.
+fn rewind_for_transition(
+    session: &mut Session,
+    from: CursorPosition,
+    waypoints: &[CursorPosition],
+    pace: Pace,
+) -> Transition {
+    session.go_to(from, MAX_UNTIL_STEPS);
+    session.discard_future();
+    Transition::new(session.run(), from, waypoints, pace)
+}
+
+/// Rejects predicates on properties that the variant does not check, since they could never match.
+fn check_properties(step: &LessonStep, session: &Session) -> Result<(), LessonError> {
+    let known: Vec<&'static str> = session.properties().iter().map(|property| property.id).collect();
+    let goal = step.goal.iter();
+    let predicates = step
+        .directives
+        .iter()
+        .filter(|directive| directive.kind != DirectiveKind::Do)
+        .map(|directive| (directive.line, &directive.source));
+    for (line, source) in predicates.chain(goal.map(|goal| (goal.line, &goal.condition))) {
+        let placeholders: Vec<(String, NodeId)> = source
+            .split('$')
+            .skip(1)
+            .map(|part| part.chars().take_while(char::is_ascii_alphanumeric).collect())
+            .map(|name| (name, NodeId::server(1)))
+            .collect();
+        let predicate =
+            parse_predicate(source, &placeholders).map_err(|kind| LessonError::new(line, kind))?;
+        if let Some(id) = predicate.properties().find(|id| !known.contains(id)) {
+            return Err(LessonError::new(line, LessonErrorKind::UnknownProperty(id.to_owned(), known)));
+        }
+    }
+    Ok(())
+}
+
+fn execute_directive(
+    directive: &Directive,
+    session: &mut Session,
+    bindings: &mut Vec<(String, NodeId)>,
+) -> Result<(), LessonError> {
+    let to_error = |kind| LessonError::new(directive.line, kind);
+    match directive.kind {
+        DirectiveKind::Until => {
+            let predicate = directive.predicate(bindings)?;
+            let from = session.step();
+            let node = play_until(session, &predicate)
+                .ok_or_else(|| to_error(LessonErrorKind::NotReached(directive.source.clone(), from)))?;
+            bindings.extend(predicate.binding().zip(node).map(|(name, node)| (name.to_owned(), node)));
+        }
+        DirectiveKind::Assert => {
+            let predicate = directive.predicate(bindings)?;
+            let sim_state = session.run().state_after(session.step());
+            let held = predicate.holds(session.variant(), &sim_state, None);
+            let node = held.ok_or_else(|| {
+                to_error(LessonErrorKind::ClaimFails(directive.source.clone(), session.step()))
+            })?;
+            bindings.extend(predicate.binding().zip(node).map(|(name, node)| (name.to_owned(), node)));
+        }
+        DirectiveKind::Do => {
+            let action = directive.action(bindings)?;
+            if has_waiting_action(session) {
+                return Err(to_error(LessonErrorKind::ActsInThePast));
+            }
+            // Discard the search's lookahead so that the action does not fork a branch.
+            session.discard_future();
+            session.apply_action(action).map_err(|error| to_error(LessonErrorKind::Run(error)))?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns whether an action is scheduled after the cursor. Acting earlier would drop it.
+fn has_waiting_action(session: &Session) -> bool {
+    let (now_us, steps) = (session.now_us(), session.world().steps_at(session.now_us()));
+    session
+        .run()
+        .actions()
+        .iter()
+        .any(|scheduled| (scheduled.time.at_us, scheduled.time.after_steps) > (now_us, steps))
+}
+
+/// Plays until a predicate holds. Returns `None` if it never does; the inner option is the node that matched.
+fn play_until(session: &mut Session, predicate: &Predicate) -> Option<Option<NodeId>> {
+    if let Some(at_us) = predicate.time_us() {
+        let is_near = at_us.saturating_sub(session.now_us()) <= MAX_UNTIL_US;
+        let has_arrived = at_us <= session.now_us() || (is_near && session.advance(at_us, MAX_UNTIL_STEPS));
+        return has_arrived.then_some(None);
+    }
+    let (start, until_us) = (session.step(), session.now_us().saturating_add(MAX_UNTIL_US));
+    if let Some(node) = predicate.holds(session.variant(), &session.run().state_after(start), None) {
+        return Some(node);
+    }
+    let mut from = start;
+    while from < start + MAX_UNTIL_STEPS {
+        if from >= session.len() && session.play_ahead(until_us, CHUNK_STEPS) == 0 {
+            return None;
+        }
+        let last = session.len().min(from + CHUNK_STEPS);
+        if let Some((step, node)) = next_match(session, predicate, from, last) {
+            session.seek_step(step);
+            return (session.now_us() <= until_us).then_some(node);
+        }
+        from = last;
+    }
+    None
+}
+
+/// Finds the first step in `start..=last` at which a predicate holds.
+fn first_match(
+    session: &Session,
+    predicate: &Predicate,
+    start: u64,
+    last: u64,
+) -> Option<(u64, Option<NodeId>)> {
+    let sim_state = session.run().state_after(start);
+    match predicate.holds(session.variant(), &sim_state, None) {
+        Some(node) => Some((start, node)),
+        None => next_match(session, predicate, start, last),
+    }
+}
+
+/// Finds the first step after `from`, up to `last`, at which a predicate holds.
+fn next_match(
+    session: &Session,
+    predicate: &Predicate,
+    from: u64,
+    last: u64,
+) -> Option<(u64, Option<NodeId>)> {
+    let mut found = None;
+    let mut matcher = PredicateMatcher::new(predicate, session.variant());
+    let mut first = from + 1;
+    while found.is_none() && first <= last {
+        let chunk_last = last.min(first + CHUNK_STEPS - 1);
+        session.run().replay(first, chunk_last, |sim_state: &SimState, step| {
+            if found.is_none() {
+                found = matcher.holds(sim_state, Some(step)).map(|node| (step.number, node));
+            }
+        });
+        first = chunk_last + 1;
+    }
+    found
+}
+
+/// Joins numbers to their units with non-breaking spaces.
+fn join_units(text: &str) -> String {
+    let is_unit = |word: &str| {
+        let end = word.find(|ch: char| !ch.is_alphabetic() && ch != '%').unwrap_or(word.len());
+        matches!(&word[..end], "%" | "µs" | "ms" | "s" | "KB" | "MB")
+    };
+    let mut joined = String::with_capacity(text.len());
+    for (index, word) in text.split(' ').enumerate() {
+        let follows_number = joined.ends_with(|ch: char| ch.is_ascii_digit()) && is_unit(word);
+        joined.extend((index > 0).then_some(if follows_number { '\u{a0}' } else { ' ' }));
+        joined.push_str(word);
+    }
+    joined
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_stay_joined_to_their_units() {
+        assert_eq!(join_units("39 % in 150 ms, or 11.3 s."), "39\u{a0}% in 150\u{a0}ms, or 11.3\u{a0}s.");
+        assert_eq!(join_units("3 servers  see n1 spread"), "3 servers  see n1 spread");
+    }
+}
