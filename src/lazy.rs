@@ -1,6 +1,6 @@
 //! Lazy loading of the home page, the code that handles runs, and the worker's request handlers.
 //!
-//! The program is split into chunks at functions marked `wasm_split`, and `static/parts.js` fetches them.
+//! The program is split into chunks at functions marked `wasm_split`, and `static/chunk-loader.js` fetches them.
 //! Anything reachable without such a function lands in the initial chunk, so the root component accesses runs
 //! only through the traits below.
 
@@ -141,12 +141,12 @@ fn load_home_chunk() -> Result<HomeRenderer, LoadError> {
     Ok(|props| html! { <Home ..props /> })
 }
 
-#[wasm_split(stage, fallible)]
+#[wasm_split(runs, fallible)]
 fn load_runs_chunk() -> Result<&'static dyn RunLoader, LoadError> {
     Ok(&run_loader::Loader)
 }
 
-#[wasm_split(answers, fallible)]
+#[wasm_split(worker, fallible)]
 fn load_handlers_chunk() -> Result<RequestHandler, LoadError> {
     Ok(|request| Box::pin(handlers::load_and_handle(request)))
 }

@@ -26,10 +26,10 @@ fn main() {
         if let Some(root) = root {
             // The first render blocks a phone for a while, so let the shell paint first.
             spawn_local(async move {
-                host::shell_seen().await;
+                host::wait_for_shell().await;
                 let props = app::AppProps { initial_run: app::load_initial_run().await };
                 yew::Renderer::<app::App>::with_root_and_props(root, props).render();
-                host::tell_started();
+                host::notify_started();
             });
         }
     }

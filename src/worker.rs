@@ -2,7 +2,7 @@
 //! responses.
 //!
 //! The first request spawns the worker through `static/host.js`. In the worker, `static/worker.js` passes
-//! each request to [`faultscope_answer`].
+//! each request to [`faultscope_handle_request`].
 
 pub(crate) mod handlers;
 
@@ -22,7 +22,7 @@ use crate::lazy;
 /// Handles one request. Called by `static/worker.js` in the worker.
 #[wasm_bindgen]
 #[allow(unreachable_pub)] // Required by wasm-bindgen.
-pub async fn faultscope_answer(text: String) -> String {
+pub async fn faultscope_handle_request(text: String) -> String {
     lazy::handle_request(text).await
 }
 
@@ -52,10 +52,10 @@ thread_local! {
     static IS_UNAVAILABLE: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Exposes `window.faultscope_ask(text) -> Promise<string>`.
+/// Exposes `window.faultscope_request(text) -> Promise<string>`.
 pub(crate) fn expose_api() {
     let callback = Closure::<dyn FnMut(String) -> Promise>::new(|text: String| dispatch(&text));
-    crate::components::diagram::test_api::expose("faultscope_ask", callback.into_js_value());
+    crate::components::diagram::test_api::expose("faultscope_request", callback.into_js_value());
 }
 
 /// Sends a request and returns a promise of the response.
@@ -110,7 +110,7 @@ fn mark_unavailable(reason: &JsValue) {
 
 impl WorkerClient {
     fn spawn() -> Result<Self, JsValue> {
-        let worker = crate::platform::host::worker(&wasm_bindgen::module())?;
+        let worker = crate::platform::host::spawn_worker(&wasm_bindgen::module())?;
         let pending = PendingRequests::default();
         let listener = message_listener(pending.clone());
         worker.set_onmessage(Some(listener.as_ref().unchecked_ref()));

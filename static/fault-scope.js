@@ -4,7 +4,7 @@
 //
 //   run="raft:basic;r1;s42"   run spec or link
 //   lab="raft"                lab to open instead of a run
-//   story="first-election"    lesson to open
+//   lesson="first-election"   lesson to open (alias: `story`)
 //   lang, theme               override the page's language and theme
 //   poster="picture.svg"      poster image
 //   height="480"              height in pixels (default: derived from the width)
@@ -25,16 +25,16 @@
     button { all: unset; display: block; position: relative; cursor: pointer; overflow: hidden; }
     /* Height follows width, with extra space for a lesson, and is the same before and after loading. */
     button, iframe { box-sizing: border-box; display: block; width: 100%; aspect-ratio: 16 / 10; min-height: 340px; max-height: 560px; }
-    :host([story]) :is(button, iframe) { min-height: 560px; max-height: 640px; }
+    :host(:is([lesson], [story])) :is(button, iframe) { min-height: 560px; max-height: 640px; }
     :host([height]) :is(button, iframe) { aspect-ratio: auto; height: var(--height); min-height: 0; max-height: none; }
     /* The transition reports any change of text colour. */
     button, iframe { transition: color 1ms; border: 1px solid color-mix(in srgb, currentColor 24%, transparent); border-radius: 4px; }
     button:focus-visible { outline: 3px solid currentColor; outline-offset: 2px; }
     img { display: block; width: 100%; height: 100%; object-fit: contain; }
-    .sign { position: absolute; left: 50%; top: 50%; width: 64px; height: 64px; margin: -32px 0 0 -32px; border-radius: 50%;
+    .play-icon { position: absolute; left: 50%; top: 50%; width: 64px; height: 64px; margin: -32px 0 0 -32px; border-radius: 50%;
       background: #1b1d20; box-shadow: 0 0 0 2px #fffefb; }
-    .sign path { fill: #fffefb; }
-    button:hover .sign { background: #000; }`;
+    .play-icon path { fill: #fffefb; }
+    button:hover .play-icon { background: #000; }`;
 
   // Measures a colour's lightness (0 to 1) and whether it is mostly opaque. Painting it handles every CSS colour
   // syntax.
@@ -49,7 +49,7 @@
   };
 
   class FaultScope extends HTMLElement {
-    static observedAttributes = ['run', 'lab', 'story', 'src', 'poster', 'lang', 'theme', 'height', 'sandbox', 'single'];
+    static observedAttributes = ['run', 'lab', 'lesson', 'story', 'src', 'poster', 'lang', 'theme', 'height', 'sandbox', 'single'];
     #frame = null;
     #sentPreferences = '';
     #abortController = new AbortController();
@@ -86,7 +86,8 @@
     load({ focus = false, play = false } = {}) {
       const frame = document.createElement('iframe');
       const params = new URLSearchParams({ theme: this.#theme(), lang: this.#language() });
-      if (this.getAttribute('story')) params.set('story', this.getAttribute('story'));
+      const lesson = this.getAttribute('lesson') || this.getAttribute('story');
+      if (lesson) params.set('lesson', lesson);
       if (play) params.set('play', '');
       const sandbox = this.getAttribute('sandbox');
       if (sandbox !== null) frame.setAttribute('sandbox', sandbox);
@@ -116,7 +117,7 @@
         else image.src = this.#defaultPosterUrl();
       });
       const icon = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
-      icon.setAttribute('class', 'sign');
+      icon.setAttribute('class', 'play-icon');
       icon.setAttribute('viewBox', '0 0 64 64');
       const path = document.createElementNS(icon.namespaceURI, 'path');
       path.setAttribute('d', 'M25 19l22 13-22 13z');

@@ -10,7 +10,7 @@
   const JS_MIME_TYPE = 'text/javascript';
 
   // Starts a worker and passes it the compiled module, to avoid a second download and compilation.
-  const worker = (program) => {
+  const spawnWorker = (program) => {
     const instance = startWorker();
     const script = document.querySelector('link[rel=modulepreload]')?.href;
     instance.postMessage({ script, program });
@@ -29,7 +29,7 @@
   };
 
   // Returns the text of a file that is inlined in the page or served alongside it.
-  const file = async (path) => {
+  const fetchText = async (path) => {
     const inlineFiles = inlineText('files');
     if (inlineFiles) return JSON.parse(inlineFiles)[path] ?? Promise.reject(new Error(`${path}: not in this file`));
     const response = await fetch(path);
@@ -38,7 +38,7 @@
   };
 
   // Renders an SVG to a PNG at 2x scale.
-  const png = async (svg) => {
+  const svgToPng = async (svg) => {
     const image = new Image();
     const url = blobUrl([svg], 'image/svg+xml');
     try {
@@ -48,7 +48,7 @@
       [canvas.width, canvas.height] = [image.naturalWidth * 2, image.naturalHeight * 2];
       canvas.getContext('2d').drawImage(image, 0, 0, canvas.width, canvas.height);
       return await new Promise((resolve, reject) => {
-        canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error('no picture'))), 'image/png');
+        canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error('failed to encode the PNG'))), 'image/png');
       });
     } finally {
       URL.revokeObjectURL(url);
@@ -63,18 +63,18 @@
     const resolveAfterTwoFrames = () => requestAnimationFrame(() => requestAnimationFrame(resolve));
     new PerformanceObserver(resolveAfterTwoFrames).observe({ type: 'paint', buffered: true });
   });
-  const shellSeen = () => shellPainted;
+  const waitForShell = () => shellPainted;
 
   // Resolves when optional work may run. Not every browser has `requestIdleCallback`.
-  const idle = () => new Promise((resolve) => {
+  const waitForIdle = () => new Promise((resolve) => {
     if (!navigator.connection?.saveData) (globalThis.requestIdleCallback ?? setTimeout)(resolve);
   });
 
   const started = new Promise((resolve) => {
     addEventListener('faultscope-started', resolve);
   });
-  const tellStarted = () => dispatchEvent(new Event('faultscope-started'));
-  globalThis.faultscopeHost = { worker, file, png, idle, shellSeen, tellStarted };
+  const notifyStarted = () => dispatchEvent(new Event('faultscope-started'));
+  globalThis.faultscopeHost = { spawnWorker, fetchText, svgToPng, waitForIdle, waitForShell, notifyStarted };
 
   // Notify the embedding page once the app has started.
   if (isEmbedded && parent !== window) {
@@ -82,7 +82,7 @@
     // Accept theme and language updates from the parent only.
     addEventListener('message', ({ source, data }) => {
       if (source === parent && data?.faultscope === 'wish') {
-        dispatchEvent(new CustomEvent('faultscope-wish', { detail: String(data.wish) }));
+        dispatchEvent(new CustomEvent('faultscope-preference', { detail: String(data.wish) }));
       }
     });
   }
@@ -101,6 +101,6 @@
   };
   if (metaContent('offline') && !isEmbedded) {
     // Registration can fail for many reasons; the page still works online.
-    registerServiceWorker(metaContent('offline')).catch((reason) => console.debug('not kept for offline use:', reason));
+    registerServiceWorker(metaContent('offline')).catch((reason) => console.debug('failed to register the service worker:', reason));
   }
 }

@@ -2,24 +2,24 @@
 
 {
   const lab = /^#([a-z-]+)(?::|$)/.exec(location.hash)?.[1];
-  const card = lab && document.querySelector(`.shell .plate[href^="#${lab}:"]`);
+  const card = lab && document.querySelector(`.shell .lab-card[href^="#${lab}:"]`);
   if (card) {
     const summary = document.createElement('div');
-    summary.className = 'asked';
-    summary.append(...card.querySelectorAll('h3 > span, .asks'));
+    summary.className = 'linked-lab';
+    summary.append(...card.querySelectorAll('h3 > span, .lab-problem'));
     document.querySelector('.shell .hero').before(summary);
   }
   const { dataset } = document.documentElement;
   if (dataset.start === 'run') dataset.start = 'lab';
 
   // Prefetch this URL's chunks while the main module downloads. `static/chunk-loader.js` consumes the responses.
-  const neededChunks = location.hash.length > 1 ? ['stage', lab] : ['home'];
-  globalThis.faultscopeEarly = new Map();
-  for (const link of document.querySelectorAll('link[rel=part]')) {
+  const neededChunks = location.hash.length > 1 ? ['runs', lab] : ['home'];
+  globalThis.faultscopePrefetched = new Map();
+  for (const link of document.querySelectorAll('link[rel=chunk]')) {
     if (!link.dataset.for.split(' ').some((chunk) => neededChunks.includes(chunk))) continue;
     const response = fetch(link.href, { integrity: link.integrity });
     // The chunk loader handles any error.
     response.catch(() => {});
-    faultscopeEarly.set(link.getAttribute('href'), response);
+    faultscopePrefetched.set(link.getAttribute('href'), response);
   }
 }

@@ -21,9 +21,9 @@ async function load({ script, program }) {
 }
 
 async function handleRequest(glue, text) {
-  if (!text.startsWith(TIMED_PREFIX)) return glue.faultscope_answer(text);
+  if (!text.startsWith(TIMED_PREFIX)) return glue.faultscope_handle_request(text);
   const startMs = performance.now();
-  const response = await glue.faultscope_answer(text.slice(TIMED_PREFIX.length));
+  const response = await glue.faultscope_handle_request(text.slice(TIMED_PREFIX.length));
   return `${performance.now() - startMs} ${response}`;
 }
 

@@ -28,11 +28,11 @@ pub(crate) fn invalid_run_card(invalid: &InvalidRun, lang: Lang, dismiss: &Callb
     };
     let [before, at, after] = excerpt(text, span);
     html! {
-        <div class="problem" role="alert">
+        <div class="error-card" role="alert">
             <b>{ strings::CANNOT_OPEN.get(lang) }</b>
             <p>{ error.message(lang) }</p>
             <code>{ before }<mark>{ at }</mark>{ after }</code>
-            <div class="ways">
+            <div class="btn-group">
                 <a href="#">{ strings::HOME.get(lang) }</a>
                 <button type="button" onclick={dismiss.reform(|_: MouseEvent| ())}>
                     { strings::DISMISS.get(lang) }
@@ -52,11 +52,11 @@ pub(crate) enum LoadFailure {
 }
 
 impl LoadFailure {
-    /// Returns the last failure recorded by `static/parts.js`.
+    /// Returns the last failure recorded by `static/chunk-loader.js`.
     pub(crate) fn last() -> Self {
-        let reason = Reflect::get(&js_sys::global(), &"faultscopeTrouble".into()).ok();
+        let reason = Reflect::get(&js_sys::global(), &"faultscopeLoadFailure".into()).ok();
         match reason.and_then(|reason| reason.as_string()).as_deref() {
-            Some("changed") => Self::VersionMismatch,
+            Some("version-mismatch") => Self::VersionMismatch,
             _ => Self::Network,
         }
     }
@@ -78,14 +78,14 @@ pub(crate) fn load_failure_card(
     dismiss: &Callback<()>,
 ) -> Html {
     html! {
-        <div class="problem" role="alert">
+        <div class="error-card" role="alert">
             <b>{ strings::LOAD_FAILED.get(lang) }</b>
             <p>{ failure.message().get(lang) }</p>
-            <div class="ways">
+            <div class="btn-group">
                 <button type="button" onclick={retry.reform(|_: MouseEvent| ())}>{ strings::RETRY.get(lang) }</button>
                 if failure == LoadFailure::VersionMismatch {
-                    // `static/rescue.js` handles this button.
-                    <button type="button" data-rescue="reload">{ strings::RELOAD.get(lang) }</button>
+                    // `static/error-fallback.js` handles this button.
+                    <button type="button" data-recovery="reload">{ strings::RELOAD.get(lang) }</button>
                 }
                 <button type="button" onclick={dismiss.reform(|_: MouseEvent| ())}>{ strings::DISMISS.get(lang) }</button>
             </div>

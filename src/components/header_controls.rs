@@ -25,7 +25,7 @@ pub(crate) fn language_switch(current: Lang, on_intent: &Callback<Intent>) -> Ht
         }
     };
     html! {
-        <div class="either" role="group" aria-label={strings::LANGUAGE.get(current)}>{ for Lang::ALL.map(button) }</div>
+        <div class="segmented" role="group" aria-label={strings::LANGUAGE.get(current)}>{ for Lang::ALL.map(button) }</div>
     }
 }
 
@@ -39,8 +39,8 @@ pub(crate) fn theme_switch(current: ThemeChoice, lang: Lang, on_intent: &Callbac
     let onclick = on_intent.reform(move |_: MouseEvent| Intent::Theme(next));
     let name = format!("{}: {}", strings::THEME.get(lang), text.get(lang));
     html! {
-        <button type="button" class="act small" {onclick} aria-label={name.clone()} title={name}>
-            { icon(glyph) }<span class="when-listed">{ text.get(lang) }</span>
+        <button type="button" class="toolbar-btn small" {onclick} aria-label={name.clone()} title={name}>
+            { icon(glyph) }<span class="menu-only">{ text.get(lang) }</span>
         </button>
     }
 }

@@ -209,7 +209,7 @@ const CIRCLE_WIDE: &str = "M8 1.2a6.8 6.8 0 1 1 0 13.6a6.8 6.8 0 1 1 0-13.6z";
 /// Renders a 16 px icon.
 pub(crate) fn icon(icon: Icon) -> Html {
     html! {
-        <svg class="ico" viewBox="0 0 16 16" aria-hidden="true" focusable="false">
+        <svg class="icon" viewBox="0 0 16 16" aria-hidden="true" focusable="false">
             { for icon.shapes().iter().map(render_shape) }
         </svg>
     }
@@ -226,7 +226,7 @@ fn render_shape(shape: &Shape) -> Html {
 /// Renders the Faultscope logo: a cracked node.
 pub(crate) fn logo() -> Html {
     html! {
-        <svg class="mark" viewBox="0 0 24 24" aria-hidden="true" focusable="false">
+        <svg class="logo" viewBox="0 0 24 24" aria-hidden="true" focusable="false">
             <circle cx="12" cy="12" r="9.5" />
             <path class="crack" d="M12 2.5v7l-3 3 5 2.5-2 2.5v4" />
         </svg>

@@ -83,7 +83,7 @@ impl Notice {
             // read out.
             <div class="notice">
                 <span>{ &self.message }</span>
-                { action_buttons(&self.actions, "way", lang, on_intent) }
+                { action_buttons(&self.actions, "inline-btn", lang, on_intent) }
                 <button type="button" onclick={dismiss}>{ strings::CLOSE.get(lang) }</button>
             </div>
         }

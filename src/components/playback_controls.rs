@@ -28,9 +28,9 @@ pub(crate) struct PlaybackControlsProps {
 /// Renders all controls in one row, for wide screens.
 pub(crate) fn playback_controls(props: &PlaybackControlsProps) -> Html {
     html! {
-        <div class="trans" role="group" aria-label={strings::PLAYBACK.get(props.lang)}>
+        <div class="playback" role="group" aria-label={strings::PLAYBACK.get(props.lang)}>
             { step_buttons(props, true) }
-            <div class="where">{ time_readout(props) }{ step_readout(props) }</div>
+            <div class="position">{ time_readout(props) }{ step_readout(props) }</div>
             { speed_slider(props) }
             { run_to_buttons(props) }
         </div>
@@ -43,9 +43,9 @@ pub(crate) fn dock_row(props: &PlaybackControlsProps) -> Html {
         <div class="row" role="group" aria-label={strings::PLAYBACK.get(props.lang)}>
             { time_readout(props) }
             { step_buttons(props, false) }
-            <div class="where">
-                <p class="stepno"><b ref={props.playhead.step.clone()}></b>{ " / " }<span ref={props.playhead.total_steps.clone()}></span></p>
-                <p class="stepno">{ speed_label(props.speed) }</p>
+            <div class="position">
+                <p class="step-readout"><b ref={props.playhead.step.clone()}></b>{ " / " }<span ref={props.playhead.total_steps.clone()}></span></p>
+                <p class="step-readout">{ speed_label(props.speed) }</p>
             </div>
         </div>
     }
@@ -60,7 +60,7 @@ fn step_buttons(props: &PlaybackControlsProps, has_start: bool) -> Html {
     let (label, icon_path) =
         if props.is_playing { (strings::PAUSE, PAUSE_ICON) } else { (strings::PLAY, PLAY_ICON) };
     html! {
-        <div class="keys">
+        <div class="playback-buttons">
             if has_start {
                 { icon_button(props, strings::TO_START, "start", Intent::SeekStep(0), START_ICON, "Home") }
             }
@@ -89,7 +89,7 @@ fn icon_button(
     let label = label.get(props.lang);
     html! {
         <button type="button" {class} aria-label={label} title={label} aria-keyshortcuts={shortcut} {onclick}>
-            <svg class="ico" viewBox="0 0 16 16" aria-hidden="true"><path d={icon_path} /></svg>
+            <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={icon_path} /></svg>
         </button>
     }
 }
@@ -97,7 +97,7 @@ fn icon_button(
 /// Renders the elements for the cursor time, which [`Playhead`] fills in.
 fn time_readout(props: &PlaybackControlsProps) -> Html {
     html! {
-        <div class="read"><span ref={props.playhead.time_value.clone()}></span><small ref={props.playhead.time_unit.clone()}></small></div>
+        <div class="time-readout"><span ref={props.playhead.time_value.clone()}></span><small ref={props.playhead.time_unit.clone()}></small></div>
     }
 }
 
@@ -105,10 +105,10 @@ fn step_readout(props: &PlaybackControlsProps) -> Html {
     let (step, total) = (props.playhead.step.clone(), props.playhead.total_steps.clone());
     match props.lang {
         Lang::En => html! {
-            <p class="stepno">{ "step " }<b ref={step}></b>{ " of " }<span ref={total}></span></p>
+            <p class="step-readout">{ "step " }<b ref={step}></b>{ " of " }<span ref={total}></span></p>
         },
         Lang::Zh => html! {
-            <p class="stepno">{ "第 " }<b ref={step}></b>{ " 步 / 共 " }<span ref={total}></span>{ " 步" }</p>
+            <p class="step-readout">{ "第 " }<b ref={step}></b>{ " 步 / 共 " }<span ref={total}></span>{ " 步" }</p>
         },
     }
 }
@@ -131,19 +131,19 @@ fn speed_slider(props: &PlaybackControlsProps) -> Html {
         if factor(props.speed) >= 0.95 { strings::SPEED_MULTIPLE } else { strings::SPEED_FRACTION };
     html! {
         <div class="speed">
-            <span class="lab" aria-hidden="true">{ strings::SPEED.get(props.lang) }</span>
+            <span class="label" aria-hidden="true">{ strings::SPEED.get(props.lang) }</span>
             <span class="scale">
                 <input id="speed" type="range" min={SLOWEST.to_string()} max={FASTEST.to_string()} step="5"
                     value={props.speed.to_string()} list="speed-ticks" aria-label={strings::SPEED.get(props.lang)}
                     aria-valuetext={template.fill(props.lang, &[("speed", &speed_text)])} {oninput} />
-                <span class="scale-words" aria-hidden="true">
+                <span class="scale-labels" aria-hidden="true">
                     <i>{ "1/1000" }</i><i>{ "1/10" }</i><i>{ "1" }</i><i>{ "10×" }</i>
                 </span>
                 <datalist id="speed-ticks">
                     { for (SLOWEST..=FASTEST).step_by(100).map(|tick| html! { <option value={tick.to_string()} /> }) }
                 </datalist>
             </span>
-            <output class="speed-now" for="speed" aria-hidden="true">{ speed_label(props.speed) }</output>
+            <output class="speed-value" for="speed" aria-hidden="true">{ speed_label(props.speed) }</output>
         </div>
     }
 }
@@ -152,19 +152,19 @@ fn run_to_buttons(props: &PlaybackControlsProps) -> Html {
     let more = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::RunUntil)));
     html! {
         <div class="until" role="group" aria-label={strings::RUN_TO.get(props.lang)}>
-            <span class="lab" aria-hidden="true">{ strings::RUN_TO.get(props.lang) }</span>
-            { for STOPS.iter().map(|&(stop, name)| stop_button(props, stop, name)) }
+            <span class="label" aria-hidden="true">{ strings::RUN_TO.get(props.lang) }</span>
+            { for STOPS.iter().map(|&(stop, id, name)| stop_button(props, stop, id, name)) }
             <button type="button" data-stop="more" aria-haspopup="dialog" aria-keyshortcuts="R" onclick={more}>{ strings::MORE_STOPS.get(props.lang) }</button>
         </div>
     }
 }
 
-/// The events that have a run-to button, with their labels.
-const STOPS: [(Breakpoint, LocalizedText); 4] = [
-    (Breakpoint::Message, strings::MESSAGE_STOP),
-    (Breakpoint::Note, strings::NOTE_STOP),
-    (Breakpoint::Decision, strings::DECISION_STOP),
-    (Breakpoint::Violation, strings::VIOLATION_STOP),
+/// The events that have a run-to button, with their `data-stop` values and labels.
+const STOPS: [(Breakpoint, &str, LocalizedText); 4] = [
+    (Breakpoint::Message, "message", strings::MESSAGE_STOP),
+    (Breakpoint::Note, "note", strings::NOTE_STOP),
+    (Breakpoint::Decision, "decision", strings::DECISION_STOP),
+    (Breakpoint::Violation, "violation", strings::VIOLATION_STOP),
 ];
 
 /// Returns the localised name of a run-to target.
@@ -182,9 +182,14 @@ pub(crate) fn stop_label(stop: Breakpoint, lang: Lang) -> String {
     }
 }
 
-fn stop_button(props: &PlaybackControlsProps, stop: Breakpoint, name: LocalizedText) -> Html {
+fn stop_button(
+    props: &PlaybackControlsProps,
+    stop: Breakpoint,
+    id: &'static str,
+    name: LocalizedText,
+) -> Html {
     let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::RunTo(stop));
     let name = name.get(props.lang);
     let label = strings::RUN_TO_NEXT.fill(props.lang, &[("what", name)]);
-    html! { <button type="button" data-stop={format!("{stop:?}").to_lowercase()} aria-label={label} {onclick}>{ name }</button> }
+    html! { <button type="button" data-stop={id} aria-label={label} {onclick}>{ name }</button> }
 }

@@ -52,8 +52,23 @@ const ALL: [Pane; 9] = [
 ];
 
 impl Pane {
-    /// Returns the pane's CSS class, which is also its name in storage.
-    const fn name(self) -> &'static str {
+    /// Returns the pane's CSS class.
+    const fn class(self) -> &'static str {
+        match self {
+            Self::Lesson => "lesson-pane",
+            Self::Sidebar => "sidebar",
+            Self::Timeline => "time-pane",
+            Self::LogTable => "log-table",
+            Self::Inspector => "inspector",
+            Self::Verdicts => "verdicts",
+            Self::Rules => "rules",
+            Self::Statistics => "statistics",
+            Self::EventLog => "events",
+        }
+    }
+
+    /// Returns the pane's name in a stored layout.
+    const fn storage_name(self) -> &'static str {
         match self {
             Self::Lesson => "story",
             Self::Sidebar => "side",
@@ -103,12 +118,12 @@ impl Pane {
 
     fn element(self) -> Option<HtmlElement> {
         let document = web_sys::window()?.document()?;
-        document.query_selector(&format!(".frame .{}", self.name())).ok()??.dyn_into().ok()
+        document.query_selector(&format!(".layout .{}", self.class())).ok()??.dyn_into().ok()
     }
 
     fn splitter(self) -> Option<Element> {
         let document = web_sys::window()?.document()?;
-        document.query_selector(&format!(".split[data-pane={}]", self.name())).ok()?
+        document.query_selector(&format!(".splitter[data-pane={}]", self.class())).ok()?
     }
 
     fn size_px(self) -> Option<i32> {
@@ -137,7 +152,7 @@ impl PaneLayout {
         let mut layout = Self { collapsed: Vec::new(), ..Self::default() };
         for entry in text.split_ascii_whitespace() {
             let (name, size) = entry.split_once('=').unwrap_or((entry, ""));
-            let Some(&pane) = ALL.iter().find(|pane| pane.name() == name) else { continue };
+            let Some(&pane) = ALL.iter().find(|pane| pane.storage_name() == name) else { continue };
             match size.parse() {
                 Ok(size_px) if (1..=MAX_SIZE_PX).contains(&size_px) => layout.set_size(pane, Some(size_px)),
                 Err(_) if size.is_empty() && !layout.collapsed.contains(&pane) => layout.collapsed.push(pane),
@@ -149,8 +164,8 @@ impl PaneLayout {
 
     /// Serialises the layout, as in `side=400 ins=260 rulebook`. A bare name means collapsed.
     fn serialize(&self) -> String {
-        let sizes = self.sizes_px.iter().map(|(pane, size_px)| format!("{}={size_px}", pane.name()));
-        let collapsed = self.collapsed.iter().map(|pane| pane.name().to_owned());
+        let sizes = self.sizes_px.iter().map(|(pane, size_px)| format!("{}={size_px}", pane.storage_name()));
+        let collapsed = self.collapsed.iter().map(|pane| pane.storage_name().to_owned());
         sizes.chain(collapsed).collect::<Vec<_>>().join(" ")
     }
 
@@ -194,7 +209,7 @@ fn persist() {
 
 /// Returns the CSS classes of a sidebar pane.
 pub(crate) fn class(pane: Pane) -> Classes {
-    classes!("sec", pane.name(), is_collapsed(pane).then_some("folded"))
+    classes!("section", pane.class(), is_collapsed(pane).then_some("collapsed"))
 }
 
 /// Renders a sidebar pane's heading as a button that toggles it.
@@ -202,21 +217,21 @@ pub(crate) fn heading(pane: Pane, title: &str, on_intent: &Callback<Intent>) -> 
     let onclick = on_intent.reform(move |_: MouseEvent| Intent::TogglePane(pane));
     let is_open = !is_collapsed(pane);
     html! {
-        <h2 class="lab"><button type="button" class="folder" aria-expanded={is_open.to_string()} {onclick}>{ title.to_owned() }</button></h2>
+        <h2 class="label"><button type="button" class="collapse-btn" aria-expanded={is_open.to_string()} {onclick}>{ title.to_owned() }</button></h2>
     }
 }
 
 /// Renders a small chevron pointing forwards or backwards.
 pub(crate) fn arrow(is_forward: bool) -> Html {
     let path = if is_forward { "M6 3.5 10.5 8 6 12.5" } else { "M10 3.5 5.5 8l4.5 4.5" };
-    html! { <svg class="ico" viewBox="0 0 16 16" aria-hidden="true" focusable="false"><path d={path} /></svg> }
+    html! { <svg class="icon" viewBox="0 0 16 16" aria-hidden="true" focusable="false"><path d={path} /></svg> }
 }
 
 /// Renders a pane's splitter. [`update_aria`] sets its ARIA values outside Yew.
 pub(crate) fn splitter(pane: Pane, lang: Lang) -> Html {
     let orientation = if pane.is_width() { "vertical" } else { "horizontal" };
     html! {
-        <div class={classes!("split", orientation)} data-pane={pane.name()} role="separator" tabindex="0" aria-orientation={orientation}
+        <div class={classes!("splitter", orientation)} data-pane={pane.class()} role="separator" tabindex="0" aria-orientation={orientation}
             aria-label={pane.splitter_label().get(lang)} title={words::SPLIT_HELP.get(lang)} aria-valuemin="0" aria-valuemax="100"
             aria-valuenow="50" onfocus={Callback::from(|_: FocusEvent| update_aria())}
             onpointerdown={Callback::from(move |event: PointerEvent| on_drag_start(pane, &event))}
@@ -297,7 +312,7 @@ fn resize(pane: Pane, size_px: i32) {
 fn apply_size(pane: Pane, size_px: Option<i32>) {
     let root = web_sys::window().and_then(|window| window.document()?.document_element());
     let Some(root) = root.and_then(|root| root.dyn_into::<HtmlElement>().ok()) else { return };
-    let name = format!("--pane-{}", pane.name());
+    let name = format!("--pane-{}", pane.class());
     let result = match size_px {
         Some(size_px) => root.style().set_property(&name, &format!("{size_px}px")),
         None => root.style().remove_property(&name).map(|_| ()),

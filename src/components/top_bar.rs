@@ -27,9 +27,9 @@ pub(crate) fn top_bar(props: &TopBarProps) -> Html {
     let session = props.handle.read();
     let lab = session.lab();
     html! {
-        <header class="top">
+        <header class="top-bar">
             { home_link(props.lang) }
-            <div class="crumb"><span class="sep" aria-hidden="true">{ "/" }</span><h1>{ lab.title.get(props.lang) }</h1></div>
+            <div class="breadcrumb"><span class="separator" aria-hidden="true">{ "/" }</span><h1>{ lab.title.get(props.lang) }</h1></div>
             { variant_picker(lab, session.variant(), &ablation::extra_disabled_rules(&session), props) }
             { page_controls(props) }
         </header>
@@ -54,7 +54,7 @@ fn variant_picker(
     let is_correct = is_correct_variant && disabled_rules.is_empty();
     let disabled_badge = (!disabled_rules.is_empty()).then(|| {
         let title = strings::WITHOUT_RULES.fill(lang, &[("rules", &disabled_rules.join(", "))]);
-        html! { <span class="less" title={title.clone()} aria-label={title}>{ format!("−{}", disabled_rules.len()) }</span> }
+        html! { <span class="disabled-rules" title={title.clone()} aria-label={title}>{ format!("−{}", disabled_rules.len()) }</span> }
     });
     let overlay = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Variants)));
     let columns: usize = correct.iter().map(|variant| display_width(short_title(lab, *variant, lang))).sum();
@@ -69,7 +69,7 @@ fn variant_picker(
                 { variant_menu("break-it", &flawed, current, !is_correct_variant, false, props) }
             }
             { disabled_badge }
-            <button type="button" class="vchip" onclick={overlay} aria-haspopup="dialog">
+            <button type="button" class="variant-chip" onclick={overlay} aria-haspopup="dialog">
                 { correctness_icon(is_correct) }<span>{ short_title(lab, current, lang) }</span>{ icon(Icon::ChevronDown) }
             </button>
         </>
@@ -131,8 +131,8 @@ fn variant_menu(
     let name = if contains_current { format!("{title} · {count_label}") } else { count_label };
     let heading = if is_flawed { strings::FLAWED_VARIANTS } else { strings::CORRECT_VARIANTS };
     html! {
-        <Menu class={classes!("of-variants", class, contains_current.then_some("on"))} {trigger} {name}>
-            <p class="lab">{ heading.get(lang) }</p>
+        <Menu class={classes!("variant-menu", class, contains_current.then_some("on"))} {trigger} {name}>
+            <p class="label">{ heading.get(lang) }</p>
             <ul class="choices">{ for variants.iter().map(|variant| variant_item(*variant, about.id, lang, &props.on_intent)) }</ul>
         </Menu>
     }
@@ -161,7 +161,7 @@ fn page_controls(props: &TopBarProps) -> Html {
     let open = |overlay| props.on_intent.reform(move |_: MouseEvent| Intent::Overlay(Some(overlay)));
     let settings = || {
         html! {
-            <button type="button" class="act" onclick={open(Overlay::Settings)} aria-haspopup="dialog"
+            <button type="button" class="toolbar-btn" onclick={open(Overlay::Settings)} aria-haspopup="dialog"
                 aria-label={strings::SETTINGS.get(lang)} title={strings::SETTINGS.get(lang)}>
                 { icon(Icon::Settings) }<span>{ strings::SETTINGS.get(lang) }</span>
             </button>
@@ -169,7 +169,7 @@ fn page_controls(props: &TopBarProps) -> Html {
     };
     let compare = || {
         html! {
-            <button type="button" class="act" onclick={open(Overlay::Compare)} aria-haspopup="dialog" aria-keyshortcuts="="
+            <button type="button" class="toolbar-btn" onclick={open(Overlay::Compare)} aria-haspopup="dialog" aria-keyshortcuts="="
                 aria-label={pane_strings::COMPARE.get(lang)} title={pane_strings::COMPARE.get(lang)}>
                 { icon(Icon::Compare) }<span>{ pane_strings::COMPARE.get(lang) }</span>
             </button>
@@ -178,27 +178,27 @@ fn page_controls(props: &TopBarProps) -> Html {
     let presentation = || {
         let onclick = props.on_intent.reform(|_: MouseEvent| Intent::SetViewMode(ViewMode::Presentation));
         html! {
-            <button type="button" class="act small to-large" {onclick} aria-keyshortcuts="W" aria-label={strings::PRESENTATION.get(lang)} title={strings::PRESENTATION.get(lang)}>
+            <button type="button" class="toolbar-btn small presentation-btn" {onclick} aria-keyshortcuts="W" aria-label={strings::PRESENTATION.get(lang)} title={strings::PRESENTATION.get(lang)}>
                 { icon(Icon::Presentation) }
             </button>
         }
     };
     let shortcuts = || {
         html! {
-            <button type="button" class="act small" onclick={open(Overlay::Shortcuts)} aria-haspopup="dialog" aria-keyshortcuts="?"
+            <button type="button" class="toolbar-btn small" onclick={open(Overlay::Shortcuts)} aria-haspopup="dialog" aria-keyshortcuts="?"
                 aria-label={strings::SHORTCUTS.get(lang)} title={strings::SHORTCUTS.get(lang)}>
-                { icon(Icon::Keyboard) }<span class="when-listed">{ strings::SHORTCUTS.get(lang) }</span>
+                { icon(Icon::Keyboard) }<span class="menu-only">{ strings::SHORTCUTS.get(lang) }</span>
             </button>
         }
     };
     html! {
-        <div class="acts">
-            <div class="wide-acts">
+        <div class="toolbar">
+            <div class="toolbar-wide">
                 { settings() }{ compare() }{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }{ presentation() }{ shortcuts() }
             </div>
             <button type="button" class="share" onclick={open(Overlay::Share)} aria-haspopup="dialog"
                 aria-label={strings::SHARE.get(lang)}>{ icon(Icon::Share) }<span>{ strings::SHARE.get(lang) }</span></button>
-            <Menu class="narrow-acts" trigger={icon(Icon::More)} name={strings::MENU.get(lang)}>
+            <Menu class="toolbar-menu" trigger={icon(Icon::More)} name={strings::MENU.get(lang)}>
                 { settings() }{ compare() }{ shortcuts() }{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }
             </Menu>
         </div>

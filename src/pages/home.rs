@@ -72,11 +72,11 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
     let clear = Callback::from(move |_: MouseEvent| set_query.set(String::new()));
     let count = count_label(results.len(), &query, lang);
     html! {
-        <div class="app at-home">
-            <header class="top at-home">
+        <div class="app home-page">
+            <header class="top-bar home-page">
                 { home_link(lang) }
-                <div class="acts">
-                    <div class="wide-acts">{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }</div>
+                <div class="toolbar">
+                    <div class="toolbar-wide">{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }</div>
                 </div>
             </header>
             { props.error_card.clone() }
@@ -89,11 +89,11 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                     </div>
                     <LazyPreview view={PreviewKind::Hero(HeroDiagramProps { lang })} />
                 </div>
-                <search class="find">
+                <search class="search-box">
                     { icon(Icon::Search) }
                     <input type="search" id="find" value={(*query).clone()} {oninput} {onkeydown} {onfocus} autocomplete="off"
                         aria-label={strings::FIND.get(lang)} placeholder={strings::FIND.get(lang)} />
-                    <span class="f" role="status">{ count }</span>
+                    <span class="search-count" role="status">{ count }</span>
                 </search>
                 if results.is_empty() && !query.is_empty() {
                     <div class="none">
@@ -101,16 +101,16 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                         <button type="button" class="btn" onclick={clear}>{ strings::CLEAR.get(lang) }</button>
                     </div>
                 }
-                <div class="plates">
+                <div class="lab-grid">
                     { family_sections(&results, lang, props.theme) }
-                    <section class="fam span-1 yours">
+                    <section class="lab-family span-1 own-run">
                         <header>
-                            <h2 class="lab">{ strings::IMPORT_TITLE.get(lang) }</h2><em>{ strings::IMPORT_PROMPT.get(lang) }</em>
+                            <h2 class="label">{ strings::IMPORT_TITLE.get(lang) }</h2><em>{ strings::IMPORT_PROMPT.get(lang) }</em>
                         </header>
                         <OpenRun {lang} on_intent={props.on_intent.clone()} />
                     </section>
                 </div>
-                <footer class="foot">
+                <footer class="footer">
                     <span>{ strings::FOOT_REAL.get(lang) }</span>
                     <span>{ strings::FOOT_OFFLINE.get(lang) }</span>
                     <span>{ strings::FOOT_KEYS.get(lang) }</span>
@@ -126,7 +126,7 @@ fn start_link(lang: Lang) -> Html {
         return html! {};
     };
     let label = strings::START.fill(lang, &[("story", lesson.get(lang))]);
-    html! { <a class="btn pri" href={format!("#{}", lab.id)}>{ label }</a> }
+    html! { <a class="btn primary" href={format!("#{}", lab.id)}>{ label }</a> }
 }
 
 /// Renders the link to the course, if the site has one. The single-file build does not.

@@ -1,5 +1,5 @@
 //! Embedded mode, which shows only the diagram, playback controls and lesson in a frame. `?embed` enables it,
-//! and `static/first.js` flags the root element before the first paint.
+//! and `static/pre-paint.js` flags the root element before the first paint.
 //!
 //! The host page sets the language and theme, first in the URL and later by messages (`static/host.js`).
 //! Nothing is stored on the user's device, and the host's history is left alone.
@@ -25,9 +25,9 @@ pub(crate) fn is_embedded() -> bool {
 /// Takes the lesson requested in the URL, so that it applies only to the first run opened.
 pub(crate) fn take_requested_lesson() -> Option<String> {
     let root = root()?;
-    let lesson = root.get_attribute("data-story")?;
+    let lesson = root.get_attribute("data-lesson")?;
     // Removing an existing attribute cannot fail.
-    let _ = root.remove_attribute("data-story");
+    let _ = root.remove_attribute("data-lesson");
     Some(lesson)
 }
 
@@ -50,7 +50,7 @@ pub(crate) fn expand_lab_id(text: String) -> String {
 
 /// Listens for theme and language changes from the host page.
 pub(crate) fn listen(window: &Window, on_intent: Callback<Intent>) -> EventListener {
-    EventListener::new(window, "faultscope-wish", move |event| {
+    EventListener::new(window, "faultscope-preference", move |event| {
         let message = Reflect::get(event, &"detail".into()).ok().and_then(|message| message.as_string());
         if let Some(intent) = message.and_then(|message| parse_host_message(&message)) {
             on_intent.emit(intent);
@@ -82,8 +82,8 @@ pub(crate) fn full_page_link(current_spec: impl Fn() -> String + 'static, lang: 
     let onclick: Callback<MouseEvent> = update_href.reform(Into::into);
     let onpointerdown: Callback<PointerEvent> = update_href.reform(Into::into);
     html! {
-        <a class="way-out" href={route::base_url()} target="_blank" rel="noopener" title={OPEN_FULL_PAGE.get(lang)} {onfocus} {onclick} {onpointerdown}>
-            { icon(Icon::Share) }<span class="hid">{ OPEN_FULL_PAGE.get(lang) }</span>
+        <a class="full-page-link" href={route::base_url()} target="_blank" rel="noopener" title={OPEN_FULL_PAGE.get(lang)} {onfocus} {onclick} {onpointerdown}>
+            { icon(Icon::Share) }<span class="visually-hidden">{ OPEN_FULL_PAGE.get(lang) }</span>
         </a>
     }
 }

@@ -77,7 +77,7 @@ fn show(document: &Document, description: &str) -> Result<(), JsValue> {
     let Some(body) = document.body() else { return Ok(()) };
     // Replace the body so that its listeners cannot re-enter the panicked program.
     let new_body: HtmlElement = document.create_element("body")?.dyn_into()?;
-    new_body.set_class_name("failed");
+    new_body.set_class_name("panic-screen");
     let main = append_element(document, &new_body, "main", "")?;
     main.set_attribute("role", "alert")?;
     for (language, title, message) in MESSAGES {
@@ -102,8 +102,8 @@ fn append_run_spec(document: &Document, main: &Element) -> Result<(), JsValue> {
     for (name, label) in [("copy", "Copy · 复制"), ("reload", "Reload · 重新加载")] {
         let button = append_element(document, &buttons, "button", label)?;
         button.set_attribute("type", "button")?;
-        // `static/rescue.js` handles these buttons, since no Rust code may run after the panic.
-        button.set_attribute("data-rescue", name)?;
+        // `static/error-fallback.js` handles these buttons, since no Rust code may run after the panic.
+        button.set_attribute("data-recovery", name)?;
     }
     let home = append_element(document, &buttons, "a", "Home · 首页")?;
     home.set_attribute("href", "?")?;

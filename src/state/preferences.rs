@@ -7,7 +7,7 @@ use web_sys::{Document, Storage};
 use crate::platform::embed;
 use crate::state::intent::ThemeChoice;
 
-// `static/first.js` reads these keys too.
+// `static/pre-paint.js` reads these keys too.
 const LANG_KEY: &str = "faultscope.language";
 const THEME_KEY: &str = "faultscope.theme";
 /// Matches when the system uses a dark colour scheme.
@@ -16,7 +16,7 @@ pub(crate) const DARK_QUERY: &str = "(prefers-color-scheme: dark)";
 /// Matches when the system overrides all colours.
 pub(crate) const FORCED_COLORS_QUERY: &str = "(forced-colors: active)";
 
-/// Returns the document's language, which `static/first.js` sets before the first paint from the stored
+/// Returns the document's language, which `static/pre-paint.js` sets before the first paint from the stored
 /// choice or the browser's preference.
 pub(crate) fn language() -> Lang {
     if root_attribute("lang").starts_with("zh") { Lang::Zh } else { Lang::En }
@@ -104,7 +104,7 @@ pub(crate) fn apply_to_document(lang: Lang, theme: ThemeChoice, title: &str) {
 fn set_theme_color(document: &Document, theme: ThemeChoice) {
     use faultscope_scene::ColorToken;
     use faultscope_scene::theme::hex;
-    for (id, system_theme) in [("frame-light", Theme::Light), ("frame-dark", Theme::Dark)] {
+    for (id, system_theme) in [("theme-color-light", Theme::Light), ("theme-color-dark", Theme::Dark)] {
         let effective = match theme {
             ThemeChoice::System => system_theme,
             ThemeChoice::Light => Theme::Light,

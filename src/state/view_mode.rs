@@ -49,9 +49,9 @@ impl ViewMode {
     /// Returns the mode's CSS class.
     pub(crate) fn class(self) -> Option<&'static str> {
         match self {
-            Self::Simple => Some("first"),
+            Self::Simple => Some("view-simple"),
             Self::Full => None,
-            Self::Presentation => Some("large"),
+            Self::Presentation => Some("view-presentation"),
         }
     }
 

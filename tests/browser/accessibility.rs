@@ -59,7 +59,7 @@ fn no_horizontal_overflow_at_any_width() {
 fn undersized_controls(page: &mut Page, min_size_px: f64) -> Vec<String> {
     let result = page.eval(&format!(
         "[...document.querySelectorAll('a[href], button, input, select, textarea, summary, [role=slider]')].flatMap(it => {{
-            if (it.disabled || it.closest('.hid, .stage-list, .space-view') || !it.checkVisibility({{ visibilityProperty: true }})) return [];
+            if (it.disabled || it.closest('.visually-hidden, .diagram-list, .spacetime-view') || !it.checkVisibility({{ visibilityProperty: true }})) return [];
             const box = (it.closest('label') ?? it).getBoundingClientRect();
             // Half a pixel is the browser's rounding.
             return Math.min(box.width, box.height) >= {min_size_px} - 0.5 ? []
@@ -77,7 +77,7 @@ fn assert_min_target_size(view: View, min_size_px: f64) {
         page.eval(&format!("location.hash = '#{}', true", super::lab_page::spec_at_step(lab, 40)));
         wait_for_lab(&mut page, lab.id);
         undersized.extend(undersized_controls(&mut page, min_size_px));
-        for tab in ["inspect", "verdicts", "log", "time", "story"] {
+        for tab in ["inspect", "verdicts", "log", "time", "lesson"] {
             if view.touch {
                 page.tap(&format!("#tab-{tab}"));
                 page.wait_for(&format!("document.querySelector('#tab-{tab}[aria-selected=true]')"));
@@ -143,7 +143,7 @@ fn traverse_focus(page: &mut Page, key: &str) -> (Vec<String>, Vec<String>) {
                 const name = it => window.stops.get(it) + ' ' + it.outerHTML.slice(0, 100);
                 for (const shown of it.getAnimations({ subtree: true })) shown.finish();
                 // A splitter shows the focus by a bar that it draws.
-                if (getComputedStyle(it, '::after').opacity === '1' && it.matches('.split')) return [name(it), true];
+                if (getComputedStyle(it, '::after').opacity === '1' && it.matches('.splitter')) return [name(it), true];
                 let frame = it;
                 while (frame && getComputedStyle(frame).outlineStyle === 'none') frame = frame.parentElement;
                 return [name(it), frame !== null];
@@ -208,12 +208,12 @@ fn tab_reaches_every_control_without_traps() {
 fn escape_closes_sheet_and_restores_focus() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     for key in SHEET_SHORTCUTS {
-        page.eval("document.querySelector('.trans .back').focus(), true");
+        page.eval("document.querySelector('.playback .back').focus(), true");
         page.key(key);
         page.wait_for("document.querySelector('.sheet').contains(document.activeElement)");
         page.key("Escape");
         page.wait_for("!document.querySelector('.sheet')");
-        wait_for_focus(&mut page, ".trans .back");
+        wait_for_focus(&mut page, ".playback .back");
     }
     page.finish();
 }
@@ -225,8 +225,8 @@ fn shortcut_help_lists_every_aria_shortcut() {
     {
         let mut page = open_at(LABS[0], 60, View { language, ..View::DESKTOP });
         page.key("?");
-        page.wait_for("document.querySelector('.sheet.keylist')");
-        let listed = page.eval("[...document.querySelectorAll('.keylist kbd')].map(it => it.textContent)");
+        page.wait_for("document.querySelector('.sheet.shortcuts')");
+        let listed = page.eval("[...document.querySelectorAll('.shortcuts kbd')].map(it => it.textContent)");
         let listed: Vec<String> = serde_json::from_value(listed).unwrap();
         let announced = page.eval(
             "[...document.querySelectorAll('[aria-keyshortcuts]')].map(it => it.getAttribute('aria-keyshortcuts'))",
@@ -278,9 +278,9 @@ fn keys_select_message_and_open_actions() {
     step_to_clickable_message(&mut page);
     page.key("m");
     page.wait_for(
-        "document.querySelector('.stage-list [aria-pressed=true]')?.dataset.item.startsWith('message-')",
+        "document.querySelector('.diagram-list [aria-pressed=true]')?.dataset.item.startsWith('message-')",
     );
-    let result = text_content(&mut page, ".stage-list [aria-pressed=true]");
+    let result = text_content(&mut page, ".diagram-list [aria-pressed=true]");
     assert!(result.contains(", arrives in "), "{result}");
     page.key("a");
     page.wait_for("document.querySelector('.sheet.actions')?.contains(document.activeElement)");
@@ -292,8 +292,8 @@ fn keys_select_message_and_open_actions() {
 #[test]
 fn arrow_keys_switch_tabs() {
     let mut page = open_at(LABS[0], 60, View::PHONE);
-    page.eval("document.querySelector('#tab-story').focus(), true");
-    for tab in ["inspect", "verdicts", "log", "time", "story"] {
+    page.eval("document.querySelector('#tab-lesson').focus(), true");
+    for tab in ["inspect", "verdicts", "log", "time", "lesson"] {
         page.key("ArrowRight");
         page.wait_for(&format!("document.activeElement.matches('#tab-{tab}[aria-selected=true]')"));
     }
@@ -307,7 +307,7 @@ fn diagram_colors(page: &mut Page) -> Vec<String> {
     page.settle();
     let result = page.eval(
         "(() => {
-            const canvas = document.querySelector('.stage-canvas'), count = new Map();
+            const canvas = document.querySelector('.diagram-canvas'), count = new Map();
             const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
             for (let at = 0; at < data.length; at += 4) {
                 if (data[at + 3] < 255) continue;

@@ -89,7 +89,7 @@ fn run_axe(page: &mut Page) -> Vec<String> {
             resultTypes: ['violations'],
         }).then(({ violations }) => violations.flatMap(({ id, nodes }) => nodes.filter(node => !(
             // The name of a lane is as high as its lane; the menu of lanes does the same at full size, as the rule allows.
-            id === 'target-size' && document.querySelector(node.target[0])?.closest('.space-view')
+            id === 'target-size' && document.querySelector(node.target[0])?.closest('.spacetime-view')
         )).map(node =>
             `${id}: ${node.target.join(' ')} ${node.html.slice(0, 160)} ${node.failureSummary.replace(/\\s+/g, ' ')}`)))",
     );
@@ -120,7 +120,7 @@ fn home_page_has_no_violations() {
         audit.page.wait_for("document.querySelector('.none')");
         audit.check("home, no search results");
         audit.navigate("#nowhere:x;r1");
-        audit.page.wait_for("document.querySelector('.problem')");
+        audit.page.wait_for("document.querySelector('.error-card')");
         audit.check("home, invalid link");
         violations.extend(audit.finish());
     }
@@ -184,12 +184,12 @@ fn click_sequences(view: View) -> Vec<(&'static [&'static str], &'static str)> {
     match view.width {
         0..=760 => vec![
             (&[".share"], "share"),
-            (&[".vchip"], "variants"),
-            (&[".narrow-acts .face"], "menu"),
-            (&[".narrow-acts .face", ".narrow-acts .list .act"], "settings"),
+            (&[".variant-chip"], "variants"),
+            (&[".toolbar-menu .menu-trigger"], "menu"),
+            (&[".toolbar-menu .menu-trigger", ".toolbar-menu .list .toolbar-btn"], "settings"),
         ],
-        761..=1180 => vec![(&[".share"], "share"), (&[".vchip"], "variants")],
-        _ => vec![(&[".share"], "share"), (&[".wide-acts .act:not(.small)"], "settings")],
+        761..=1180 => vec![(&[".share"], "share"), (&[".variant-chip"], "variants")],
+        _ => vec![(&[".share"], "share"), (&[".toolbar-wide .toolbar-btn:not(.small)"], "settings")],
     }
 }
 
@@ -204,7 +204,7 @@ fn audit_actions_and_error_card(audit: &mut Audit) {
         audit.page.wait_for("!document.querySelector('.sheet')");
     }
     audit.navigate("#nowhere:x;r1");
-    audit.page.wait_for("document.querySelector('.problem')");
+    audit.page.wait_for("document.querySelector('.error-card')");
     audit.check("lab, invalid link");
 }
 
@@ -215,7 +215,7 @@ fn phone_tabs_have_no_violations() {
         let lab = LABS[view_index % LABS.len()];
         let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 60)), view);
         wait_for_lab(&mut audit.page, lab.id);
-        for tab in ["inspect", "verdicts", "log", "time", "story"] {
+        for tab in ["inspect", "verdicts", "log", "time", "lesson"] {
             audit.page.tap(&format!("#tab-{tab}"));
             audit.page.wait_for(&format!("document.querySelector('#tab-{tab}[aria-selected=true]')"));
             audit.check(tab);
@@ -233,17 +233,17 @@ fn lessons_have_no_violations() {
         let lab = labs[view_index % labs.len()];
         let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 10)), view);
         wait_for_lab(&mut audit.page, lab.id);
-        audit.page.click(".stories ul button");
+        audit.page.click(".lesson-list ul button");
         wait_for_lesson_text(&mut audit.page);
         audit.check("a lesson");
-        if advance_lesson_until(&mut audit.page, ".ask .opt") {
+        if advance_lesson_until(&mut audit.page, ".prompt .option") {
             audit.check("a question");
-            audit.page.click(".ask .opt");
-            audit.page.click(".ask .reveal");
-            audit.page.wait_for("document.querySelector('.because')");
+            audit.page.click(".prompt .option");
+            audit.page.click(".prompt .reveal");
+            audit.page.wait_for("document.querySelector('.explanation')");
             audit.check("an answer");
         }
-        if advance_lesson_until(&mut audit.page, ".ask .judged") {
+        if advance_lesson_until(&mut audit.page, ".prompt .goal-status") {
             audit.check("a goal");
         }
         violations.extend(audit.finish());
@@ -258,13 +258,13 @@ fn advance_lesson_until(page: &mut Page, selector: &str) -> bool {
         if page.eval(&format!("document.querySelector({selector:?}) !== null")) == true {
             return true;
         }
-        let progress_js = "document.querySelector('.tale .lab').textContent";
+        let progress_js = "document.querySelector('.lesson .label').textContent";
         let before = page.eval(progress_js);
         let (current, total) = parse_progress(before.as_str().unwrap());
         if current == total {
             return false;
         }
-        page.click(".steps .pri");
+        page.click(".lesson-nav .primary");
         page.wait_for(&format!("{progress_js} !== {before}"));
         wait_for_lesson_text(page);
     }

@@ -15,7 +15,7 @@ use super::lab_page::{
 fn cost_table(page: &mut Page) -> Vec<[String; 3]> {
     page.settle();
     let rows = page.eval(
-        "[...document.querySelectorAll('.versus tbody:first-of-type tr')].map(row => [...row.children].map(it => it.textContent))",
+        "[...document.querySelectorAll('.comparison tbody:first-of-type tr')].map(row => [...row.children].map(it => it.textContent))",
     );
     serde_json::from_value(rows).unwrap()
 }
@@ -63,10 +63,10 @@ fn variant_comparison_matches_native_and_survives_reload() {
         let mut page = open_at(lab, 150, View::DESKTOP);
         page.key("=");
         let other = other_variant(lab);
-        page.click(&format!("[data-versus={other:?}]"));
-        page.wait_for("document.querySelectorAll('.duo .stage-canvas').length === 2");
+        page.click(&format!("[data-comparison={other:?}]"));
+        page.wait_for("document.querySelectorAll('.side-by-side .diagram-canvas').length === 2");
         wait_for_url(&mut page, &format!("&vs={other}"), true);
-        let title = text_content(&mut page, ".versus .title");
+        let title = text_content(&mut page, ".comparison .title");
         assert!(
             title.contains(" against ") && title.ends_with("same seed, same faults"),
             "{}: {title}",
@@ -79,12 +79,12 @@ fn variant_comparison_matches_native_and_survives_reload() {
 
         let before = cost_table(&mut page);
         reload(&mut page, lab.id);
-        page.wait_for("document.querySelector('.versus')");
+        page.wait_for("document.querySelector('.comparison')");
         assert_eq!(cost_table(&mut page), before, "{}: costs should survive a reload", lab.id);
         assert!(horizontal_overflow(&mut page) <= 0);
 
-        page.click(".versus .btn");
-        page.wait_for("!document.querySelector('.duo')");
+        page.click(".comparison .btn");
+        page.wait_for("!document.querySelector('.side-by-side')");
         wait_for_url(&mut page, "&vs=", false);
         page.finish();
     }
@@ -95,8 +95,8 @@ fn compared_runs_share_actions_and_cursor() {
     let lab = LABS[0];
     let mut page = open_at(lab, 60, View::DESKTOP);
     page.key("=");
-    page.click(&format!("[data-versus={:?}]", other_variant(lab)));
-    page.wait_for("document.querySelector('.versus')");
+    page.click(&format!("[data-comparison={:?}]", other_variant(lab)));
+    page.wait_for("document.querySelector('.comparison')");
     page.key("n");
     page.key("c");
     wait_for_url(&mut page, "crash.n", true);
@@ -111,7 +111,7 @@ fn compared_runs_share_actions_and_cursor() {
     assert_costs_match(&mut page, &first, &second);
     page.key("Home");
     wait_for_step(&mut page, 0);
-    assert!(text_content(&mut page, ".versus .compare caption").contains("0.0 ms"));
+    assert!(text_content(&mut page, ".comparison .compare caption").contains("0.0 ms"));
     page.finish();
 }
 
@@ -134,7 +134,7 @@ fn invalid_comparison_setting_shows_inline_error() {
     page.type_text("200000");
     page.key("Enter");
     wait_for_url(&mut page, "&vs=loss_ppm=200000", true);
-    page.wait_for("document.querySelectorAll('.duo .name').length === 2");
+    page.wait_for("document.querySelectorAll('.side-by-side .name').length === 2");
     page.finish();
 }
 
@@ -145,7 +145,7 @@ fn invalid_comparison_falls_back_to_first_run() {
         View::DESKTOP,
     );
     page.wait_for("document.querySelector('.notice')?.textContent.includes('no-such')");
-    assert_eq!(page.eval("!!document.querySelector('.duo')"), false);
+    assert_eq!(page.eval("!!document.querySelector('.side-by-side')"), false);
     page.finish();
 }
 
@@ -154,9 +154,9 @@ fn compared_diagrams_stack_on_phone() {
     for lab in LABS {
         let text = format!("#{}&vs={}", super::lab_page::spec_at_step(lab, 60), other_variant(lab));
         let mut page = Page::open(&text, View::PHONE);
-        page.wait_for("document.querySelector('.versus')");
+        page.wait_for("document.querySelector('.comparison')");
         let tops = page.eval(
-            "[...document.querySelectorAll('.duo .stage-canvas')].map(it => it.getBoundingClientRect().top)",
+            "[...document.querySelectorAll('.side-by-side .diagram-canvas')].map(it => it.getBoundingClientRect().top)",
         );
         let tops: Vec<f64> = serde_json::from_value(tops).unwrap();
         assert!(tops[1] > tops[0] + 300.0, "{}: {tops:?}", lab.id);

@@ -64,7 +64,7 @@ fn touch_drag_moves_node_but_tap_does_not() {
         );
         // The corner is free in every layout.
         let corner = page.eval(
-            "(() => { const { left, top } = document.querySelector('.stage-canvas').getBoundingClientRect();
+            "(() => { const { left, top } = document.querySelector('.diagram-canvas').getBoundingClientRect();
                 return [left + 44, top + 44]; })()",
         );
         page.swipe(from, (corner[0].as_f64().unwrap(), corner[1].as_f64().unwrap()));
@@ -85,8 +85,8 @@ fn keys_move_and_reset_node() {
         "nothing should move without a selection"
     );
     page.key("n");
-    page.wait_for("document.querySelector('.stage-list [aria-pressed=true]')");
-    let name = page.eval("document.querySelector('.stage-list [aria-pressed=true]').dataset.item");
+    page.wait_for("document.querySelector('.diagram-list [aria-pressed=true]')");
+    let name = page.eval("document.querySelector('.diagram-list [aria-pressed=true]').dataset.item");
     let node: NodeId = name.as_str().unwrap().parse().unwrap();
     let from = node_position(&mut page, node);
     for _ in 0..3 {
@@ -111,10 +111,10 @@ fn keys_move_and_reset_node() {
 
 /// Returns the bounds of the popover and the canvas, each as `[left, top, right, bottom]`.
 fn popover_and_canvas_bounds(page: &mut Page) -> [[f64; 4]; 2] {
-    page.wait_for("getComputedStyle(document.querySelector('.beside')).opacity === '1'");
+    page.wait_for("getComputedStyle(document.querySelector('.popover')).opacity === '1'");
     page.settle();
     let bounds = page.eval(
-        "['.beside', '.stage-canvas'].map(it => document.querySelector(it).getBoundingClientRect())
+        "['.popover', '.diagram-canvas'].map(it => document.querySelector(it).getBoundingClientRect())
             .map(it => [it.left, it.top, it.right, it.bottom])",
     );
     serde_json::from_value(bounds).unwrap()
@@ -131,7 +131,7 @@ fn popover_does_not_cover_selection() {
             let mut page = open_at(lab, 20, view);
             for (node, at) in node_positions(&mut page) {
                 page.key("Escape");
-                page.wait_for("!document.querySelector('.beside')");
+                page.wait_for("!document.querySelector('.popover')");
                 page.click_at(at.0, at.1);
                 let [popover, canvas] = popover_and_canvas_bounds(&mut page);
                 assert!(
@@ -156,9 +156,9 @@ fn popover_does_not_cover_selection() {
                 lab.id,
                 view.width
             );
-            page.click(".beside .deed[aria-keyshortcuts=D]");
+            page.click(".popover .context-action[aria-keyshortcuts=D]");
             wait_for_url(&mut page, "drop.", true);
-            page.wait_for("!document.querySelector('.beside')");
+            page.wait_for("!document.querySelector('.popover')");
             page.finish();
         }
     }
@@ -173,9 +173,9 @@ fn popover_follows_moving_message() {
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
     page.wait_for(&format!(
-        "!document.querySelector('.beside') || Math.hypot(
-            document.querySelector('.beside').getBoundingClientRect().left - {},
-            document.querySelector('.beside').getBoundingClientRect().top - {}) > 8",
+        "!document.querySelector('.popover') || Math.hypot(
+            document.querySelector('.popover').getBoundingClientRect().left - {},
+            document.querySelector('.popover').getBoundingClientRect().top - {}) > 8",
         before[0], before[1]
     ));
     page.key("Space");
@@ -196,12 +196,12 @@ fn swipe_creates_partition() {
             nodes.windows(2).max_by(|a, b| (a[1].1.0 - a[0].1.0).total_cmp(&(b[1].1.0 - b[0].1.0))).unwrap();
         let x = (gap[0].1.0 + gap[1].1.0) / 2.0;
         let canvas = page.eval(
-            "(() => { const box = document.querySelector('.stage-canvas').getBoundingClientRect();
+            "(() => { const box = document.querySelector('.diagram-canvas').getBoundingClientRect();
                 return [box.top + 20, box.bottom - 20]; })()",
         );
         let [top, bottom]: [f64; 2] = serde_json::from_value(canvas).unwrap();
         page.tap(".faults [data-key=X]");
-        page.wait_for("document.querySelector('.stage').dataset.tool === 'cut'");
+        page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
         page.swipe((x, top), (x, bottom));
         wait_for_url(&mut page, "cut.", true);
         page.finish();

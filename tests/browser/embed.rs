@@ -65,7 +65,7 @@ fn pause_after_autoplay(page: &mut Page, selector: &str) {
     wait_for_run(page, selector);
     let playing = format!("inside('{selector}').querySelector('.app').dataset.playing");
     page.wait_for(&format!("{playing} === 'true'"));
-    page.eval(&format!("inside('{selector}').querySelector('.keys .play').click(), true"));
+    page.eval(&format!("inside('{selector}').querySelector('.playback-buttons .play').click(), true"));
     page.wait_for(&format!("{playing} === 'false'"));
 }
 
@@ -94,7 +94,7 @@ fn poster_defers_loading_until_clicked() {
     click_poster(&mut page, "#first");
     pause_after_autoplay(&mut page, "#first");
     assert_eq!(count_requests(&mut page, "_bg.wasm"), 1);
-    let shown = page.eval("['.stage-canvas', '.keys .play', '.story', '.top', '.side', 'a.way-out'].map(it => Boolean(inside('#first').querySelector(it)))");
+    let shown = page.eval("['.diagram-canvas', '.playback-buttons .play', '.lesson-pane', '.top-bar', '.sidebar', 'a.full-page-link'].map(it => Boolean(inside('#first').querySelector(it)))");
     assert_eq!(
         shown,
         json!([true, true, false, false, false, true]),
@@ -106,11 +106,11 @@ fn poster_defers_loading_until_clicked() {
 
     // The link to the full page preserves the current run and step.
     let next = embedded_step(&mut page, "#first") + 1;
-    page.eval("inside('#first').querySelector('.keys .forward').click(), true");
+    page.eval("inside('#first').querySelector('.playback-buttons .forward').click(), true");
     wait_for_embedded_step(&mut page, "#first", next);
-    page.eval("inside('#first').querySelector('.way-out').focus(), true");
+    page.eval("inside('#first').querySelector('.full-page-link').focus(), true");
     let full_page_link =
-        page.eval("inside('#first').querySelector('.way-out').href").as_str().unwrap().to_owned();
+        page.eval("inside('#first').querySelector('.full-page-link').href").as_str().unwrap().to_owned();
     assert!(
         full_page_link.starts_with(&format!("{}faultscope/#raft:basic;r1;s42", fixture.site.url()))
             && full_page_link.contains(&format!(";t{next};")),
@@ -125,11 +125,11 @@ fn embedded_lesson_opens_immediately() {
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
     click_poster(&mut page, "#story");
     wait_for_run(&mut page, "#story");
-    page.wait_for("inside('#story').querySelector('.tale .steps .pri')");
+    page.wait_for("inside('#story').querySelector('.lesson .lesson-nav .primary')");
     let before = page.eval("history.length");
-    page.wait_for("inside('#story').querySelector('.tale .say:not(.past)')");
-    page.eval("inside('#story').querySelector('.tale .steps .pri').click(), true");
-    page.wait_for("inside('#story').querySelector('.tale .dots .d')");
+    page.wait_for("inside('#story').querySelector('.lesson .narration:not(.past)')");
+    page.eval("inside('#story').querySelector('.lesson .lesson-nav .primary').click(), true");
+    page.wait_for("inside('#story').querySelector('.lesson .step-dots .visited')");
     assert_eq!(page.eval("history.length"), before, "the host's history should be unchanged");
     page.finish();
 }
@@ -235,7 +235,7 @@ fn theme_and_language_follow_host_page() {
     page.wait_for(&format!("{svg} !== window.dark"));
     page.click("#language");
     page.wait_for("inside('fault-scope').documentElement.lang === 'zh-CN'");
-    let full_page_link = page.eval("inside('fault-scope').querySelector('.way-out').textContent");
+    let full_page_link = page.eval("inside('fault-scope').querySelector('.full-page-link').textContent");
     assert!(full_page_link.as_str().unwrap().contains("打开"), "{full_page_link}");
     assert_eq!(
         // Ignore the key that the harness sets.
@@ -263,7 +263,7 @@ fn sandboxed_iframe_plays() {
     assert_eq!(page.eval_in_frame(frame_url, "self.origin").unwrap(), "null");
     let denied = "(() => { try { return String(localStorage) } catch (refusal) { return refusal.name } })()";
     assert_eq!(page.eval_in_frame(frame_url, denied).unwrap(), "SecurityError");
-    let response = page.eval_in_frame(frame_url, "faultscope_ask('fingerprint commit:2pc 50')").unwrap();
+    let response = page.eval_in_frame(frame_url, "faultscope_request('fingerprint commit:2pc 50')").unwrap();
     assert!(
         response.as_str().is_some_and(|response| response.starts_with("50 ")),
         "the worker should respond: {response}"
@@ -275,10 +275,11 @@ fn sandboxed_iframe_plays() {
     );
     assert_eq!(page.eval("document.activeElement.id"), "sandboxed", "the iframe should have focus");
     page.wait_for_frame(frame_url, "document.querySelector('.app').dataset.playing === 'true'");
-    page.eval_in_frame(frame_url, "document.querySelector('.keys .play').click()");
+    page.eval_in_frame(frame_url, "document.querySelector('.playback-buttons .play').click()");
     page.wait_for_frame(frame_url, "document.querySelector('.app').dataset.playing === 'false'");
     // Click the step button at its position inside the iframe.
-    let key = "(() => { const box = document.querySelector('.keys .forward').getBoundingClientRect();
+    let key =
+        "(() => { const box = document.querySelector('.playback-buttons .forward').getBoundingClientRect();
         return [box.x + box.width / 2, box.y + box.height / 2] })()";
     let key = page.eval_in_frame(frame_url, key).unwrap();
     let corner = page.eval("(() => { const box = frameOf('#sandboxed').getBoundingClientRect(); return [box.x + 1, box.y + 1] })()");
@@ -454,7 +455,7 @@ fn share_snippet_keeps_height_in_narrow_column() {
     click_poster(&mut page, "fault-scope");
     pause_after_autoplay(&mut page, "fault-scope");
     assert_eq!(page.eval("document.querySelector('#below').getBoundingClientRect().top"), below);
-    let diagram_height = page.eval("inside('fault-scope').querySelector('.stage-canvas').clientHeight");
+    let diagram_height = page.eval("inside('fault-scope').querySelector('.diagram-canvas').clientHeight");
     assert!(diagram_height.as_u64().unwrap() >= 240, "the diagram is only {diagram_height} px high");
     page.finish();
 }

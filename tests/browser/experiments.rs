@@ -38,7 +38,7 @@ fn experiment_results_match_native() {
             }
             select_experiment(&mut page, index);
             set_trials(&mut page, TRIALS);
-            page.click(".experiments .ends button");
+            page.click(".experiments .btn-row button");
             page.wait_for("document.querySelector('.experiments .chart svg') && document.querySelector('.experiments table')");
             let actual = page.eval(
                 "[...document.querySelectorAll('.experiments tr')].map(row => [...row.children].map(cell => cell.textContent))",
@@ -59,17 +59,17 @@ fn stopped_experiment_shows_partial_results() {
     let mut page = Page::open(&format!("#{}:{};r1;s1", lab.id, lab.variants[0].info().id), View::PHONE);
     select_experiment(&mut page, 0);
     set_trials(&mut page, 900_000);
-    page.click(".experiments .ends button");
+    page.click(".experiments .btn-row button");
     page.wait_for("document.querySelector('.experiments progress')?.value > 0");
-    page.click(".experiments .ends button");
+    page.click(".experiments .btn-row button");
     page.wait_for("document.querySelector('.experiments .chart svg')");
     let width = page.eval("document.documentElement.scrollWidth").as_u64().unwrap();
     assert!(width <= u64::from(View::PHONE.width), "{width} pixels wide");
     assert!(text_content(&mut page, ".experiments .found").contains("trials"));
     // An invalid trial count is reported inside the sheet.
     set_trials(&mut page, 1);
-    page.click(".experiments .ends button");
-    page.wait_for("document.querySelector('.experiments .trouble')");
-    assert!(text_content(&mut page, ".experiments .trouble").contains("trials"));
+    page.click(".experiments .btn-row button");
+    page.wait_for("document.querySelector('.experiments .error-text')");
+    assert!(text_content(&mut page, ".experiments .error-text").contains("trials"));
     page.finish();
 }

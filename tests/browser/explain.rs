@@ -27,7 +27,7 @@ const CAUSE_NUMBERS_JS: &str = "(JSON.parse(faultscope_spacetime()).numbers ?? [
 #[test]
 fn explanation_links_each_cause_to_its_step() {
     let mut page = open_violating_run(View::DESKTOP);
-    page.click(".ver .bad .causes .deed");
+    page.click(".verdict-list .bad .causes .context-action");
     page.wait_for("document.querySelectorAll('.causes ol li').length > 1");
     let count = page.eval("document.querySelectorAll('.causes ol li').length").as_u64().unwrap();
     assert!(count <= 7, "{count}");
@@ -55,7 +55,7 @@ fn explanation_links_each_cause_to_its_step() {
 fn explanation_survives_tab_switch_on_phone() {
     let mut page = open_violating_run(View::PHONE);
     page.tap("#tab-verdicts");
-    page.tap(".ver .bad .causes .deed");
+    page.tap(".verdict-list .bad .causes .context-action");
     page.wait_for("document.querySelector('.causes ol li')");
     page.tap(".causes ol li button");
     page.tap("#tab-time");

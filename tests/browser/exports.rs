@@ -32,7 +32,7 @@ fn download(page: &mut Page, export: &str) -> (String, String) {
 fn open_share(lab: &Lab, cursor: u64) -> Page {
     let mut page = open_at(lab, cursor, View::DESKTOP);
     page.eval(CAPTURE_DOWNLOADS_JS);
-    page.click(".top .share");
+    page.click(".top-bar .share");
     page.wait_for("document.querySelector('.downloads')");
     page
 }
@@ -107,7 +107,7 @@ fn share_sheet_imports_run_file() {
             "(() => {{
                 const files = new DataTransfer();
                 files.items.add(new File([{}], 'some.run'));
-                const input = document.querySelector('.bring input[type=file]');
+                const input = document.querySelector('.open-file input[type=file]');
                 input.files = files.files;
                 return input.dispatchEvent(new Event('change', {{ bubbles: true }}));
             }})()",
@@ -115,7 +115,7 @@ fn share_sheet_imports_run_file() {
         ))
     };
     choose_file(&mut page, "nowhere:x");
-    page.wait_for("document.querySelector('.bring .trouble').textContent.includes('nowhere')");
+    page.wait_for("document.querySelector('.open-file .error-text').textContent.includes('nowhere')");
     assert_eq!(current_step(&mut page), 20, "an invalid file should leave the run unchanged");
     choose_file(&mut page, &spec_at_step(last, 21));
     wait_for_lab(&mut page, last.id);
@@ -187,7 +187,7 @@ fn animation_respects_reduced_motion() {
                 holder.id = 'film';
                 holder.innerHTML = {};
                 document.body.append(holder);
-                const moving = [...holder.querySelectorAll('.f')];
+                const moving = [...holder.querySelectorAll('.search-count')];
                 const running = moving.filter(it => getComputedStyle(it).animationName !== 'none').length;
                 return [moving.length, running];
             }})()",
@@ -270,11 +270,11 @@ fn dropped_run_file_opens_on_any_page() {
     page.wait_for("document.querySelector('.app').dataset.step === '21'");
     // An invalid file shows an error and leaves the run unchanged.
     drop_file(&mut page, "new Uint8Array([137, 80, 78, 71, 0, 255])");
-    page.wait_for("document.querySelector('.problem')?.innerText.includes('UTF-8')");
+    page.wait_for("document.querySelector('.error-card')?.innerText.includes('UTF-8')");
     drop_file(&mut page, "new Uint8Array(300 * 1024)");
-    page.wait_for("document.querySelector('.problem')?.innerText.includes('256 KB')");
+    page.wait_for("document.querySelector('.error-card')?.innerText.includes('256 KB')");
     drop_file(&mut page, "'nowhere:x'");
-    page.wait_for("document.querySelector('.problem')?.innerText.includes('nowhere')");
+    page.wait_for("document.querySelector('.error-card')?.innerText.includes('nowhere')");
     assert_eq!(current_step(&mut page), 21);
     page.finish();
 }

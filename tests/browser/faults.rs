@@ -12,15 +12,15 @@ use super::lab_page::{
 };
 
 /// Selector of the inspector's crash button.
-const CRASH_BUTTON: &str = ".ins .deeds button.fault[aria-keyshortcuts=C]";
-const RESTART_BUTTON: &str = ".ins .deeds button:not(.fault)[aria-keyshortcuts=C]";
+const CRASH_BUTTON: &str = ".inspector .context-actions button.fault[aria-keyshortcuts=C]";
+const RESTART_BUTTON: &str = ".inspector .context-actions button:not(.fault)[aria-keyshortcuts=C]";
 
 /// Clicks a node and waits until the inspector shows it.
 fn select_node(page: &mut Page, (node, at): (NodeId, Point)) {
     page.click_at(at.0, at.1);
     page.wait_for(&format!(
         "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'
-            && document.querySelector('.ins .who b')?.innerText === '{node}'"
+            && document.querySelector('.inspector .subject b')?.innerText === '{node}'"
     ));
 }
 
@@ -37,7 +37,7 @@ fn crash_and_restart_are_recorded_in_url() {
         wait_for_url(&mut page, &format!("crash.{node}"), true);
 
         page.key("Escape");
-        page.wait_for("!document.querySelector('.stage-list [aria-pressed=true]')");
+        page.wait_for("!document.querySelector('.diagram-list [aria-pressed=true]')");
         let crashed = diagram_svg(&mut page);
         let at = current_step(&mut page);
         reload(&mut page, lab.id);
@@ -77,7 +77,7 @@ fn undo_restores_diagram_and_url() {
         wait_until_hatched(&mut page, server.0, false);
         wait_for_url(&mut page, "crash.", false);
         page.key("Escape");
-        page.wait_for("!document.querySelector('.stage-list [aria-pressed=true]')");
+        page.wait_for("!document.querySelector('.diagram-list [aria-pressed=true]')");
         assert_eq!(current_step(&mut page), 60, "{}", lab.id);
         assert_eq!(diagram_svg(&mut page), before, "{}", lab.id);
         page.finish();
@@ -90,14 +90,14 @@ fn fault_tool_applies_to_next_click() {
     let mut page = open_at(lab, 60, View::DESKTOP);
     let (node, at) = first_server(&mut page);
     page.click(".faults [data-key=P]");
-    page.wait_for("document.querySelector('.stage').dataset.tool === 'freeze'");
+    page.wait_for("document.querySelector('.diagram').dataset.tool === 'freeze'");
     page.click_at(at.0, at.1);
     wait_for_url(&mut page, &format!("pause.{node}"), true);
-    page.wait_for("!document.querySelector('.stage').dataset.tool");
+    page.wait_for("!document.querySelector('.diagram').dataset.tool");
     page.key("d");
-    page.wait_for("document.querySelector('.stage').dataset.tool === 'drop'");
+    page.wait_for("document.querySelector('.diagram').dataset.tool === 'drop'");
     page.key("Escape");
-    page.wait_for("!document.querySelector('.stage').dataset.tool");
+    page.wait_for("!document.querySelector('.diagram').dataset.tool");
     page.finish();
 }
 
@@ -107,10 +107,10 @@ fn dragged_line_partitions_until_healed() {
         let mut page = open_at(lab, 60, View::DESKTOP);
         let (from, to, left) = partition_line(&mut page);
         page.key("x");
-        page.wait_for("document.querySelector('.stage').dataset.tool === 'cut'");
+        page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
         page.drag(from, to);
         wait_for_url(&mut page, "cut.", true);
-        page.wait_for("!document.querySelector('.stage').dataset.tool");
+        page.wait_for("!document.querySelector('.diagram').dataset.tool");
         let partitioned = native_session(&mut page);
         let all: Vec<NodeId> = partitioned.world().nodes().map(|node| node.id).collect();
         for &a in &all {
@@ -141,7 +141,7 @@ fn partition_line(page: &mut Page) -> (Point, Point, Vec<NodeId>) {
     assert!(width(widest) > 4.0, "no horizontal gap between nodes: {nodes:?}");
     let x = (widest[0].1.0 + widest[1].1.0) / 2.0;
     let span = page.eval(
-        "(() => { const box = document.querySelector('.stage-canvas').getBoundingClientRect();
+        "(() => { const box = document.querySelector('.diagram-canvas').getBoundingClientRect();
             return [box.y + box.height * 0.3, box.y + box.height * 0.7]; })()",
     );
     let end = |index: usize| (x, span[index].as_f64().unwrap());
@@ -153,9 +153,9 @@ fn partition_line(page: &mut Page) -> (Point, Point, Vec<NodeId>) {
 fn line_that_separates_no_nodes_shows_notice() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("x");
-    page.wait_for("document.querySelector('.stage').dataset.tool === 'cut'");
+    page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
     let corner = page.eval(
-        "(() => { const box = document.querySelector('.stage-canvas').getBoundingClientRect();
+        "(() => { const box = document.querySelector('.diagram-canvas').getBoundingClientRect();
             return [box.x, box.y + box.height / 2]; })()",
     );
     let (x, y) = (corner[0].as_f64().unwrap(), corner[1].as_f64().unwrap());
@@ -177,18 +177,22 @@ fn in_flight_message_can_be_inspected_and_dropped() {
             "document.querySelector('[data-item=message-{message_id}]').getAttribute('aria-pressed') === 'true'"
         ));
         assert!(
-            text_content(&mut page, ".ins .who span").contains(" → "),
+            text_content(&mut page, ".inspector .subject span").contains(" → "),
             "{}: sender and receiver missing",
             lab.id
         );
-        assert!(!text_content(&mut page, ".ins .who b").is_empty(), "{}: message name missing", lab.id);
+        assert!(
+            !text_content(&mut page, ".inspector .subject b").is_empty(),
+            "{}: message name missing",
+            lab.id
+        );
 
-        page.click(".ins .deeds button.fault[aria-keyshortcuts=D]");
+        page.click(".inspector .context-actions button.fault[aria-keyshortcuts=D]");
         wait_for_url(&mut page, "drop.", true);
-        page.wait_for("document.querySelector('.log li.hurt.now')");
+        page.wait_for("document.querySelector('.log li.faulty.now')");
         let run = native_session(&mut page);
         let row = run.rows(run.step(), run.step(), Lang::En).pop().unwrap();
-        assert_eq!(text_content(&mut page, ".log li.hurt.now .m"), row.description, "{}", lab.id);
+        assert_eq!(text_content(&mut page, ".log li.faulty.now .log-text"), row.description, "{}", lab.id);
         assert!(
             !click_targets(&mut page).contains_key(&format!("message-{message_id}")),
             "{}: the message should be gone",

@@ -32,7 +32,7 @@ fn browser_fingerprints_match_native() {
                 let last = first + SEEDS_PER_REQUEST - 1;
                 let name = format!("{}:{}", lab.id, variant.info().id);
                 let request = format!("fingerprints {name} {first} {last} {STEPS_PER_RUN} faults");
-                let (response, elapsed) = timed(|| page.eval(&format!("faultscope_ask('{request}')")));
+                let (response, elapsed) = timed(|| page.eval(&format!("faultscope_request('{request}')")));
                 browser_time += elapsed;
                 let (expected, elapsed) = timed(|| {
                     (first..=last)
@@ -73,7 +73,7 @@ fn native_fingerprint(variant: &dyn Variant, settings: &Settings, seed: u64) -> 
 fn worker_rejects_invalid_requests() {
     let mut page = Page::open("", View::DESKTOP);
     for (request, needle) in [("dance", "no known question"), ("fingerprint nowhere:x 10", "nowhere")] {
-        let response = page.eval(&format!("faultscope_ask('{request}')"));
+        let response = page.eval(&format!("faultscope_request('{request}')"));
         let response = response.as_str().unwrap_or_default();
         assert!(response.starts_with("error ") && response.contains(needle), "{request}: {response}");
     }

@@ -10,15 +10,15 @@ use super::lab_page::{app_data, current_step, spec_at_step, text_content, wait_f
 fn search_filters_labs() {
     let mut page = Page::open("", View::DESKTOP);
     let lab_count = LABS.len();
-    page.wait_for(&format!("document.querySelectorAll('a.plate').length === {lab_count}"));
+    page.wait_for(&format!("document.querySelectorAll('a.lab-card').length === {lab_count}"));
     let mut match_counts = Vec::new();
     for lab in LABS {
         let title = lab.title.get(Lang::En);
         search(&mut page, title);
         page.wait_for(&format!("document.querySelector('#find').value === {title:?}"));
         page.settle();
-        let ids =
-            page.eval("[...document.querySelectorAll('a.plate')].map(it => it.hash.slice(1).split(':')[0])");
+        let ids = page
+            .eval("[...document.querySelectorAll('a.lab-card')].map(it => it.hash.slice(1).split(':')[0])");
         let ids: Vec<String> = serde_json::from_value(ids).unwrap();
         assert!(ids.iter().any(|id| id == lab.id), "{title} finds {ids:?}");
         match_counts.push(ids.len());
@@ -28,9 +28,9 @@ fn search_filters_labs() {
         "some title should filter out labs: {match_counts:?}"
     );
     search(&mut page, "no lab is called like this");
-    page.wait_for("document.querySelectorAll('a.plate').length === 0");
+    page.wait_for("document.querySelectorAll('a.lab-card').length === 0");
     page.click(".none button");
-    page.wait_for(&format!("document.querySelectorAll('a.plate').length === {lab_count}"));
+    page.wait_for(&format!("document.querySelectorAll('a.lab-card').length === {lab_count}"));
     assert_eq!(page.eval("document.querySelector('#find').value"), "");
     page.finish();
 }
@@ -45,12 +45,12 @@ fn search(page: &mut Page, text: &str) {
 fn card_opens_lab_and_logo_returns_home() {
     let mut page = Page::open("", View::DESKTOP);
     for lab in LABS {
-        page.click(&format!("a.plate[href^='#{}:']", lab.id));
+        page.click(&format!("a.lab-card[href^='#{}:']", lab.id));
         wait_for_lab(&mut page, lab.id);
         assert_eq!(app_data(&mut page, "variant"), lab.variants[0].info().id);
-        assert_eq!(text_content(&mut page, ".top h1"), lab.title.get(Lang::En));
+        assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));
         page.click(".brand");
-        page.wait_for("document.querySelector('.app.at-home a.plate')");
+        page.wait_for("document.querySelector('.app.home-page a.lab-card')");
     }
     page.eval("history.back(), true");
     wait_for_lab(&mut page, LABS[LABS.len() - 1].id);
@@ -78,11 +78,11 @@ fn invalid_run_spec_shows_inline_error() {
     let mut page = Page::open("", View::DESKTOP);
     page.click("#open-run");
     page.key("Enter");
-    page.wait_for("document.querySelector('#open-run-trouble').innerText.trim() !== ''");
+    page.wait_for("document.querySelector('#open-run-error').innerText.trim() !== ''");
     page.type_text("nowhere:x");
-    page.wait_for("document.querySelector('#open-run-trouble').innerText.trim() === ''");
+    page.wait_for("document.querySelector('#open-run-error').innerText.trim() === ''");
     page.key("Enter");
-    page.wait_for("document.querySelector('#open-run-trouble').innerText.includes('nowhere')");
+    page.wait_for("document.querySelector('#open-run-error').innerText.includes('nowhere')");
     assert_eq!(page.eval("location.hash"), "");
     page.wait_for("document.querySelector('#open-run').getAttribute('aria-invalid') === 'true'");
     page.finish();

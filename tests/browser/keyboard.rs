@@ -23,7 +23,7 @@ fn tab_to(page: &mut Page, selector: &str) {
 fn lab_is_usable_without_mouse() {
     for lab in LABS {
         let mut page = Page::open("", View::DESKTOP);
-        tab_to(&mut page, &format!("a.plate[href^='#{}:']", lab.id));
+        tab_to(&mut page, &format!("a.lab-card[href^='#{}:']", lab.id));
         page.key("Enter");
         wait_for_lab(&mut page, lab.id);
 
@@ -38,7 +38,7 @@ fn lab_is_usable_without_mouse() {
         assert_ne!(outline, "none", "{}: focus should be visible", lab.id);
         page.key("Enter");
         page.wait_for("document.querySelector('.sheet.actions')?.contains(document.activeElement)");
-        let crash = ".sheet.actions .deeds button.fault[aria-keyshortcuts=C]";
+        let crash = ".sheet.actions .context-actions button.fault[aria-keyshortcuts=C]";
         tab_to(&mut page, crash);
         page.key("Enter");
         wait_until_hatched(&mut page, "n1".parse().unwrap(), true);
@@ -56,13 +56,13 @@ fn keys_select_and_deselect_nodes() {
     wait_for_lab(&mut page, lab.id);
     let before = diagram_svg(&mut page);
     page.key("n");
-    page.wait_for("document.querySelector('.stage-list [aria-pressed=true]')?.dataset.item === 'n1'");
+    page.wait_for("document.querySelector('.diagram-list [aria-pressed=true]')?.dataset.item === 'n1'");
     page.key("n");
-    page.wait_for("document.querySelector('.stage-list [aria-pressed=true]')?.dataset.item === 'n2'");
+    page.wait_for("document.querySelector('.diagram-list [aria-pressed=true]')?.dataset.item === 'n2'");
     page.key("b");
-    page.wait_for("document.querySelector('.stage-list [aria-pressed=true]')?.dataset.item === 'n1'");
+    page.wait_for("document.querySelector('.diagram-list [aria-pressed=true]')?.dataset.item === 'n1'");
     page.key("Escape");
-    page.wait_for("!document.querySelector('.stage-list [aria-pressed=true]')");
+    page.wait_for("!document.querySelector('.diagram-list [aria-pressed=true]')");
     assert_eq!(diagram_svg(&mut page), before, "Escape should clear the selection");
     page.finish();
 }

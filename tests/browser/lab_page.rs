@@ -29,7 +29,7 @@ pub(crate) fn open_at(lab: &Lab, step: u64, view: View) -> Page {
 pub(crate) fn wait_for_lab(page: &mut Page, lab: &str) {
     page.wait_for(&format!(
         "document.querySelector('.app')?.dataset.lab === '{lab}' && faultscope_scene_svg().length > 500
-            && !document.querySelector('.story:empty, .side:empty')"
+            && !document.querySelector('.lesson-pane:empty, .sidebar:empty')"
     ));
     page.settle();
 }
@@ -37,7 +37,7 @@ pub(crate) fn wait_for_lab(page: &mut Page, lab: &str) {
 /// Waits until the run reaches the current lesson step and its text appears.
 #[track_caller]
 pub(crate) fn wait_for_lesson_text(page: &mut Page) {
-    page.wait_for("document.querySelector('.tale .say:not(.past)')");
+    page.wait_for("document.querySelector('.lesson .narration:not(.past)')");
     page.settle();
 }
 

@@ -12,12 +12,12 @@ use super::site_fixtures::TempDir;
 
 /// Returns the file names of the chunks requested so far.
 fn requested_chunks(page: &mut Page) -> Vec<String> {
-    let names = page.requests().into_iter().filter_map(|url| Some(url.split_once("/parts/")?.1.to_owned()));
+    let names = page.requests().into_iter().filter_map(|url| Some(url.split_once("/chunks/")?.1.to_owned()));
     names.collect()
 }
 
 fn chunk_path(folder: &Path, chunk: &str) -> PathBuf {
-    let mut files = fs::read_dir(folder.join("parts")).unwrap().map(|file| file.unwrap().path());
+    let mut files = fs::read_dir(folder.join("chunks")).unwrap().map(|file| file.unwrap().path());
     let prefix = format!("{chunk}-");
     files.find(|file| file.file_name().unwrap().to_string_lossy().starts_with(&prefix)).unwrap()
 }
@@ -37,7 +37,7 @@ fn open_first_lab(site: &Site) -> Page {
     page
 }
 
-const ERROR_CARD_JS: &str = "document.querySelector('.problem[role=alert]')";
+const ERROR_CARD_JS: &str = "document.querySelector('.error-card[role=alert]')";
 
 #[test]
 fn offline_navigation_resumes_when_back_online() {
@@ -48,7 +48,7 @@ fn offline_navigation_resumes_when_back_online() {
     set_offline(&mut page, true);
     page.eval(&format!("location.hash = '{}', true", next.miniature));
     page.wait_for(ERROR_CARD_JS);
-    assert_eq!(page.eval(&format!("{ERROR_CARD_JS}.querySelector('[data-rescue]')")), json!(null));
+    assert_eq!(page.eval(&format!("{ERROR_CARD_JS}.querySelector('[data-recovery]')")), json!(null));
     assert_eq!(current_step(&mut page), 40, "the run should be unchanged");
     set_offline(&mut page, false);
     wait_for_lab(&mut page, next.id);
@@ -68,15 +68,15 @@ fn chunk_from_another_build_is_rejected() {
     *corrupted.last_mut().unwrap() ^= 1;
     fs::write(&file, corrupted).unwrap();
     page.eval(&format!("location.hash = '{}', true", next.miniature));
-    page.wait_for(&format!("{ERROR_CARD_JS}?.querySelector('[data-rescue=reload]')"));
+    page.wait_for(&format!("{ERROR_CARD_JS}?.querySelector('[data-recovery=reload]')"));
     assert_eq!(current_step(&mut page), 40, "the run should be unchanged");
 
     fs::remove_file(&file).unwrap();
-    page.click(".problem button");
-    page.wait_for(&format!("{ERROR_CARD_JS}?.querySelector('[data-rescue=reload]')"));
+    page.click(".error-card button");
+    page.wait_for(&format!("{ERROR_CARD_JS}?.querySelector('[data-recovery=reload]')"));
 
     fs::write(&file, content).unwrap();
-    page.click(".problem button");
+    page.click(".error-card button");
     wait_for_lab(&mut page, next.id);
     drop(page.close()); // The rejected chunks cause expected console errors.
 }
@@ -95,7 +95,7 @@ fn failed_sheet_load_can_be_retried() {
     assert_eq!(current_step(&mut page), 40, "the run should be unchanged");
 
     fs::rename(&backup, &file).unwrap();
-    page.click(".problem button");
+    page.click(".error-card button");
     page.wait_for("document.querySelector('.sheet')");
     assert_eq!(page.eval(ERROR_CARD_JS), json!(null));
     drop(page.close()); // The missing chunk causes an expected console error.
@@ -115,7 +115,7 @@ fn home_prefetches_labs_on_idle_or_hover() {
     ));
     page.move_to(at[0].as_f64().unwrap(), at[1].as_f64().unwrap());
     page.wait_for(&format!(
-        "performance.getEntriesByType('resource').some(it => it.name.includes('/parts/{}-'))",
+        "performance.getEntriesByType('resource').some(it => it.name.includes('/chunks/{}-'))",
         lab.id
     ));
     assert_eq!(requested_chunks(&mut page).iter().filter(|name| is_lab(name)).count(), 1);

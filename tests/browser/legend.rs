@@ -24,10 +24,10 @@ fn symbol_key_describes_every_mark() {
     for lab in LABS {
         let mut page = open_at(lab, 60, View::DESKTOP);
         for (language, lang) in Language::ALL.into_iter().zip(Lang::ALL) {
-            page.click(&format!(".either [lang|={}]", language.tag()));
-            page.click(".ask-signs");
-            page.wait_for("document.querySelector('.sheet.signs')");
-            let actual = page.eval("[...document.querySelectorAll('.signs li')].map(it => [it.querySelector('svg').childElementCount > 0, it.textContent.trim()])");
+            page.click(&format!(".segmented [lang|={}]", language.tag()));
+            page.click(".legend-btn");
+            page.wait_for("document.querySelector('.sheet.legend-sheet')");
+            let actual = page.eval("[...document.querySelectorAll('.legend-sheet li')].map(it => [it.querySelector('svg').childElementCount > 0, it.textContent.trim()])");
             let expected: Vec<_> =
                 legend(lab, lang).iter().map(|line| json!([true, line.description])).collect();
             assert_eq!(actual, json!(expected), "{} {lang:?}", lab.id);
@@ -68,20 +68,20 @@ fn legend_lists_and_highlights_sent_messages() {
 #[test]
 fn lesson_references_highlight_their_targets() {
     let mut page = open_at(LABS[0], 20, View::DESKTOP);
-    page.click(".stories [data-story]");
-    page.wait_for("document.querySelector('.tale .steps')");
+    page.click(".lesson-list [data-lesson]");
+    page.wait_for("document.querySelector('.lesson .lesson-nav')");
     wait_for_lesson_text(&mut page);
-    page.click(".tale .steps .pri");
+    page.click(".lesson .lesson-nav .primary");
     page.wait_for(
-        "document.querySelector('.tale .dots .d') && document.querySelector('.say .points:not(.term)')",
+        "document.querySelector('.lesson .step-dots .visited') && document.querySelector('.narration .reference:not(.term)')",
     );
     let before = dimmed_counts(&mut page);
-    page.eval("document.querySelector('.say .points:not(.term)').focus()");
+    page.eval("document.querySelector('.narration .reference:not(.term)').focus()");
     page.wait_for("document.querySelector('.log .dim')");
     assert!(dimmed_counts(&mut page).1 > before.1, "unrelated marks should be dimmed");
-    page.eval("document.querySelector('.say .term').focus()");
-    page.wait_for("document.querySelector('.gloss')");
-    let actual = text_content(&mut page, ".gloss");
+    page.eval("document.querySelector('.narration .term').focus()");
+    page.wait_for("document.querySelector('.definition')");
+    let actual = text_content(&mut page, ".definition");
     assert!(LABS[0].terms.iter().any(|term| term.sentence.get(Lang::En) == actual), "{actual}");
     page.eval("document.activeElement.blur()");
     page.wait_for("!document.querySelector('.log .dim')");
@@ -108,7 +108,7 @@ fn log_table_follows_cursor() {
                     .collect()
             })
             .collect();
-        let shown = page.eval("[...document.querySelectorAll('.logs tbody tr')].map(row => [...row.querySelectorAll('td')].map(it => it.querySelector('i')?.textContent ?? ''))");
+        let shown = page.eval("[...document.querySelectorAll('.log-table tbody tr')].map(row => [...row.querySelectorAll('td')].map(it => it.querySelector('i')?.textContent ?? ''))");
         assert_eq!(shown, json!(expected), "step {step}");
         page.key("ArrowRight");
     }

@@ -12,7 +12,7 @@ use super::lab_page::{
 /// Opens a lab and clicks its first lesson.
 fn open_lesson(lab: &Lab, view: View) -> Page {
     let mut page = open_at(lab, 10, view);
-    page.click(&format!(".stories [data-story={:?}]", lab.lessons[0].id));
+    page.click(&format!(".lesson-list [data-lesson={:?}]", lab.lessons[0].id));
     page
 }
 
@@ -21,11 +21,11 @@ fn open_lesson(lab: &Lab, view: View) -> Page {
 fn measure_transition(page: &mut Page) -> (u64, f64) {
     page.eval(
         "window.seen = new Set(), window.told = null, window.look = () => {
-            seen.add(document.querySelector('.read').textContent);
-            window.left ||= document.querySelector('.tale .say.past') || matchMedia('(prefers-reduced-motion: reduce)').matches;
-            if (left && document.querySelector('.tale .say:not(.past)')) told = performance.now() - pressed;
+            seen.add(document.querySelector('.time-readout').textContent);
+            window.left ||= document.querySelector('.lesson .narration.past') || matchMedia('(prefers-reduced-motion: reduce)').matches;
+            if (left && document.querySelector('.lesson .narration:not(.past)')) told = performance.now() - pressed;
             else requestAnimationFrame(look);
-        }, window.left = false, document.querySelector('.steps .pri').click(), window.pressed = performance.now(), requestAnimationFrame(look), true",
+        }, window.left = false, document.querySelector('.lesson-nav .primary').click(), window.pressed = performance.now(), requestAnimationFrame(look), true",
     );
     page.wait_for("told");
     (page.eval("seen.size").as_u64().unwrap(), page.eval("told").as_f64().unwrap())
@@ -44,7 +44,7 @@ fn lesson_animates_between_steps() {
 
         // Replay the transition; a key press skips to its end.
         let target_step = current_step(&mut page);
-        page.click(".steps .again");
+        page.click(".lesson-nav .replay");
         page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
         page.key("Escape");
         wait_for_lesson_text(&mut page);
@@ -79,7 +79,7 @@ fn open_question_hides_later_steps() {
         );
         wait_for_lab(&mut page, lab.id);
         wait_for_lesson_text(&mut page);
-        assert_eq!(page.eval("Boolean(document.querySelector('.ask .opt'))"), true, "{}", source.id);
+        assert_eq!(page.eval("Boolean(document.querySelector('.prompt .option'))"), true, "{}", source.id);
         let cursor = current_step(&mut page).to_string();
         let furthest = page.eval("document.querySelector('.timeline').getAttribute('aria-valuemax')");
         assert_eq!(furthest, cursor.as_str(), "{}: the timeline should end at the cursor", source.id);
@@ -95,12 +95,15 @@ fn open_question_hides_revealing_verdicts() {
     let mut page = Page::open(&format!("#{run};pstory_quick-restart_2"), view);
     wait_for_lab(&mut page, "detector");
     wait_for_lesson_text(&mut page);
-    page.wait_for("document.querySelector('.ask .opt') && document.querySelector('.vers .note')");
-    let count_verdicts_js = "document.querySelectorAll('.breaks li, .ver li, .timeline .broken').length";
+    page.wait_for("document.querySelector('.prompt .option') && document.querySelector('.verdicts .note')");
+    let count_verdicts_js =
+        "document.querySelectorAll('.violations li, .verdict-list li, .timeline .violation').length";
     assert_eq!(page.eval(count_verdicts_js), 0);
-    page.click(".ask .opt");
-    page.click(".ask .reveal");
-    page.wait_for("document.querySelector('.breaks li') && document.querySelector('.ver li.bad')");
+    page.click(".prompt .option");
+    page.click(".prompt .reveal");
+    page.wait_for(
+        "document.querySelector('.violations li') && document.querySelector('.verdict-list li.bad')",
+    );
     page.finish();
 }
 
@@ -124,14 +127,15 @@ fn on_call_step_shows_only_operator_console() {
         wait_for_lab(&mut page, &lesson.run.lab);
         wait_for_lesson_text(&mut page);
         page.wait_for("document.querySelector('.console dd') && document.querySelector('.commands button')");
-        let hidden_selectors = ".stage-canvas, .breaks li, .legend, .side, .space, .timeline, .stage-list";
+        let hidden_selectors =
+            ".diagram-canvas, .violations li, .legend, .sidebar, .spacetime, .timeline, .diagram-list";
         assert_eq!(page.eval(&count_visible_js(hidden_selectors)), 0, "{view:?}");
         let console = "document.querySelector('.console').getBoundingClientRect()";
         assert!(page.eval(&format!("{console}.height")).as_f64().unwrap() >= 120.0, "{view:?}");
         page.eval("[...document.querySelectorAll('.solve')].at(-1).click()");
         page.wait_for(&format!(
             "!document.querySelector('.console') && {} === 1",
-            count_visible_js(".stage-canvas")
+            count_visible_js(".diagram-canvas")
         ));
         page.finish();
     }
@@ -142,19 +146,22 @@ fn url_records_lesson_and_step() {
     let lab = LABS[0];
     let mut page = open_lesson(lab, View { reduced_motion: true, ..View::DESKTOP });
     wait_for_lesson_text(&mut page);
-    page.click(".steps .pri");
+    page.click(".lesson-nav .primary");
     wait_for_lesson_text(&mut page);
     let url_token = format!("story_{}_2", lab.lessons[0].id);
     wait_for_url(&mut page, &url_token, true);
-    let before = (page.eval("document.querySelector('.say').textContent"), current_step(&mut page));
+    let before = (page.eval("document.querySelector('.narration').textContent"), current_step(&mut page));
     page.eval("location.reload(), true");
     page.wait_for_app();
     wait_for_lesson_text(&mut page);
-    assert_eq!((page.eval("document.querySelector('.say').textContent"), current_step(&mut page)), before);
+    assert_eq!(
+        (page.eval("document.querySelector('.narration').textContent"), current_step(&mut page)),
+        before
+    );
 
     // Browser Back leaves the lesson and restores the previous run.
     page.eval("history.back(), true");
-    page.wait_for("!document.querySelector('.steps')");
+    page.wait_for("!document.querySelector('.lesson-nav')");
     page.wait_for("document.querySelector('.app').dataset.step === '10'");
     page.finish();
 }
@@ -165,6 +172,6 @@ fn changing_variant_closes_lesson() {
     let mut page = open_lesson(lab, View { reduced_motion: true, ..View::DESKTOP });
     wait_for_lesson_text(&mut page);
     page.eval(&format!("location.hash = '#{}:{}', true", lab.id, lab.variants[1].info().id));
-    page.wait_for("!document.querySelector('.steps')");
+    page.wait_for("!document.querySelector('.lesson-nav')");
     page.finish();
 }

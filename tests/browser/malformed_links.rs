@@ -44,7 +44,7 @@ fn browser_outcome(page: &mut Page, spec: &str) -> Outcome {
     let shown = page.eval(&format!(
         "new Promise(told => {{
             const tell = () => setTimeout(() => requestAnimationFrame(() => setTimeout(() => {{
-                const problem = document.querySelector('.problem p')?.innerText ?? null;
+                const problem = document.querySelector('.error-card p')?.innerText ?? null;
                 const {{ lab, step }} = document.querySelector('.app').dataset;
                 told([problem, lab ?? '', Number(step ?? 0)]);
             }})));
@@ -136,8 +136,8 @@ fn malformed_link_is_reported_and_keeps_current_run() {
         assert_eq!(browser_outcome(&mut page, "nowhere:x"), native_outcome("nowhere:x"));
         page.key("ArrowRight");
         wait_for_step(&mut page, 34);
-        page.click(".problem .ways button");
-        page.wait_for("!document.querySelector('.problem')");
+        page.click(".error-card .btn-group button");
+        page.wait_for("!document.querySelector('.error-card')");
         page.finish();
     }
 }
@@ -173,17 +173,17 @@ fn corrupted_spec_matches_native_outcome() {
 fn malformed_initial_link_offers_home_link() {
     for spec in ["nowhere:x;r1", "%", "a:b;r1;;;", "raft;", ";;;;"] {
         let mut page = Page::open(&format!("#{spec}"), View::DESKTOP);
-        page.wait_for("document.querySelector('.problem[role=alert] p')");
-        let message = page.eval("document.querySelector('.problem p').innerText");
+        page.wait_for("document.querySelector('.error-card[role=alert] p')");
+        let message = page.eval("document.querySelector('.error-card p').innerText");
         assert_eq!(Outcome::Error(message.as_str().unwrap().to_owned()), native_outcome(spec), "{spec:?}");
-        let marked = page.eval("document.querySelector('.problem code').innerText");
+        let marked = page.eval("document.querySelector('.error-card code').innerText");
         assert!(marked.as_str().unwrap().contains(spec), "{spec:?}: the card shows {marked}");
-        page.click(".problem .ways a");
+        page.click(".error-card .btn-group a");
         page.wait_for(
-            "!document.querySelector('.problem') && document.querySelector('.app.at-home a.plate')",
+            "!document.querySelector('.error-card') && document.querySelector('.app.home-page a.lab-card')",
         );
         let lab = LABS[0];
-        page.click(&format!("a.plate[href^='#{}:']", lab.id));
+        page.click(&format!("a.lab-card[href^='#{}:']", lab.id));
         wait_for_lab(&mut page, lab.id);
         page.finish();
     }
@@ -200,20 +200,20 @@ fn oversized_spec_is_rejected() {
     let many_actions = format!("{}{}", spec_at_step(lab, 33), ";@1heal".repeat(12_000));
     assert_eq!(browser_outcome(&mut page, &many_actions), native_outcome(&many_actions));
     assert_eq!(current_step(&mut page), 33);
-    let char_count = page.eval("document.querySelector('.problem').innerText.length").as_u64().unwrap();
+    let char_count = page.eval("document.querySelector('.error-card').innerText.length").as_u64().unwrap();
     assert!(char_count < 1_000, "the error card has {char_count} characters");
     assert!(super::lab_page::horizontal_overflow(&mut page) <= 0);
 
     page.eval("location.hash = ''");
-    page.wait_for("document.querySelector('.app.at-home')");
+    page.wait_for("document.querySelector('.app.home-page')");
     let spec = serde_json::Value::from(long.as_str());
     page.eval(&format!(
         "(() => {{ const field = document.querySelector('#open-run');
             field.value = {spec}; field.dispatchEvent(new InputEvent('input', {{ bubbles: true }})); }})()"
     ));
     page.click(".open-run button[type=submit]");
-    page.wait_for("document.querySelector('#open-run-trouble').innerText.trim() !== ''");
-    let message = page.eval("document.querySelector('#open-run-trouble').innerText");
+    page.wait_for("document.querySelector('#open-run-error').innerText.trim() !== ''");
+    let message = page.eval("document.querySelector('#open-run-error').innerText");
     let error =
         import::spec_from_text(&long).expect_err("an oversized spec should be rejected").message(Lang::En);
     assert_eq!(message.as_str(), Some(error.as_str()));

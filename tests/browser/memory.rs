@@ -83,7 +83,7 @@ fn repeated_navigation_does_not_leak() {
     for _ in 0..8 {
         for hash in ["", LABS[1].miniature, LABS[0].miniature] {
             page.eval(&format!("location.hash = '{hash}'"));
-            let selector = if hash.is_empty() { ".home" } else { ".stage-canvas" };
+            let selector = if hash.is_empty() { ".home" } else { ".diagram-canvas" };
             page.wait_for(&format!("document.querySelector('{selector}')"));
             page.settle();
         }
@@ -167,16 +167,16 @@ fn hidden_or_paused_page_does_not_render() {
 fn offscreen_previews_do_not_render() {
     let mut page = Page::open("", View { height: 420, ..View::DESKTOP });
     page.eval(COUNT_FRAMES_JS);
-    page.wait_for("document.querySelector('.mini canvas')");
+    page.wait_for("document.querySelector('.preview canvas')");
     page.eval(
-        "document.querySelector('.mini canvas').scrollIntoView({ block: 'center', behavior: 'instant' })",
+        "document.querySelector('.preview canvas').scrollIntoView({ block: 'center', behavior: 'instant' })",
     );
     page.wait_for("painted.size > 0");
     page.eval(SLEEP_JS);
     page.eval("painted.clear()");
     page.eval(SLEEP_JS);
     let samples = page.eval(
-        "[...document.querySelectorAll('.mini canvas')].map(it => {
+        "[...document.querySelectorAll('.preview canvas')].map(it => {
             const box = it.getBoundingClientRect();
             return [box.bottom > 0 && box.top < innerHeight, painted.get(it) ?? 0]; })",
     );

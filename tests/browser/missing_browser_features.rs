@@ -18,7 +18,7 @@ fn preferences_apply_without_storage() {
     let script = "for (const name of ['localStorage', 'sessionStorage', 'indexedDB'])
         Object.defineProperty(window, name, { get() { throw new DOMException('denied', 'SecurityError'); } });";
     let mut page = open_lab_with_script(script, View::DESKTOP);
-    page.click(".wide-acts .either [lang=zh-CN]");
+    page.click(".toolbar-wide .segmented [lang=zh-CN]");
     page.wait_for("document.documentElement.lang === 'zh-CN'");
     page.key("ArrowRight");
     wait_for_step(&mut page, 41);
@@ -39,11 +39,11 @@ fn missing_worker_falls_back_to_main_thread() {
     for script in BROKEN_WORKER_SCRIPTS {
         let mut page = open_lab_with_script(script, View::DESKTOP);
         let run = spec_at_step(LABS[0], 0);
-        let actual = page.eval(&format!("faultscope_ask('fingerprint {run} 100')"));
+        let actual = page.eval(&format!("faultscope_request('fingerprint {run} 100')"));
         assert!(actual.as_str().is_some_and(|actual| actual.starts_with("100 ")), "{actual}");
         page.key("s");
-        page.wait_for("document.querySelector('.sheet .ends .btn')");
-        page.click(".sheet .ends .btn");
+        page.wait_for("document.querySelector('.sheet .btn-row .btn')");
+        page.click(".sheet .btn-row .btn");
         page.wait_for("document.querySelector('.sheet .found')");
         page.wait_for("/[1-9]/.test(document.querySelector('.sheet .found').textContent)");
         page.finish();
@@ -58,7 +58,7 @@ fn missing_clipboard_falls_back_to_selection() {
     for (language, keyword) in [(Language::English, "Ctrl C"), (Language::Chinese, "浏览器不允许复制")]
     {
         let mut page = open_lab_with_script(script, View { language, ..View::DESKTOP });
-        page.click(".top .share");
+        page.click(".top-bar .share");
         page.wait_for("document.querySelector('.sheet .control .btn')");
         page.click(".sheet .control .btn");
         page.wait_for(&format!("document.querySelector('.sheet').textContent.includes({keyword:?})"));
@@ -75,9 +75,9 @@ fn missing_canvas_falls_back_to_list() {
     for (language, keyword) in [(Language::English, "cannot draw"), (Language::Chinese, "无法绘制")] {
         let script = "HTMLCanvasElement.prototype.getContext = () => null;";
         let mut page = open_lab_with_script(script, View { language, ..View::DESKTOP });
-        page.wait_for("document.querySelector('.stage.unpainted')");
-        assert!(text_content(&mut page, ".unpainted-note").contains(keyword));
-        let height = page.eval("document.querySelector('.stage-list').getBoundingClientRect().height");
+        page.wait_for("document.querySelector('.diagram.no-canvas')");
+        assert!(text_content(&mut page, ".no-canvas-note").contains(keyword));
+        let height = page.eval("document.querySelector('.diagram-list').getBoundingClientRect().height");
         assert!(height.as_f64().unwrap() > 200.0, "the list should fill the diagram's area: {height}");
         page.click("[data-item=n1]");
         page.wait_for("document.querySelector('.sheet.actions')");
@@ -93,13 +93,13 @@ fn restored_canvas_context_is_repainted() {
     let mut page = open_lab_with_script("", View::DESKTOP);
     wait_for_lab(&mut page, LABS[0].id);
     let is_painted_js = "(() => {
-        const canvas = document.querySelector('.stage-canvas');
+        const canvas = document.querySelector('.diagram-canvas');
         return canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.some(it => it > 0);
     })()";
     assert_eq!(page.eval(is_painted_js), true);
-    page.eval("document.querySelector('.stage-canvas').getContext('2d').reset(), true");
+    page.eval("document.querySelector('.diagram-canvas').getContext('2d').reset(), true");
     assert_eq!(page.eval(is_painted_js), false, "the reset canvas should be blank");
-    page.eval("document.querySelector('.stage-canvas').dispatchEvent(new Event('contextrestored')), true");
+    page.eval("document.querySelector('.diagram-canvas').dispatchEvent(new Event('contextrestored')), true");
     page.wait_for(is_painted_js);
     page.finish();
 }
@@ -130,11 +130,11 @@ fn missing_or_invalid_lesson_shows_inline_error() {
         ("Promise.resolve(new Response(JSON.stringify({ 'first-election': 'no story at all' })))", "1"),
     ] {
         let mut page = open_lab_with_script(&mock_fetch(response), View::DESKTOP);
-        page.click(".stories ul button");
-        let actual = text_content(&mut page, ".tale [role=alert]");
+        page.click(".lesson-list ul button");
+        let actual = text_content(&mut page, ".lesson [role=alert]");
         assert!(actual.contains(keyword), "{actual}");
-        page.click(".tale .btn");
-        page.wait_for("document.querySelector('.tale .stories')");
+        page.click(".lesson .btn");
+        page.wait_for("document.querySelector('.lesson .lesson-list')");
         assert_eq!(app_data(&mut page, "step"), "40", "the run should be unchanged");
         page.finish();
     }

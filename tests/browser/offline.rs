@@ -38,15 +38,15 @@ fn home_lab_and_lesson_work_offline() {
     page.wait_for("fetch('./icon.svg', { cache: 'reload' }).then(() => { window.isThere = true }, () => { window.isThere = false }), window.isThere !== undefined");
 
     reload(&mut page);
-    page.wait_for("document.querySelectorAll('.home .plate[data-lab]').length > 2");
+    page.wait_for("document.querySelectorAll('.home .lab-card[data-lab]').length > 2");
     assert!(page.eval("navigator.serviceWorker.controller !== null").as_bool().unwrap());
     page.navigate(&format!("{url}?again#{}:{}", lab.id, lab.variants[0].info().id));
     page.wait_for_app();
     wait_for_lab(&mut page, lab.id);
-    page.click(".stories button");
-    page.wait_for("document.querySelector('.tale .steps')");
+    page.click(".lesson-list button");
+    page.wait_for("document.querySelector('.lesson .lesson-nav')");
     let response =
-        page.eval(&format!("faultscope_ask('fingerprint {}:{} 50')", lab.id, lab.variants[0].info().id));
+        page.eval(&format!("faultscope_request('fingerprint {}:{} 50')", lab.id, lab.variants[0].info().id));
     assert!(
         response.as_str().is_some_and(|response| response.starts_with("50 ")),
         "the worker should start offline: {response}"
@@ -118,7 +118,7 @@ fn update_applies_atomically_after_old_tabs_close() {
 
     // While another tab uses the old version, every tab stays on it.
     page.eval("window.other = open('./', 'other'), true");
-    page.wait_for("other.document.querySelector('.home .plate[data-lab]')");
+    page.wait_for("other.document.querySelector('.home .lab-card[data-lab]')");
     reload(&mut page);
     page.eval("window.other = open('', 'other'), true");
     assert_eq!(is_updated(&mut page), (false, false), "both tabs should stay on the old version");

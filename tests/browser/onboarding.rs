@@ -14,11 +14,11 @@ pub(crate) const FIRST_VISIT_JS: &str =
 /// An expression that counts the visible controls.
 const COUNT_CONTROLS_JS: &str =
     "[...document.querySelectorAll('main button, main a, main input, main select')]
-    .filter(it => it.checkVisibility() && !it.closest('.stage-list')).length";
+    .filter(it => it.checkVisibility() && !it.closest('.diagram-list')).length";
 
 /// An expression that is true if the start button is visible without scrolling.
 const START_BUTTON_VISIBLE_JS: &str =
-    "document.querySelector('.begin .pri').getBoundingClientRect().bottom <= innerHeight";
+    "document.querySelector('.intro .primary').getBoundingClientRect().bottom <= innerHeight";
 
 #[test]
 fn first_visit_shows_problem_and_start_button() {
@@ -28,9 +28,9 @@ fn first_visit_shows_problem_and_start_button() {
         for (language, lang) in Language::ALL.into_iter().zip(Lang::ALL) {
             let mut page =
                 Page::open_with_script(&format!("#{}", lab.id), View { language, ..view }, FIRST_VISIT_JS);
-            page.wait_for("document.querySelector('.begin')?.checkVisibility()");
+            page.wait_for("document.querySelector('.intro')?.checkVisibility()");
             page.settle();
-            assert_eq!(text_content(&mut page, ".begin .say"), lab.problem.get(lang));
+            assert_eq!(text_content(&mut page, ".intro .narration"), lab.problem.get(lang));
             let controls = page.eval(COUNT_CONTROLS_JS).as_u64().unwrap();
             assert!(controls <= 3, "{} {lang:?}: {controls} controls", lab.id);
             for (width, height) in [(844, 390), (360, 640), (view.width, view.height)] {
@@ -38,9 +38,9 @@ fn first_visit_shows_problem_and_start_button() {
                 page.settle();
                 page.wait_for(START_BUTTON_VISIBLE_JS);
             }
-            page.click(".begin .pri");
-            page.wait_for("document.querySelector('.tale .steps')?.checkVisibility()");
-            assert_eq!(page.eval("document.querySelector('.side')?.checkVisibility() ?? false"), false);
+            page.click(".intro .primary");
+            page.wait_for("document.querySelector('.lesson .lesson-nav')?.checkVisibility()");
+            assert_eq!(page.eval("document.querySelector('.sidebar')?.checkVisibility() ?? false"), false);
             page.finish();
         }
     }
@@ -51,7 +51,7 @@ fn full_interface_choice_is_persisted() {
     let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), View::DESKTOP, FIRST_VISIT_JS);
     page.wait_for("document.querySelector('.show-all')");
     page.click(".show-all");
-    page.wait_for("document.querySelector('.side')?.checkVisibility() && document.querySelector('.faults').checkVisibility()");
+    page.wait_for("document.querySelector('.sidebar')?.checkVisibility() && document.querySelector('.faults').checkVisibility()");
     assert_eq!(page.eval("localStorage.getItem('faultscope.whole')"), "yes");
     page.finish();
 }
@@ -60,32 +60,32 @@ fn full_interface_choice_is_persisted() {
 fn page_keys_drive_lesson_in_presentation_mode() {
     let view = View { width: 1280, height: 720, ..View::DESKTOP };
     let mut page = Page::open(&format!("#{}", LABS[0].id), view);
-    page.click(".stories [data-story]");
-    page.wait_for("document.querySelector('.tale .steps')");
+    page.click(".lesson-list [data-lesson]");
+    page.wait_for("document.querySelector('.lesson .lesson-nav')");
     page.key("w");
     page.wait_for(
-        "document.querySelector('main.large') && !document.querySelector('.top').checkVisibility()",
+        "document.querySelector('main.view-presentation') && !document.querySelector('.top-bar').checkVisibility()",
     );
-    page.wait_for("document.querySelector('.say')");
-    let area_fraction = page.eval("(() => { const box = document.querySelector('.stage-canvas').getBoundingClientRect(); return box.width * box.height / innerWidth / innerHeight })()");
+    page.wait_for("document.querySelector('.narration')");
+    let area_fraction = page.eval("(() => { const box = document.querySelector('.diagram-canvas').getBoundingClientRect(); return box.width * box.height / innerWidth / innerHeight })()");
     assert!(area_fraction.as_f64().unwrap() > 0.45, "{area_fraction}");
-    let size = page.eval("parseFloat(getComputedStyle(document.querySelector('.say')).fontSize)");
+    let size = page.eval("parseFloat(getComputedStyle(document.querySelector('.narration')).fontSize)");
     assert!(size.as_f64().unwrap() >= 24.0, "{size} px");
     page.key("PageDown");
-    page.wait_for("document.querySelectorAll('.tale .dots .d').length === 1");
+    page.wait_for("document.querySelectorAll('.lesson .step-dots .visited').length === 1");
     wait_for_lesson_text(&mut page);
     // Page Down reveals the answer before advancing, regardless of focus.
     page.eval("document.querySelector('.timeline').focus()");
     page.key("PageDown");
     page.wait_for(
-        "document.querySelector('.because') && document.querySelectorAll('.tale .dots .d').length === 1",
+        "document.querySelector('.explanation') && document.querySelectorAll('.lesson .step-dots .visited').length === 1",
     );
     page.key("PageUp");
-    page.wait_for("document.querySelectorAll('.tale .dots .d').length === 0");
+    page.wait_for("document.querySelectorAll('.lesson .step-dots .visited').length === 0");
     // During a transition, a key press would only end the transition.
     wait_for_lesson_text(&mut page);
     page.key("Escape");
-    page.wait_for("!document.querySelector('main.large')");
+    page.wait_for("!document.querySelector('main.view-presentation')");
     page.finish();
 }
 
@@ -93,12 +93,12 @@ fn page_keys_drive_lesson_in_presentation_mode() {
 fn first_question_fits_smallest_phone() {
     let view = View { width: 360, height: 640, reduced_motion: true, ..View::PHONE };
     let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), view, FIRST_VISIT_JS);
-    page.tap(".begin .pri");
+    page.tap(".intro .primary");
     wait_for_lesson_text(&mut page);
-    page.tap(".steps .pri");
-    page.wait_for("document.querySelector('.opt')");
-    let hidden = "[...document.querySelectorAll('.opt span')].filter(answer =>
-        answer.getBoundingClientRect().bottom > document.querySelector('.steps').getBoundingClientRect().top).length";
+    page.tap(".lesson-nav .primary");
+    page.wait_for("document.querySelector('.option')");
+    let hidden = "[...document.querySelectorAll('.option span')].filter(answer =>
+        answer.getBoundingClientRect().bottom > document.querySelector('.lesson-nav').getBoundingClientRect().top).length";
     assert_eq!(page.eval(hidden), 0);
     page.finish();
 }
@@ -109,24 +109,24 @@ fn first_time_visitor_completes_goal_on_phone() {
     let view = View { width: 360, height: 640, ..View::PHONE };
     let mut page =
         Page::open_with_script("#raft:basic;r1;s1;clients=1;pstory_first-election_5", view, FIRST_VISIT_JS);
-    page.wait_for("document.querySelector('main.first .how')?.textContent.includes('freeze')");
+    page.wait_for("document.querySelector('main.view-simple .hint')?.textContent.includes('freeze')");
     let toggle_pause = |page: &mut Page| {
         page.settle();
         let (_, (x, y)) =
             node_positions(page).into_iter().find(|(node, _)| node.to_string() == "n1").unwrap();
         page.tap_at(x, y);
-        page.tap(".sheet.actions .deeds [aria-keyshortcuts=P]");
+        page.tap(".sheet.actions .context-actions [aria-keyshortcuts=P]");
         page.wait_for("!document.querySelector('.sheet')");
     };
     toggle_pause(&mut page);
-    page.wait_for("document.querySelector('.judged').textContent.includes('▶')");
+    page.wait_for("document.querySelector('.goal-status').textContent.includes('▶')");
     page.tap(".dock .play");
     page.wait_for("document.querySelector('.app').dataset.nowUs > 620000");
     page.tap(".dock .play");
     toggle_pause(&mut page);
     page.tap(".dock .play");
-    page.wait_for("document.querySelector('.judged.ok')");
-    page.tap(".steps .pri");
+    page.wait_for("document.querySelector('.goal-status.ok')");
+    page.tap(".lesson-nav .primary");
     page.wait_for(
         "['.ending', '.faults', '.dock'].every(it => document.querySelector(it)?.checkVisibility())",
     );

@@ -34,9 +34,9 @@ fn element_center(page: &mut Page, selector: &str) -> (f64, f64) {
 
 /// Toggles a panel and waits until its state is `is_open`.
 fn toggle_panel(page: &mut Page, pane: &str, is_open: bool) {
-    page.click(&format!(".{pane} .folder"));
+    page.click(&format!(".{pane} .collapse-btn"));
     page.wait_for(&format!(
-        "document.querySelector('.{pane} .folder').getAttribute('aria-expanded') === '{is_open}'"
+        "document.querySelector('.{pane} .collapse-btn').getAttribute('aria-expanded') === '{is_open}'"
     ));
 }
 
@@ -44,19 +44,19 @@ fn toggle_panel(page: &mut Page, pane: &str, is_open: bool) {
 fn resized_columns_survive_reload() {
     let lab = LABS[0];
     let mut page = open_at(lab, 20, View::DESKTOP);
-    for (pane, delta_x) in [("story", 40.0), ("side", -60.0)] {
-        let (column, splitter) = (format!(".frame > .{pane}"), format!(".split[data-pane={pane}]"));
+    for (pane, delta_x) in [("lesson-pane", 40.0), ("sidebar", -60.0)] {
+        let (column, splitter) = (format!(".layout > .{pane}"), format!(".splitter[data-pane={pane}]"));
         let before = width_of(&mut page, &column);
-        let diagram_width = width_of(&mut page, ".stage-canvas");
+        let diagram_width = width_of(&mut page, ".diagram-canvas");
         let (x, y) = element_center(&mut page, &splitter);
         page.drag((x, y), (x + delta_x, y));
         let dragged = width_of(&mut page, &column);
         assert!((dragged - before - f64::abs(delta_x)).abs() < 8.0, "{pane}: {before} to {dragged}");
-        assert!(width_of(&mut page, ".stage-canvas") < diagram_width, "{pane}: the diagram should shrink");
+        assert!(width_of(&mut page, ".diagram-canvas") < diagram_width, "{pane}: the diagram should shrink");
 
         page.eval(&format!("document.querySelector({splitter:?}).focus()"));
         let cursor = current_step(&mut page);
-        page.key(if pane == "story" { "ArrowRight" } else { "ArrowLeft" });
+        page.key(if pane == "lesson-pane" { "ArrowRight" } else { "ArrowLeft" });
         let pressed = width_of(&mut page, &column);
         assert!((pressed - dragged - 16.0).abs() < 1.0, "{pane}: {dragged} to {pressed}");
         assert_eq!(current_step(&mut page), cursor, "{pane}: the key should not move the cursor");
@@ -64,12 +64,12 @@ fn resized_columns_survive_reload() {
             page.eval(&format!("document.querySelector({splitter:?}).getAttribute('aria-valuenow')"));
         assert_eq!(actual.as_str().unwrap().parse::<f64>().unwrap(), pressed.round(), "{pane}");
     }
-    let side = width_of(&mut page, ".frame > .side");
+    let side = width_of(&mut page, ".layout > .sidebar");
     reload(&mut page, lab.id);
-    assert_eq!(width_of(&mut page, ".frame > .side"), side, "the width should survive a reload");
-    page.eval("document.querySelector('.split[data-pane=side]').focus()");
+    assert_eq!(width_of(&mut page, ".layout > .sidebar"), side, "the width should survive a reload");
+    page.eval("document.querySelector('.splitter[data-pane=sidebar]').focus()");
     page.key("Enter");
-    assert_eq!(width_of(&mut page, ".frame > .side"), 336.0, "Enter should reset the width");
+    assert_eq!(width_of(&mut page, ".layout > .sidebar"), 336.0, "Enter should reset the width");
     page.finish();
 }
 
@@ -78,18 +78,18 @@ fn collapsed_state_survives_reload() {
     let lab = LABS[0];
     let mut page = open_at(lab, 20, View::DESKTOP);
     let before = height_of(&mut page, ".events");
-    toggle_panel(&mut page, "vers", false);
-    assert!(height_of(&mut page, ".vers") < 48.0, "a collapsed panel should show only its heading");
+    toggle_panel(&mut page, "verdicts", false);
+    assert!(height_of(&mut page, ".verdicts") < 48.0, "a collapsed panel should show only its heading");
     assert!(height_of(&mut page, ".events") >= before, "other panels should take the freed space");
-    toggle_panel(&mut page, "costs", true);
+    toggle_panel(&mut page, "statistics", true);
     reload(&mut page, lab.id);
     let is_open = |page: &mut Page, pane: &str| {
         page.eval(&format!(
-            "document.querySelector('.{pane} .folder').getAttribute('aria-expanded') === 'true'"
+            "document.querySelector('.{pane} .collapse-btn').getAttribute('aria-expanded') === 'true'"
         ))
     };
-    assert_eq!(is_open(&mut page, "vers"), false);
-    assert_eq!(is_open(&mut page, "costs"), true);
+    assert_eq!(is_open(&mut page, "verdicts"), false);
+    assert_eq!(is_open(&mut page, "statistics"), true);
     page.finish();
 }
 
@@ -99,7 +99,7 @@ fn inspector_shows_changes_and_steps_by_node() {
         let mut page = open_at(lab, 60, View::DESKTOP);
         page.key("End");
         page.wait_for("Number(document.querySelector('.app').dataset.step) > 60");
-        let node: faultscope_core::NodeId = text_content(&mut page, ".ins .who b").parse().unwrap();
+        let node: faultscope_core::NodeId = text_content(&mut page, ".inspector .subject b").parse().unwrap();
         let session = native_session_at_cursor(&mut page, lab);
         let last_node_step = |before: u64| {
             let entries = session.run().index().range(0..before as usize);
@@ -109,13 +109,14 @@ fn inspector_shows_changes_and_steps_by_node() {
         let previous_step = last_node_step(cursor - 1).unwrap();
         page.key(",");
         wait_for_step(&mut page, previous_step);
-        let shown = page.eval("document.querySelectorAll('.ins .kv > .ch').length").as_u64().unwrap();
+        let shown =
+            page.eval("document.querySelectorAll('.inspector .kv > .changed').length").as_u64().unwrap();
         let mut fork = session.fork();
         fork.seek_step(previous_step);
         let changed =
             fork.inspect(node).unwrap().fields.iter().filter(|field| field.previous.is_some()).count();
         assert_eq!(shown, changed as u64, "{}: fields changed by step {previous_step} at {node}", lab.id);
-        page.click(".ins .ways .way:last-child");
+        page.click(".inspector .btn-group .inline-btn:last-child");
         page.wait_for(&format!("Number(document.querySelector('.app').dataset.step) > {previous_step}"));
         page.finish();
     }
@@ -136,7 +137,7 @@ fn native_session_at_cursor(page: &mut Page, lab: &Lab) -> Session {
 fn fired_rule_is_highlighted_and_navigable() {
     for lab in LABS.iter().filter(|lab| !lab.rules.is_empty()) {
         let mut page = open_at(lab, 0, View::DESKTOP);
-        toggle_panel(&mut page, "rulebook", true);
+        toggle_panel(&mut page, "rules", true);
         let mut session = native_session(&mut page);
         session.play_ahead(u64::MAX, 4_000);
         let mut fired = Vec::new();
@@ -145,23 +146,23 @@ fn fired_rule_is_highlighted_and_navigable() {
             fired.extend(rules.map(|rule| (step.number, rule)));
         });
         let &(first, rule) = fired.first().unwrap_or_else(|| panic!("{}: no rule fired", lab.id));
-        let row = format!(".rulebook [data-rule={rule:?}]");
-        page.click(&format!("{row} .way:last-child"));
+        let row = format!(".rules [data-rule={rule:?}]");
+        page.click(&format!("{row} .inline-btn:last-child"));
         wait_for_step(&mut page, first);
-        page.wait_for(&format!("document.querySelector({row:?}).matches('.lit[aria-current=step]')"));
+        page.wait_for(&format!("document.querySelector({row:?}).matches('.active[aria-current=step]')"));
         // A step may fire several rules; the first must be scrolled into view.
         let is_visible = page.eval(
-            "(() => { const row = document.querySelector('.rulebook .lit').getBoundingClientRect();
-                const list = document.querySelector('.rulebook .scroll').getBoundingClientRect();
+            "(() => { const row = document.querySelector('.rules .active').getBoundingClientRect();
+                const list = document.querySelector('.rules .scroll').getBoundingClientRect();
                 return row.bottom > list.top && row.top < list.bottom; })()",
         );
         assert_eq!(is_visible, true, "{}: the highlighted rule should be visible", lab.id);
         if let Some(&(second, _)) =
             fired.iter().find(|(step, fired_rule)| *fired_rule == rule && *step > first)
         {
-            page.click(&format!("{row} .way:last-child"));
+            page.click(&format!("{row} .inline-btn:last-child"));
             wait_for_step(&mut page, second);
-            page.click(&format!("{row} .way:first-child"));
+            page.click(&format!("{row} .inline-btn:first-child"));
             wait_for_step(&mut page, first);
         }
         page.finish();
@@ -172,7 +173,7 @@ fn fired_rule_is_highlighted_and_navigable() {
 fn statistics_match_native() {
     for lab in LABS {
         let mut page = open_at(lab, 150, View::DESKTOP);
-        toggle_panel(&mut page, "costs", true);
+        toggle_panel(&mut page, "statistics", true);
         let session = native_session_at_cursor(&mut page, lab);
         let statistics = session.statistics();
         for kind in &statistics.kinds {
@@ -208,22 +209,22 @@ fn statistics_match_native() {
 fn completed_lesson_is_marked_done() {
     let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
     let mut page = open_at(lab, 0, View::DESKTOP);
-    let lesson = format!(".stories [data-story={:?}]", lab.lessons[0].id);
+    let lesson = format!(".lesson-list [data-lesson={:?}]", lab.lessons[0].id);
     page.click(&lesson);
-    page.wait_for("document.querySelector('.tale .steps')");
+    page.wait_for("document.querySelector('.lesson .lesson-nav')");
     let mut clicks = 0;
-    while page.eval("!!document.querySelector('.tale .steps')") == true {
+    while page.eval("!!document.querySelector('.lesson .lesson-nav')") == true {
         clicks += 1;
         assert!(clicks < 40, "the lesson should end");
         wait_for_lesson_text(&mut page);
-        let progress = page.eval("document.querySelector('.tale .lab').textContent");
-        page.click(".steps .pri");
-        page.wait_for(&format!("document.querySelector('.tale .lab').textContent !== {progress}"));
+        let progress = page.eval("document.querySelector('.lesson .label').textContent");
+        page.click(".lesson-nav .primary");
+        page.wait_for(&format!("document.querySelector('.lesson .label').textContent !== {progress}"));
         if clicks == 1 {
             page.wait_for("faultscope_scene_svg().includes('opacity=\"0.45\"')");
         }
     }
-    page.click(".ending .btn:not(.pri)");
+    page.click(".ending .btn:not(.primary)");
     page.wait_for(&format!("document.querySelector({lesson:?})?.textContent.includes('done')"));
     page.finish();
 }

@@ -63,7 +63,7 @@ fn tapping_node_opens_its_actions() {
         assert!(horizontal_overflow(&mut page) <= 0, "{}: the actions are wider than the phone", lab.id);
         let title = text_content(&mut page, ".sheet.actions h2");
         assert!(title.contains(&node.to_string()), "{}: {title}", lab.id);
-        page.tap(".sheet.actions .deeds button.fault[aria-keyshortcuts=C]");
+        page.tap(".sheet.actions .context-actions button.fault[aria-keyshortcuts=C]");
         wait_until_hatched(&mut page, node, true);
         wait_for_url(&mut page, &format!("crash.{node}"), true);
         page.tap(".sheet.actions .close");
@@ -91,10 +91,10 @@ fn every_sheet_fits_a_phone() {
     let mut page = open_at(lab, 60, View::PHONE);
     let at = current_step(&mut page);
     for (buttons, sheet) in [
-        (&[".vchip"][..], ".variants-sheet"),
+        (&[".variant-chip"][..], ".variants-sheet"),
         (&[".share"][..], ".sheet"),
-        (&[".narrow-acts .face", ".narrow-acts .list .act"][..], ".sheet.settings"),
-        (&[".narrow-acts .face", ".narrow-acts .list [aria-keyshortcuts='?']"][..], ".sheet"),
+        (&[".toolbar-menu .menu-trigger", ".toolbar-menu .list .toolbar-btn"][..], ".sheet.settings"),
+        (&[".toolbar-menu .menu-trigger", ".toolbar-menu .list [aria-keyshortcuts='?']"][..], ".sheet"),
     ] {
         for button in buttons {
             page.tap(button);

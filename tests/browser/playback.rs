@@ -24,10 +24,10 @@ fn stepping_forward_and_back_restores_diagram() {
         let cursor = step_before_visible_change(lab);
         let mut page = open_at(lab, cursor, View::DESKTOP);
         let before = diagram_svg(&mut page);
-        page.click(".trans .forward");
+        page.click(".playback .forward");
         wait_for_step(&mut page, cursor + 1);
         assert_ne!(diagram_svg(&mut page), before, "{}: a step should change the diagram", lab.id);
-        page.click(".trans .back");
+        page.click(".playback .back");
         wait_for_step(&mut page, cursor);
         assert_eq!(diagram_svg(&mut page), before, "{}: forward and back by buttons", lab.id);
 
@@ -51,7 +51,7 @@ fn stepping_forward_and_back_restores_diagram() {
             lab.id
         );
 
-        page.click(".trans .start");
+        page.click(".playback .start");
         wait_for_step(&mut page, 0);
         page.finish();
     }
@@ -61,10 +61,10 @@ fn stepping_forward_and_back_restores_diagram() {
 fn playback_advances_until_paused() {
     for lab in LABS {
         let mut page = open_at(lab, 10, View::DESKTOP);
-        page.click(".trans .play");
+        page.click(".playback .play");
         page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
         page.wait_for("Number(document.querySelector('.app').dataset.step) > 12");
-        page.click(".trans .play");
+        page.click(".playback .play");
         assert_paused(&mut page);
 
         // Space would activate the focused button, so blur it to test the global shortcut.
@@ -141,7 +141,7 @@ fn playhead_follows_mouse_drag() {
 fn playhead_position(page: &mut Page) -> (f64, f64) {
     page.settle();
     let center = page.eval(
-        "(() => { const box = document.querySelector('.timeline .needle').getBoundingClientRect();
+        "(() => { const box = document.querySelector('.timeline .playhead').getBoundingClientRect();
             return [box.x + box.width / 2, box.y + box.height / 2]; })()",
     );
     (center[0].as_f64().unwrap(), center[1].as_f64().unwrap())
@@ -188,7 +188,7 @@ fn runs_to_next_message_and_decision() {
             "{}: step {cursor} has no decision",
             lab.id
         );
-        let stars = page.eval("document.querySelectorAll('.timeline .sign.star').length");
+        let stars = page.eval("document.querySelectorAll('.timeline .symbol.decision').length");
         assert!(stars.as_u64() > Some(0), "{}: the timeline has no star", lab.id);
         page.finish();
     }
@@ -205,7 +205,7 @@ fn run_to(page: &mut Page, lab: &Lab, stop: &str) {
     let cursor = current_step(page);
     wait_for_url(page, &format!(";t{cursor}"), true);
     page.wait_for("document.querySelector('.log li.now button[aria-current=step]')");
-    let line = page.eval("document.querySelector('.log li.now .m').innerText");
+    let line = page.eval("document.querySelector('.log li.now .log-text').innerText");
     let run = native_session(page);
     let row = run.rows(cursor, cursor, faultscope_framework::lab::i18n::Lang::En).pop().unwrap();
     assert_eq!(line.as_str().map(str::trim), Some(row.description.as_str()), "{}: run to {stop}", lab.id);

@@ -87,7 +87,7 @@ fn labs_and_sheets_make_no_external_requests() {
             page.key("Escape");
             page.settle();
         }
-        page.click(".top .share");
+        page.click(".top-bar .share");
         page.wait_for("document.querySelector('.downloads')");
         page.eval("HTMLAnchorElement.prototype.click = function () { window.saved = this.download; }, true");
         for export in ["picture", "picture-2x", "animation", "spacetime"] {
@@ -97,12 +97,15 @@ fn labs_and_sheets_make_no_external_requests() {
         }
         page.key("Escape");
         // Exercise the worker, as search and experiments do.
-        let response =
-            page.eval(&format!("faultscope_ask('fingerprint {}:{} 50')", lab.id, lab.variants[0].info().id));
+        let response = page.eval(&format!(
+            "faultscope_request('fingerprint {}:{} 50')",
+            lab.id,
+            lab.variants[0].info().id
+        ));
         assert!(response.is_string(), "{}: {response}", lab.id);
         if !lab.lessons.is_empty() {
-            page.click(".stories button");
-            page.wait_for("document.querySelector('.tale .steps')");
+            page.click(".lesson-list button");
+            page.wait_for("document.querySelector('.lesson .lesson-nav')");
             wait_for_lab(&mut page, lab.id);
         }
         assert_self_contained(page);

@@ -23,12 +23,12 @@ const VIEWPORTS: [(u32, u32, bool, u32); 5] = [
 const CHECK_LAYOUT_JS: &str = "(() => {
     const faults = [], box = element => element.getBoundingClientRect();
     const shown = selector => [...document.querySelectorAll(selector)].filter(it => it.checkVisibility() && box(it).width > 1);
-    const [canvas] = shown('.stage-canvas'), stage = box(canvas);
+    const [canvas] = shown('.diagram-canvas'), stage = box(canvas);
     const hits = (one, other) => one.left < other.right - 1 && other.left < one.right - 1
         && one.top < other.bottom - 1 && other.top < one.bottom - 1;
-    for (const part of shown('.faults, .legend, .time, .dock, .tabs, .panel, .story, .side, .top'))
+    for (const part of shown('.faults, .legend, .time-pane, .dock, .tabs, .panel, .lesson-pane, .sidebar, .top-bar'))
         if (hits(box(part), stage)) faults.push(part.className + ' lies over the stage');
-    for (const bar of shown('.faults, .tabs, .trans, .dock .row'))
+    for (const bar of shown('.faults, .tabs, .playback, .dock .row'))
         for (const button of bar.querySelectorAll('button'))
             if (button.checkVisibility() && (box(button).right > box(bar).right + 1 || box(button).bottom > box(bar).bottom + 1
                 || box(button).left < box(bar).left - 1))
@@ -38,11 +38,11 @@ const CHECK_LAYOUT_JS: &str = "(() => {
 
 /// An expression that lists which of the lesson text, the Next button and the diagram are off screen or
 /// covered.
-const OBSCURED_LESSON_ELEMENTS_JS: &str = "['.tale .say', '.tale .steps .pri', '.stage-canvas'].filter(selector => {
+const OBSCURED_LESSON_ELEMENTS_JS: &str = "['.lesson .narration', '.lesson .lesson-nav .primary', '.diagram-canvas'].filter(selector => {
     const element = document.querySelector(selector), { left, top, right, bottom } = element.getBoundingClientRect();
     const isIn = left >= 0 && top >= 0 && right <= innerWidth + 1 && bottom <= innerHeight + 1;
     // The key to the picture has a corner of the stage, and a handle its edge.
-    const inset = selector === '.stage-canvas' ? 48 : 4;
+    const inset = selector === '.diagram-canvas' ? 48 : 4;
     const at = [[left + inset, top + inset], [right - inset, bottom - inset], [(left + right) / 2, (top + bottom) / 2]];
     const isFree = at.every(([x, y]) => {
         const found = document.elementFromPoint(x, y);
@@ -78,9 +78,9 @@ fn diagram_stays_large_and_nothing_is_clipped() {
 fn lesson_steps_are_visible_with_diagram() {
     for (view, _) in viewports() {
         let mut page = Page::open("#raft:basic;r1;s1;t20", view);
-        page.click("[data-story=first-election]");
-        page.wait_for("document.querySelector('.tale .steps')");
-        let count = page.eval("document.querySelectorAll('.tale .dots i').length").as_u64().unwrap();
+        page.click("[data-lesson=first-election]");
+        page.wait_for("document.querySelector('.lesson .lesson-nav')");
+        let count = page.eval("document.querySelectorAll('.lesson .step-dots i').length").as_u64().unwrap();
         for step in 1..=count {
             wait_for_lesson_text(&mut page);
             page.settle();
@@ -88,9 +88,9 @@ fn lesson_steps_are_visible_with_diagram() {
             let name = format!("{} x {} {}, step {step}", view.width, view.height, view.language.tag());
             assert_eq!(hidden, serde_json::json!([]), "{name}");
             // Scroll to the bottom first, as a user would.
-            page.eval("document.querySelector('.tale').parentElement.scrollTop = 1e6");
-            page.click(".tale .steps .pri");
-            page.wait_for(&format!("document.querySelectorAll('.tale .dots .d').length === {step} || !document.querySelector('.tale .dots')"));
+            page.eval("document.querySelector('.lesson').parentElement.scrollTop = 1e6");
+            page.click(".lesson .lesson-nav .primary");
+            page.wait_for(&format!("document.querySelectorAll('.lesson .step-dots .visited').length === {step} || !document.querySelector('.lesson .step-dots')"));
         }
         page.finish();
     }
@@ -106,21 +106,23 @@ fn all_lesson_text_fits_smallest_phone() {
         wait_for_lab(&mut page, lab.id);
         for lesson in lab.lessons {
             let title = serde_json::Value::from(lesson.title.get(Lang::En));
-            page.eval(&format!("document.querySelector('[data-story={}]').click()", lesson.id));
+            page.eval(&format!("document.querySelector('[data-lesson={}]').click()", lesson.id));
             page.wait_for(&format!(
-                "document.querySelector('.tale > h2')?.textContent === {title} && document.querySelector('.dots')"
+                "document.querySelector('.lesson > h2')?.textContent === {title} && document.querySelector('.step-dots')"
             ));
-            let count = page.eval("document.querySelectorAll('.dots i').length").as_u64().unwrap();
+            let count = page.eval("document.querySelectorAll('.step-dots i').length").as_u64().unwrap();
             for step in 1..=count {
                 wait_for_lesson_text(&mut page);
-                let edges = "['.say', '.steps'].map(it => document.querySelector(`.tale ${it}`).getBoundingClientRect())";
+                let edges = "['.narration', '.lesson-nav'].map(it => document.querySelector(`.lesson ${it}`).getBoundingClientRect())";
                 let overflow = page.eval(&format!("(([say, steps]) => say.bottom - steps.top)({edges})"));
                 if overflow.as_f64().unwrap() > 1.0 {
                     clipped.push(format!("{}/{}, step {step}: {overflow} px", lab.id, lesson.id));
                 }
                 if step < count {
-                    page.eval("document.querySelector('.tale .steps .pri').click()");
-                    page.wait_for(&format!("document.querySelectorAll('.dots .d').length === {step}"));
+                    page.eval("document.querySelector('.lesson .lesson-nav .primary').click()");
+                    page.wait_for(&format!(
+                        "document.querySelectorAll('.step-dots .visited').length === {step}"
+                    ));
                 }
             }
         }
@@ -130,7 +132,7 @@ fn all_lesson_text_fits_smallest_phone() {
 }
 
 /// An expression that lists the goal controls that are off screen or covered.
-const OBSCURED_GOAL_CONTROLS_JS: &str = "[...document.querySelectorAll('.commands button, .show-all, .faults button, .solve, .steps button')].filter(button => {
+const OBSCURED_GOAL_CONTROLS_JS: &str = "[...document.querySelectorAll('.commands button, .show-all, .faults button, .solve, .lesson-nav button')].filter(button => {
     if (!button.checkVisibility()) return false;
     const { left, top, width, height } = button.getBoundingClientRect();
     return !button.contains(document.elementFromPoint(left + width / 2, top + height / 2));
@@ -148,14 +150,14 @@ fn goal_controls_are_visible() {
         // First-time visitors see the fewest panels.
         let mut page = Page::open_with_script(&format!("#{}", lab.id), view, FIRST_VISIT_JS);
         for lesson in lab.lessons.iter().filter(allows_commands) {
-            let button = format!("document.querySelector('[data-story={}]')", lesson.id);
+            let button = format!("document.querySelector('[data-lesson={}]')", lesson.id);
             page.wait_for(&button);
             page.eval(&format!("{button}.click()"));
             let title = serde_json::Value::from(lesson.title.get(Lang::En));
-            page.wait_for(&format!("document.querySelector('.tale > h2')?.textContent === {title}"));
+            page.wait_for(&format!("document.querySelector('.lesson > h2')?.textContent === {title}"));
             wait_for_lesson_text(&mut page);
-            while page.eval("document.querySelector('.dots i:last-child').className") != "c" {
-                page.eval("document.querySelector('.tale .steps .pri').click()");
+            while page.eval("document.querySelector('.step-dots i:last-child').className") != "current-step" {
+                page.eval("document.querySelector('.lesson .lesson-nav .primary').click()");
                 wait_for_lesson_text(&mut page);
             }
             page.wait_for("document.querySelector('.commands')");

@@ -80,23 +80,23 @@ fn lesson_is_announced_in_order() {
         let mut page = open_at(lab, 10, View { language, ..View::DESKTOP });
         let title = source.title.get(lang);
         page.eval(&format!(
-            "[...document.querySelectorAll('.stories button')].find(it => it.textContent.trim() === {title:?}).click(), true"
+            "[...document.querySelectorAll('.lesson-list button')].find(it => it.textContent.trim() === {title:?}).click(), true"
         ));
-        page.wait_for("document.querySelector('.say')");
+        page.wait_for("document.querySelector('.narration')");
         page.wait_for(&format!("document.title.startsWith({title:?})"));
-        page.wait_for("document.activeElement.matches('.tale h2')");
+        page.wait_for("document.activeElement.matches('.lesson h2')");
         let (mut session, mut player) = faultscope_labs::catalogue::start_lesson(&lesson).unwrap();
         let region = if lang == Lang::En { "Story" } else { "故事" };
         while player.next(&mut session).unwrap() {
             let sentence = player.narration(lang);
-            page.wait_for(&format!("document.querySelector('.say').textContent === {sentence:?}"));
+            page.wait_for(&format!("document.querySelector('.narration').textContent === {sentence:?}"));
             let lines = transcript(&mut page, "region", region);
             println!("---- {}\n{}", lab.id, lines.join("\n"));
             let mut expected = vec![title.to_owned(), sentence];
             if let Some(question) = player.question() {
                 expected.push(player.interpolate(&question.text, lang));
                 expected.extend(question.options.iter().map(|option| player.interpolate(&option.text, lang)));
-                let all_live = page.eval("[...document.querySelectorAll('.ask .opt')].every(it => it.closest('[aria-live=polite]'))");
+                let all_live = page.eval("[...document.querySelectorAll('.prompt .option')].every(it => it.closest('[aria-live=polite]'))");
                 assert_eq!(all_live, true, "a question should be in a live region");
             }
             assert_in_order(&lines, &expected);
@@ -108,7 +108,7 @@ fn lesson_is_announced_in_order() {
             }
         }
         press_next(&mut page);
-        page.wait_for("!document.querySelector('.steps')");
+        page.wait_for("!document.querySelector('.lesson-nav')");
         page.wait_for(&format!("!document.title.startsWith({title:?})"));
         page.finish();
     }
@@ -116,25 +116,25 @@ fn lesson_is_announced_in_order() {
 
 /// Activates the Next button with the keyboard.
 fn press_next(page: &mut Page) {
-    page.eval("document.querySelector('.steps .pri').focus(), true");
+    page.eval("document.querySelector('.lesson-nav .primary').focus(), true");
     page.key("Enter");
 }
 
 /// Selects the first option, reveals the answer and checks the explanation and focus.
 fn answer_question(page: &mut Page, explanation: String) {
-    page.click(".ask .opt");
-    page.wait_for("document.querySelector('.ask .opt[aria-pressed=true]')");
-    page.eval("document.querySelector('.ask .reveal').focus(), true");
+    page.click(".prompt .option");
+    page.wait_for("document.querySelector('.prompt .option[aria-pressed=true]')");
+    page.eval("document.querySelector('.prompt .reveal').focus(), true");
     page.key("Enter");
-    page.wait_for("document.querySelector('.because')");
-    assert_eq!(text_content(page, ".opt.on + .because"), explanation);
-    let is_on_next = page.eval("document.activeElement.matches('.steps .pri')");
+    page.wait_for("document.querySelector('.explanation')");
+    assert_eq!(text_content(page, ".option.on + .explanation"), explanation);
+    let is_on_next = page.eval("document.activeElement.matches('.lesson-nav .primary')");
     assert_eq!(is_on_next, true, "focus should move to Next when the reveal button disappears");
 }
 
 fn announcement(page: &mut Page) -> String {
     page.settle();
-    text_content(page, "#said")
+    text_content(page, "#live-region")
 }
 
 #[test]
@@ -148,13 +148,13 @@ fn each_step_is_announced() {
         assert!(announced.starts_with(&start), "{announced}");
     }
     page.click("[data-stop=message]");
-    page.wait_for("document.querySelector('#said').textContent.includes('Step ')");
+    page.wait_for("document.querySelector('#live-region').textContent.includes('Step ')");
     page.eval("document.querySelector('[data-item=n1]').click(), true");
     page.key("c");
-    page.wait_for("/crash/.test(document.querySelector('#said').textContent)");
+    page.wait_for("/crash/.test(document.querySelector('#live-region').textContent)");
     page.key("Escape");
     page.key("u");
-    page.wait_for("!/crash/.test(document.querySelector('#said').textContent)");
+    page.wait_for("!/crash/.test(document.querySelector('#live-region').textContent)");
     page.finish();
 }
 
@@ -166,7 +166,7 @@ fn fast_playback_is_summarized_on_pause() {
     }
     page.key("Space");
     page.wait_for("Number(document.querySelector('.app').dataset.step) > 400");
-    let announced = text_content(&mut page, "#said");
+    let announced = text_content(&mut page, "#live-region");
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
     assert_eq!(announced, "", "steps should not be announced during fast playback");

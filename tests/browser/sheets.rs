@@ -14,7 +14,7 @@ use super::lab_page::{
 fn settings_are_validated_and_stored_in_url() {
     for lab in LABS {
         let mut page = open_at(lab, 20, View::DESKTOP);
-        page.click(".wide-acts .act:not(.small)");
+        page.click(".toolbar-wide .toolbar-btn:not(.small)");
         page.wait_for("document.querySelector('.sheet.settings')");
         wait_for_url(&mut page, "psettings", true);
         let initial_hash: String = page.eval("location.hash").as_str().unwrap().to_owned();
@@ -52,7 +52,7 @@ fn settings_are_validated_and_stored_in_url() {
 fn browser_back_reverts_setting() {
     let lab = LABS[0];
     let mut page = open_at(lab, 20, View::DESKTOP);
-    page.click(".wide-acts .act:not(.small)");
+    page.click(".toolbar-wide .toolbar-btn:not(.small)");
     fill_and_submit(&mut page, "#set-seed", "99");
     wait_for_url(&mut page, ";s99", true);
     page.eval("history.back(), true");
@@ -89,17 +89,18 @@ fn every_variant_can_be_chosen() {
         for about in lab.variants.iter().rev().map(|variant| variant.info()) {
             let title = about.title.get(Lang::En);
             if about.correctness == Correctness::Correct {
-                let is_menu = page.eval("!!document.querySelector('.top .of-right')").as_bool() == Some(true);
+                let is_menu =
+                    page.eval("!!document.querySelector('.top-bar .of-right')").as_bool() == Some(true);
                 if is_menu {
-                    page.click(".menu.of-right .face");
+                    page.click(".menu.of-right .menu-trigger");
                     click_by_label(&mut page, ".menu.of-right .choices button", title);
                 } else {
                     // A variant with the same title as its lab is labelled by its ID.
                     let name = if title == lab.title.get(Lang::En) { about.id } else { title };
-                    click_by_label(&mut page, ".top .variants button", name);
+                    click_by_label(&mut page, ".top-bar .variants button", name);
                 }
             } else {
-                page.click(".menu.break-it .face");
+                page.click(".menu.break-it .menu-trigger");
                 click_by_label(&mut page, ".menu.break-it .choices button", title);
             }
             assert_variant(&mut page, lab.id, about.id);
@@ -136,14 +137,14 @@ fn language_and_theme_apply_and_persist() {
     for lab in LABS {
         let mut page = open_at(lab, 20, View::DESKTOP);
         assert_eq!(page.eval("document.documentElement.lang"), "en");
-        assert_eq!(text_content(&mut page, ".top h1"), lab.title.get(Lang::En));
-        page.click(".wide-acts .either [lang=zh-CN]");
+        assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));
+        page.click(".toolbar-wide .segmented [lang=zh-CN]");
         page.wait_for("document.documentElement.lang === 'zh-CN'");
-        assert_eq!(text_content(&mut page, ".top h1"), lab.title.get(Lang::Zh));
+        assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::Zh));
         assert!(diagram_svg(&mut page).contains("zh"), "{}: the diagram should be in Chinese", lab.id);
 
         let light = diagram_svg(&mut page);
-        let theme_button = ".wide-acts .act.small:not([aria-keyshortcuts])";
+        let theme_button = ".toolbar-wide .toolbar-btn.small:not([aria-keyshortcuts])";
         page.click(theme_button);
         page.wait_for("document.documentElement.dataset.theme === 'light'");
         assert_eq!(diagram_svg(&mut page), light, "{}: the system theme is already light", lab.id);
@@ -161,7 +162,7 @@ fn language_and_theme_apply_and_persist() {
         );
         assert_eq!(page.eval("document.documentElement.dataset.theme"), "dark");
         assert_eq!(page.eval("getComputedStyle(document.body).backgroundColor"), background);
-        page.click(".wide-acts .either [lang=en]");
+        page.click(".toolbar-wide .segmented [lang=en]");
         page.wait_for("document.documentElement.lang === 'en'");
         page.finish();
     }
@@ -170,7 +171,7 @@ fn language_and_theme_apply_and_persist() {
 #[test]
 fn shortcut_help_opens_and_restores_focus() {
     let mut page = open_at(LABS[0], 20, View::DESKTOP);
-    page.eval("document.querySelector('.trans .forward').focus()");
+    page.eval("document.querySelector('.playback .forward').focus()");
     page.key("?");
     page.wait_for("document.querySelector('.sheet[role=dialog]')");
     page.wait_for("document.querySelector('.sheet').contains(document.activeElement)");
@@ -180,7 +181,7 @@ fn shortcut_help_opens_and_restores_focus() {
     }
     page.key("Escape");
     page.wait_for("!document.querySelector('.sheet')");
-    wait_for_focus(&mut page, ".trans .forward");
+    wait_for_focus(&mut page, ".playback .forward");
     page.finish();
 }
 
@@ -189,7 +190,7 @@ fn shared_link_opens_same_run() {
     for lab in LABS {
         let mut page = open_at(lab, 20, View::DESKTOP);
         let before = diagram_svg(&mut page);
-        page.click(".top .share");
+        page.click(".top-bar .share");
         page.wait_for("document.querySelector('.sheet[role=dialog]')");
         let fields =
             page.eval("[...document.querySelectorAll('.sheet input, .sheet textarea')].map(it => it.value)");

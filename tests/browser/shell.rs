@@ -24,7 +24,7 @@ const VIEWS: [View; 3] = [View::DESKTOP, View { width: 1000, ..View::DESKTOP }, 
 
 /// An expression for the top edges of the elements that must not shift when the app starts.
 const TOP_EDGES_JS: &str =
-    "['.hero h1', '.hero h1 + p', '.find', '.plates', '.plates .fam', '.plates .plate h3']
+    "['.hero h1', '.hero h1 + p', '.search-box', '.lab-grid', '.lab-grid .lab-family', '.lab-grid .lab-card h3']
     .map(it => Math.round(document.querySelector(it).getBoundingClientRect().top))";
 
 #[test]
@@ -32,12 +32,12 @@ fn shell_lists_labs_in_preferred_language() {
     let (_folder, site) = site_without_wasm();
     for (language, lang) in [(Language::English, Lang::En), (Language::Chinese, Lang::Zh)] {
         let mut page = open(&site, "", View { language, ..View::DESKTOP });
-        let text = page.eval("document.querySelector('.plates').innerText");
+        let text = page.eval("document.querySelector('.lab-grid').innerText");
         let text = text.as_str().unwrap();
         for lab in LABS {
             assert!(text.contains(lab.sentence.get(lang)), "{} is not in the shell: {text}", lab.id);
             let link = format!(
-                "document.querySelector('.plates a[href=\"#{}:{}\"]') !== null",
+                "document.querySelector('.lab-grid a[href=\"#{}:{}\"]') !== null",
                 lab.id,
                 lab.variants[0].info().id
             );
@@ -64,7 +64,7 @@ fn shell_shows_only_linked_lab() {
             drop(page.close());
         }
         let mut page = open(&site, "#nothing:at-all", View { language, ..View::PHONE });
-        assert_eq!(page.eval("document.querySelector('.asked')"), serde_json::Value::Null);
+        assert_eq!(page.eval("document.querySelector('.linked-lab')"), serde_json::Value::Null);
         drop(page.close());
     }
 }

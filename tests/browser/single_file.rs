@@ -21,9 +21,9 @@ fn single_file_is_self_contained() {
     let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
     let mut page = open_single_file("");
     assert_eq!(page.eval("location.protocol"), "file:");
-    page.wait_for("document.querySelectorAll('.home .plate[data-lab]').length > 2");
-    assert_eq!(page.eval("document.querySelectorAll('.home .plate[data-lab]').length"), LABS.len());
-    page.click(&format!(".plate[data-lab={}]", lab.id));
+    page.wait_for("document.querySelectorAll('.home .lab-card[data-lab]').length > 2");
+    assert_eq!(page.eval("document.querySelectorAll('.home .lab-card[data-lab]').length"), LABS.len());
+    page.click(&format!(".lab-card[data-lab={}]", lab.id));
     wait_for_lab(&mut page, lab.id);
 
     page.key("Space");
@@ -31,16 +31,16 @@ fn single_file_is_self_contained() {
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
 
-    page.click(".wide-acts .either [lang=zh-CN]");
+    page.click(".toolbar-wide .segmented [lang=zh-CN]");
     page.wait_for("document.documentElement.lang === 'zh-CN'");
-    assert_eq!(text_content(&mut page, ".top h1"), lab.title.get(Lang::Zh));
-    page.click(".wide-acts .either [lang=en]");
+    assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::Zh));
+    page.click(".toolbar-wide .segmented [lang=en]");
 
-    page.click(".stories button");
-    page.wait_for("document.querySelector('.tale .steps')");
+    page.click(".lesson-list button");
+    page.wait_for("document.querySelector('.lesson .lesson-nav')");
     wait_for_url(&mut page, lab.id, true);
 
-    page.click(".top .share");
+    page.click(".top-bar .share");
     page.wait_for("document.querySelector('#share-link')");
     let link = page.eval("document.querySelector('#share-link').value").as_str().unwrap().to_owned();
     assert!(link.starts_with("file:///") && link.contains("/faultscope.html#"), "{link}");
@@ -60,12 +60,12 @@ fn single_file_worker_responds_and_searches() {
     wait_for_lab(&mut page, lab.id);
     assert_eq!(current_step(&mut page), 20);
     let spec = format!("{}:{}", lab.id, lab.variants[0].info().id);
-    let response = page.eval(&format!("faultscope_ask('fingerprint {spec} 50')"));
+    let response = page.eval(&format!("faultscope_request('fingerprint {spec} 50')"));
     assert!(response.as_str().is_some_and(|response| response.starts_with("50 ")), "{response}");
     page.key("s");
-    page.click(".sheet .ends .btn");
+    page.click(".sheet .btn-row .btn");
     page.wait_for("document.querySelector('.sheet .found').textContent.length > 20");
-    assert_eq!(page.eval("document.querySelector('.sheet .trouble')?.textContent ?? ''"), "");
+    assert_eq!(page.eval("document.querySelector('.sheet .error-text')?.textContent ?? ''"), "");
     page.key("Escape");
     page.finish();
 }

@@ -67,7 +67,7 @@ fn all_cases() -> Vec<(String, String, View)> {
 /// Returns the home page and the target of each lab's card.
 fn site_pages() -> Vec<SitePage> {
     let mut page = Page::open("", View::DESKTOP);
-    let links = page.eval("[...document.querySelectorAll('a.plate')].map(card => card.hash)");
+    let links = page.eval("[...document.querySelectorAll('a.lab-card')].map(card => card.hash)");
     page.finish();
     let links: Vec<&str> = links.as_array().into_iter().flatten().filter_map(|link| link.as_str()).collect();
     let labs = faultscope_labs::LABS.iter().map(|lab| {

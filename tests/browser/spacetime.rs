@@ -40,7 +40,7 @@ fn lane_names(page: &mut Page) -> Vec<String> {
 /// Returns the viewport position of a virtual time on a lane.
 fn lane_position(page: &mut Page, lane: &str, at_us: u64) -> Point {
     let state = spacetime_state(page);
-    let corner = page.eval("(() => { const box = document.querySelector('.plane').getBoundingClientRect(); return [box.x, box.y]; })()");
+    let corner = page.eval("(() => { const box = document.querySelector('.spacetime-plot').getBoundingClientRect(); return [box.x, box.y]; })()");
     let number = |value: &Value| value.as_f64().unwrap();
     let (from, until) = (number(&state["from_us"]), number(&state["until_us"]));
     let x = number(&corner[0]) + (at_us as f64 - from) / (until - from) * number(&state["width"]);
@@ -76,7 +76,7 @@ fn zoom_to_clickable_step(page: &mut Page, session: &Session) -> (u64, NodeId, u
         if let Some(found) = find_clickable_step(page, session) {
             return found;
         }
-        page.click(".space-tools [data-key=in]");
+        page.click(".spacetime-tools [data-key=in]");
     }
     panic!("{}: no clickable step", session.lab().id)
 }
@@ -109,7 +109,7 @@ fn native_session_for_window(page: &mut Page) -> Session {
 
 fn open(lab: &'static Lab) -> (Page, Session) {
     let mut page = open_at(lab, first_isolated_delivery(lab), View::DESKTOP);
-    page.wait_for("document.querySelector('.plane canvas')?.width > 0");
+    page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
     wait_for_url(&mut page, lab.id, true);
     let session = native_session_for_window(&mut page);
     (page, session)
@@ -126,13 +126,13 @@ fn hover_and_focus_show_causal_cone() {
         let (state, window) = (spacetime_state(&mut page), visible_window(&mut page));
         let expected = cone(&session, step, window);
         assert_eq!(state["past"], expected.past.len(), "{}: step {step}", lab.id);
-        let caption = text_content(&mut page, ".space-words");
+        let caption = text_content(&mut page, ".spacetime-caption");
         assert!(caption.contains(&step.to_string()) && caption.contains("caused"), "{}: {caption}", lab.id);
         page.move_to(x, 300.0);
         page.wait_for("JSON.parse(faultscope_spacetime()).cone_of === null");
-        assert!(!text_content(&mut page, ".space-words").contains(&format!("step {step},")));
+        assert!(!text_content(&mut page, ".spacetime-caption").contains(&format!("step {step},")));
 
-        page.eval("document.querySelector('.plane').focus()");
+        page.eval("document.querySelector('.spacetime-plot').focus()");
         page.key("ArrowRight");
         page.wait_for("JSON.parse(faultscope_spacetime()).cone_of > 0");
         let first = focused_step(&mut page);
@@ -145,7 +145,7 @@ fn hover_and_focus_show_causal_cone() {
         assert_eq!(lane_of(first), lane_of(next), "{}: focus should stay on the lane", lab.id);
         page.key("ArrowLeft");
         page.wait_for(&format!("JSON.parse(faultscope_spacetime()).cone_of === {first}"));
-        let caption = page.eval("document.querySelector('.space [aria-live]').textContent");
+        let caption = page.eval("document.querySelector('.spacetime [aria-live]').textContent");
         assert!(caption.as_str().unwrap().contains(&first.to_string()), "{}: {caption}", lab.id);
         page.key("ArrowDown");
         page.key("ArrowUp");
@@ -172,7 +172,7 @@ fn key_jumps_from_delivery_to_send() {
     page.click_at(x, y);
     wait_for_step(&mut page, received);
     page.move_to(x, 300.0);
-    page.eval("document.querySelector('.plane').focus()");
+    page.eval("document.querySelector('.spacetime-plot').focus()");
     page.key("ArrowRight");
     page.key("Shift+ArrowLeft");
     page.wait_for(&format!("JSON.parse(faultscope_spacetime()).cone_of < {received}"));
@@ -192,12 +192,12 @@ fn key_jumps_from_delivery_to_send() {
 #[test]
 fn dragged_cut_reports_consistency() {
     let mut page = Page::open("#recovery:independent;r1;s1;t60", View::DESKTOP);
-    page.wait_for("document.querySelector('.space-tools')");
+    page.wait_for("document.querySelector('.spacetime-tools')");
     page.settle();
-    page.click(".space-tools [data-key=across]");
+    page.click(".spacetime-tools [data-key=across]");
     let read_caption = |page: &mut Page| {
         page.settle();
-        text_content(page, ".space-words")
+        text_content(page, ".spacetime-caption")
     };
     assert!(read_caption(&mut page).contains("= 300. Consistent"), "a vertical cut should be consistent");
     let now_us = super::lab_page::now_us(&mut page);
@@ -208,7 +208,7 @@ fn dragged_cut_reports_consistency() {
         caption.contains("= 320. Not consistent") && caption.contains("n1, which has not sent it yet"),
         "{caption}"
     );
-    page.click(".space-tools [data-key=across]");
+    page.click(".spacetime-tools [data-key=across]");
     assert!(!read_caption(&mut page).contains("onsistent"));
     page.finish();
 }
@@ -221,7 +221,7 @@ fn click_seeks_and_drag_pans() {
         let (x, y) = lane_position(&mut page, &node.to_string(), at_us);
         page.click_at(x, y);
         wait_for_step(&mut page, expected);
-        page.wait_for(&format!("document.querySelector('.lane-names [data-lane={node}].picked')"));
+        page.wait_for(&format!("document.querySelector('.lane-names [data-lane={node}].selected')"));
         let before = visible_window(&mut page);
         page.drag((x, y), (x - 200.0, y));
         let after = visible_window(&mut page);
@@ -243,7 +243,7 @@ fn click_seeks_and_drag_pans() {
 fn wheel_scrolls_and_control_wheel_zooms() {
     let mut page = open_at(LABS[0], START_STEP, View::PHONE);
     page.tap("#tab-time");
-    page.wait_for("document.querySelector('.plane canvas')?.width > 0");
+    page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
     let before = visible_window(&mut page);
     let lane = lane_names(&mut page)[0].clone();
     let (x, y) = lane_position(&mut page, &lane, before.from_us + before.length_us() / 2);
@@ -252,7 +252,7 @@ fn wheel_scrolls_and_control_wheel_zooms() {
     assert_eq!(visible_window(&mut page), before, "the wheel should only scroll the panel");
     let dispatch_wheel = |page: &mut Page, control: bool, delta_y: f64| {
         let code = format!(
-            "(() => {{ const plane = document.querySelector('.plane'), box = plane.getBoundingClientRect();
+            "(() => {{ const plane = document.querySelector('.spacetime-plot'), box = plane.getBoundingClientRect();
                 const turn = new WheelEvent('wheel', {{ bubbles: true, cancelable: true, ctrlKey: {control},
                     deltaY: {delta_y}, clientX: box.x + box.width / 2, clientY: box.y + 30 }});
                 plane.dispatchEvent(turn); return turn.defaultPrevented; }})()"
@@ -273,16 +273,16 @@ fn wheel_scrolls_and_control_wheel_zooms() {
 fn buttons_and_keys_zoom_and_show_the_whole_run() {
     let (mut page, _) = open(LABS[0]);
     let before = visible_window(&mut page);
-    page.click(".space-key[data-key=in]");
+    page.click(".spacetime-btn[data-key=in]");
     assert_eq!(visible_window(&mut page).length_us(), before.length_us() / 2);
-    page.click(".space-key[data-key=out]");
+    page.click(".spacetime-btn[data-key=out]");
     assert_eq!(visible_window(&mut page).length_us(), before.length_us());
-    page.eval("document.querySelector('.plane').focus()");
+    page.eval("document.querySelector('.spacetime-plot').focus()");
     page.key("+");
     assert_eq!(visible_window(&mut page).length_us(), before.length_us() / 2);
     page.key("PageDown");
     assert!(visible_window(&mut page).from_us > before.from_us);
-    page.click(".space-key[data-key=whole]");
+    page.click(".spacetime-btn[data-key=whole]");
     assert_eq!(visible_window(&mut page).from_us, 0);
     page.finish();
 }
@@ -308,16 +308,16 @@ fn lane_layout_is_editable_and_survives_reload() {
     // Use the menu to collapse one lane, hide one and move one up.
     let set_lane_mode = |page: &mut Page, lane: &str, position: u32| {
         page.eval(&format!(
-            "(() => {{ const select = document.querySelector('.of-lanes [data-lane={lane}] select');
+            "(() => {{ const select = document.querySelector('.lanes-menu [data-lane={lane}] select');
                 select.selectedIndex = {position}; select.dispatchEvent(new Event('change', {{ bubbles: true }})); }})()"
         ));
         page.settle();
     };
-    page.click(".of-lanes .face");
-    page.wait_for("document.querySelector('.of-lanes .list')");
+    page.click(".lanes-menu .menu-trigger");
+    page.wait_for("document.querySelector('.lanes-menu .list')");
     set_lane_mode(&mut page, &before[0], 1);
     set_lane_mode(&mut page, &before[1], 2);
-    page.click(&format!(".of-lanes [data-lane={}] button", before[2]));
+    page.click(&format!(".lanes-menu [data-lane={}] button", before[2]));
     page.settle();
     let arranged = lane_names(&mut page);
     assert!(!arranged.contains(&before[1]), "{arranged:?}");
@@ -329,19 +329,19 @@ fn lane_layout_is_editable_and_survives_reload() {
     page.key("Escape");
     wait_for_url(&mut page, &format!("hide-{}", before[1]), true);
     reload(&mut page, lab.id);
-    page.wait_for("document.querySelector('.plane canvas')?.width > 0");
+    page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
     assert_eq!(lane_names(&mut page), arranged, "the lane order should survive a reload");
     assert_eq!(count_collapsed(&mut page), 1);
-    page.click(".space-hidden");
+    page.click(".spacetime-hidden");
     page.settle();
     assert!(lane_names(&mut page).contains(&before[1]));
-    page.click(".space-fold");
-    page.wait_for("!document.querySelector('.plane')");
+    page.click(".spacetime-toggle");
+    page.wait_for("!document.querySelector('.spacetime-plot')");
     wait_for_url(&mut page, "no-lanes", true);
     reload(&mut page, lab.id);
-    assert!(page.eval("document.querySelector('.plane') === null").as_bool().unwrap());
-    page.click(".space-fold");
-    page.wait_for("document.querySelector('.plane canvas')?.width > 0");
+    assert!(page.eval("document.querySelector('.spacetime-plot') === null").as_bool().unwrap());
+    page.click(".spacetime-toggle");
+    page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
     page.finish();
 }
 
@@ -387,12 +387,15 @@ fn million_step_run_can_be_panned() {
     let near = spacetime_state(&mut page);
     assert_eq!(near["is_single"], true, "individual steps should be drawn near the cursor");
     benchmark_panning(&mut page, "single steps");
-    page.click(".space-key[data-key=whole]");
+    page.click(".spacetime-btn[data-key=whole]");
     let overview = spacetime_state(&mut page);
     assert_eq!(overview["is_single"], false);
-    assert!(text_content(&mut page, ".space-words").contains("zoom in"), "the zoom hint should be shown");
+    assert!(
+        text_content(&mut page, ".spacetime-caption").contains("zoom in"),
+        "the zoom hint should be shown"
+    );
     for _ in 0..3 {
-        page.click(".space-key[data-key=in]");
+        page.click(".spacetime-btn[data-key=in]");
     }
     benchmark_panning(&mut page, "an eighth of the run");
     page.finish();

@@ -25,52 +25,52 @@ fn fill(page: &mut Page, selector: &str, text: &str) {
     page.type_text(text);
 }
 
-const NODE_FORM: &str = ".palette fieldset:nth-of-type(1)";
-const LINK_FORM: &str = ".palette fieldset:nth-of-type(2)";
-const PARTITION_FORM: &str = ".palette fieldset:nth-of-type(3)";
-const RANDOM_FAULTS_FORM: &str = ".palette fieldset:nth-of-type(4)";
-const TEXT_ACTION_FORM: &str = ".palette fieldset:nth-of-type(5)";
+const NODE_FORM: &str = ".fault-sheet fieldset:nth-of-type(1)";
+const LINK_FORM: &str = ".fault-sheet fieldset:nth-of-type(2)";
+const PARTITION_FORM: &str = ".fault-sheet fieldset:nth-of-type(3)";
+const RANDOM_FAULTS_FORM: &str = ".fault-sheet fieldset:nth-of-type(4)";
+const TEXT_ACTION_FORM: &str = ".fault-sheet fieldset:nth-of-type(5)";
 
 #[test]
 fn fault_forms_inject_and_clear_faults() {
     for lab in LABS {
         let mut page = open_at(lab, 60, View::DESKTOP);
         page.key("f");
-        page.wait_for("document.querySelector('.sheet.palette')");
+        page.wait_for("document.querySelector('.sheet.fault-sheet')");
         // Option 6 is the slow-processor fault.
         select_option(&mut page, &format!("{NODE_FORM} select:nth-of-type(2)"), 6);
         page.wait_for(&format!(
             "document.querySelector('{NODE_FORM} code').innerText.startsWith('processor.')"
         ));
-        page.click(&format!("{NODE_FORM} .ends button"));
+        page.click(&format!("{NODE_FORM} .btn-row button"));
         wait_for_url(&mut page, "processor.n1.10000-20000", true);
         // Option 2 is heavy-tailed latency.
         select_option(&mut page, &format!("{LINK_FORM} .control:nth-of-type(2) select"), 2);
         page.wait_for(&format!(
             "document.querySelector('{LINK_FORM} code').innerText.startsWith('latency.heavy')"
         ));
-        page.click(&format!("{LINK_FORM} .ends button"));
+        page.click(&format!("{LINK_FORM} .btn-row button"));
         wait_for_url(&mut page, "latency.heavy.50000-100000", true);
-        page.click(&format!("{PARTITION_FORM} .sides button:nth-of-type(1)"));
-        page.click(&format!("{PARTITION_FORM} .sides button:nth-of-type(2)"));
-        page.click(&format!("{PARTITION_FORM} .sides button:nth-of-type(2)"));
-        page.click(&format!("{PARTITION_FORM} .ends button"));
+        page.click(&format!("{PARTITION_FORM} .partition-sides button:nth-of-type(1)"));
+        page.click(&format!("{PARTITION_FORM} .partition-sides button:nth-of-type(2)"));
+        page.click(&format!("{PARTITION_FORM} .partition-sides button:nth-of-type(2)"));
+        page.click(&format!("{PARTITION_FORM} .btn-row button"));
         wait_for_url(&mut page, "cut.n1.n2", true);
         assert_eq!(native_session(&mut page).world().active_faults().len(), 3, "{}", lab.id);
-        assert_eq!(page.eval("document.querySelectorAll('.standing li').length"), 3);
+        assert_eq!(page.eval("document.querySelectorAll('.active-faults li').length"), 3);
 
         fill(&mut page, &format!("{TEXT_ACTION_FORM} input"), "clocks.n1");
         page.wait_for(&format!(
             "document.querySelector('{TEXT_ACTION_FORM} [role=alert]')?.innerText.includes('clock')"
         ));
         fill(&mut page, &format!("{TEXT_ACTION_FORM} input"), "step.n1.-5000");
-        page.wait_for(&format!("!document.querySelector('{TEXT_ACTION_FORM} .ends button').disabled"));
-        page.click(&format!("{TEXT_ACTION_FORM} .ends button"));
+        page.wait_for(&format!("!document.querySelector('{TEXT_ACTION_FORM} .btn-row button').disabled"));
+        page.click(&format!("{TEXT_ACTION_FORM} .btn-row button"));
         wait_for_url(&mut page, "step.n1.-5000", true);
 
-        page.click(".standing + .btn");
+        page.click(".active-faults + .btn");
         wait_for_url(&mut page, "mend", true);
-        page.wait_for("document.querySelectorAll('.standing li').length === 0");
+        page.wait_for("document.querySelectorAll('.active-faults li').length === 0");
         assert!(native_session(&mut page).world().active_faults().is_empty(), "{}", lab.id);
         page.finish();
     }
@@ -80,8 +80,8 @@ fn fault_forms_inject_and_clear_faults() {
 fn random_faults_are_one_undo_step() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("f");
-    page.wait_for("document.querySelector('.sheet.palette')");
-    page.click(&format!("{RANDOM_FAULTS_FORM} .ends button"));
+    page.wait_for("document.querySelector('.sheet.fault-sheet')");
+    page.click(&format!("{RANDOM_FAULTS_FORM} .btn-row button"));
     page.wait_for("(location.hash.match(/@/g) ?? []).length > 3");
     let session = native_session(&mut page);
     assert!(session.run().actions().iter().all(|scheduled| scheduled.time.at_us >= session.now_us()));
@@ -116,7 +116,7 @@ fn acting_in_the_past_creates_branch() {
     fill(&mut page, ".branch-list li:nth-of-type(2) .name", "without n1");
     page.key("Tab");
     page.wait_for("document.querySelector('.branch-list li:nth-of-type(2) .name').value === 'without n1'");
-    page.click(".branch-list li:nth-of-type(2) .ends button:last-of-type");
+    page.click(".branch-list li:nth-of-type(2) .btn-row button:last-of-type");
     page.wait_for("document.querySelectorAll('.branch-list > li').length === 1");
     page.key("Escape");
     page.key("u");
@@ -130,7 +130,7 @@ fn branches_survive_variant_change() {
     page.key("n");
     page.key("c");
     page.wait_for("document.querySelector('.faults [data-branches]')?.dataset.branches === '2'");
-    page.click(".menu.of-right .face");
+    page.click(".menu.of-right .menu-trigger");
     page.click(".menu.of-right .choices li:nth-of-type(2) button");
     let other = LABS[0].variants[1].info().id;
     page.wait_for(&format!("document.querySelector('.app').dataset.variant === '{other}'"));
@@ -145,10 +145,10 @@ fn loaded_actions_can_be_edited() {
     let mut page = Page::open(&run, View::DESKTOP);
     wait_for_lab(&mut page, lab.id);
     page.key("f");
-    page.wait_for("document.querySelectorAll('.actions-done li').length === 2");
-    page.click(".actions-done li:nth-of-type(2) .close");
+    page.wait_for("document.querySelectorAll('.action-list li').length === 2");
+    page.click(".action-list li:nth-of-type(2) .close");
     wait_for_url(&mut page, "restart.", false);
-    fill(&mut page, ".actions-done li input", "250");
+    fill(&mut page, ".action-list li input", "250");
     page.key("Tab");
     wait_for_url(&mut page, "@250000crash.n2", true);
     fill(&mut page, ".add-action .num", "350");
@@ -172,7 +172,7 @@ fn run_until_stops_at_predicate() {
     page.wait_for("Number(document.querySelector('.app').dataset.nowUs) >= 1500000");
     let matched_step = current_step(&mut page);
     // Seek back to the previous message to the node selected in the list.
-    page.click(".until-sheet .both:nth-of-type(6) button:nth-of-type(1)");
+    page.click(".until-sheet .direction-pair:nth-of-type(6) button:nth-of-type(1)");
     page.wait_for(&format!("Number(document.querySelector('.app').dataset.step) < {matched_step}"));
     let earlier_step = current_step(&mut page);
     wait_for_url(&mut page, &format!(";t{earlier_step};"), true);
@@ -196,7 +196,7 @@ fn url_records_open_sheet() {
 /// Runs a search to completion in the worker. Returns its final progress and result.
 fn search(page: &mut Page, run: &str, bounds: &str) -> (Value, Value) {
     let mut call_worker = |request: &str| -> Value {
-        let response = page.eval(&format!("faultscope_ask('{request}')"));
+        let response = page.eval(&format!("faultscope_request('{request}')"));
         let response = response.as_str().expect("the response should be a string").to_owned();
         serde_json::from_str(&response).unwrap_or_else(|_| panic!("{request}: {response}"))
     };
@@ -262,11 +262,11 @@ fn counterexample_opens_from_search_sheet() {
     let run = "#commit:impatient;r1;s1;participants=2;clients=1;transfers=1;prepare_work_us=0;disk_us=0-0";
     let mut page = Page::open(run, View::DESKTOP);
     page.wait_for("document.querySelector('.app[data-lab]')");
-    page.click(".vers .seek");
+    page.click(".verdicts .search-btn");
     page.wait_for("document.querySelector('.sheet.search')");
-    page.click(".sheet.search .ends button");
-    page.wait_for("document.querySelector('.findings .x .btn')");
-    page.click(".findings .x .btn");
+    page.click(".sheet.search .btn-row button");
+    page.wait_for("document.querySelector('.findings .fail .btn')");
+    page.click(".findings .fail .btn");
     page.wait_for("location.hash.includes('manual')");
     let found = native_session(&mut page);
     assert!(found.properties().iter().any(faultscope_sim::Property::is_violated));
@@ -281,9 +281,9 @@ fn search_can_be_stopped() {
     page.key("s");
     page.wait_for("document.querySelector('.sheet.search')");
     fill(&mut page, "#search-states", "100000000");
-    page.click(".sheet.search .ends button");
+    page.click(".sheet.search .btn-row button");
     page.wait_for("document.querySelector('.found progress')");
-    page.click(".sheet.search .ends button");
+    page.click(".sheet.search .btn-row button");
     page.wait_for("document.querySelector('.findings li')");
     assert!(text_content(&mut page, ".found b").contains("stopped"));
     page.finish();

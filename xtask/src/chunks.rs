@@ -21,7 +21,7 @@ use crate::site::APP_NAME;
 use crate::{tools, workspace};
 
 /// Directory of the chunk files within the site.
-pub(crate) const CHUNK_DIR: &str = "parts";
+pub(crate) const CHUNK_DIR: &str = "chunks";
 
 /// The import module of an unsplit build, which the splitter would otherwise replace.
 const PLACEHOLDER_MODULE: &str = "__wasm_split_placeholder__";
@@ -29,12 +29,12 @@ const PLACEHOLDER_MODULE: &str = "__wasm_split_placeholder__";
 const LOADER_MODULE: &str = "./__wasm_split.js";
 
 /// Start of the chunk manifest that is prepended to the loader script.
-const MANIFEST_PREFIX: &str = "const PACKS = { ";
+const MANIFEST_PREFIX: &str = "const CHUNKS = { ";
 
 /// The UI chunks. Every other chunk is a lab.
-const UI_CHUNKS: [&str; 6] = ["home", "minis", "stage", "panels", "sheets", "answers"];
+const UI_CHUNKS: [&str; 6] = ["home", "previews", "runs", "panels", "sheets", "worker"];
 /// UI chunks that the shell preloads, depending on the URL, before the app starts.
-const PRELOADED_CHUNKS: [&str; 3] = ["home", "stage", "panels"];
+const PRELOADED_CHUNKS: [&str; 3] = ["home", "runs", "panels"];
 
 /// Uncompressed size from which code shared by only some labs gets its own file.
 const MIN_SHARED_FILE_BYTES: u64 = 20_000;
@@ -97,7 +97,7 @@ pub(crate) fn bundle(chunk_fragments: &ChunkFragments, fragments: &Path, site: &
             chunk_files(fragments).stringify().map_err(|error| error.to_string())?
         ));
     }
-    let loader = workspace::read_text(&workspace::root().join("static").join("parts.js"))?;
+    let loader = workspace::read_text(&workspace::root().join("static").join("chunk-loader.js"))?;
     let loader = format!("{MANIFEST_PREFIX}{} }};\n{}", entries.join(",\n"), script::minify(&loader));
     install_loader(site, LOADER_MODULE, &loader)
 }
@@ -142,14 +142,14 @@ pub(crate) fn preload_links(script: &str) -> Result<String> {
     }
     let link = |([url, digest], chunks): ([String; 2], Vec<String>)| {
         let chunks = chunks.join(" ");
-        format!("<link rel=\"part\" href=\"{url}\" integrity=\"{digest}\" data-for=\"{chunks}\">\n")
+        format!("<link rel=\"chunk\" href=\"{url}\" integrity=\"{digest}\" data-for=\"{chunks}\">\n")
     };
     Ok(chunks_by_file.into_iter().map(link).collect())
 }
 
 /// Adds the stub loader to unsplit wasm-bindgen output.
 pub(crate) fn install_stub_loader(folder: &Path) -> Result<()> {
-    let code = workspace::read_text(&workspace::root().join("static").join("whole.js"))?;
+    let code = workspace::read_text(&workspace::root().join("static").join("chunk-loader-stub.js"))?;
     install_loader(folder, PLACEHOLDER_MODULE, &script::minify(&code))
 }
 
@@ -184,9 +184,9 @@ fn bundle_name(chunks: &BTreeSet<&str>, is_large: bool) -> String {
         _ if has("home") => "common",
         _ if labs.len() == chunks.len() && is_large => return format!("few-{}", labs.join("-")),
         _ if labs.len() == chunks.len() => "labs",
-        _ if has("stage") && labs.is_empty() && !has("minis") => "stage",
-        _ if has("stage") => "shared",
-        _ if !labs.is_empty() || has("minis") => "more",
+        _ if has("runs") && labs.is_empty() && !has("previews") => "runs",
+        _ if has("runs") => "shared",
+        _ if !labs.is_empty() || has("previews") => "more",
         _ if has("panels") => "panels",
         _ => "rest",
     };
@@ -201,7 +201,7 @@ fn merge_fragments(folder: &Path, names: &[&str]) -> Result<Vec<u8>> {
 }
 
 /// Replaces a wasm-bindgen script's import of `module` with `code`, which must define a JavaScript variable
-/// named "parts".
+/// named "chunks".
 fn replace_import(script: &str, module: &str, code: &str) -> Result<String> {
     let (import, member) = (format!(" from \"{module}\""), format!("\"{module}\": "));
     let mut out = format!("{code}\n");
@@ -212,7 +212,7 @@ fn replace_import(script: &str, module: &str, code: &str) -> Result<String> {
         }
         if line.trim_start().starts_with(&member) {
             if !is_replaced {
-                out.push_str(&format!("{member}parts,\n"));
+                out.push_str(&format!("{member}chunkImports,\n"));
             }
             is_replaced = true;
             continue;
@@ -237,28 +237,28 @@ mod tests {
         assert_bundle(&["panels"], "panels");
         assert_bundle(&["a", "b"], "labs");
         assert_eq!(bundle_name(&["b", "a"].into(), true), "few-a-b");
-        assert_bundle(&["a", "home", "stage"], "common");
-        assert_bundle(&["a", "stage"], "shared");
-        assert_bundle(&["answers", "stage"], "stage");
-        assert_bundle(&["panels", "sheets", "stage"], "stage");
+        assert_bundle(&["a", "home", "runs"], "common");
+        assert_bundle(&["a", "runs"], "shared");
+        assert_bundle(&["worker", "runs"], "runs");
+        assert_bundle(&["panels", "sheets", "runs"], "runs");
         assert_bundle(&["a", "panels"], "more");
         assert_bundle(&["panels", "sheets"], "panels");
-        assert_bundle(&["answers", "sheets"], "rest");
+        assert_bundle(&["worker", "sheets"], "rest");
     }
 
     #[test]
     fn parses_manifest() {
-        let script = "x;\nconst PACKS = { a: [[\"parts/a.wasm\",\"sha\"]],\nb: [] };\nrest };";
+        let script = "x;\nconst CHUNKS = { a: [[\"chunks/a.wasm\",\"sha\"]],\nb: [] };\nrest };";
         let manifest = parse_manifest(script).unwrap();
-        assert_eq!(manifest["a"], [["parts/a.wasm", "sha"]]);
+        assert_eq!(manifest["a"], [["chunks/a.wasm", "sha"]]);
         assert!(manifest["b"].is_empty() && parse_manifest("").is_err());
     }
 
     #[test]
     fn links_only_preloadable_chunks() {
         let file = "[[\"f\",\"sha\"]]";
-        let script = format!("const PACKS = {{ a: {file},\nhome: {file},\nsheets: [[\"g\",\"sha\"]] }};");
-        let link = "<link rel=\"part\" href=\"f\" integrity=\"sha\" data-for=\"a home\">\n";
+        let script = format!("const CHUNKS = {{ a: {file},\nhome: {file},\nsheets: [[\"g\",\"sha\"]] }};");
+        let link = "<link rel=\"chunk\" href=\"f\" integrity=\"sha\" data-for=\"a home\">\n";
         assert_eq!(preload_links(&script).unwrap(), link);
         assert_eq!(preload_links("in one piece").unwrap(), "");
     }
@@ -266,8 +266,8 @@ mod tests {
     #[test]
     fn replaces_import_with_inline_code() {
         let script = "import * as import1 from \"m\"\nimport * as import2 from \"m\"\nreturn {\n  \"m\": import1,\n  \"m\": import2,\n  \"n\": x,\n};\n";
-        let replaced = replace_import(script, "m", "const parts = 1;").unwrap();
-        assert_eq!(replaced, "const parts = 1;\nreturn {\n\"m\": parts,\n  \"n\": x,\n};\n");
+        let replaced = replace_import(script, "m", "const chunkImports = 1;").unwrap();
+        assert_eq!(replaced, "const chunkImports = 1;\nreturn {\n\"m\": chunkImports,\n  \"n\": x,\n};\n");
         assert!(replace_import(script, "other", "").is_err());
     }
 }

@@ -21,8 +21,8 @@ use crate::{chunks, workspace};
 /// Brotli-compressed bytes. "LAB" stands for any lab's chunk.
 const TRANSFER_BUDGETS: [(&str, &[&str], usize); 3] = [
     ("home", &["home"], 230_000),
-    ("lab, first render", &["stage", "LAB"], 380_000),
-    ("lab with panels", &["stage", "panels", "LAB"], 510_000),
+    ("lab, first render", &["runs", "LAB"], 380_000),
+    ("lab with panels", &["runs", "panels", "LAB"], 510_000),
 ];
 
 /// Budget for the `<fault-scope>` script plus one poster, after Brotli compression.
@@ -212,12 +212,12 @@ mod tests {
         let files =
             |names: &[&str]| names.iter().map(|name| [(*name).to_owned(), String::new()]).collect::<Vec<_>>();
         let manifest =
-            [("stage", files(&["s", "shared"])), ("one", files(&["1"])), ("two", files(&["2", "shared"]))];
+            [("runs", files(&["s", "shared"])), ("one", files(&["1"])), ("two", files(&["2", "shared"]))];
         let manifest = manifest.map(|(chunk, files)| (chunk.to_owned(), files)).into();
         let file_sizes =
             [("index.html", 1), ("a.css", 2), ("s", 10), ("shared", 20), ("1", 100), ("2", 200)].into();
         assert_eq!(transfer_bytes(&initial, &manifest, &[], &file_sizes), 3);
-        assert_eq!(transfer_bytes(&initial, &manifest, &["stage", "LAB"], &file_sizes), 233);
+        assert_eq!(transfer_bytes(&initial, &manifest, &["runs", "LAB"], &file_sizes), 233);
     }
 
     #[test]

@@ -57,7 +57,7 @@ pub(crate) fn BenchPage(props: &BenchProps) -> Html {
         <main class="bench">
             <p>{ "#bench:stage · " }{ LARGE_CLUSTER_LAB.sentence.get(lang) }</p>
             <output ref={output} />
-            <canvas class="stage-canvas" ref={bench.canvas.node.clone()} />
+            <canvas class="diagram-canvas" ref={bench.canvas.node.clone()} />
         </main>
     }
 }

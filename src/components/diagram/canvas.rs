@@ -188,11 +188,11 @@ impl DiagramCanvas {
     /// Has the style sheet show the accessible list when the canvas cannot be painted.
     fn fall_back_to_list(&self, reason: &JsValue) {
         let diagram = self.node.cast::<Element>().and_then(|canvas| canvas.parent_element());
-        let Some(diagram) = diagram.filter(|diagram| !diagram.class_list().contains("unpainted")) else {
+        let Some(diagram) = diagram.filter(|diagram| !diagram.class_list().contains("no-canvas")) else {
             return;
         };
         web_sys::console::warn_2(&"failed to paint the diagram:".into(), reason);
-        if let Err(reason) = diagram.class_list().add_1("unpainted") {
+        if let Err(reason) = diagram.class_list().add_1("no-canvas") {
             web_sys::console::warn_2(&"failed to show the fallback list:".into(), &reason);
         }
     }

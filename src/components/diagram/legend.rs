@@ -27,7 +27,7 @@ pub(crate) fn legend(
         <ul class="legend" aria-label={strings::LEGEND.get(lang)}>
             { for colors.into_iter().map(|color| legend_entry(&sent, color, highlight, on_intent)) }
             if has_replies {
-                <li class="answers"><svg class="sign" viewBox="-8 -8 16 16" aria-hidden="true">
+                <li class="replies"><svg class="symbol" viewBox="-8 -8 16 16" aria-hidden="true">
                     <circle r="5.5" fill="none" stroke="currentColor" stroke-width="2" />
                 </svg>{ strings::REPLY.get(lang) }</li>
             }
@@ -70,7 +70,7 @@ fn legend_entry(sent: &[SentKind], color: u8, highlight: Highlight, on_intent: &
 fn symbol(color: u8) -> Html {
     let fill = format!("var({})", faultscope_scene::theme::css_variable(ColorToken::Kind(color)));
     html! {
-        <svg class="sign" viewBox="-8 -8 16 16" aria-hidden="true">
+        <svg class="symbol" viewBox="-8 -8 16 16" aria-hidden="true">
             if ColorToken::kind_is_diamond(color) {
                 <path d="M0-7 7 0 0 7-7 0Z" {fill} />
             } else {

@@ -34,15 +34,15 @@ pub(crate) fn accessible_list(props: &PanelProps) -> Html {
     let (messages, omitted) = message_items(&session, lang);
     let count = omitted.to_string();
     html! {
-        <div class="stage-list" role="group" aria-label={strings::DIAGRAM_LIST.get(lang)}>
-            <p class="lab">{ strings::NODES.get(lang) }</p>
+        <div class="diagram-list" role="group" aria-label={strings::DIAGRAM_LIST.get(lang)}>
+            <p class="label">{ strings::NODES.get(lang) }</p>
             <ul>
                 { for nodes.into_iter().map(|item| row(item, props)) }
                 if omitted_nodes > 0 {
                     <li key="more">{ MORE_NODES.fill(lang, &[("count", &omitted_nodes.to_string())]) }</li>
                 }
             </ul>
-            <p class="lab">{ strings::MESSAGES.get(lang) }</p>
+            <p class="label">{ strings::MESSAGES.get(lang) }</p>
             <ul>
                 { for messages.into_iter().map(|item| row(item, props)) }
                 if omitted > 0 {

@@ -32,9 +32,9 @@ pub(super) fn About(props: &AboutProps) -> Html {
     let disabled_rules = ablation::extra_disabled_rules(&session);
     html! {
         <>
-            <p class="lab">{ strings::ABOUT.get(lang) }</p>
+            <p class="label">{ strings::ABOUT.get(lang) }</p>
             <h2 tabindex="-1">{ lab.title.get(lang) }</h2>
-            <p class="say">{ lab.sentence.get(lang) }</p>
+            <p class="narration">{ lab.sentence.get(lang) }</p>
             <div class="variant-about">
                 <h3>{ correctness_icon(about.correctness == Correctness::Correct && disabled_rules.is_empty()) }{ about.title.get(lang) }</h3>
                 <p>{ about.sentence.get(lang) }</p>
@@ -68,15 +68,15 @@ pub(super) fn pseudocode(session: &Session, lang: Lang) -> Html {
     });
     let row = |(line, is_active): (&CodeLine, bool)| {
         let class = classes!(
-            format!("deep-{}", line.depth),
-            is_active.then_some("lit"),
+            format!("indent-{}", line.depth),
+            is_active.then_some("active"),
             line.is_wrong.then_some("wrong")
         );
         html! { <li {class} aria-current={is_active.then_some("step")}>{ line.text }</li> }
     };
     html! {
         <figure class="code">
-            <figcaption class="lab">{ strings::PSEUDOCODE.get(lang) }</figcaption>
+            <figcaption class="label">{ strings::PSEUDOCODE.get(lang) }</figcaption>
             <ol>{ for code.iter().zip(active).map(row) }</ol>
         </figure>
     }
@@ -134,7 +134,7 @@ fn products(lab: &'static Lab, panel: &PanelProps) -> Html {
         html! { <li>{ for measured.into_iter().map(run) }<button type="button" onclick={open_evidence(lab, id, panel)}>{ strings::MEASURED_IN.fill(lang, &[("experiment", title.get(lang))]) }</button></li> }
     };
     html! {
-        <details class="more trust products">
+        <details class="more fidelity products">
             <summary>{ strings::PRODUCTS.get(lang) }</summary>
             <ul>{ for lab.experiments.iter().map(group) }</ul>
         </details>
@@ -157,7 +157,7 @@ fn model_fidelity(lab: &'static Lab, panel: &PanelProps) -> Html {
         html! { <li><button type="button" {onclick}>{ statement.get(lang) }</button><small>{ source }</small></li> }
     };
     html! {
-        <details class="more trust">
+        <details class="more fidelity">
             <summary>{ strings::MODEL_FIDELITY.get(lang) }</summary>
             { for items.iter().map(|(title, text)| html! { <p><b>{ title.get(lang) }</b>{ " " }{ text.get(lang) }</p> }) }
             <ul>{ for claims.map(claim) }</ul>
@@ -172,8 +172,8 @@ fn violated_assumptions(session: &Session, lang: Lang) -> Html {
         return html! {};
     }
     html! {
-        <div class="outside" role="status">
-            <p class="lab">{ strings::ASSUMPTIONS_VIOLATED.get(lang) }</p>
+        <div class="assumption-warning" role="status">
+            <p class="label">{ strings::ASSUMPTIONS_VIOLATED.get(lang) }</p>
             <ul>{ for violated.into_iter().map(|assumption| html! { <li>{ assumption.describe(lang) }</li> }) }</ul>
         </div>
     }

@@ -63,7 +63,7 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
         html! {
             <li key={format!("{index} {}", pinned.action)} class={(at_us > now_us).then_some("later")}>
                 <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={label} value={format_scaled(at_us, 3)} {onchange} />
-                <button type="button" class="what" onclick={seek} title={SEEK_TO_ACTION.fill(lang, &[("what", &description)])}>{ &description }</button>
+                <button type="button" class="action-text" onclick={seek} title={SEEK_TO_ACTION.fill(lang, &[("what", &description)])}>{ &description }</button>
                 <button type="button" class="close" onclick={remove} aria-label={REMOVE.fill(lang, &[("what", &description)])}>{ icon(Icon::Close) }</button>
             </li>
         }
@@ -71,9 +71,9 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
     let hidden = visible - (last - first);
     html! {
         <>
-            <h3 class="lab">{ TITLE.get(lang) }</h3>
+            <h3 class="label">{ TITLE.get(lang) }</h3>
             if visible == 0 { <p class="note">{ NO_ACTIONS.get(lang) }</p> }
-            <ol class="actions-done">{ for (first..last).map(row) }</ol>
+            <ol class="action-list">{ for (first..last).map(row) }</ol>
             if hidden > 0 { <p class="note">{ strings::MORE.fill(lang, &[("count", &format_thousands(hidden as u64))]) }</p> }
             <AddForm {now_us} {boots} actions={actions.to_vec()} {lang} on_intent={on_intent.clone()} />
         </>

@@ -67,11 +67,11 @@ pub(super) fn AnnotatedText(props: &AnnotatedTextProps) -> Html {
                 let until = text.len() - if index + 1 == segments.len() { 0 } else { after.len() };
                 return html! { { text[from..until].to_owned() } };
             }
-            Segment::Node(node, word) => term_button(word, "points", Highlight::Node(node), None),
+            Segment::Node(node, word) => term_button(word, "reference", Highlight::Node(node), None),
             Segment::Term(index, word) => {
                 let highlight =
                     terms.get(index).and_then(|term| term.sign).map_or(Highlight::Nothing, Highlight::Symbol);
-                term_button(word, "points term", highlight, Some(index))
+                term_button(word, "reference term", highlight, Some(index))
             }
         };
         // Keep punctuation with the button, or the browser could start a line with a comma.
@@ -80,9 +80,9 @@ pub(super) fn AnnotatedText(props: &AnnotatedTextProps) -> Html {
     };
     html! {
         <>
-            <p class={classes!("say", props.is_past.then_some("past"))}>{ for segments.iter().enumerate().map(segment) }</p>
+            <p class={classes!("narration", props.is_past.then_some("past"))}>{ for segments.iter().enumerate().map(segment) }</p>
             if let Some(term) = explained.and_then(|index| terms.get(index)) {
-                <p class="gloss" role="status">{ term.sentence.get(props.lang) }</p>
+                <p class="definition" role="status">{ term.sentence.get(props.lang) }</p>
             }
         </>
     }

@@ -62,10 +62,10 @@ fn branch_row(
     html! {
         <li key={id.0} class={branch.is_current.then_some("current")} aria-current={branch.is_current.then_some("true")}>
             <RenameField id={id} title={branch.title(lang)} name={branch.name.clone().unwrap_or_default()} {lang} on_intent={props.on_intent.clone()} />
-            <p class="q">{ range_label }</p>
-            <div class="ends">
+            <p class="muted">{ range_label }</p>
+            <div class="btn-row">
                 if branch.is_current {
-                    <span class="q">{ strings::CURRENT_BRANCH.get(lang) }</span>
+                    <span class="muted">{ strings::CURRENT_BRANCH.get(lang) }</span>
                 } else {
                     <button type="button" class="btn" onclick={emit(BranchIntent::Switch(id))}>{ icon(Icon::Play) }{ strings::SWITCH.get(lang) }</button>
                     <button type="button" class="btn" onclick={compare} aria-pressed={(**compared == Some(id)).to_string()}>{ strings::COMPARE.get(lang) }</button>
@@ -128,7 +128,7 @@ fn comparison_table(
     let verdicts = ours.verdicts.iter().zip(&theirs.verdicts).filter(|(ours, theirs)| ours.2 != theirs.2);
     html! {
         <>
-            <h3 class="lab">{ strings::COMPARED.fill(lang, &[("step", &format_thousands(step)), ("time", &format_time(comparison.fork_us)), ("until", &format_time(comparison.until_us))]) }</h3>
+            <h3 class="label">{ strings::COMPARED.fill(lang, &[("step", &format_thousands(step)), ("time", &format_time(comparison.fork_us)), ("until", &format_time(comparison.until_us))]) }</h3>
             <button type="button" class="btn" onclick={seek}>{ strings::GO_TO_DIVERGENCE.get(lang) }</button>
             <table class="compare">
                 <thead><tr><td></td><th scope="col">{ title(ours) }</th><th scope="col">{ title(theirs) }</th></tr></thead>

@@ -59,7 +59,7 @@ pub(super) fn Commands(props: &CommandsProps) -> Html {
     });
     html! {
         <div class="commands">
-            <h3 class="lab">{ strings::SEND_COMMAND.get(panel.lang) }</h3>
+            <h3 class="label">{ strings::SEND_COMMAND.get(panel.lang) }</h3>
             <div class="nodes" role="group" aria-label={strings::SEND_COMMAND.get(panel.lang)}>{ for titles().map(name) }</div>
             // A compact alternative for small screens.
             <select class="field" {onchange} aria-label={strings::SEND_COMMAND.get(panel.lang)}>

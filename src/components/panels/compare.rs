@@ -52,7 +52,7 @@ pub(crate) fn cost_table(
 ) -> Html {
     let end = on_intent.reform(|_: MouseEvent| Intent::Compare(None));
     html! {
-        <section class="sec versus" aria-label={words::COMPARE.get(lang)}>
+        <section class="section comparison" aria-label={words::COMPARE.get(lang)}>
             <h2 class="title">{ summary.title(lang) }</h2>
             { divergence_note(first, summary, lang, on_intent) }
             if !summary.omitted.is_empty() {
@@ -61,7 +61,7 @@ pub(crate) fn cost_table(
                 </p>
             }
             <table class="compare">
-                <caption class="lab">{ words::COSTS.fill(lang, &[("time", &format_time(first.now_us()))]) }</caption>
+                <caption class="label">{ words::COSTS.fill(lang, &[("time", &format_time(first.now_us()))]) }</caption>
                 <thead><tr><td></td>{ for summary.names.iter().map(|name| html! { <th scope="col">{ name }</th> }) }</tr></thead>
                 <tbody>{ cost_rows(&first.statistics(), &second.statistics(), lang) }</tbody>
                 { verdict_rows(first, second, lang) }
@@ -147,7 +147,7 @@ fn verdict_rows(first: &Session, second: &Session, lang: Lang) -> Html {
         })
         .collect();
     let title = if rows.is_empty() { words::SAME_VERDICTS } else { words::VERDICTS_DIFFER };
-    html! { <tbody><tr><th class="lab" colspan="3" scope="colgroup">{ title.get(lang) }</th></tr>{ for rows }</tbody> }
+    html! { <tbody><tr><th class="label" colspan="3" scope="colgroup">{ title.get(lang) }</th></tr>{ for rows }</tbody> }
 }
 
 /// The sheet for choosing a setting, branch or variant to compare with.
@@ -165,9 +165,9 @@ pub(crate) fn CompareSheet(props: &PanelProps) -> Html {
     html! {
         <Sheet title={words::COMPARE_WITH.get(lang)} class="compare-sheet" {lang} on_intent={props.on_intent.clone()}>
             <p class="note">{ words::COMPARE_NOTE.get(lang) }</p>
-            <h3 class="lab">{ words::OTHER_SETTING.get(lang) }</h3>
+            <h3 class="label">{ words::OTHER_SETTING.get(lang) }</h3>
             <SettingField panel={props.clone()} />
-            <h3 class="lab">{ words::OTHER_BRANCH.get(lang) }</h3>
+            <h3 class="label">{ words::OTHER_BRANCH.get(lang) }</h3>
             if branches.is_empty() { <p class="help">{ words::NO_BRANCHES.get(lang) }</p> }
             <ul class="choices">
                 { for branches.into_iter().map(|branch| html! {
@@ -176,13 +176,13 @@ pub(crate) fn CompareSheet(props: &PanelProps) -> Html {
                     </button></li>
                 }) }
             </ul>
-            <h3 class="lab">{ words::OTHER_VARIANT.get(lang) }</h3>
+            <h3 class="label">{ words::OTHER_VARIANT.get(lang) }</h3>
             <ul class="choices">
                 { for others.map(|variant| {
                     let about = variant.info();
                     let is_correct = about.correctness == faultscope_framework::lab::Correctness::Correct;
                     html! {
-                        <li><button type="button" class="choice" data-versus={about.id} onclick={versus(ComparisonSpec::Variant(about.id.to_owned()))}>
+                        <li><button type="button" class="choice" data-comparison={about.id} onclick={versus(ComparisonSpec::Variant(about.id.to_owned()))}>
                             { correctness_icon(is_correct) }<b>{ about.title.get(lang) }</b><span>{ about.sentence.get(lang) }</span>
                         </button></li>
                     }

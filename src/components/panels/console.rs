@@ -46,7 +46,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
                 <time>{ format_time(line.written_us) }</time>
                 <b>{ line.from.to_string() }</b>
                 <span>
-                    if line.is_alert { { icon(Icon::Pending) }<span class="hid">{ ALERT.get(lang) }</span> }
+                    if line.is_alert { { icon(Icon::Pending) }<span class="visually-hidden">{ ALERT.get(lang) }</span> }
                     { &line.text }
                     if delay_us >= LATE_THRESHOLD_US { <i>{ LATE.fill(lang, &[("time", &format_time(delay_us))]) }</i> }
                 </span>
@@ -55,9 +55,9 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
     };
     html! {
         <section class="console" aria-label={TITLE.get(lang)} tabindex="0">
-            <h3 class="lab">{ METRICS.get(lang) }</h3>
+            <h3 class="label">{ METRICS.get(lang) }</h3>
             <dl>{ for console.gauges.iter().map(gauge) }</dl>
-            <h3 class="lab">{ LINES_TITLE.get(lang) }</h3>
+            <h3 class="label">{ LINES_TITLE.get(lang) }</h3>
             if console.lines.is_empty() { <p class="note">{ NONE_YET.get(lang) }</p> }
             <ol>{ for console.lines.iter().rev().take(MAX_LINES).map(line) }</ol>
         </section>
@@ -67,7 +67,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
 fn tone_class(tone: Severity) -> Option<&'static str> {
     match tone {
         Severity::Normal => None,
-        Severity::Warn => Some("due"),
+        Severity::Warn => Some("pending"),
         Severity::Danger => Some("bad"),
     }
 }

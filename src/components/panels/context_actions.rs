@@ -276,9 +276,9 @@ pub(super) fn button(
         let (on_intent, action) = (on_intent.clone(), item.action.clone());
         Callback::from(move |_: MouseEvent| on_intent.emit(Intent::Act(action.clone())))
     };
-    let class = classes!("deed", item.is_fault.then_some("fault"));
+    let class = classes!("context-action", item.is_fault.then_some("fault"));
     html! {
-        <li class={item.is_advanced.then_some("rare")}>
+        <li class={item.is_advanced.then_some("advanced")}>
             <button type="button" {class} {onclick} aria-keyshortcuts={item.shortcut} title={warning.clone()}>
                 { icon(item.icon) }<span>{ &item.label }</span>
                 if warning.is_some() { <i class="gone">{ strings::OUTSIDE_FAULT_MODEL_BADGE.get(lang) }</i> }

@@ -197,7 +197,7 @@ pub(super) fn Downloads(props: &PanelProps) -> Html {
     let window_error = window.is_none().then(|| strings::SPAN_INVALID.get(lang).to_owned());
     html! {
         <section class="downloads" aria-labelledby="downloads">
-            <h3 class="lab" id="downloads">{ strings::EXPORT.get(lang) }</h3>
+            <h3 class="label" id="downloads">{ strings::EXPORT.get(lang) }</h3>
             <div class="setting">
                 <span class="name">{ strings::SPAN.get(lang) }</span>
                 <div class="control">
@@ -206,7 +206,7 @@ pub(super) fn Downloads(props: &PanelProps) -> Html {
                 </div>
                 <p class="help" id="span-help">{ strings::SPAN_HELP.get(lang) }</p>
             </div>
-            <p class="trouble" role="alert">{ window_error.or_else(|| (*error_text).clone()) }</p>
+            <p class="error-text" role="alert">{ window_error.or_else(|| (*error_text).clone()) }</p>
             <ul>{ for ExportFormat::ALL.map(|export| row(export, &save, lang)) }</ul>
         </section>
     }
@@ -239,7 +239,7 @@ fn download_png(session: &Session, lang: Lang, error_text: UseStateSetter<Option
         (ExportFormat::Png.file_name(session), generate(session, ExportFormat::Png, options));
     spawn_local(async move {
         let saved = match output {
-            Ok(output) => match host::png(&output.text).await {
+            Ok(output) => match host::svg_to_png(&output.text).await {
                 Ok(blob) => files::download_blob(&name, blob.unchecked_ref()),
                 Err(error) => Err(error),
             }

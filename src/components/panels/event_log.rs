@@ -260,15 +260,15 @@ fn filter_header(
         <>
             <header>
                 { split_panes::heading(Pane::EventLog, strings::LOG.get(lang), &props.on_intent) }
-                <select class="bare log-kind" onchange={pick_category} aria-label={strings::LOG_KIND_FILTER.get(lang)}>
+                <select class="borderless log-kind" onchange={pick_category} aria-label={strings::LOG_KIND_FILTER.get(lang)}>
                     <option selected={filter.category.is_none()}>{ strings::ALL_KINDS.get(lang) }</option>
                     { for categories.iter().map(category_option) }
                 </select>
-                <select class="bare" onchange={pick_node} aria-label={strings::LOG_NODE_FILTER.get(lang)}>
+                <select class="borderless" onchange={pick_node} aria-label={strings::LOG_NODE_FILTER.get(lang)}>
                     <option value="" selected={filter.node.is_none()}>{ strings::ALL_NODES.get(lang) }</option>
                     { for session.world().nodes().map(|node| node_option(node.id)) }
                 </select>
-                <button type="button" class="bare" onclick={toggle} aria-expanded={is_search_open.to_string()}
+                <button type="button" class="borderless" onclick={toggle} aria-expanded={is_search_open.to_string()}
                     aria-label={strings::LOG_SEARCH.get(lang)}>{ icon(Icon::Search) }</button>
             </header>
             if **is_search_open {
@@ -296,18 +296,18 @@ fn render_line(
     let is_highlighted = highlight.has_line(row.node, line.message.map(|(color, _)| color));
     let class = classes!(
         is_current.then_some("now"),
-        (step > cursor).then_some("fut"),
-        is_fault.then_some("hurt"),
+        (step > cursor).then_some("future"),
+        is_fault.then_some("faulty"),
         (!is_highlighted).then_some("dim")
     );
     html! {
         <li key={step} {class}>
             <button type="button" {onclick} title={row.description.clone()} tabindex={if is_current { "0" } else { "-1" }}
                 aria-current={is_current.then_some("step")}>
-                <span class="t">{ format_log_time(row.at_us) }</span>
-                <span class={classes!("n", epoch_class(line.epoch))}>{ row.node.map(|node| node.to_string()) }</span>
+                <span class="log-time">{ format_log_time(row.at_us) }</span>
+                <span class={classes!("log-node", epoch_class(line.epoch))}>{ row.node.map(|node| node.to_string()) }</span>
                 { message_marker(line.message) }
-                <span class="m">if has_violation { { icon(Icon::Cross) } }{ &row.description }</span>
+                <span class="log-text">if has_violation { { icon(Icon::Cross) } }{ &row.description }</span>
             </button>
         </li>
     }

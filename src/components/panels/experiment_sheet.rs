@@ -187,7 +187,7 @@ fn ExperimentRunner(props: &ExperimentRunnerProps) -> Html {
                 <dt>{ strings::SOURCE.get(lang) }</dt><dd>{ experiment.source.get(lang) }</dd>
             </dl>
             { fields(experiment, &form, lang) }
-            <div class="ends">
+            <div class="btn-row">
                 if is_running {
                     <button type="button" class="btn" onclick={stop}>{ icon(Icon::Pause) }{ strings::SEARCH_STOP.get(lang) }</button>
                 } else {
@@ -278,7 +278,7 @@ fn render_status(status: &Status, lang: Lang) -> Html {
                 <p>{ progress_label(*completed, *total, lang) }</p>
             </>
         },
-        Status::Failed(reason) => html! { <p class="trouble" role="alert">{ reason }</p> },
+        Status::Failed(reason) => html! { <p class="error-text" role="alert">{ reason }</p> },
         Status::Done { completed, total, results } => html! {
             <>
                 <p>{ progress_label(*completed, *total, lang) }</p>

@@ -38,7 +38,7 @@ pub(crate) fn fault_bar(props: &PanelProps, active_tool: Option<Tool>) -> Html {
     let command_button = |(glyph, title, key, shortcut, intent, is_enabled): CommandButton| {
         let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
         html! {
-            <button type="button" class={matches!(glyph, Icon::Heal | Icon::Redo).then_some("spare")} {onclick} disabled={!is_enabled} aria-label={title.get(lang)} title={title.get(lang)}
+            <button type="button" class={matches!(glyph, Icon::Heal | Icon::Redo).then_some("secondary")} {onclick} disabled={!is_enabled} aria-label={title.get(lang)} title={title.get(lang)}
                 aria-keyshortcuts={shortcut} data-key={key}>
                 { icon(glyph) }<span>{ title.get(lang) }</span>
             </button>
@@ -54,11 +54,11 @@ pub(crate) fn fault_bar(props: &PanelProps, active_tool: Option<Tool>) -> Html {
             <div class="group">
                 { command_button(heal) }
                 <button type="button" onclick={open_faults} aria-label={strings::ALL_FAULTS.get(lang)} aria-haspopup="dialog" aria-keyshortcuts="F"
-                    data-key="F" data-standing={(fault_count > 0).then(|| fault_count.to_string())}>
+                    data-key="F" data-active-faults={(fault_count > 0).then(|| fault_count.to_string())}>
                     { icon(Icon::Settings) }<span>{ strings::ALL_FAULTS.get(lang) }</span>
                 </button>
             </div>
-            <div class="group ways">
+            <div class="group btn-group">
                 { command_button(undo) }{ command_button(redo) }
                 <button type="button" onclick={open_branches} aria-label={strings::BRANCHES.get(lang)} title={strings::BRANCHES.get(lang)} aria-haspopup="dialog" aria-keyshortcuts="G"
                     data-key="G" data-branches={(branch_count > 1).then(|| branch_count.to_string())}>
@@ -83,7 +83,7 @@ fn tool_button(
     let class = classes!(
         tool.is_some().then_some("fault"),
         is_active.then_some("on"),
-        is_optional.then_some("spare")
+        is_optional.then_some("secondary")
     );
     html! {
         <button type="button" {class} {onclick} aria-pressed={is_active.to_string()} aria-label={title.get(lang)} title={help.get(lang)}

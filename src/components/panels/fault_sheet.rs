@@ -32,7 +32,7 @@ pub(crate) fn FaultSheet(props: &PanelProps) -> Html {
         node_count: props.handle.read().world().nodes().count(),
     };
     html! {
-        <Sheet title={strings::ALL_FAULTS.get(lang)} class="palette" {lang} on_intent={props.on_intent.clone()}>
+        <Sheet title={strings::ALL_FAULTS.get(lang)} class="fault-sheet" {lang} on_intent={props.on_intent.clone()}>
             { active_faults(&props.handle.read(), lang, &props.on_intent) }
             <ActionList ..props.clone() />
             <NodeForm ..form.clone() />
@@ -51,9 +51,9 @@ fn active_faults(session: &Session, lang: Lang, on_intent: &Callback<Intent>) ->
     let nothing_to_repair = faults.iter().all(|fault| *fault == ActiveFault::Lossy);
     html! {
         <>
-            <h3 class="lab">{ strings::ACTIVE_FAULTS.get(lang) }</h3>
+            <h3 class="label">{ strings::ACTIVE_FAULTS.get(lang) }</h3>
             if faults.is_empty() { <p class="note">{ strings::NO_ACTIVE_FAULTS.get(lang) }</p> }
-            <ul class="standing">{ for faults.iter().map(|fault| html! { <li>{ i18n::describe_active_fault(fault, lang) }</li> }) }</ul>
+            <ul class="active-faults">{ for faults.iter().map(|fault| html! { <li>{ i18n::describe_active_fault(fault, lang) }</li> }) }</ul>
             <button type="button" class="btn" onclick={repair} disabled={nothing_to_repair}>{ icon(Icon::Heal) }{ strings::REPAIR_ALL.get(lang) }</button>
         </>
     }
@@ -94,7 +94,7 @@ fn NodeForm(props: &FormProps) -> Html {
     };
     html! {
         <fieldset class="form">
-            <legend class="lab">{ strings::NODES_AND_ZONES.get(lang) }</legend>
+            <legend class="label">{ strings::NODES_AND_ZONES.get(lang) }</legend>
             <div class="control">
                 { select(strings::TARGET.get(lang), &names, *target, &index_setter(&target)) }
                 { select(strings::FAULT_KIND.get(lang), &titles(&NodeFault::ALL, lang), *fault, &choose_fault) }
@@ -130,7 +130,7 @@ fn LinkForm(props: &FormProps) -> Html {
     };
     html! {
         <fieldset class="form">
-            <legend class="lab">{ strings::LINKS.get(lang) }</legend>
+            <legend class="label">{ strings::LINKS.get(lang) }</legend>
             <div class="control">
                 { select(strings::FROM.get(lang), &names, *from, &index_setter(&from)) }
                 <span class="unit" aria-hidden="true">{ "→" }</span>
@@ -183,9 +183,9 @@ fn PartitionForm(props: &FormProps) -> Html {
     };
     html! {
         <fieldset class="form">
-            <legend class="lab">{ strings::CUT_BETWEEN.get(lang) }</legend>
+            <legend class="label">{ strings::CUT_BETWEEN.get(lang) }</legend>
             <p class="help">{ strings::CUT_BETWEEN_HELP.get(lang) }</p>
-            <div class="sides">{ for assignments.iter().enumerate().map(side_button) }</div>
+            <div class="partition-sides">{ for assignments.iter().enumerate().map(side_button) }</div>
             <label class="check"><input type="checkbox" checked={*one_way} onchange={toggle} />{ strings::ONE_WAY.get(lang) }</label>
             { apply_button(&session, action, lang, &props.on_intent) }
         </fieldset>
@@ -231,7 +231,7 @@ fn RandomFaultsForm(props: &FormProps) -> Html {
     };
     html! {
         <fieldset class="form">
-            <legend class="lab">{ strings::RANDOM_FAULTS.get(lang) }</legend>
+            <legend class="label">{ strings::RANDOM_FAULTS.get(lang) }</legend>
             <p class="help">{ strings::RANDOM_FAULTS_HELP.get(lang) }</p>
             <div class="bounds">
                 { field(0, strings::SEED, None) }
@@ -241,7 +241,7 @@ fn RandomFaultsForm(props: &FormProps) -> Html {
             </div>
             { checkbox(&heals, strings::HEAL_AT_END) }
             { checkbox(&exceeds_fault_model, strings::EXCEED_FAULT_MODEL) }
-            <div class="ends"><button type="button" class="btn" {onclick} {disabled}>{ strings::START_RANDOM_FAULTS.get(lang) }</button></div>
+            <div class="btn-row"><button type="button" class="btn" {onclick} {disabled}>{ strings::START_RANDOM_FAULTS.get(lang) }</button></div>
         </fieldset>
     }
 }
@@ -266,7 +266,7 @@ fn RawActionForm(props: &FormProps) -> Html {
     let is_invalid = parse_error.is_some();
     html! {
         <fieldset class={classes!("form", is_invalid.then_some("wrong"))}>
-            <legend class="lab">{ strings::AS_TEXT.get(lang) }</legend>
+            <legend class="label">{ strings::AS_TEXT.get(lang) }</legend>
             <input class="field code" type="text" autocomplete="off" spellcheck="false" placeholder="delay.n1-n2.3.50000"
                 aria-label={strings::AS_TEXT.get(lang)} value={(*draft).clone()} {oninput} aria-invalid={is_invalid.then_some("true")} />
             <p class="help" role={is_invalid.then_some("alert")}>{ parse_error.unwrap_or_else(|| strings::AS_TEXT_HELP.get(lang).to_owned()) }</p>
@@ -290,12 +290,12 @@ fn apply_button(session: &Session, action: Option<Action>, lang: Lang, on_intent
     };
     html! {
         <>
-            <div class="ends">
+            <div class="btn-row">
                 <button type="button" class="btn" {onclick} {disabled}>{ strings::APPLY.get(lang) }</button>
                 <code>{ action_text }</code>
             </div>
             if let Some(kind) = unassumed {
-                <p class="beyond">{ strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", i18n::fault_kind_label(kind).get(lang))]) }</p>
+                <p class="outside-model">{ strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", i18n::fault_kind_label(kind).get(lang))]) }</p>
             }
         </>
     }

@@ -84,7 +84,7 @@ pub(super) fn node_header(variant: &dyn Variant, session: &Session, node: &Node,
         strings::ROLE_AND_STATUS.fill(lang, &[("role", &appearance.role), ("status", state)])
     };
     html! {
-        <div class="who">{ node_icon(&appearance, node.status) }<b>{ node.id.to_string() }</b><span>{ role }</span></div>
+        <div class="subject">{ node_icon(&appearance, node.status) }<b>{ node.id.to_string() }</b><span>{ role }</span></div>
     }
 }
 
@@ -108,10 +108,10 @@ fn node_state(session: &Session, id: NodeId, props: &PanelProps) -> Html {
             <div class="fields" tabindex="0" role="group" aria-label={strings::STATE.get(lang)}><dl class="kv">
                 { for fields.map(|field| field_row(&field.label, &field.value, field.previous.as_ref(), is_current_step, lang)) }
             </dl></div>
-            <ul class="deeds" aria-label={strings::ACTIONS.get(lang)}>
+            <ul class="context-actions" aria-label={strings::ACTIONS.get(lang)}>
                 { for actions.iter().filter(|action| !action.is_advanced).map(|action| context_actions::button(session, action, lang, &props.on_intent)) }
                 <li>
-                    <button type="button" class="deed" onclick={open_all_actions(id, &props.on_intent)} aria-haspopup="dialog">
+                    <button type="button" class="context-action" onclick={open_all_actions(id, &props.on_intent)} aria-haspopup="dialog">
                         { icon(Icon::More) }<span>{ strings::MORE_ACTIONS.get(lang) }</span>
                     </button>
                 </li>
@@ -134,11 +134,11 @@ fn step_navigation(inspection: &Inspection, props: &PanelProps) -> Html {
     let previous_label = strings::PREVIOUS_NODE_STEP.fill(lang, &[("node", &node)]);
     let next_label = strings::NEXT_NODE_STEP.fill(lang, &[("node", &node)]);
     html! {
-        <span class="ways">
+        <span class="btn-group">
             <button type="button" class="at" disabled={step == 0} onclick={emit(Intent::SeekStep(step))}>{ text }</button>
-            <button type="button" class="way" title={previous_label.clone()} aria-label={previous_label} aria-keyshortcuts="," disabled={step == 0}
+            <button type="button" class="inline-btn" title={previous_label.clone()} aria-label={previous_label} aria-keyshortcuts="," disabled={step == 0}
                 onclick={emit(Intent::RewindTo(Breakpoint::StepAt(id)))}>{ split_panes::arrow(false) }</button>
-            <button type="button" class="way" title={next_label.clone()} aria-label={next_label} aria-keyshortcuts="."
+            <button type="button" class="inline-btn" title={next_label.clone()} aria-label={next_label} aria-keyshortcuts="."
                 onclick={emit(Intent::RunTo(Breakpoint::StepAt(id)))}>{ split_panes::arrow(true) }</button>
         </span>
     }
@@ -184,7 +184,10 @@ fn field_row(
     is_current_step: bool,
     lang: Lang,
 ) -> Html {
-    let class = classes!("row", previous.is_some().then_some(if is_current_step { "ch" } else { "since" }));
+    let class = classes!(
+        "row",
+        previous.is_some().then_some(if is_current_step { "changed" } else { "changed-earlier" })
+    );
     html! { <div {class}><dt>{ label.to_owned() }</dt><dd>{ value::render_diff(current, previous, lang) }</dd></div> }
 }
 
@@ -196,8 +199,8 @@ fn message_details(session: &Session, flight: &InFlightMessage, props: &PanelPro
     let number = strings::MESSAGE_NUMBER.fill(lang, &[("number", &format_thousands(flight.id))]);
     html! {
         <>
-            <header>{ split_panes::heading(Pane::Inspector, strings::MESSAGE.get(lang), &props.on_intent) }<span class="q">{ number }</span></header>
-            <div class="who">
+            <header>{ split_panes::heading(Pane::Inspector, strings::MESSAGE.get(lang), &props.on_intent) }<span class="muted">{ number }</span></header>
+            <div class="subject">
                 { message_icon(kind, flight.body.is_reply()) }
                 <b>{ name }</b>
                 <span>{ format!("{} → {}", flight.from, flight.to) }</span>
@@ -207,7 +210,7 @@ fn message_details(session: &Session, flight: &InFlightMessage, props: &PanelPro
                 { text_row(strings::ARRIVES.get(lang), describe_arrival(session, flight, lang)) }
                 { body_rows(&flight.body.fields(), session, lang) }
             </dl></div>
-            <ul class="deeds" aria-label={strings::ACTIONS.get(lang)}>
+            <ul class="context-actions" aria-label={strings::ACTIONS.get(lang)}>
                 { for actions.iter().map(|action| context_actions::button(session, action, lang, &props.on_intent)) }
             </ul>
         </>
@@ -266,8 +269,8 @@ fn message_gone_note(props: &PanelProps) -> Html {
         <>
             <header>{ split_panes::heading(Pane::Inspector, strings::MESSAGE.get(lang), &props.on_intent) }</header>
             <p class="note">{ strings::MESSAGE_GONE.get(lang) }</p>
-            <ul class="deeds"><li>
-                <button type="button" class="deed" {onclick}>{ icon(Icon::Close) }<span>{ strings::DESELECT.get(lang) }</span></button>
+            <ul class="context-actions"><li>
+                <button type="button" class="context-action" {onclick}>{ icon(Icon::Close) }<span>{ strings::DESELECT.get(lang) }</span></button>
             </li></ul>
         </>
     }

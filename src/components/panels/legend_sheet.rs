@@ -17,7 +17,7 @@ pub(crate) fn LegendSheet(props: &PanelProps) -> Html {
     let lang = props.lang;
     let entries = legend(props.handle.read().lab(), lang);
     html! {
-        <Sheet title={TITLE.get(lang)} class="signs" {lang} on_intent={props.on_intent.clone()}>
+        <Sheet title={TITLE.get(lang)} class="legend-sheet" {lang} on_intent={props.on_intent.clone()}>
             <ul>{ for entries.iter().enumerate().map(|(index, entry)| legend_entry(index, entry)) }</ul>
         </Sheet>
     }
@@ -36,5 +36,5 @@ fn legend_entry(index: usize, entry: &LegendEntry) -> Html {
 pub(crate) fn open_button(lang: faultscope_framework::lab::i18n::Lang, on_intent: &Callback<Intent>) -> Html {
     let onclick = on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Legend)));
     let title = TITLE.get(lang);
-    html! { <button type="button" class="ask-signs" {onclick} aria-haspopup="dialog" aria-label={title} {title}>{ "?" }</button> }
+    html! { <button type="button" class="legend-btn" {onclick} aria-haspopup="dialog" aria-label={title} {title}>{ "?" }</button> }
 }

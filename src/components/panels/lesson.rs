@@ -59,8 +59,8 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
         let container = container.clone();
         use_effect_with(answer, move |answer| {
             let Some((is_revealed, container)) = answer.zip(container.cast::<Element>()) else { return };
-            focus::scroll_into_view(&container, if is_revealed { ".because" } else { ".reveal" });
-            focus::scroll_into_view(&container, ".opt.on + .because");
+            focus::scroll_into_view(&container, if is_revealed { ".explanation" } else { ".reveal" });
+            focus::scroll_into_view(&container, ".option.on + .explanation");
         });
     }
     // Scroll to the goal's status whenever it changes.
@@ -76,7 +76,10 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
                 let Some(((.., is_won), container)) = goal_state.zip(container.cast::<Element>()) else {
                     return;
                 };
-                focus::scroll_into_view(&container, if is_won { ".judged, .because" } else { ".judged" });
+                focus::scroll_into_view(
+                    &container,
+                    if is_won { ".goal-status, .explanation" } else { ".goal-status" },
+                );
             },
         );
     }
@@ -87,7 +90,7 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
     let cx = RenderContext { on_intent: panel.on_intent.clone(), lang };
     let open = lesson_state.lesson().map(|lesson| lesson.lesson().id.as_str());
     html! {
-        <section class="tale" ref={container} aria-label={strings::LESSON.get(lang)}>
+        <section class="lesson" ref={container} aria-label={strings::LESSON.get(lang)}>
             {
                 match lesson_state {
                     LessonState::About => html! {
@@ -95,7 +98,7 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
                     },
                     LessonState::Loading(..) => html! {
                         <>
-                            <p class="lab">{ strings::LESSON.get(lang) }</p>
+                            <p class="label">{ strings::LESSON.get(lang) }</p>
                             <h2 tabindex="-1">{ title }</h2>
                             <p class="note" role="status">{ strings::LOADING.get(lang) }</p>
                         </>
@@ -131,7 +134,7 @@ fn use_heading_focus(container: &NodeRef, title: Option<String>, is_loading: boo
 /// Scrolls the panel's container and the page to the top, so that the text and the diagram are both visible.
 fn scroll_to_top(container: &NodeRef) {
     let Some(container) = container.cast::<Element>() else { return };
-    let element = container.closest(".story").ok().flatten();
+    let element = container.closest(".lesson-pane").ok().flatten();
     let page = container.owner_document().and_then(|document| document.scrolling_element());
     for scrolled in [element, page].into_iter().flatten() {
         scrolled.set_scroll_top(0);
@@ -160,10 +163,10 @@ fn step_view(lesson: &LessonProgress, panel: &PanelProps, cx: &RenderContext) ->
     let is_at_step = !lesson.is_in_transition();
     html! {
         <>
-            <p class="lab">{ step_label }</p>
+            <p class="label">{ step_label }</p>
             <h2 tabindex="-1">{ lesson.interpolate(&lesson.lesson().title, lang) }</h2>
             // Screen readers announce the text, then the question and its options, then the explanation.
-            <div class="told" aria-live="polite">
+            <div class="lesson-step" aria-live="polite">
                 if let Some(text) = lesson.narration(lang) {
                     <AnnotatedText text={text} is_past={!is_at_step} handle={panel.handle.clone()} {lang} on_intent={cx.on_intent.clone()} />
                 }
@@ -193,10 +196,10 @@ fn end_view(
     cx: &RenderContext,
 ) -> Html {
     let lang = cx.lang;
-    let current = lab.lessons.iter().position(|story| story.id == lesson.lesson().id);
+    let current = lab.lessons.iter().position(|source| source.id == lesson.lesson().id);
     // After a walkthrough, offer its hands-on challenge; otherwise offer the next uncompleted lesson.
     let next_challenge =
-        variant_lessons.iter().copied().skip_while(|story| story.id != lesson.lesson().id).nth(1);
+        variant_lessons.iter().copied().skip_while(|source| source.id != lesson.lesson().id).nth(1);
     let following = lab
         .lessons
         .iter()
@@ -206,13 +209,13 @@ fn end_view(
     let next = next_challenge.or(uncompleted).or_else(|| following.clone().next());
     html! {
         <>
-            <p class="lab">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
+            <p class="label">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
             <h2 tabindex="-1">{ strings::LESSON_ENDED.get(lang) }</h2>
-            <p class="say">{ strings::LESSON_ENDED_HELP.get(lang) }</p>
+            <p class="narration">{ strings::LESSON_ENDED_HELP.get(lang) }</p>
             <div class="ending">
                 <button type="button" class="btn" onclick={cx.on_click(LessonIntent::Leave)}>{ strings::LEAVE.get(lang) }</button>
                 if let Some(next) = next {
-                    <button type="button" class="btn pri" onclick={cx.on_click(LessonIntent::Open(next.id))}>
+                    <button type="button" class="btn primary" onclick={cx.on_click(LessonIntent::Open(next.id))}>
                         { strings::NEXT_LESSON.fill(lang, &[("title", next.title.get(lang))]) }
                     </button>
                 }
@@ -229,10 +232,11 @@ fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContex
         let cx = cx.clone();
         Callback::from(move |event: MouseEvent| {
             // The reveal button disappears, so move the focus to Next.
-            let panel =
-                event.target_dyn_into::<Element>().and_then(|target| target.closest(".tale").ok().flatten());
+            let panel = event
+                .target_dyn_into::<Element>()
+                .and_then(|target| target.closest(".lesson").ok().flatten());
             if let Some(panel) = panel {
-                focus::set_within(&panel, ".steps .pri");
+                focus::set_within(&panel, ".lesson-nav .primary");
             }
             cx.on_intent.emit(Intent::Lesson(LessonIntent::RevealAnswers));
         })
@@ -241,27 +245,27 @@ fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContex
         let is_chosen = lesson.choice() == Some(index);
         let onclick = cx.on_click(LessonIntent::Choose(index));
         let is_explained = lesson.is_revealed() && (is_chosen || choice.is_correct);
-        let verdict = lesson.is_revealed().then_some(if choice.is_correct { "right" } else { "wrong" });
+        let verdict = lesson.is_revealed().then_some(if choice.is_correct { "correct" } else { "wrong" });
         html! {
             <>
-                <button type="button" class={classes!("opt", is_chosen.then_some("on"), verdict)} {onclick}
+                <button type="button" class={classes!("option", is_chosen.then_some("on"), verdict)} {onclick}
                     aria-pressed={is_chosen.to_string()} disabled={lesson.is_revealed()}>
                     <i aria-hidden="true">
                         if lesson.is_revealed() { { icon(if choice.is_correct { Icon::Check } else { Icon::Cross }) } }
                     </i>
                     <span>{ localize(&choice.text) }</span>
                     if lesson.is_revealed() {
-                        <span class="hid">{ if choice.is_correct { strings::CORRECT_ANSWER } else { strings::WRONG_ANSWER }.get(lang) }</span>
+                        <span class="visually-hidden">{ if choice.is_correct { strings::CORRECT_ANSWER } else { strings::WRONG_ANSWER }.get(lang) }</span>
                     }
                 </button>
-                if is_explained { <p class={classes!("because", verdict)}>{ localize(&choice.explanation) }</p> }
+                if is_explained { <p class={classes!("explanation", verdict)}>{ localize(&choice.explanation) }</p> }
             </>
         }
     };
     html! {
-        <div class="ask">
-            <p class="lab">{ strings::PREDICT.get(lang) }</p>
-            <p class="q-words" id="question">{ localize(&question.text) }</p>
+        <div class="prompt">
+            <p class="label">{ strings::PREDICT.get(lang) }</p>
+            <p class="prompt-text" id="question">{ localize(&question.text) }</p>
             <div role="group" aria-labelledby="question">{ for question.options.iter().enumerate().map(option) }</div>
             if !lesson.is_revealed() {
                 <button type="button" class="btn reveal" onclick={reveal} disabled={lesson.choice().is_none()}>
@@ -297,14 +301,14 @@ fn goal_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
     let time_limit = format_seconds(goal.within_us);
     let (glyph, class, text) = match judgement {
         status if status.is_achieved() && lesson.is_solution_shown() => {
-            (Icon::Seen, "due", strings::GOAL_SHOWN)
+            (Icon::Seen, "pending", strings::GOAL_SHOWN)
         }
         status if status.is_achieved() => (Icon::Check, "ok", strings::GOAL_WON),
         status if status.has_altered_start => (Icon::Cross, "bad", strings::GOAL_CHANGED),
         status if status.is_over_budget() => (Icon::Cross, "bad", strings::GOAL_OVER_BUDGET),
         status if status.is_expired => (Icon::Cross, "bad", strings::GOAL_LATE),
-        status if actions_used(status) > 0 => (Icon::Pending, "due", strings::GOAL_BEGUN),
-        _ => (Icon::Pending, "due", strings::GOAL_OPEN),
+        status if actions_used(status) > 0 => (Icon::Pending, "pending", strings::GOAL_BEGUN),
+        _ => (Icon::Pending, "pending", strings::GOAL_OPEN),
     };
     let hint = judgement
         .usage
@@ -317,9 +321,9 @@ fn goal_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
         || judgement.is_over_budget()
         || lesson.is_solution_shown();
     html! {
-        <div class="ask">
-            <div class="turn">
-                <p class="lab">{ strings::GOAL.get(lang) }</p>
+        <div class="prompt">
+            <div class="goal-header">
+                <p class="label">{ strings::GOAL.get(lang) }</p>
                 if !is_done && !lesson.is_solution_shown() {
                     <button type="button" class="solve" onclick={cx.on_click(LessonIntent::Solve)}>{ strings::SHOW_SOLUTION.get(lang) }</button>
                     if lesson.is_diagram_hidden() {
@@ -327,8 +331,8 @@ fn goal_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
                     }
                 }
             </div>
-            <p class={classes!("judged", class)}>{ icon(glyph) }{ text.fill(lang, &[("time", &time_limit)]) }</p>
-            if let (Some(why), true) = (&goal.explanation, judgement.is_achieved()) { <p class="because">{ lesson.interpolate(why, lang) }</p> }
+            <p class={classes!("goal-status", class)}>{ icon(glyph) }{ text.fill(lang, &[("time", &time_limit)]) }</p>
+            if let (Some(why), true) = (&goal.explanation, judgement.is_achieved()) { <p class="explanation">{ lesson.interpolate(why, lang) }</p> }
             <ul class="budget">
                 { for judgement.usage.iter().map(|(verb, used, allowed)| html! {
                     <li class={classes!((used > allowed).then_some("bad"))}>
@@ -336,9 +340,9 @@ fn goal_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
                     </li>
                 }) }
             </ul>
-            if let (Some(hint_text), false) = (hint, is_done || needs_retry) { <p class="how">{ hint_text.get(lang) }</p> }
+            if let (Some(hint_text), false) = (hint, is_done || needs_retry) { <p class="hint">{ hint_text.get(lang) }</p> }
             if !is_done && needs_retry {
-                <div class="ends">
+                <div class="btn-row">
                     <button type="button" class="btn" onclick={cx.on_click(LessonIntent::Replay)}>{ strings::TRY_AGAIN.get(lang) }</button>
                 </div>
             }
@@ -351,9 +355,9 @@ fn step_controls(lesson: &LessonProgress, cx: &RenderContext) -> Html {
     let (position, count) = (lesson.position(), lesson.lesson().steps.len());
     let dot = |index: usize| {
         let class = if index == position {
-            "c"
+            "current-step"
         } else if index < position {
-            "d"
+            "visited"
         } else {
             ""
         };
@@ -367,12 +371,12 @@ fn step_controls(lesson: &LessonProgress, cx: &RenderContext) -> Html {
         (false, false) => (strings::FINISH, LessonIntent::Next),
     };
     html! {
-        <div class="steps">
-            <div class="dots" aria-hidden="true">{ for (0..count).map(dot) }</div>
-            <button type="button" class="btn again" onclick={cx.on_click(LessonIntent::Replay)}
+        <div class="lesson-nav">
+            <div class="step-dots" aria-hidden="true">{ for (0..count).map(dot) }</div>
+            <button type="button" class="btn replay" onclick={cx.on_click(LessonIntent::Replay)}
                 aria-label={strings::REPLAY_STEP.get(lang)} title={strings::REPLAY_STEP.get(lang)}>{ icon(Icon::Replay) }</button>
             <button type="button" class="btn" onclick={cx.on_click(LessonIntent::Back)}>{ back.get(lang) }</button>
-            <button type="button" class="btn pri" onclick={cx.on_click(intent)}>{ next.get(lang) }</button>
+            <button type="button" class="btn primary" onclick={cx.on_click(intent)}>{ next.get(lang) }</button>
         </div>
     }
 }
@@ -384,10 +388,10 @@ fn start_prompt(lab: &'static Lab, cx: &RenderContext) -> Html {
     let Some(source) = uncompleted.or(lab.lessons.first()) else { return html! {} };
     let onclick = cx.on_click(LessonIntent::Open(source.id));
     html! {
-        <div class="begin">
-            <p class="say">{ lab.problem.get(cx.lang) }</p>
-            <button type="button" class="btn pri" {onclick}>{ strings::BEGIN.get(cx.lang) }</button>
-            <p class="story-name">{ source.title.get(cx.lang) }</p>
+        <div class="intro">
+            <p class="narration">{ lab.problem.get(cx.lang) }</p>
+            <button type="button" class="btn primary" {onclick}>{ strings::BEGIN.get(cx.lang) }</button>
+            <p class="lesson-name">{ source.title.get(cx.lang) }</p>
         </div>
     }
 }
@@ -399,10 +403,10 @@ fn challenge_buttons(lessons: &[&'static LessonSource], cx: &RenderContext) -> H
     }
     let button = |(index, lesson): (usize, &&'static LessonSource)| {
         let onclick = cx.on_click(LessonIntent::Open(lesson.id));
-        let class = classes!("btn", (index == 0).then_some("pri"));
-        html! { <button type="button" {class} data-story={lesson.id} {onclick}>{ lesson.title.get(cx.lang) }</button> }
+        let class = classes!("btn", (index == 0).then_some("primary"));
+        html! { <button type="button" {class} data-lesson={lesson.id} {onclick}>{ lesson.title.get(cx.lang) }</button> }
     };
-    html! { <div class="ends breaking">{ for lessons.iter().enumerate().map(button) }</div> }
+    html! { <div class="btn-row challenges">{ for lessons.iter().enumerate().map(button) }</div> }
 }
 
 /// Renders the list of the lab's experiments, if any.
@@ -422,8 +426,8 @@ fn experiment_list(lab: &'static Lab, cx: &RenderContext) -> Html {
         }
     };
     html! {
-        <div class="stories">
-            <h3 class="lab">{ strings::EXPERIMENTS.get(cx.lang) }</h3>
+        <div class="lesson-list">
+            <h3 class="label">{ strings::EXPERIMENTS.get(cx.lang) }</h3>
             <ul>{ for (0..).zip(lab.experiments).map(line) }</ul>
         </div>
     }
@@ -442,15 +446,15 @@ fn lesson_list(lab: &'static Lab, open: Option<&str>, cx: &RenderContext) -> Htm
         let name = source.title.get(lang);
         let onclick = cx.on_click(LessonIntent::Open(source.id));
         let glyph = if progress::is_completed(lab.id, source.id) {
-            html! { <span class="v">{ icon(Icon::Check) }<span class="hid">{ pane_strings::DONE.get(lang) }</span></span> }
+            html! { <span class="pass">{ icon(Icon::Check) }<span class="visually-hidden">{ pane_strings::DONE.get(lang) }</span></span> }
         } else {
             icon(Icon::Lesson)
         };
-        html! { <li><button type="button" {onclick} data-story={source.id}>{ glyph }<span>{ name }</span></button></li> }
+        html! { <li><button type="button" {onclick} data-lesson={source.id}>{ glyph }<span>{ name }</span></button></li> }
     };
     html! {
-        <div class="stories">
-            <h3 class="lab">{ title.get(cx.lang) }</h3>
+        <div class="lesson-list">
+            <h3 class="label">{ title.get(cx.lang) }</h3>
             <ul>{ for others.into_iter().map(line) }</ul>
         </div>
     }
@@ -460,7 +464,7 @@ fn error_view(reason: &str, cx: &RenderContext) -> Html {
     let onclick = cx.on_click(LessonIntent::Leave);
     html! {
         <>
-            <p class="lab">{ strings::LESSON.get(cx.lang) }</p>
+            <p class="label">{ strings::LESSON.get(cx.lang) }</p>
             <p class="note bad" role="alert">{ reason.to_owned() }</p>
             <button type="button" class="btn" {onclick}>{ strings::BACK.get(cx.lang) }</button>
         </>

@@ -30,7 +30,7 @@ pub(crate) fn LogTablePanel(props: &PanelProps) -> Html {
             if !split_panes::is_collapsed(Pane::LogTable) {
                 <table>
                     <thead><tr>
-                        <th scope="col"><span class="hid">{ INDEX.get(lang) }</span></th>
+                        <th scope="col"><span class="visually-hidden">{ INDEX.get(lang) }</span></th>
                         { for table.indices.iter().map(|index| html! { <th scope="col" key={*index}>{ *index }</th> }) }
                         if table.indices.is_empty() { <th scope="col" class="none">{ EMPTY.get(lang) }</th> }
                     </tr></thead>
@@ -46,7 +46,7 @@ fn server_row(row: &LogRow, table: &LogTable, props: &PanelProps) -> Html {
     let is_selected = props.selection == Selection::Node(node);
     let onclick =
         props.on_intent.reform(move |_: MouseEvent| Intent::SelectWithoutPopover(Selection::Node(node)));
-    let class = classes!(row.is_down.then_some("down"), is_selected.then_some("picked"));
+    let class = classes!(row.is_down.then_some("down"), is_selected.then_some("selected"));
     html! {
         <tr key={node.to_string()} {class}>
             <th scope="row"><button type="button" {onclick}>{ node.to_string() }</button></th>
@@ -67,7 +67,7 @@ fn entry_cell(
 ) -> Html {
     let commit_boundary = commit_boundary.then_some("committed");
     let Some(cell) = cell else {
-        return html! { <td key={index} class="lacks"><span class="hid">{ MISSING.get(lang) }</span></td> };
+        return html! { <td key={index} class="missing"><span class="visually-hidden">{ MISSING.get(lang) }</span></td> };
     };
     let epoch = match cell.epoch.checked_sub(1) {
         Some(before) => format!("epoch-{}", before % 8 + 1),
@@ -77,7 +77,7 @@ fn entry_cell(
     html! {
         <td key={index} {class}>
             <i title={cell.label.clone()}>{ &cell.label }</i>
-            if cell.is_tentative { <span class="hid">{ UNCOMMITTED.get(lang) }</span> }
+            if cell.is_tentative { <span class="visually-hidden">{ UNCOMMITTED.get(lang) }</span> }
         </td>
     }
 }

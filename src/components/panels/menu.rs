@@ -64,7 +64,7 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     };
     html! {
         <div class={classes!("menu", props.class.clone())} ref={container} {onkeydown} {onfocusout}>
-            <button type="button" class="face" onclick={toggle} aria-expanded={is_open.to_string()}
+            <button type="button" class="menu-trigger" onclick={toggle} aria-expanded={is_open.to_string()}
                 aria-label={props.name.clone()}>{ props.trigger.clone() }</button>
             if *is_open { <div class="list" onclick={on_choose}>{ props.children.clone() }</div> }
         </div>
@@ -77,7 +77,7 @@ fn is_within(container: &NodeRef, node: &Node) -> bool {
 
 fn focus_button(container: &NodeRef) {
     if let Some(container) = container.cast::<Element>() {
-        focus::set_within(&container, ".face");
+        focus::set_within(&container, ".menu-trigger");
     }
 }
 

@@ -26,11 +26,11 @@ pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
             product => format!("{product}: {}", spec.description.get(lang)),
         };
         html! {
-            <div class={classes!("row", was.is_some().then_some("ch"))} key={spec.name} {title}>
+            <div class={classes!("row", was.is_some().then_some("changed"))} key={spec.name} {title}>
                 <dt>{ spec.name }</dt>
                 <dd>
                     if let Some(was) = was {
-                        <span class="hid">{ PREVIOUS_VALUE.fill(lang, &[("was", &was)]) }</span>
+                        <span class="visually-hidden">{ PREVIOUS_VALUE.fill(lang, &[("was", &was)]) }</span>
                         <span aria-hidden="true">{ was }{ " → " }</span>
                     }
                     { format_thousands(*current) }
@@ -39,7 +39,7 @@ pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
         }
     };
     html! {
-        <section class="sec vitals" aria-label={TITLE.get(lang)}>
+        <section class="section metrics" aria-label={TITLE.get(lang)}>
             <dl class="kv">{ for readings.iter().map(row) }</dl>
         </section>
     }

@@ -51,17 +51,17 @@ pub(super) fn OpenFile(props: &OpenFileProps) -> Html {
         })
     };
     html! {
-        <section class="downloads bring" aria-labelledby="bring">
-            <h3 class="lab" id="bring">{ TITLE.get(lang) }</h3>
-            <p class="trouble" role="alert">{ error.as_ref().map(|error| error.message(lang)) }</p>
+        <section class="downloads open-file" aria-labelledby="open-file">
+            <h3 class="label" id="open-file">{ TITLE.get(lang) }</h3>
+            <p class="error-text" role="alert">{ error.as_ref().map(|error| error.message(lang)) }</p>
             <ul>
                 <li>
                     <label class="btn">
                         { icon(Icon::File) }<span>{ CHOOSE.get(lang) }</span>
-                        <input class="hid" type="file" accept=".run,.txt,.faultscope,text/plain" {onchange}
-                            aria-describedby="bring-help" />
+                        <input class="visually-hidden" type="file" accept=".run,.txt,.faultscope,text/plain" {onchange}
+                            aria-describedby="open-file-help" />
                     </label>
-                    <span class="help" id="bring-help">{ HELP.get(lang) }</span>
+                    <span class="help" id="open-file-help">{ HELP.get(lang) }</span>
                 </li>
             </ul>
         </section>

@@ -46,7 +46,7 @@ pub(crate) fn Rules(props: &PanelProps) -> Html {
         <section class={split_panes::class(Pane::Rules)} aria-label={words::RULES.get(lang)}>
             <header>
                 { split_panes::heading(Pane::Rules, words::RULES.get(lang), &props.on_intent) }
-                <span class="q">{ words::RULES_NOTE.get(lang) }</span>
+                <span class="muted">{ words::RULES_NOTE.get(lang) }</span>
             </header>
             if !split_panes::is_collapsed(Pane::Rules) {
                 <ol class="scroll" ref={list} onwheel={|_: WheelEvent| record_user_scroll()} ontouchmove={|_: TouchEvent| record_user_scroll()}>
@@ -71,7 +71,7 @@ fn rule_row(
     let sentence = rule.sentence.get(lang);
     let label = |text: faultscope_framework::lab::i18n::LocalizedText| text.fill(lang, &[("rule", sentence)]);
     html! {
-        <li class={classes!(is_active.then_some("lit"), is_disabled.then_some("out"))} aria-current={is_active.then_some("step")}
+        <li class={classes!(is_active.then_some("active"), is_disabled.then_some("rule-disabled"))} aria-current={is_active.then_some("step")}
             data-rule={rule.id}>
             <details>
                 <summary class="rule">
@@ -80,10 +80,10 @@ fn rule_row(
                 </summary>
                 { rule_controls(rule, is_disabled, session, lang, on_intent) }
             </details>
-            <span class="ways">
-                <button type="button" class="way" title={words::PREVIOUS_USE.get(lang)} aria-label={label(words::PREVIOUS_USE_LABEL)}
+            <span class="btn-group">
+                <button type="button" class="inline-btn" title={words::PREVIOUS_USE.get(lang)} aria-label={label(words::PREVIOUS_USE_LABEL)}
                     onclick={emit(back)}>{ split_panes::arrow(false) }</button>
-                <button type="button" class="way" title={words::NEXT_USE.get(lang)} aria-label={label(words::NEXT_USE_LABEL)}
+                <button type="button" class="inline-btn" title={words::NEXT_USE.get(lang)} aria-label={label(words::NEXT_USE_LABEL)}
                     onclick={emit(next)}>{ split_panes::arrow(true) }</button>
             </span>
         </li>
@@ -100,7 +100,7 @@ fn rule_controls(
 ) -> Html {
     let controls_rule = |setting: &&Setting| setting.kind.rules().contains(&rule.id);
     if !session.schema().iter().any(|setting| controls_rule(&setting)) {
-        return html! { <p class="q">{ words::RULE_NOT_SWITCHABLE.get(lang) }</p> };
+        return html! { <p class="muted">{ words::RULE_NOT_SWITCHABLE.get(lang) }</p> };
     }
     let others = session.settings().disabled_rules().filter(|id| *id != rule.id);
     let disabled: Vec<&str> = others.chain((!is_disabled).then_some(rule.id)).collect();
@@ -115,16 +115,16 @@ fn rule_controls(
         html! {
             <>
                 <button type="button" class="btn" onclick={open}>{ icon(Icon::Play) }{ words::SHOW_RULE_COUNTEREXAMPLE.get(lang) }</button>
-                <p class="q">{ words::RULE_VIOLATION.fill(lang, &[("property", title)]) }</p>
+                <p class="muted">{ words::RULE_VIOLATION.fill(lang, &[("property", title)]) }</p>
             </>
         }
     });
     html! {
-        <div class="what-for">
+        <div class="rule-purpose">
             <button type="button" class="btn" aria-pressed={is_disabled.to_string()} onclick={toggle}>
                 { if is_disabled { words::ENABLE_RULE } else { words::DISABLE_RULE }.get(lang) }
             </button>
-            { violation.unwrap_or_else(|| html! { <p class="q">{ words::RULE_NO_COUNTEREXAMPLE.get(lang) }</p> }) }
+            { violation.unwrap_or_else(|| html! { <p class="muted">{ words::RULE_NO_COUNTEREXAMPLE.get(lang) }</p> }) }
         </div>
     }
 }
@@ -146,8 +146,11 @@ fn record_user_scroll() {
 fn scroll_to_active(list: &NodeRef) {
     let Some(list) = list.cast::<Element>() else { return };
     let recently_scrolled = js_sys::Date::now() - LAST_SCROLL_MS.get() < AUTOSCROLL_PAUSE_MS;
-    let active =
-        list.query_selector(".lit").ok().flatten().and_then(|active| active.dyn_into::<HtmlElement>().ok());
+    let active = list
+        .query_selector(".active")
+        .ok()
+        .flatten()
+        .and_then(|active| active.dyn_into::<HtmlElement>().ok());
     let Some(active) = active.filter(|_| !recently_scrolled) else { return };
     let (list_box, active_box) = (list.get_bounding_client_rect(), active.get_bounding_client_rect());
     let top = f64::from(list.scroll_top()) + active_box.top() - list_box.top();

@@ -55,10 +55,10 @@ pub(crate) fn RunUntilSheet(props: &PanelProps) -> Html {
     let disabled = is_invalid || draft.trim().is_empty();
     html! {
         <Sheet title={strings::RUN_UNTIL.get(lang)} class="until-sheet" {lang} on_intent={props.on_intent.clone()}>
-            <h3 class="lab">{ strings::ANYWHERE.get(lang) }</h3>
+            <h3 class="label">{ strings::ANYWHERE.get(lang) }</h3>
             { for [(Breakpoint::Message, strings::UNTIL_MESSAGE), (Breakpoint::Note, strings::UNTIL_NOTE), (Breakpoint::Decision, strings::UNTIL_DECISION), (Breakpoint::Violation, strings::UNTIL_VIOLATION)]
                 .map(|(stop, name)| stop_row(stop, name, props)) }
-            <h3 class="lab">{ strings::AT_A_NODE.get(lang) }</h3>
+            <h3 class="label">{ strings::AT_A_NODE.get(lang) }</h3>
             <div class="control">
                 <select class="field" aria-label={strings::NODES.get(lang)} onchange={choose}>
                     { for nodes.iter().enumerate().map(|(index, id)| html! { <option selected={index == *chosen}>{ id.to_string() }</option> }) }
@@ -67,8 +67,8 @@ pub(crate) fn RunUntilSheet(props: &PanelProps) -> Html {
             { for node.into_iter().flat_map(|id| [
                 (Breakpoint::MessageTo(id), strings::MESSAGE_TO_NODE), (Breakpoint::MessageFrom(id), strings::MESSAGE_FROM_NODE), (Breakpoint::StepAt(id), strings::STEP_AT_NODE),
             ]).map(|(stop, name)| stop_row(stop, name, props)) }
-            <h3 class="lab">{ strings::AS_TEXT.get(lang) }</h3>
-            <form class={classes!("place", is_invalid.then_some("wrong"))} {onsubmit}>
+            <h3 class="label">{ strings::AS_TEXT.get(lang) }</h3>
+            <form class={classes!("condition", is_invalid.then_some("wrong"))} {onsubmit}>
                 <div class="control">
                     <input class="field code" type="text" autocomplete="off" spellcheck="false" aria-label={strings::AS_TEXT.get(lang)}
                         placeholder={EXAMPLES[0]} value={(*draft).clone()} {oninput} aria-invalid={is_invalid.then_some("true")} />
@@ -84,7 +84,7 @@ pub(crate) fn RunUntilSheet(props: &PanelProps) -> Html {
 fn example_button(example: &'static str, draft: &UseStateHandle<String>) -> Html {
     let setter = draft.setter();
     let onclick = Callback::from(move |_: MouseEvent| setter.set(example.to_owned()));
-    html! { <button type="button" class="deed" {onclick}><code>{ example }</code></button> }
+    html! { <button type="button" class="context-action" {onclick}><code>{ example }</code></button> }
 }
 
 /// Renders a kind of event with buttons for its previous and next occurrence.
@@ -97,7 +97,7 @@ fn stop_row(stop: Breakpoint, name: LocalizedText, props: &PanelProps) -> Html {
         html! { <button type="button" class="btn" aria-label={label.clone()} title={label} {onclick}>{ icon(glyph) }</button> }
     };
     html! {
-        <div class="both">
+        <div class="direction-pair">
             <span>{ name }</span>
             { button(Intent::RewindTo(stop), strings::BACK_TO, Icon::Back) }
             { button(Intent::RunTo(stop), strings::FORWARD_TO, Icon::Play) }

@@ -134,7 +134,7 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
             if has_counterexample {
                 { binary_select("begin", strings::SEARCH_FROM, [&start_labels[0], &start_labels[1]], &near_violation, lang) }
             }
-            <div class="ends">
+            <div class="btn-row">
                 if is_running {
                     <button type="button" class="btn" onclick={stop}>{ icon(Icon::Pause) }{ strings::SEARCH_STOP.get(lang) }</button>
                 } else {
@@ -146,7 +146,7 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
             if let Status::Done(_, findings, _) = &*status
                 && !findings.iter().any(|finding| finding.is_claimed && finding.is_violated) {
                 // No violation was found, so suggest what to try next.
-                <div class="ends">
+                <div class="btn-row">
                     <button type="button" class="btn" onclick={wider}>{ strings::SEARCH_WIDER.get(lang) }</button>
                     { notice::action_buttons(&notice::counterexample_actions(&props.handle.read()), "btn", lang, &props.on_intent) }
                 </div>
@@ -207,7 +207,7 @@ fn render_status(status: &Status, lang: Lang, on_intent: &Callback<Intent>) -> H
         Status::Running(progress) => html! {
             <><progress aria-label={strings::SEARCHING.get(lang)} /><p>{ format_progress(progress, lang) }</p></>
         },
-        Status::Failed(reason) => html! { <p class="trouble" role="alert">{ reason }</p> },
+        Status::Failed(reason) => html! { <p class="error-text" role="alert">{ reason }</p> },
         Status::Done(progress, findings, summary) => html! {
             <>
                 <p>{ format_progress(progress, lang) }</p>
@@ -220,9 +220,9 @@ fn render_status(status: &Status, lang: Lang, on_intent: &Callback<Intent>) -> H
 
 fn render_result(finding: &PropertyResult, lang: Lang, on_intent: &Callback<Intent>) -> Html {
     let (class, glyph) = match (finding.is_violated, finding.is_found, finding.holds) {
-        (true, ..) => ("x", Icon::Cross),
+        (true, ..) => ("fail", Icon::Cross),
         (false, true, _) => ("seen", Icon::Seen),
-        (false, false, true) => ("v", Icon::Check),
+        (false, false, true) => ("pass", Icon::Check),
         (false, false, false) => ("open", Icon::NotYet),
     };
     let play = finding.run.clone().map(|run| {
@@ -236,7 +236,7 @@ fn render_result(finding: &PropertyResult, lang: Lang, on_intent: &Callback<Inte
                 <b>{ &finding.title }</b>
                 if !finding.is_claimed { <small>{ strings::NOT_CLAIMED.get(lang) }</small> }
                 <p>{ &finding.summary }</p>
-                if let Some(detail) = &finding.detail { <p class="q">{ detail }</p> }
+                if let Some(detail) = &finding.detail { <p class="muted">{ detail }</p> }
                 { play }
             </div>
         </li>

@@ -24,7 +24,7 @@ pub(crate) fn selection_popover(panel: &PanelProps, node: NodeRef) -> Html {
     let Some((title, content)) = card_content(panel) else { return html! {} };
     let onclick = panel.on_intent.reform(|_: MouseEvent| Intent::Select(Selection::Nothing));
     html! {
-        <div class="beside actions" role="group" aria-label={title} ref={node}>
+        <div class="popover actions" role="group" aria-label={title} ref={node}>
             <button type="button" class="close" {onclick} aria-label={strings::CLOSE.get(panel.lang)}>
                 { icon(Icon::Close) }
             </button>
@@ -78,11 +78,11 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
     let content = html! {
         <>
             { inspector::node_header(session.variant(), session, node, props.lang) }
-            <ul class="deeds">
+            <ul class="context-actions">
                 { for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }
                 { reset_buttons(session, id, props) }
                 <li class="narrow">
-                    <button type="button" class="deed" onclick={inspect}>
+                    <button type="button" class="context-action" onclick={inspect}>
                         { icon(Icon::Search) }<span>{ strings::INSPECT.get(props.lang) }</span>
                     </button>
                 </li>
@@ -101,7 +101,7 @@ fn reset_buttons(session: &Session, id: NodeId, props: &PanelProps) -> Html {
         let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::ResetPosition(node));
         html! {
             <li>
-                <button type="button" class="deed put-back" {onclick} aria-keyshortcuts={key}>
+                <button type="button" class="context-action reset-position" {onclick} aria-keyshortcuts={key}>
                     { icon(Icon::Undo) }<span>{ text.get(props.lang) }</span>
                     <kbd aria-hidden="true">{ key }</kbd>
                 </button>
@@ -123,12 +123,12 @@ fn message_content(session: &Session, flight: &InFlightMessage, props: &PanelPro
     let actions = context_actions::message_actions(flight, props.lang);
     let content = html! {
         <>
-            <div class="who">
+            <div class="subject">
                 { inspector::message_icon(kind, flight.body.is_reply()) }
                 <b>{ name }</b>
                 <span>{ format!("{} → {}", flight.from, flight.to) }</span>
             </div>
-            <ul class="deeds">{ for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }</ul>
+            <ul class="context-actions">{ for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }</ul>
         </>
     };
     (strings::ACTIONS_OF.fill(props.lang, &[("what", name)]), content)

@@ -35,16 +35,16 @@ pub(crate) fn SettingsSheet(props: &PanelProps) -> Html {
         <Sheet title={strings::SETTINGS.get(lang)} class="settings" {lang} on_intent={props.on_intent.clone()}>
             <p class="note">{ strings::SETTINGS_NOTE.get(lang) }</p>
             if !protocol.is_empty() {
-                <h3 class="lab">{ session.variant().info().title.get(lang) }</h3>
+                <h3 class="label">{ session.variant().info().title.get(lang) }</h3>
                 { for protocol.into_iter().map(field) }
             }
-            <h3 class="lab">{ strings::NETWORK_AND_DISKS.get(lang) }</h3>
+            <h3 class="label">{ strings::NETWORK_AND_DISKS.get(lang) }</h3>
             { for environment.into_iter().map(field) }
-            <h3 class="lab">{ strings::RUN.get(lang) }</h3>
+            <h3 class="label">{ strings::RUN.get(lang) }</h3>
             <SeedField seed={session.seed()} {lang} on_intent={props.on_intent.clone()} />
-            <div class="ends">
+            <div class="btn-row">
                 <button type="button" class="btn" onclick={start_over}>{ icon(Icon::Restart) }{ strings::START_OVER.get(lang) }</button>
-                <p class="q">{ strings::START_OVER_HELP.get(lang) }</p>
+                <p class="muted">{ strings::START_OVER_HELP.get(lang) }</p>
             </div>
         </Sheet>
     }
@@ -189,7 +189,7 @@ fn control(
                 let oninput = number_handler(submit);
                 let label = setting.title.get(lang);
                 html! {
-                    <input class="slide" type="range" min={format_value(min, unit)} max={format_value(max, unit)} {step}
+                    <input class="slider" type="range" min={format_value(min, unit)} max={format_value(max, unit)} {step}
                         value={format_value(current, unit)} onchange={oninput} aria-label={label} />
                 }
             });
@@ -244,7 +244,7 @@ fn control(
             };
             html! {
                 <div class="control" {id}>
-                    if value.rules().next().is_none() { <span class="q">{ strings::NO_DISABLED_RULES.get(lang) }</span> }
+                    if value.rules().next().is_none() { <span class="muted">{ strings::NO_DISABLED_RULES.get(lang) }</span> }
                     { for value.rules().map(enable_button) }
                 </div>
             }

@@ -36,7 +36,7 @@ pub(crate) fn ShareSheet(props: &PanelProps) -> Html {
     html! {
         <Sheet title={strings::SHARE.get(lang)} class="sharing" {lang} on_intent={props.on_intent.clone()}>
             <p class="note">{ strings::SHARE_NOTE.get(lang) }</p>
-            if let Some(warning) = warning { <p class="outside">{ warning }</p> }
+            if let Some(warning) = warning { <p class="assumption-warning">{ warning }</p> }
             <CopyField id="share-link" title={strings::LINK} help={strings::LINK_HELP} text={link} {lang} />
             <CopyField id="share-text" title={strings::RUN_SPEC} help={strings::RUN_SPEC_HELP} {text} {lang} />
             <CopyField id="share-element" title={ELEMENT} help={ELEMENT_HELP} text={element} {lang} />

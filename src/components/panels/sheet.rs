@@ -53,7 +53,7 @@ pub(super) fn Sheet(props: &SheetProps) -> Html {
                     { icon(Icon::Close) }
                 </button>
             </div>
-            <div class="inside">{ props.children.clone() }</div>
+            <div class="sheet-body">{ props.children.clone() }</div>
         </section>
     }
 }

@@ -19,11 +19,11 @@ pub(crate) fn ShortcutsSheet(props: &PanelProps) -> Html {
         }
     };
     html! {
-        <Sheet title={strings::SHORTCUTS.get(lang)} class="keylist" {lang} on_intent={props.on_intent.clone()}>
+        <Sheet title={strings::SHORTCUTS.get(lang)} class="shortcuts" {lang} on_intent={props.on_intent.clone()}>
             {
                 for strings::SHORTCUT_GROUPS.iter().map(|(title, keys)| html! {
                     <>
-                        <h3 class="lab">{ title.get(lang) }</h3>
+                        <h3 class="label">{ title.get(lang) }</h3>
                         <dl>{ for keys.iter().map(row) }</dl>
                     </>
                 })

@@ -23,7 +23,7 @@ pub(crate) fn StatisticsPanel(props: &PanelProps) -> Html {
         <section class={split_panes::class(Pane::Statistics)} aria-label={words::STATISTICS.get(lang)}>
             <header>
                 { split_panes::heading(Pane::Statistics, words::STATISTICS.get(lang), &props.on_intent) }
-                <span class="q">{ step }</span>
+                <span class="muted">{ step }</span>
             </header>
             if !split_panes::is_collapsed(Pane::Statistics) {
                 <div class="scroll" tabindex="0" role="group" aria-label={words::STATISTICS.get(lang)}>
@@ -120,7 +120,7 @@ fn bar(kind: &MessageCounts, max_count: u64, lang: Lang) -> Html {
             <title>{ label }</title>
             { segment("arrived", 0.0, arrived) }
             { segment("lost", arrived, lost) }
-            { segment("flying", arrived + lost, in_flight) }
+            { segment("in-flight", arrived + lost, in_flight) }
         </svg>
     }
 }
@@ -187,11 +187,11 @@ fn histogram(latencies: &LatencyHistogram, lang: Lang) -> Html {
     let label =
         words::LATENCIES.fill(lang, &[("low", &format_duration(low)), ("high", &format_duration(high))]);
     html! {
-        <figure class="spread">
+        <figure class="histogram">
             <svg viewBox="0 0 144 29" role="img" aria-label={label.clone()} preserveAspectRatio="none">
-                <path class="ground" d="M0 28.5h144" /><path class="columns" d={path} />
+                <path class="baseline" d="M0 28.5h144" /><path class="columns" d={path} />
             </svg>
-            <figcaption class="q">{ label }</figcaption>
+            <figcaption class="muted">{ label }</figcaption>
         </figure>
     }
 }

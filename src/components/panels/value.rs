@@ -44,8 +44,8 @@ pub(crate) fn render_diff(value: &Value, previous: Option<&Value>, lang: Lang) -
 fn render_previous(previous: &Value, lang: Lang) -> Html {
     html! {
         <>
-            <span class="was"><span class="hid">{ strings::WAS.get(lang) }</span>{ summarize(previous, lang) }</span>
-            <span class="to" aria-hidden="true">{ "→" }</span>
+            <span class="old-value"><span class="visually-hidden">{ strings::WAS.get(lang) }</span>{ summarize(previous, lang) }</span>
+            <span class="change-arrow" aria-hidden="true">{ "→" }</span>
         </>
     }
 }
@@ -132,10 +132,10 @@ fn render_array(items: &[Value], old: Option<&Vec<Value>>, lang: Lang) -> Html {
         match change {
             Change::Unchanged => html! { <span class="part">{ content }</span> },
             Change::Added => {
-                html! { <ins class="part"><span class="hid">{ strings::ADDED.get(lang) }</span>{ content }</ins> }
+                html! { <ins class="part"><span class="visually-hidden">{ strings::ADDED.get(lang) }</span>{ content }</ins> }
             }
             Change::Removed => {
-                html! { <del class="part"><span class="hid">{ strings::REMOVED.get(lang) }</span>{ content }</del> }
+                html! { <del class="part"><span class="visually-hidden">{ strings::REMOVED.get(lang) }</span>{ content }</del> }
             }
         }
     };
@@ -179,7 +179,7 @@ fn render_object(map: &Map<String, Value>, old: Option<&Map<String, Value>>, lan
             <span class="lines">
                 { lines(0, VISIBLE_LINES) }
                 { for removed.map(|(key, value)| html! {
-                    <del class="line"><span class="hid">{ strings::REMOVED.get(lang) }</span><i>{ key }</i><span>{ summarize(value, lang) }</span></del>
+                    <del class="line"><span class="visually-hidden">{ strings::REMOVED.get(lang) }</span><i>{ key }</i><span>{ summarize(value, lang) }</span></del>
                 }) }
             </span>
             { collapsed(hidden, lang, || html! { <span class="lines">{ lines(VISIBLE_LINES, hidden.min(MAX_COLLAPSED_ITEMS)) }</span> }) }
@@ -249,7 +249,7 @@ fn render_table(map: &Map<String, Value>, previous: Option<&Value>, lang: Lang) 
     };
     let rows = |skip: usize, take: usize| {
         html! {
-            <table class="facet">
+            <table class="value-table">
                 <thead><tr><td></td>{ for columns.iter().map(|key| html! { <th scope="col">{ *key }</th> }) }</tr></thead>
                 <tbody>{ for map.iter().skip(skip).take(take).map(row) }</tbody>
             </table>

@@ -43,7 +43,7 @@ fn group(
     }
     html! {
         <>
-            <h3 class="lab">{ title.to_owned() }</h3>
+            <h3 class="label">{ title.to_owned() }</h3>
             <ul class="choices">{ for variants.iter().map(|variant| variant_item(*variant, current_id, lang, on_intent)) }</ul>
         </>
     }
@@ -78,6 +78,6 @@ pub(crate) fn variant_item(
 
 /// Renders a tick for a correct variant or a cross for a flawed one.
 pub(crate) fn correctness_icon(is_correct: bool) -> Html {
-    let (class, glyph) = if is_correct { ("v", Icon::Check) } else { ("x", Icon::Cross) };
+    let (class, glyph) = if is_correct { ("pass", Icon::Check) } else { ("fail", Icon::Cross) };
     html! { <span {class}>{ icon(glyph) }</span> }
 }

@@ -29,8 +29,8 @@ pub(crate) fn Verdicts(props: &PanelProps) -> Html {
         <section class={split_panes::class(Pane::Verdicts)} aria-label={strings::VERDICTS.get(lang)}>
             <header>
                 { split_panes::heading(Pane::Verdicts, strings::VERDICTS.get(lang), &props.on_intent) }
-                <span class="q">{ checked }</span>
-                <button type="button" class="seek" onclick={search} title={strings::SEARCH.get(lang)}
+                <span class="muted">{ checked }</span>
+                <button type="button" class="search-btn" onclick={search} title={strings::SEARCH.get(lang)}
                     aria-haspopup="dialog" aria-keyshortcuts="S">{ icon(Icon::Search) }<span>{ strings::SEARCH_BEGIN.get(lang) }</span></button>
             </header>
             if !split_panes::is_collapsed(Pane::Verdicts) {
@@ -51,7 +51,8 @@ pub(crate) fn Verdicts(props: &PanelProps) -> Html {
 /// prefix that identifies the run in a comparison.
 pub(crate) fn assumption_warning(session: &Session, name: &str, lang: Lang) -> Html {
     let warning = assumptions::summarize(&assumptions::violations(session, session.end_us()), lang);
-    warning.map_or_else(Html::default, |warning| html! { <p class="outside">{ name }{ warning }</p> })
+    warning
+        .map_or_else(Html::default, |warning| html! { <p class="assumption-warning">{ name }{ warning }</p> })
 }
 
 fn mode_group(
@@ -67,8 +68,8 @@ fn mode_group(
     }
     html! {
         <>
-            <h3 class="grp">{ mode_label(group_mode).get(props.lang) }</h3>
-            <ul class="ver">{ for properties.into_iter().map(|property| verdict_row(session, property, expanded, props)) }</ul>
+            <h3 class="verdict-group">{ mode_label(group_mode).get(props.lang) }</h3>
+            <ul class="verdict-list">{ for properties.into_iter().map(|property| verdict_row(session, property, expanded, props)) }</ul>
         </>
     }
 }
@@ -101,7 +102,7 @@ fn verdict_row(
     html! {
         <li class={class}>
             <button type="button" class="line" {onclick} aria-expanded={is_open.to_string()}>
-                { icon(glyph) }<span class="t">{ title }</span><span class="r">{ label }</span>
+                { icon(glyph) }<span class="verdict-title">{ title }</span><span class="verdict-status">{ label }</span>
             </button>
             if is_open {
                 <div class="why">{ info.map(|info| verdict_details(&result, info, lang)) }</div>
@@ -123,8 +124,8 @@ fn verdict_details(result: &PropertyResult, info: &PropertyStrings, lang: Lang) 
     html! {
         <>
             if let Some(found) = found { <p class="found">{ found }</p> }
-            <p class="says">{ info.sentence.get(lang) }</p>
-            <p class="q">{ premises }</p>
+            <p class="description">{ info.sentence.get(lang) }</p>
+            <p class="muted">{ premises }</p>
         </>
     }
 }
@@ -145,7 +146,7 @@ const fn icon_and_class(outcome: &PropertyVerdict) -> (Icon, &'static str) {
         | PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous | InconclusiveReason::NoRequests) => {
             (Icon::NotYet, "open")
         }
-        PropertyVerdict::Inconclusive(_) | PropertyVerdict::GaveUp { .. } => (Icon::Pending, "due"),
+        PropertyVerdict::Inconclusive(_) | PropertyVerdict::GaveUp { .. } => (Icon::Pending, "pending"),
     }
 }
 

@@ -102,22 +102,22 @@ pub(crate) fn CauseAnalysis(props: &CauseAnalysisProps) -> Html {
         <div class="why causes">
             { match &*status {
                 Status::Ready => html! {
-                    <button type="button" class="deed" onclick={start}>{ strings::WHY.get(lang) }</button>
+                    <button type="button" class="context-action" onclick={start}>{ strings::WHY.get(lang) }</button>
                 },
                 Status::Running(_) => html! {
-                    <button type="button" class="deed" onclick={cancel}>{ strings::WHY_STOP.get(lang) }</button>
+                    <button type="button" class="context-action" onclick={cancel}>{ strings::WHY_STOP.get(lang) }</button>
                 },
                 // If no change to this run prevents the violation, another variant might.
                 Status::Done(causes, _) if causes.is_empty() => {
                     let compare = (strings::COMPARE_VARIANTS, Intent::Overlay(Some(Overlay::Compare)));
-                    notice::action_buttons(&[compare], "deed", lang, &on_intent)
+                    notice::action_buttons(&[compare], "context-action", lang, &on_intent)
                 }
                 Status::Done(causes, _) => html! {
                     <ol>{ for causes.iter().map(|(step, description)| cause_item(*step, description, causes, &on_intent)) }</ol>
                 },
                 Status::Failed(_) => Html::default(),
             } }
-            <p class="says" role="status">{ status_text(&status, lang) }</p>
+            <p class="description" role="status">{ status_text(&status, lang) }</p>
         </div>
     }
 }

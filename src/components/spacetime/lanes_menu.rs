@@ -82,11 +82,11 @@ pub(super) fn menu(
     html! {
         <>
             if hidden > 0 {
-                <button type="button" class="space-hidden" onclick={unhide}>
+                <button type="button" class="spacetime-hidden" onclick={unhide}>
                     { strings::SHOW_HIDDEN.fill(lang, &[("count", &hidden.to_string())]) }
                 </button>
             }
-            <Menu class="of-lanes" trigger={html! { { strings::LANES.get(lang) } }}>
+            <Menu class="lanes-menu" trigger={html! { { strings::LANES.get(lang) } }}>
                 <div onclick={keep_open}>
                     if default_order.iter().filter(|node| node.is_client()).count() > 1 {
                         <label class="lane-share">
@@ -112,8 +112,8 @@ fn lane_item(arrangement: &LaneLayout, node: NodeId, lang: Lang, on_command: &Ca
     let shift = |down: bool, label: LocalizedText, path: &'static str| {
         let onclick = on_command.reform(move |_: MouseEvent| LaneCommand::Shift(node, down));
         html! {
-            <button type="button" class="space-key" {onclick} aria-label={localize(label)}>
-                <svg class="ico" viewBox="0 0 16 16" aria-hidden="true"><path d={path} /></svg>
+            <button type="button" class="spacetime-btn" {onclick} aria-label={localize(label)}>
+                <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={path} /></svg>
             </button>
         }
     };

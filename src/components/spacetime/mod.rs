@@ -149,25 +149,25 @@ impl Component for SpaceTime {
         let is_open = !spacetime.is_collapsed();
         let toggle = ctx.link().callback(|_: MouseEvent| Msg::ToggleCollapsed);
         html! {
-            <section class="space" aria-label={strings::DIAGRAM.get(lang)}>
-                <div class="space-bar">
-                    <button type="button" class="lab space-fold" onclick={toggle} aria-expanded={is_open.to_string()}>
-                        <svg class="ico" viewBox="0 0 16 16" aria-hidden="true"><path d={CHEVRON_ICON} /></svg>
+            <section class="spacetime" aria-label={strings::DIAGRAM.get(lang)}>
+                <div class="spacetime-bar">
+                    <button type="button" class="label spacetime-toggle" onclick={toggle} aria-expanded={is_open.to_string()}>
+                        <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={CHEVRON_ICON} /></svg>
                         { strings::TITLE.get(lang) }
                     </button>
                     if is_open {
-                        <p class="space-words" ref={spacetime.caption.clone()}></p>
+                        <p class="spacetime-caption" ref={spacetime.caption.clone()}></p>
                         { self.view_toolbar(ctx) }
                     }
                 </div>
                 if is_open {
-                    <div class="space-view">
+                    <div class="spacetime-view">
                         { self.view_lane_names(ctx, &spacetime.lay_out(&handle.read())) }
                         { self.view_surface(ctx) }
                     </div>
                 }
-                <p class="hid" id="space-keys">{ strings::KEYBOARD_HELP.get(lang) }</p>
-                <p class="hid" aria-live="polite" ref={spacetime.live_region.clone()}></p>
+                <p class="visually-hidden" id="spacetime-keys">{ strings::KEYBOARD_HELP.get(lang) }</p>
+                <p class="visually-hidden" aria-live="polite" ref={spacetime.live_region.clone()}></p>
             </section>
         }
     }
@@ -203,8 +203,8 @@ impl SpaceTime {
                       path: &'static str,
                       onclick: Callback<MouseEvent>| {
             html! {
-                <button type="button" class="space-key" data-key={name} aria-label={label} title={label} {onclick}>
-                    <svg class="ico" viewBox="0 0 16 16" aria-hidden="true"><path d={path} /></svg>
+                <button type="button" class="spacetime-btn" data-key={name} aria-label={label} title={label} {onclick}>
+                    <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={path} /></svg>
                 </button>
             }
         };
@@ -214,7 +214,7 @@ impl SpaceTime {
         let default_order = natural_order(&ctx.props().handle.read());
         let on_command = ctx.link().callback(Msg::Arrange);
         html! {
-            <div class="space-tools">
+            <div class="spacetime-tools">
                 { lanes_menu::menu(&spacetime.arrangement(), &default_order, lang, &on_command) }
                 { button(strings::TOGGLE_CUT.get(lang), "across", CUT_ICON, toggle_cut) }
                 { button(strings::ZOOM_OUT.get(lang), "out", MINUS_ICON, zoom(2.0)) }
@@ -235,7 +235,7 @@ impl SpaceTime {
             let is_selected = first.is_some_and(|node| ctx.props().selection == Selection::Node(node));
             let class = classes!(
                 placed.row.is_thin.then_some("thin"),
-                is_selected.then_some("picked"),
+                is_selected.then_some("selected"),
                 (self.dragged.is_some() && self.dragged == first).then_some("dragged")
             );
             html! {
@@ -256,8 +256,8 @@ impl SpaceTime {
         let (lang, spacetime, link) = (ctx.props().lang, &ctx.props().spacetime, ctx.link());
         let key_target = spacetime.clone();
         html! {
-            <div class="plane" ref={self.surface.clone()} role="application" tabindex="0"
-                aria-label={strings::DIAGRAM.get(lang)} aria-describedby="space-keys"
+            <div class="spacetime-plot" ref={self.surface.clone()} role="application" tabindex="0"
+                aria-label={strings::DIAGRAM.get(lang)} aria-describedby="spacetime-keys"
                 onpointerdown={link.callback(Msg::PointerDown)} onpointermove={link.callback(Msg::PointerMove)}
                 onpointerup={link.callback(Msg::PointerUp)} onpointercancel={link.callback(Msg::PointerUp)}
                 onpointerleave={link.callback(|_: PointerEvent| Msg::PointerLeave)}
@@ -270,7 +270,7 @@ impl SpaceTime {
                     })
                 })} onblur={link.callback(|_: FocusEvent| Msg::Blur)}>
                 <canvas ref={spacetime.canvas.clone()} aria-hidden="true" />
-                <i class="space-needle" ref={spacetime.cursor_line.clone()} aria-hidden="true"></i>
+                <i class="spacetime-playhead" ref={spacetime.cursor_line.clone()} aria-hidden="true"></i>
             </div>
         }
     }

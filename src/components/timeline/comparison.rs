@@ -38,11 +38,11 @@ pub(crate) fn comparison_row(
         let at_us = main.run().index().get(step as usize).map_or_else(|| main.end_us(), |entry| entry.at_us);
         let label = words::DIVERGENCE_MARK.fill(lang, &[("step", &format_thousands(step))]);
         html! {
-            <g class="parting"><title>{ label }</title><path d={format!("M{:.1} 0v{HEIGHT}", scale.x(at_us))} /></g>
+            <g class="divergence"><title>{ label }</title><path d={format!("M{:.1} 0v{HEIGHT}", scale.x(at_us))} /></g>
         }
     });
     html! {
-        <svg class="second-row" viewBox={format!("0 0 {} {HEIGHT}", width.max(1.0))} width={width.to_string()} height={HEIGHT.to_string()} aria-hidden="true">
+        <svg class="comparison-row" viewBox={format!("0 0 {} {HEIGHT}", width.max(1.0))} width={width.to_string()} height={HEIGHT.to_string()} aria-hidden="true">
             <path class="density" d={path} />{ divergence }<text x={if left > 24.0 { "24" } else { "8" }} y="11">{ name.to_owned() }</text>
         </svg>
     }

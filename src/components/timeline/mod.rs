@@ -115,7 +115,7 @@ pub(crate) fn timeline(props: &TimelineProps) -> Html {
                 { render_bar(&session, &scale, layout, &marks) }
                 { for marks.iter().map(|mark| render_mark(mark, layout)) }
                 if layout.has_spacetime { { render_bracket(&props.spacetime, layout) } }
-                <g ref={props.playhead.marker.clone()} class="needle">
+                <g ref={props.playhead.marker.clone()} class="playhead">
                     <path d={format!("M0 {}v{}", layout.bar_top - 6.0, BAR_HEIGHT_PX + 12.0)} />
                     <path class="head" d={format!("M-5 {}h10l-5 7z", layout.bar_top - 9.0)} />
                 </g>
@@ -172,7 +172,9 @@ fn key_handler(session: &Session, marks: &[Mark], on_intent: &Callback<Intent>) 
 }
 
 fn is_in_presentation(event: &KeyboardEvent) -> bool {
-    event.target_dyn_into::<Element>().is_some_and(|target| matches!(target.closest(".large"), Ok(Some(_))))
+    event
+        .target_dyn_into::<Element>()
+        .is_some_and(|target| matches!(target.closest(".view-presentation"), Ok(Some(_))))
 }
 
 /// Returns the drag handler. Dragging the bar seeks, snapping to a pressed mark and extending past the
@@ -356,14 +358,16 @@ fn render_mark(mark: &Mark, layout: Layout) -> Html {
         MarkKind::Crash => ("crash", html! { <rect x="-4" y="-7" width="8" height="14" /> }),
         MarkKind::Cut => ("cut", html! { <path d="M0-11v22" /> }),
         MarkKind::Fault => ("fault", html! { <path d="M0-9v18" /> }),
-        MarkKind::Recovery => ("mended", html! { <path d="M0-9v18" /> }),
+        MarkKind::Recovery => ("recovery", html! { <path d="M0-9v18" /> }),
         MarkKind::Command => ("command", html! { <path d="M0-7v-6M-3-10l3 3 3-3" /> }),
         MarkKind::Note => ("note", html! { <path d="M0 8.5v3" /> }),
-        MarkKind::Decision => ("star", html! { <path d={STAR_PATH} /> }),
-        MarkKind::Violation => ("broken", html! { <><circle r="7.5" /><path d="M-3-3l6 6M3-3l-6 6" /></> }),
+        MarkKind::Decision => ("decision", html! { <path d={STAR_PATH} /> }),
+        MarkKind::Violation => {
+            ("violation", html! { <><circle r="7.5" /><path d="M-3-3l6 6M3-3l-6 6" /></> })
+        }
     };
     html! {
-        <g class={classes!("sign", class)} transform={transform} data-at={mark.at_us.to_string()}>
+        <g class={classes!("symbol", class)} transform={transform} data-at={mark.at_us.to_string()}>
             <title>{ &mark.label }</title>{ shape }
         </g>
     }

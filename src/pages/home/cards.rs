@@ -42,8 +42,8 @@ fn family_section(family: Family, labs: &[&'static LabSummary], lang: Lang, them
     let (name, question) = family.title_and_question();
     let span = format!("span-{}", labs.len().clamp(1, MAX_COLUMNS));
     html! {
-        <section key={name.get(Lang::En)} class={classes!("fam", span)}>
-            <header><h2 class="lab">{ name.get(lang) }</h2><em>{ question.get(lang) }</em></header>
+        <section key={name.get(Lang::En)} class={classes!("lab-family", span)}>
+            <header><h2 class="label">{ name.get(lang) }</h2><em>{ question.get(lang) }</em></header>
             { for labs.iter().map(|lab| lab_card(lab, lang, theme)) }
         </section>
     }
@@ -61,12 +61,12 @@ fn lab_card(lab: &'static LabSummary, lang: Lang, theme: ThemeChoice) -> Html {
     let completion = pane_strings::LESSONS_DONE
         .fill(lang, &completion.each_ref().map(|(name, text)| (*name, text.as_str())));
     html! {
-        <a key={lab.id} class="plate" data-lab={lab.id} {href}>
+        <a key={lab.id} class="lab-card" data-lab={lab.id} {href}>
             <LazyPreview view={PreviewKind::Card(PreviewProps { lab, lang, theme, load_eagerly: false })} />
             <h3><span>{ lab.title.get(lang) }</span><small>{ variants }</small></h3>
             <p>{ lab.summary.get(lang) }</p>
-            if completed > 0 { <p class="done q"><span class="v">{ icon(Icon::Check) }</span>{ completion }</p> }
-            <p class="brk"><b>{ strings::BROKEN_BY.get(lang) }</b>{ lab.broken_by.get(lang) }</p>
+            if completed > 0 { <p class="done muted"><span class="pass">{ icon(Icon::Check) }</span>{ completion }</p> }
+            <p class="failure-mode"><b>{ strings::BROKEN_BY.get(lang) }</b>{ lab.broken_by.get(lang) }</p>
         </a>
     }
 }

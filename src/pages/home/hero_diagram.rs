@@ -104,7 +104,7 @@ impl Excerpt {
     /// Simulates the first lab's preview run in batches, yielding to the browser between them.
     async fn from_first_lab() -> Option<Self> {
         let lab = LAB_SUMMARIES.first()?;
-        host::idle().await;
+        host::wait_for_idle().await;
         catalogue::load_lab(lab.id).await.ok()?;
         let mut session = faultscope_labs::open(lab.preview).ok()?;
         while Self::simulate_batch(&mut session) {

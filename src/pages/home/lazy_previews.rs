@@ -29,7 +29,7 @@ thread_local! {
     static RENDERER: Cell<Option<Renderer>> = const { Cell::new(None) };
 }
 
-#[wasm_split(minis, fallible)]
+#[wasm_split(previews, fallible)]
 fn load_previews_chunk() -> Result<Renderer, LoadError> {
     Ok(|view| match view {
         PreviewKind::Card(props) => html! { <Preview ..props /> },
@@ -76,7 +76,7 @@ pub(super) fn LazyPreview(props: &LazyPreviewProps) -> Html {
                 })
                 .collect();
             spawn_local(async move {
-                host::idle().await;
+                host::wait_for_idle().await;
                 load().await;
             });
             move || drop(listeners)
@@ -87,7 +87,7 @@ pub(super) fn LazyPreview(props: &LazyPreviewProps) -> Html {
             render(PreviewKind::Card(PreviewProps { load_eagerly: *is_hovered, ..preview }))
         }
         (Some(render), view) => render(view),
-        (None, PreviewKind::Card(_)) => html! { <div class="mini" ref={placeholder} /> },
+        (None, PreviewKind::Card(_)) => html! { <div class="preview" ref={placeholder} /> },
         (None, PreviewKind::Hero(_)) => html! { <div class="strip waiting" ref={placeholder} /> },
     }
 }

@@ -76,24 +76,24 @@ pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
     };
     let message = error.as_ref().map(|error| error.message(lang));
     html! {
-        <div class={classes!("plate", "open-run", is_drag_over.then_some("over"))} {ondragover} {ondragleave} {ondrop}>
-            <div class="hole">
+        <div class={classes!("lab-card", "open-run", is_drag_over.then_some("drag-over"))} {ondragover} {ondragleave} {ondrop}>
+            <div class="drop-zone">
                 <label class="drop">
                     { icon(Icon::File) }
                     <span>{ strings::DROP_HERE.get(lang) }{ " " }<u>{ strings::CHOOSE_FILE.get(lang) }</u></span>
-                    <input class="hid" type="file" accept=".run,.txt,.faultscope,text/plain" {onchange} />
+                    <input class="visually-hidden" type="file" accept=".run,.txt,.faultscope,text/plain" {onchange} />
                 </label>
             </div>
             <h3><span>{ strings::OPEN_A_RUN.get(lang) }</span></h3>
             <p>{ strings::OPEN_RUN_HELP.get(lang) }</p>
             <form {onsubmit}>
-                <label class="hid" for="open-run">{ strings::PASTE.get(lang) }</label>
+                <label class="visually-hidden" for="open-run">{ strings::PASTE.get(lang) }</label>
                 <input id="open-run" class="field code" type="text" value={(*draft).clone()} {oninput} autocomplete="off"
-                    spellcheck="false" placeholder={strings::PASTE.get(lang)} aria-describedby="open-run-trouble"
+                    spellcheck="false" placeholder={strings::PASTE.get(lang)} aria-describedby="open-run-error"
                     aria-invalid={message.is_some().then_some("true")} />
                 <button type="submit" class="btn">{ strings::OPEN.get(lang) }</button>
             </form>
-            <p id="open-run-trouble" class="trouble" role="alert">{ message }</p>
+            <p id="open-run-error" class="error-text" role="alert">{ message }</p>
         </div>
     }
 }

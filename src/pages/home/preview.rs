@@ -75,7 +75,7 @@ pub(super) fn Preview(props: &PreviewProps) -> Html {
         let player = player.clone();
         use_effect_with((props.lang, props.theme), move |_| player.paint());
     }
-    html! { <div class="mini"><canvas ref={player.canvas.node.clone()} aria-hidden="true" /></div> }
+    html! { <div class="preview"><canvas ref={player.canvas.node.clone()} aria-hidden="true" /></div> }
 }
 
 /// Plays a run on a small canvas.
@@ -148,7 +148,7 @@ impl PreviewPlayer {
         if is_first {
             spawn_local(async {
                 while let Some(player) = LOAD_QUEUE.with_borrow(|queue| queue.first().cloned()) {
-                    host::idle().await;
+                    host::wait_for_idle().await;
                     if player.canvas.node.cast::<Element>().is_some_and(|element| is_in_view(&element)) {
                         Self::load(player).await;
                     }

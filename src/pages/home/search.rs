@@ -18,7 +18,7 @@ pub(super) type SearchIndex = Map<String, Value>;
 
 /// Fetches or builds the index. Until it is available, only cards are searched.
 pub(super) async fn load_index(labs: &'static [LabSummary]) -> SearchIndex {
-    let file = host::file(INDEX_FILE).await.ok().and_then(|text| text.as_string());
+    let file = host::fetch_text(INDEX_FILE).await.ok().and_then(|text| text.as_string());
     if let Some(Value::Object(index)) = file.and_then(|text| serde_json::from_str(&text).ok()) {
         return index;
     }

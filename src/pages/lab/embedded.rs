@@ -17,7 +17,7 @@ impl LabPage {
         html! {
             <>
                 if !matches!(self.lesson_state, LessonState::About) {
-                    <div class="story">{ self.view_lesson(self.panel_props(lang, on_intent)) }</div>
+                    <div class="lesson-pane">{ self.view_lesson(self.panel_props(lang, on_intent)) }</div>
                 }
                 <div class="dock">
                     { assumption_warning(&self.handle.read(), "", lang) }

@@ -50,7 +50,7 @@ impl LabPage {
         let highlight = ResolvedHighlight::resolve(self.highlight, &session);
         let is_diagram_hidden = self.lesson_state.lesson().is_some_and(LessonProgress::is_diagram_hidden);
         // A hidden diagram uses a reduced form of the simple view.
-        let mode_class = if is_diagram_hidden { Some("first dark") } else { self.view_mode.class() };
+        let mode_class = if is_diagram_hidden { Some("view-simple on-call") } else { self.view_mode.class() };
         html! {
             <ContextProvider<ResolvedHighlight> context={highlight}>
             <div class="app" data-lab={session.lab().id} data-variant={session.variant().info().id}
@@ -63,7 +63,7 @@ impl LabPage {
                 if let Some(notice) = &self.notice {
                     { notice.render(lang, &on_intent, ctx.link().callback(|_: MouseEvent| Msg::Dismiss)) }
                 }
-                <main class={classes!("frame", is_small.then_some("small"), summary.is_some().then_some("comparing"), mode_class)} data-tab={tab_name(self.tab)}>
+                <main class={classes!("layout", is_small.then_some("small"), summary.is_some().then_some("comparing"), mode_class)} data-tab={tab_name(self.tab)}>
                     { self.view_diagram(summary.as_ref(), is_diagram_hidden, lang, &on_intent) }
                     if embed::is_embedded() {
                         { self.view_embedded(ctx, &on_intent) }
@@ -76,7 +76,7 @@ impl LabPage {
                     }
                 </main>
                 { self.view_overlay(lang, &on_intent) }
-                <p class="hid" id="said" aria-live="polite">
+                <p class="visually-hidden" id="live-region" aria-live="polite">
                     if !is_diagram_hidden { { self.live_region.text() } }{ " " }{ self.notice.as_ref().map(Notice::message) }
                 </p>
             </div>
@@ -95,11 +95,11 @@ impl LabPage {
         let session = self.handle.read();
         let label = session.lab().title.get(lang);
         html! {
-            <section class={classes!("stage", summary.is_some().then_some("duo"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={self.tool.map(tool_name)}>
+            <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={self.tool.map(tool_name)}>
                 if !is_diagram_hidden { { fault_bar(&panel, self.tool) } }
-                <canvas class="stage-canvas" ref={self.canvas.node.clone()} role="img"
+                <canvas class="diagram-canvas" ref={self.canvas.node.clone()} role="img"
                     aria-label={strings::CANVAS_LABEL.fill(lang, &[("label", label)])} />
-                <p class="note unpainted-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
+                <p class="note no-canvas-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
                 if is_diagram_hidden {
                     <LazyPanel view={LazyView::Console(panel)} />
                 } else {
@@ -126,7 +126,7 @@ impl LabPage {
             None => html! { <LazyPanel view={LazyView::Popover(panel, node)} /> },
             // When opened by keyboard it is a sheet, which takes the focus and restores it on closing.
             Some(Overlay::Actions) => html! {
-                <div class="beside" ref={node}><LazyPanel view={LazyView::Sheet(Overlay::Actions, panel)} /></div>
+                <div class="popover" ref={node}><LazyPanel view={LazyView::Sheet(Overlay::Actions, panel)} /></div>
             },
             Some(_) => Html::default(),
         }
@@ -141,7 +141,7 @@ impl LabPage {
         let label = pane_strings::COMPARISON_DIAGRAM_LABEL.fill(lang, &[("label", label)]);
         html! {
             <>
-                <canvas class="stage-canvas other" ref={comparison.canvas.node.clone()} role="img" aria-label={label} />
+                <canvas class="diagram-canvas other" ref={comparison.canvas.node.clone()} role="img" aria-label={label} />
                 { for summary.names.iter().zip(["one", "two"]).map(|(name, class)| html! { <p class={classes!("name", class)}>{ name }</p> }) }
             </>
         }
@@ -163,7 +163,7 @@ impl LabPage {
         );
         let costs =
             LazyView::Costs(comparison.handle.clone(), summary.clone(), self.panel_props(lang, on_intent));
-        let costs = html! { <div class="side"><LazyPanel view={costs} /></div> };
+        let costs = html! { <div class="sidebar"><LazyPanel view={costs} /></div> };
         let timelines = html! { <>{ self.view_timeline(lang, on_intent) }{ row }</> };
         if self.screen_class == ScreenClass::Phone {
             return html! {
@@ -177,7 +177,7 @@ impl LabPage {
             <>
                 { costs }
                 { splitter(Pane::Sidebar, lang) }
-                <div class="time">{ playback_controls(&self.playback_props(lang, on_intent)) }{ timelines }</div>
+                <div class="time-pane">{ playback_controls(&self.playback_props(lang, on_intent)) }{ timelines }</div>
             </>
         }
     }
@@ -187,11 +187,11 @@ impl LabPage {
         let panel = self.panel_props(lang, on_intent);
         html! {
             <>
-                <div class="story">{ self.view_lesson(panel.clone()) }</div>
-                <div class="side"><LazyPanel view={LazyView::Sidebar(panel)} /></div>
+                <div class="lesson-pane">{ self.view_lesson(panel.clone()) }</div>
+                <div class="sidebar"><LazyPanel view={LazyView::Sidebar(panel)} /></div>
                 { splitter(Pane::Lesson, lang) }
                 { splitter(Pane::Sidebar, lang) }
-                <div class="time">
+                <div class="time-pane">
                     { playback_controls(&self.playback_props(lang, on_intent)) }
                     { self.view_timeline(lang, on_intent) }
                     { self.view_spacetime(ctx, on_intent) }
@@ -297,14 +297,14 @@ impl LabPage {
         let lang = ctx.props().lang;
         let panel = self.panel_props(lang, on_intent);
         match self.tab {
-            Tab::Lesson => html! { <div class="story">{ self.view_lesson(panel) }</div> },
+            Tab::Lesson => html! { <div class="lesson-pane">{ self.view_lesson(panel) }</div> },
             Tab::Timeline => html! {
                 <>
                     { self.view_spacetime(ctx, on_intent) }
                     { time_panel(&self.playback_props(lang, on_intent)) }
                 </>
             },
-            tab => html! { <div class="side"><LazyPanel view={LazyView::Tab(tab, panel)} /></div> },
+            tab => html! { <div class="sidebar"><LazyPanel view={LazyView::Tab(tab, panel)} /></div> },
         }
     }
 
@@ -332,13 +332,13 @@ fn violation_list(session: &Session, lang: Lang, on_intent: &Callback<Intent>) -
         let title = session.lab().property(property.id)?.title.get(lang);
         Some(html! { <li key={property.id}><button type="button" {onclick}>{ icon(Icon::Cross) }{ title }</button></li> })
     });
-    html! { <ul class="breaks">{ for items }</ul> }
+    html! { <ul class="violations">{ for items }</ul> }
 }
 
 /// Returns a tab's name in the style sheet.
 fn tab_name(tab: Tab) -> &'static str {
     match tab {
-        Tab::Lesson => "story",
+        Tab::Lesson => "lesson",
         Tab::Inspect => "inspect",
         Tab::Verdicts => "verdicts",
         Tab::Log => "log",

@@ -224,7 +224,7 @@ impl LabPage {
 
 /// Fetches one lesson's source from the JSON file that holds all lessons of a lab.
 async fn fetch_lesson_source(path: &str, id: &str) -> Option<String> {
-    let lessons = host::file(path).await.ok()?.as_string()?;
+    let lessons = host::fetch_text(path).await.ok()?.as_string()?;
     let lessons: serde_json::Value = serde_json::from_str(&lessons).ok()?;
     Some(lessons.get(id)?.as_str()?.to_owned())
 }

@@ -422,7 +422,7 @@ impl LabPage {
             } else {
                 ViewMode::Presentation
             }),
-            Shortcut::LessonBack => return focus::click(".tale .steps .btn:not(.pri, .again)"),
+            Shortcut::LessonBack => return focus::click(".lesson .lesson-nav .btn:not(.primary, .replay)"),
             // Reveal the answer before advancing, so that an audience sees it.
             Shortcut::LessonNext
                 if self.lesson_state.lesson().is_some_and(|lesson| {
@@ -432,7 +432,8 @@ impl LabPage {
                 Intent::Lesson(LessonIntent::RevealAnswers)
             }
             Shortcut::LessonNext => {
-                return focus::click(".tale .steps .pri") || focus::click(".tale .begin .pri");
+                return focus::click(".lesson .lesson-nav .primary")
+                    || focus::click(".lesson .intro .primary");
             }
             Shortcut::Help => self.toggle_overlay(Overlay::Shortcuts),
             Shortcut::Escape => self.escape_intent(),

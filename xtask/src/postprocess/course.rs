@@ -115,7 +115,7 @@ fn render_section(
         seen.push(name.to_owned());
         let (lab, lesson) = name.split_once('/').unwrap_or((name, ""));
         items += &format!(
-            "<li data-story=\"{name}\"><a href=\"./?story={lesson}#{lab}\">{}</a><small>{}</small></li>\n",
+            "<li data-lesson=\"{name}\"><a href=\"./?lesson={lesson}#{lab}\">{}</a><small>{}</small></li>\n",
             render_bilingual(title),
             render_bilingual(lab_title),
         );
@@ -162,7 +162,7 @@ mod tests {
     fn renders_lessons_in_order_with_glossary() {
         let page = render_course("a/two a/one").unwrap();
         let position = |part: &str| page.find(part).unwrap_or_else(|| panic!("{part} is not in {page}"));
-        assert!(position("href=\"./?story=two#a\"") < position("href=\"./?story=one#a\""));
+        assert!(position("href=\"./?lesson=two#a\"") < position("href=\"./?lesson=one#a\""));
         assert!(position("T&lt;o") < position("法定人数"));
         assert!(position("Enough.") < position("href=\"./#a\""));
     }

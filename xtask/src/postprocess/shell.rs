@@ -82,7 +82,7 @@ fn render_family(cards: &[&Card]) -> String {
     let (name, question) = (render_bilingual(&cards[0].family), render_bilingual(&cards[0].question));
     let cards: String = cards.iter().map(|lab| render_card(lab)).collect();
     format!(
-        "<section class=\"fam span-{span}\"><header><h2 class=\"lab\">{name}</h2><em>{question}</em></header>{cards}</section>\n"
+        "<section class=\"lab-family span-{span}\"><header><h2 class=\"label\">{name}</h2><em>{question}</em></header>{cards}</section>\n"
     )
 }
 
@@ -92,8 +92,8 @@ fn render_card(lab: &Card) -> String {
         count => bilingual_html(&format!("{count} variants"), &format!("{count} 个变体")),
     };
     format!(
-        "<a class=\"plate\" href=\"#{}:{}\"><div class=\"mini\"></div><h3><span>{}</span><small>{variants}</small></h3>\
-         <p>{}</p><p class=\"asks\">{}</p><p class=\"brk\"><b>{}</b>{}</p></a>",
+        "<a class=\"lab-card\" href=\"#{}:{}\"><div class=\"preview\"></div><h3><span>{}</span><small>{variants}</small></h3>\
+         <p>{}</p><p class=\"lab-problem\">{}</p><p class=\"failure-mode\"><b>{}</b>{}</p></a>",
         escape_html(&lab.id),
         escape_html(&lab.first_variant),
         render_bilingual(&lab.title),

@@ -21,18 +21,18 @@ pub(super) fn write(site: &Path, name: &str, body: &str) -> Result<()> {
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
          <meta name=\"color-scheme\" content=\"light dark\">\n<title>Faultscope</title>\n\
          <script>{}</script>\n<link rel=\"icon\" href=\"./icon.svg\" type=\"image/svg+xml\">\n\
-         <link rel=\"stylesheet\" href=\"./faultscope.css\">\n<style>{}</style>\n</head>\n<body class=\"paper\">\n\
-         <header class=\"top at-home\"><a class=\"brand\" href=\"./\"><span>Faultscope</span></a>\
-         <nav><a href=\"./course.html\">{}</a> <a href=\"./tutorials.html\">{}</a></nav><div class=\"acts\"><button type=\"button\" class=\"btn language\">{}</button>\
+         <link rel=\"stylesheet\" href=\"./faultscope.css\">\n<style>{}</style>\n</head>\n<body class=\"static-page\">\n\
+         <header class=\"top-bar home-page\"><a class=\"brand\" href=\"./\"><span>Faultscope</span></a>\
+         <nav><a href=\"./course.html\">{}</a> <a href=\"./tutorials.html\">{}</a></nav><div class=\"toolbar\"><button type=\"button\" class=\"btn language\">{}</button>\
          <button type=\"button\" class=\"btn print\">{}</button></div></header>\n<main>\n{body}</main>\n\
          <script>{}</script>\n</body>\n</html>\n",
-        script::minify(&read_static("first.js")?),
-        read_static("paper.css")?,
+        script::minify(&read_static("pre-paint.js")?),
+        read_static("static-page.css")?,
         bilingual_html("The course", "课程"),
         bilingual_html("As tutorials print it", "教程里这样写"),
         bilingual_html("中文", "English"),
         bilingual_html("Print", "打印"),
-        script::minify(&read_static("paper.js")?),
+        script::minify(&read_static("static-page.js")?),
     );
     let page = with_policy(&version_asset_urls(site, page)?, Deployment::StaticHost);
     let path = site.join(name);

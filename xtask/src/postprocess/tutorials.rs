@@ -44,7 +44,7 @@ fn render_sample(lab: &str, variant: &JsonValue) -> Option<String> {
     );
     let code: Option<String> = lines.iter().map(render_code_line).collect();
     let link = |lesson: &str, label: String| {
-        format!("<a class=\"btn\" href=\"./?story={lesson}#{lab}:{id}\">{label}</a>")
+        format!("<a class=\"btn\" href=\"./?lesson={lesson}#{lab}:{id}\">{label}</a>")
     };
     Some(format!(
         "<article id=\"{lab}-{id}\">\n<h3>{}</h3>\n<figure class=\"code\"><ol>{}</ol></figure>\n<p>{}</p>\n<p class=\"bar\">{}</p>\n\
@@ -60,7 +60,7 @@ fn render_code_line(line: &JsonValue) -> Option<String> {
     let depth = *member(line, "depth")?.get::<f64>()?;
     let flaw_class = if *member(line, "wrong")?.get::<bool>()? { " wrong" } else { "" };
     Some(format!(
-        "<li class=\"deep-{depth}{flaw_class}\">{}</li>",
+        "<li class=\"indent-{depth}{flaw_class}\">{}</li>",
         escape_html(&string_member(line, "text")?)
     ))
 }
@@ -85,7 +85,7 @@ fn render_claims(source: &str, labs: &[JsonValue]) -> std::result::Result<(Strin
                 let label = render_entry(entry)
                     .ok_or_else(|| format!("line {}: a claim needs en: and zh:", entry.line))?;
                 claims += &format!(
-                    "<li data-story=\"{}\"><a href=\"{link}\">{label}</a><small>{}</small></li>\n",
+                    "<li data-lesson=\"{}\"><a href=\"{link}\">{label}</a><small>{}</small></li>\n",
                     entry.rest,
                     render_bilingual(&title),
                 );
@@ -114,7 +114,7 @@ fn resolve_reference(name: &str, labs: &[JsonValue]) -> Option<(Bilingual, Strin
         Some((bilingual_member(&items[index], "title")?, index))
     };
     if let Some((title, _)) = find("stories") {
-        return Some((title, format!("./?story={target_id}#{id}")));
+        return Some((title, format!("./?lesson={target_id}#{id}")));
     }
     let (title, index) = find("experiments")?;
     let first = member(lab, "variants")?.get::<Vec<JsonValue>>()?.first()?;
@@ -142,7 +142,7 @@ mod tests {
     fn sample_shows_code_and_links_counterexample() {
         let page = render_samples(&labs()[0]).unwrap();
         for snippet in
-            ["if a &lt; b:", "<li class=\"deep-1 wrong\">lead()</li>", "?story=watch-it#a:x", "坏。"]
+            ["if a &lt; b:", "<li class=\"indent-1 wrong\">lead()</li>", "?lesson=watch-it#a:x", "坏。"]
         {
             assert!(page.contains(snippet), "{snippet} is not in {page}");
         }
@@ -153,7 +153,7 @@ mod tests {
     fn claim_must_reference_existing_lesson_or_experiment() {
         let claim =
             |lesson: &str| render_claims(&format!("claim {lesson}\n  en: So.\n  zh: 这样。\n"), &labs());
-        assert!(claim("a/one").unwrap().1.contains("?story=one#a"));
+        assert!(claim("a/one").unwrap().1.contains("?lesson=one#a"));
         assert!(claim("a/f").unwrap().1.contains("\"./#a:x;pexperiments_1\""));
         assert_eq!(claim("a/two").unwrap_err(), "line 1: unknown lesson or experiment “a/two”");
     }

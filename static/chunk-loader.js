@@ -1,4 +1,4 @@
-// Loads WebAssembly chunks on demand. The build inserts this into the page's script after `PACKS`, which lists the URL
+// Loads WebAssembly chunks on demand. The build inserts this into the page's script after `CHUNKS`, which lists the URL
 // and digest of each chunk's files. A file writes to fixed offsets in the main module's memory and function table, so
 // one from another build would corrupt it. Files are therefore accepted only if their digest matches.
 
@@ -7,9 +7,9 @@ const chunkFileCache = new Map();
 // Returns a chunk's load function, which calls function table entry `callbackIndex` with `data` and 1 on success or 0
 // on failure.
 const chunkLoader = (chunk) => async (callbackIndex, data) => {
-  const files = PACKS[chunk] ?? [];
+  const files = CHUNKS[chunk] ?? [];
   const loaded = await Promise.all(files.map(loadChunkFile)).then(() => 1, (reason) => {
-    console.error(`part ${chunk}:`, reason);
+    console.error(`chunk ${chunk}:`, reason);
     return 0;
   });
   wasm.__indirect_function_table.get(callbackIndex)(data, loaded);
@@ -27,8 +27,8 @@ const loadChunkFile = ([path, digest]) => {
 
 // Fetches a file, reusing any request that `static/shell.js` made before the app started.
 const fetchChunkFile = async (path, digest) => {
-  const prefetched = globalThis.faultscopeEarly?.get(path);
-  globalThis.faultscopeEarly?.delete(path);
+  const prefetched = globalThis.faultscopePrefetched?.get(path);
+  globalThis.faultscopePrefetched?.delete(path);
   const url = new URL(path, import.meta.url);
   try {
     const response = await (prefetched ?? fetch(url, { integrity: digest }));
@@ -43,9 +43,9 @@ const fetchChunkFile = async (path, digest) => {
   } catch (reason) {
     // Browsers report network and integrity errors alike; a fetch without the digest distinguishes them.
     const response = await fetch(url, { cache: 'reload' }).catch(() => undefined);
-    globalThis.faultscopeTrouble = response ? 'changed' : 'line';
+    globalThis.faultscopeLoadFailure = response ? 'version-mismatch' : 'network';
     throw reason;
   }
 };
 
-const parts = new Proxy({}, { get: (_, name) => chunkLoader(name.replace('__wasm_split_load_', '')) });
+const chunkImports = new Proxy({}, { get: (_, name) => chunkLoader(name.replace('__wasm_split_load_', '')) });

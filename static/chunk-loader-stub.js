@@ -1,7 +1,7 @@
 // Chunk loader stub for unsplit builds. Every load succeeds immediately, and each chunk import forwards to the export
 // of the same name. The build inserts this into the page's script.
 
-const parts = new Proxy({}, {
+const chunkImports = new Proxy({}, {
   get: (_, name) => name.startsWith('__wasm_split_load_')
     ? (callbackIndex, data) => wasm.__indirect_function_table.get(callbackIndex)(data, 1)
     : (...args) => wasm[name.replace('_import_', '_export_')](...args),

@@ -2,9 +2,9 @@
 // WebAssembly module does not.
 
 document.addEventListener('click', async (event) => {
-  const button = event.target.closest?.('[data-rescue]');
-  if (button?.dataset.rescue === 'reload') location.reload();
-  if (button?.dataset.rescue === 'copy') {
+  const button = event.target.closest?.('[data-recovery]');
+  if (button?.dataset.recovery === 'reload') location.reload();
+  if (button?.dataset.recovery === 'copy') {
     const textarea = document.querySelector('textarea');
     textarea.select();
     try {

@@ -11,10 +11,10 @@
   };
   const updateProgress = () => {
     const completed = new Set(readStorage('stories').split(' '));
-    for (const lesson of document.querySelectorAll('[data-story]')) {
-      lesson.classList.toggle('done', completed.has(lesson.dataset.story));
+    for (const lesson of document.querySelectorAll('[data-lesson]')) {
+      lesson.classList.toggle('done', completed.has(lesson.dataset.lesson));
     }
-    const total = document.querySelectorAll('[data-story]').length;
+    const total = document.querySelectorAll('[data-lesson]').length;
     const count = document.querySelectorAll('.done').length;
     for (const counter of document.querySelectorAll('.count')) counter.textContent = `${count} / ${total}`;
   };

@@ -19,6 +19,7 @@
   if (theme === 'light' || theme === 'dark') root.dataset.theme = theme;
   if (isEmbedded) root.dataset.embed = '';
   if (isEmbedded && params.has('play')) root.dataset.play = '';
-  if (params.get('story')) root.dataset.story = params.get('story');
+  const lesson = params.get('lesson') || params.get('story'); // `story` is an alias.
+  if (lesson) root.dataset.lesson = lesson;
   root.dataset.start = location.hash.length > 1 ? 'run' : 'home';
 }
