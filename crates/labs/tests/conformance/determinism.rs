@@ -7,9 +7,20 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Correctness, Lab, Variant};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{Run, RunSpec, StepKind};
+use faultscope_testing::by_tier;
 
+use super::harness::{Check, per_lab};
 use super::translations::example_values;
 use super::{qualified_name, trial, variants};
+
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(same_seed_gives_same_run),
+    per_lab!(node_digest_does_not_change_verdicts),
+    per_lab!(seeking_reproduces_every_state),
+    per_lab!(run_spec_reproduces_run),
+    per_lab!(acting_in_the_past_can_be_undone),
+    per_lab!(commands_get_no_duplicate_or_post_crash_reply),
+];
 
 const UNTIL_US: u64 = 4_000_000;
 
@@ -19,17 +30,16 @@ fn play(spec: &RunSpec) -> Session {
     session
 }
 
-#[test]
-fn same_seed_gives_same_run() {
-    for (lab, variant) in variants() {
-        for seed in [1, 2] {
+fn same_seed_gives_same_run(lab: &'static Lab) {
+    for variant in variants(lab) {
+        let [first, _] = [1, 2].map(|seed| {
             let first = trial(lab, variant, seed, UNTIL_US).evaluate();
             let second = trial(lab, variant, seed, UNTIL_US).evaluate();
             assert!(first.steps > 100, "{} has too few steps", first.run);
             assert_eq!(first, second);
-        }
+            first
+        });
         let other = trial(lab, variant, 3, UNTIL_US).evaluate();
-        let first = trial(lab, variant, 1, UNTIL_US).evaluate();
         assert_ne!(
             first.fingerprint,
             other.fingerprint,
@@ -40,15 +50,15 @@ fn same_seed_gives_same_run() {
 }
 
 /// A node digest that omits something a monitor reads would hide or delay a violation.
-#[test]
-fn node_digest_does_not_change_verdicts() {
-    for (lab, variant) in variants() {
+fn node_digest_does_not_change_verdicts(lab: &'static Lab) {
+    for variant in variants(lab) {
         let properties = variant.properties(&Settings::defaults(&variant.settings()));
         if properties.iter().all(|property| property.digest_fn.is_none()) {
             continue;
         }
-        let mut specs: Vec<String> =
-            (1..=4).map(|seed| trial(lab, variant, seed, UNTIL_US).spec().to_string()).collect();
+        let mut specs: Vec<String> = (1..=by_tier(1, 4, 40))
+            .map(|seed| trial(lab, variant, seed, UNTIL_US).spec().to_string())
+            .collect();
         if let Correctness::Naive { broken_by, .. } = variant.info().correctness {
             specs.push(broken_by.to_owned());
         }
@@ -80,9 +90,8 @@ fn node_digest_does_not_change_verdicts() {
     }
 }
 
-#[test]
-fn seeking_reproduces_every_state() {
-    for (lab, variant) in variants() {
+fn seeking_reproduces_every_state(lab: &'static Lab) {
+    for variant in variants(lab) {
         let spec = trial(lab, variant, 5, UNTIL_US).spec();
         let mut session = play(&spec);
         let last = session.len();
@@ -90,7 +99,7 @@ fn seeking_reproduces_every_state() {
         session.run().replay(1, last, |state, _| fingerprints.push(state.world.fingerprint()));
         assert_eq!(fingerprints.len() as u64, last + 1);
         // Seek near and far, in both directions.
-        let scattered = (0..40_u64).map(|index| index * 7_919 % (last + 1));
+        let scattered = (0..by_tier(6, 40, 40_u64)).map(|index| index * 7_919 % (last + 1));
         for step in scattered.chain([last, 0, last]) {
             session.seek_step(step);
             assert_eq!(session.step(), step);
@@ -103,9 +112,8 @@ fn seeking_reproduces_every_state() {
     }
 }
 
-#[test]
-fn run_spec_reproduces_run() {
-    for (lab, variant) in variants() {
+fn run_spec_reproduces_run(lab: &'static Lab) {
+    for variant in variants(lab) {
         let mut session = play(&trial(lab, variant, 7, UNTIL_US).spec());
         session.seek_step(session.len() * 2 / 3);
         let spec = session.spec().to_string();
@@ -117,9 +125,8 @@ fn run_spec_reproduces_run() {
 }
 
 /// An action in the past replaces the future, undo restores it, and redo reproduces the replacement.
-#[test]
-fn acting_in_the_past_can_be_undone() {
-    for (lab, variant) in variants() {
+fn acting_in_the_past_can_be_undone(lab: &'static Lab) {
+    for variant in variants(lab) {
         let fault_free = RunSpec { actions: Vec::new(), ..trial(lab, variant, 9, UNTIL_US).spec() };
         let mut session = play(&fault_free);
         let end = session.len();
@@ -146,9 +153,8 @@ fn acting_in_the_past_can_be_undone() {
 
 /// No command is answered twice, or after its node has crashed. Each client command is given to every server,
 /// and all servers then crash and restart.
-#[test]
-fn commands_get_no_duplicate_or_post_crash_reply() {
-    for (lab, variant) in variants() {
+fn commands_get_no_duplicate_or_post_crash_reply(lab: &'static Lab) {
+    for variant in variants(lab) {
         for command in variant.commands().iter().filter(|command| command.target.is_client()) {
             let arguments = command.arguments.iter().map(|argument| example_values(argument.kind)[0].clone());
             let tokens: Vec<String> = std::iter::once(command.name.to_owned()).chain(arguments).collect();

@@ -1,13 +1,23 @@
 //! Tests that every experiment runs, renders in every language and rejects invalid input.
 
 use faultscope_framework::analysis::experiment::{ExperimentError, chart};
+use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::experiment::Sample;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::SettingKind;
 use faultscope_labs::catalogue::{experiment, experiments, open_experiment};
 use faultscope_scene::{out_of_view, overlaps};
 
-#[test]
+use super::harness::{Check, once, per_lab};
+
+pub(super) const CHECKS: &[Check] = &[
+    once!(experiments_have_unique_ids_and_translations),
+    per_lab!(every_experiment_runs_and_renders),
+    per_lab!(setting_bounds_run_or_are_rejected),
+    once!(shared_trial_series_sum_to_total),
+    once!(invalid_input_is_named_in_error),
+];
+
 fn experiments_have_unique_ids_and_translations() {
     let mut ids: Vec<&str> = experiments().map(|(_, experiment)| experiment.id).collect();
     ids.sort_unstable();
@@ -22,10 +32,9 @@ fn experiments_have_unique_ids_and_translations() {
     }
 }
 
-#[test]
-fn every_experiment_runs_and_renders() {
-    for (_, experiment) in experiments() {
-        let run = open_experiment(experiment.id, &[], Some(2), 1).unwrap();
+fn every_experiment_runs_and_renders(lab: &'static Lab) {
+    for experiment in lab.experiments {
+        let run = open_experiment(experiment.id, &[], Some(2), 1).expect("the experiment should open");
         let samples: Vec<Sample> = (0..run.total_trials()).map(|number| run.trial(number)).collect();
         assert!(!run.series().is_empty(), "{}", experiment.id);
         assert!(samples.iter().all(|sample| *sample != Sample::Discarded), "{}", experiment.id);
@@ -49,9 +58,8 @@ fn every_experiment_runs_and_renders() {
 }
 
 /// Each bound of a setting is either accepted by the underlying variant or rejected with a reason.
-#[test]
-fn setting_bounds_run_or_are_rejected() {
-    for (_, experiment) in experiments() {
+fn setting_bounds_run_or_are_rejected(lab: &'static Lab) {
+    for experiment in lab.experiments {
         for setting in (experiment.settings)() {
             let bounds = match setting.kind {
                 SettingKind::Number { min, max, .. } => [min.to_string(), max.to_string()],
@@ -76,7 +84,6 @@ fn setting_bounds_run_or_are_rejected() {
 }
 
 /// Series that share trials are components of a total, which is the last series.
-#[test]
 fn shared_trial_series_sum_to_total() {
     let shared: Vec<&str> = experiments()
         .filter(|(_, experiment)| experiment.shares_trials)
@@ -84,20 +91,19 @@ fn shared_trial_series_sum_to_total() {
         .collect();
     assert_eq!(shared, ["failover-rto", "incident-stages"]);
     for id in shared {
-        let run = open_experiment(id, &[], Some(8), 2).unwrap();
+        let run = open_experiment(id, &[], Some(8), 2).expect("the experiment should open");
         let samples: Vec<Sample> = (0..run.total_trials()).map(|number| run.trial(number)).collect();
         let totals: Vec<f64> = samples
             .chunks(8)
             .map(|samples| samples.iter().filter_map(|sample| sample.lower_bound()).sum())
             .collect();
-        let (sum, parts) = totals.split_last().unwrap();
+        let (sum, parts) = totals.split_last().expect("there should be a series");
         assert_eq!(parts.iter().sum::<f64>(), *sum, "{id}");
     }
 }
 
-#[test]
 fn invalid_input_is_named_in_error() {
-    let id = experiments().next().unwrap().1.id;
+    let id = experiments().next().expect("there should be an experiment").1.id;
     let error_for = |id: &str, overrides: &[(&str, &str)], trials| {
         let overrides: Vec<(String, String)> =
             overrides.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
@@ -109,7 +115,7 @@ fn invalid_input_is_named_in_error() {
     assert!(error_for("nowhere", &[], None).contains("no experiment is called “nowhere”"));
     assert!(error_for(id, &[("nothing", "1")], None).contains("no setting is called “nothing”"));
     assert!(error_for(id, &[], Some(0)).contains("trials"));
-    let setting = &(experiment(id).unwrap().settings)()[0];
+    let setting = &(experiment(id).expect("the experiment should exist").settings)()[0];
     assert!(error_for(id, &[(setting.key, "?")], None).contains("=?: expected"));
     // A common mistake is to give milliseconds without a unit.
     let milliseconds = [("election_timeout_us", "150-300")];

@@ -10,11 +10,13 @@ use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 
+use super::harness::{Check, per_lab};
 use super::{qualified_name, variants};
 
-#[test]
-fn reported_causes_are_necessary_and_minimal() {
-    for (lab, variant) in variants() {
+pub(super) const CHECKS: &[Check] = &[per_lab!(reported_causes_are_necessary_and_minimal)];
+
+fn reported_causes_are_necessary_and_minimal(lab: &'static Lab) {
+    for variant in variants(lab) {
         let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
         let mut runs = played_lessons(lab, variant);
         runs.push(play_spec(broken_by));
@@ -53,17 +55,15 @@ fn play_spec(spec: &str) -> Session {
 fn explain(session: &Session, id: &str) -> bool {
     let Some(mut search) = CauseSearch::new(session, id) else { return false };
     let explanation = search.run(MAX_REPLAYS).expect("the search should finish").clone();
-    println!("\n{} {id}: {}", session.spec(), search.describe_violation(Lang::En));
+    assert!(!search.describe_violation(Lang::En).is_empty(), "{} {id}", session.spec());
     assert!(explanation.causes.len() <= MAX_CAUSES);
     for cause in &explanation.causes {
         for lang in Lang::ALL {
             let description = search.describe_cause(cause, lang);
-            println!("  [{}] {description}", cause.step());
             assert!(!description.is_empty() && !description.contains(['{', '}']), "{description:?}");
         }
         assert_cause_is_minimal(&search, cause);
     }
-    println!("  {} replays", explanation.replays);
     !explanation.causes.is_empty()
 }
 

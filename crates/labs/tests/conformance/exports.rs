@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::export::{AnimationOptions, SHIVIZ_EXPRESSION};
@@ -12,9 +13,24 @@ use faultscope_framework::run::session::Session;
 use faultscope_framework::run::span::Span;
 use faultscope_scene::{HitTarget, Layer, Shape, Theme, out_of_view, overlaps};
 use faultscope_sim::{RunSpec, StepKind};
+use faultscope_testing::by_tier;
 use serde_json::Value;
 
-use super::{trial, variants};
+use super::harness::{Check, per_lab};
+use super::{is_reference, trial, variants};
+
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(shiviz_export_parses_and_validates),
+    per_lab!(mermaid_export_respects_length_limit),
+    per_lab!(run_file_round_trips),
+    per_lab!(spacetime_diagrams_have_no_overlap_or_clipping),
+    per_lab!(every_message_has_arrow_from_send_to_arrival),
+    per_lab!(lanes_have_no_gaps),
+    per_lab!(oversized_window_error_reports_what_fits),
+    per_lab!(cones_are_the_closure_of_program_order_and_messages),
+    per_lab!(animation_has_expected_frames_and_size),
+    per_lab!(event_span_export_is_slice_of_full_export),
+];
 
 const UNTIL_US: u64 = 2_000_000;
 
@@ -25,14 +41,14 @@ fn play(spec: &RunSpec) -> Session {
 }
 
 /// Returns one run of each variant under random faults.
-fn sessions(seed: u64) -> impl Iterator<Item = Session> {
-    variants().map(move |(lab, variant)| play(&trial(lab, variant, seed, UNTIL_US).spec()))
+fn sessions(lab: &'static Lab, seed: u64) -> impl Iterator<Item = Session> {
+    variants(lab).map(move |variant| play(&trial(lab, variant, seed, UNTIL_US).spec()))
 }
 
 fn capture_output(write: impl FnOnce(&mut dyn std::io::Write) -> std::io::Result<()>) -> String {
     let mut bytes = Vec::new();
     write(&mut bytes).expect("writing to memory cannot fail");
-    String::from_utf8(bytes).expect("text")
+    String::from_utf8(bytes).expect("the export should be UTF-8")
 }
 
 // ShiViz.
@@ -93,9 +109,8 @@ fn check_shiviz(events: &[(String, String, VectorClock)]) -> Result<(), String> 
     Ok(())
 }
 
-#[test]
-fn shiviz_export_parses_and_validates() {
-    for session in sessions(5) {
+fn shiviz_export_parses_and_validates(lab: &'static Lab) {
+    for session in sessions(lab, 5) {
         let run = session.spec_without_cursor();
         let halves = [Span::from(session.len()), Span { first: session.len() / 2, last: session.len() }];
         for span in halves {
@@ -135,9 +150,8 @@ fn assert_corrupt_logs_are_rejected(events: Vec<(String, String, VectorClock)>) 
 
 // Mermaid. The browser tests parse these diagrams with Mermaid itself.
 
-#[test]
-fn mermaid_export_respects_length_limit() {
-    for session in sessions(5) {
+fn mermaid_export_respects_length_limit(lab: &'static Lab) {
+    for session in sessions(lab, 5) {
         for lang in Lang::ALL {
             let mut last = 0;
             let text = capture_output(|out| {
@@ -162,9 +176,8 @@ fn mermaid_export_respects_length_limit() {
 
 // Run files.
 
-#[test]
-fn run_file_round_trips() {
-    for mut session in sessions(9) {
+fn run_file_round_trips(lab: &'static Lab) {
+    for mut session in sessions(lab, 9) {
         session.seek_step(session.len() / 2);
         let file = export::run_file(&session);
         let text = import::spec_from_bytes(file.as_bytes()).expect("the file should contain a run spec");
@@ -190,10 +203,9 @@ fn diagram_frame(width: f64, lang: Lang) -> spacetime::SpacetimeOptions {
     spacetime::SpacetimeOptions { width, lang, playhead_us: None, cone_step: None }
 }
 
-#[test]
-fn spacetime_diagrams_have_no_overlap_or_clipping() {
-    for seed in [3, 4] {
-        for session in sessions(seed) {
+fn spacetime_diagrams_have_no_overlap_or_clipping(lab: &'static Lab) {
+    for seed in 3..=by_tier(3, 4, 4) {
+        for session in sessions(lab, seed) {
             for window in windows(&session) {
                 for (width, lang) in [(1104.0, Lang::En), (640.0, Lang::Zh), (340.0, Lang::En)] {
                     let step = session.run().steps_until(window.until_us).max(1);
@@ -213,10 +225,9 @@ fn spacetime_diagrams_have_no_overlap_or_clipping() {
     }
 }
 
-#[test]
-fn every_message_has_arrow_from_send_to_arrival() {
+fn every_message_has_arrow_from_send_to_arrival(lab: &'static Lab) {
     let (mut arrived, mut lost) = (0, 0);
-    for (lab, variant) in variants() {
+    for variant in variants(lab) {
         let mut text = trial(lab, variant, 6, UNTIL_US).spec();
         // Healing a random fault would reset the loss rate.
         text.actions.clear();
@@ -264,12 +275,11 @@ fn every_message_has_arrow_from_send_to_arrival() {
             });
         }
     }
-    assert!(arrived > 500 && lost > 20, "{arrived} arrived, {lost} lost");
+    assert!(!is_reference(lab) || (arrived > 500 && lost > 20), "{arrived} arrived, {lost} lost");
 }
 
-#[test]
-fn lanes_have_no_gaps() {
-    for session in sessions(8) {
+fn lanes_have_no_gaps(lab: &'static Lab) {
+    for session in sessions(lab, 8) {
         for window in windows(&session) {
             let chart = spacetime::chart(&session, window, Lang::En)
                 .expect("the window should be within the step limit");
@@ -293,9 +303,8 @@ fn lanes_have_no_gaps() {
     }
 }
 
-#[test]
-fn oversized_window_error_reports_what_fits() {
-    for session in sessions(5).filter(|session| session.len() > spacetime::MAX_STEPS) {
+fn oversized_window_error_reports_what_fits(lab: &'static Lab) {
+    for session in sessions(lab, 5).filter(|session| session.len() > spacetime::MAX_STEPS) {
         let window = Window { from_us: 0, until_us: session.end_us() };
         let error = spacetime::chart(&session, window, Lang::En)
             .expect_err("the window should exceed the step limit");
@@ -333,10 +342,9 @@ fn causal_pasts(session: &Session, span: Span) -> BTreeMap<u64, BTreeSet<u64>> {
     pasts
 }
 
-#[test]
-fn cones_are_the_closure_of_program_order_and_messages() {
+fn cones_are_the_closure_of_program_order_and_messages(lab: &'static Lab) {
     let mut past_steps = 0;
-    for session in sessions(7) {
+    for session in sessions(lab, 7) {
         let from_us = session.end_us() / 2;
         let window = Window { from_us, until_us: from_us + 100_000 };
         let span = Span::from_times(&session, window.from_us, window.until_us);
@@ -360,14 +368,13 @@ fn cones_are_the_closure_of_program_order_and_messages() {
             past_steps += past.len();
         }
     }
-    assert!(past_steps > 1_000, "only {past_steps} steps in all causal pasts");
+    assert!(!is_reference(lab) || past_steps > 1_000, "only {past_steps} steps in all causal pasts");
 }
 
 // Animation.
 
-#[test]
-fn animation_has_expected_frames_and_size() {
-    for session in sessions(2) {
+fn animation_has_expected_frames_and_size(lab: &'static Lab) {
+    for session in sessions(lab, 2) {
         let frame = RenderOptions { width: 760.0, height: 520.0, ..RenderOptions::default() };
         let options = AnimationOptions {
             frames: 24,
@@ -395,12 +402,14 @@ fn animation_has_expected_frames_and_size() {
     }
 }
 
-#[test]
-fn event_span_export_is_slice_of_full_export() {
-    for session in sessions(3) {
+fn event_span_export_is_slice_of_full_export(lab: &'static Lab) {
+    for session in sessions(lab, 3) {
         let lines = |span: Span| -> Vec<Value> {
             let text = capture_output(|out| export::events(&session, span, out));
-            text.lines().skip(1).map(|line| serde_json::from_str(line).expect("JSON")).collect()
+            text.lines()
+                .skip(1)
+                .map(|line| serde_json::from_str(line).expect("each line should be JSON"))
+                .collect()
         };
         let whole = lines(Span::from(session.len()));
         let (first, last) = (session.len() / 3, session.len() / 2);

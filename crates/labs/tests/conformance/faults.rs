@@ -5,8 +5,11 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_labs::LABS;
 use faultscope_sim::{Action, FaultKind, Links, MAX_TIME_US};
 
+use super::harness::{Check, once};
+
+pub(super) const CHECKS: &[Check] = &[once!(some_random_faults_outlast_every_timeout)];
+
 /// Some pauses and message delays must exceed a variant's longest timeout.
-#[test]
 fn some_random_faults_outlast_every_timeout() {
     const UNTIL_US: u64 = 12_000_000;
     /// The maximum duration of an ordinary, short fault.

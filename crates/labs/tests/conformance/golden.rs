@@ -1,15 +1,20 @@
 //! Golden tests, which ensure that existing links keep replaying identically.
 //!
-//! Each line of `tests/golden.txt` holds a run's fingerprint, digests of its English log, Chinese log, node
-//! states and diagrams, and its run spec. A change that alters any of these must update the file and explain
-//! why.
+//! Each line of `tests/golden/LAB.txt` holds a run's fingerprint, digests of its English log, Chinese log,
+//! node states and diagrams, and its run spec. To update the files, run
+//! `cargo test --workspace --test conformance golden::` with one of:
 //!
-//! `UPDATE_GOLDEN=1 cargo test -p faultscope-labs --test conformance golden` regenerates the digests and adds
-//! three runs for each variant that has none. It never changes an existing run spec.
+//! - `UPDATE_GOLDEN=1`, which accepts changed logs and diagrams, and adds runs for new variants.
+//! - `UPDATE_GOLDEN=behavior`, which also accepts changed fingerprints and states. Existing links then replay
+//!   differently, so the changelog must say why.
+//!
+//! Neither changes or removes a run spec. `INSTA_UPDATE=always` updates the readable logs, `LAB.snap`.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
+use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::export;
@@ -18,7 +23,15 @@ use faultscope_framework::run::session::Session;
 use faultscope_scene::Theme;
 use faultscope_sim::{RunSpec, StableHasher};
 
+use super::harness::{Check, once, per_lab};
 use super::{qualified_name, trial, variants};
+
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(runs_are_unchanged),
+    once!(every_file_belongs_to_a_lab),
+    once!(bad_lines_are_rejected),
+    per_lab!(event_log_matches_snapshot),
+];
 
 /// The simulated duration of each run.
 const UNTIL_US: u64 = 3_000_000;
@@ -27,11 +40,36 @@ const SEEDS: [u64; 3] = [1, 2, 3];
 /// The number of points at which each run is rendered.
 const DIAGRAM_SAMPLES: u64 = 3;
 
-/// The digest columns of the golden file, in order.
-const COLUMNS: [&str; 5] = ["fingerprint", "log in English", "log in Chinese", "states", "pictures"];
+/// The changes that may be written to a golden file. Each level includes the previous ones.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+enum Update {
+    Nothing,
+    Presentation,
+    Behavior,
+}
 
-fn golden_path() -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/golden.txt")
+impl Update {
+    fn from_env() -> Self {
+        match std::env::var_os("UPDATE_GOLDEN") {
+            None => Self::Nothing,
+            Some(value) if value == "1" => Self::Presentation,
+            Some(value) if value == "behavior" => Self::Behavior,
+            Some(value) => panic!("UPDATE_GOLDEN should be 1 or behavior, not {value:?}"),
+        }
+    }
+}
+
+/// The digest columns of a golden file, each with the level required to change it.
+const COLUMNS: [(&str, Update); 5] = [
+    ("fingerprint", Update::Behavior),
+    ("English log", Update::Presentation),
+    ("Chinese log", Update::Presentation),
+    ("states", Update::Behavior),
+    ("diagrams", Update::Presentation),
+];
+
+fn golden_dir() -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/golden")
 }
 
 fn digest(bytes: &[u8]) -> String {
@@ -76,62 +114,107 @@ fn render_diagrams(session: &mut Session) -> String {
 }
 
 /// Computes a run's digests in the order of [`COLUMNS`].
-fn compute_digests(spec: &str) -> [String; 5] {
-    let run: RunSpec = spec.parse().unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-    let mut session = faultscope_labs::open_spec(&run).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+fn compute_digests(spec: &str) -> Result<[String; 5], String> {
+    let run: RunSpec = spec.parse().map_err(|error| format!("cannot open {spec}: {error:?}"))?;
+    let mut session =
+        faultscope_labs::open_spec(&run).map_err(|error| format!("cannot open {spec}: {error:?}"))?;
     session.play_ahead(UNTIL_US, MAX_STEPS);
-    [
+    Ok([
         format_fingerprint(session.run().head().world.fingerprint()),
         digest(render_log(&session, Lang::En).as_bytes()),
         digest(render_log(&session, Lang::Zh).as_bytes()),
         digest(&export_states(&session)),
         digest(render_diagrams(&mut session).as_bytes()),
-    ]
+    ])
 }
 
-/// Returns a variant's recorded run specs, or generates new ones if it has none.
-fn specs_for_variant(known: &[&str], variant_name: &str, generate: impl Fn(u64) -> RunSpec) -> Vec<String> {
-    let prefix = format!("{variant_name};");
-    let recorded: Vec<String> =
-        known.iter().filter(|spec| spec.starts_with(&prefix)).map(ToString::to_string).collect();
-    if recorded.is_empty() { SEEDS.map(|seed| generate(seed).to_string()).to_vec() } else { recorded }
-}
-
-#[test]
-fn golden_runs_are_unchanged() {
-    let is_update = std::env::var_os("UPDATE_GOLDEN").is_some();
-    let golden = fs::read_to_string(golden_path()).unwrap_or_default();
-    let known: Vec<&str> = golden.lines().filter_map(|line| line.split(' ').nth(COLUMNS.len())).collect();
-    let mut lines = Vec::new();
-    let mut changes = Vec::new();
-    for (lab, variant) in variants() {
-        let name = qualified_name(lab, variant);
-        for spec in specs_for_variant(&known, &name, |seed| trial(lab, variant, seed, UNTIL_US).spec()) {
-            let actual = compute_digests(&spec);
-            let expected = golden.lines().find(|line| line.split(' ').nth(COLUMNS.len()) == Some(&spec));
-            match expected {
-                None => changes.push(format!("not in the golden file: {spec}")),
-                Some(expected) => {
-                    let differs = |(index, _): &(usize, &&str)| {
-                        expected.split(' ').nth(*index) != Some(&actual[*index])
-                    };
-                    let changed_columns: Vec<&str> =
-                        COLUMNS.iter().enumerate().filter(differs).map(|(_, column)| *column).collect();
-                    if !changed_columns.is_empty() {
-                        changes.push(format!("{} changed: {spec}", changed_columns.join(", ")));
-                    }
-                }
+/// Replays every line of a golden file and returns the up-to-date lines, or the changes that `update` forbids.
+fn replay_stored(stored: &str, update: Update) -> Result<String, String> {
+    let (mut current, mut changes) = (String::new(), Vec::new());
+    let mut specs = BTreeSet::new();
+    for line in stored.lines() {
+        let fields: Vec<&str> = line.split(' ').collect();
+        let Some((expected, &[spec])) = fields.split_at_checked(COLUMNS.len()) else {
+            return Err(format!("malformed line: {line}"));
+        };
+        if !specs.insert(spec) {
+            return Err(format!("duplicate run: {spec}"));
+        }
+        let actual = compute_digests(spec)?;
+        for (index, (column, required)) in COLUMNS.into_iter().enumerate() {
+            if actual[index] != expected[index] && update < required {
+                changes.push(format!("{column} changed: {spec}"));
             }
-            lines.push(format!("{} {spec}\n", actual.join(" ")));
+        }
+        current += &format!("{} {spec}\n", actual.join(" "));
+    }
+    if changes.is_empty() { Ok(current) } else { Err(changes.join("\n")) }
+}
+
+fn runs_are_unchanged(lab: &'static Lab) {
+    let (update, path) = (Update::from_env(), golden_dir().join(format!("{}.txt", lab.id)));
+    let stored = if path.exists() {
+        fs::read_to_string(&path).expect("the golden file should be readable")
+    } else {
+        String::new()
+    };
+    let mut current = replay_stored(&stored, update).unwrap_or_else(|problems| {
+        panic!("{problems}\nIf this is intended, see UPDATE_GOLDEN in {}", file!())
+    });
+    for variant in variants(lab) {
+        let name = qualified_name(lab, variant);
+        if stored.contains(&format!(" {name};")) {
+            continue;
+        }
+        assert!(update != Update::Nothing, "{name} has no golden run; add some with UPDATE_GOLDEN=1");
+        for seed in SEEDS {
+            let spec = trial(lab, variant, seed, UNTIL_US).spec().to_string();
+            let digests = compute_digests(&spec).expect("the generated run should open");
+            current += &format!("{} {spec}\n", digests.join(" "));
         }
     }
-    if is_update {
-        fs::write(golden_path(), lines.concat()).expect("the golden file should be writable");
-        return;
+    if update != Update::Nothing {
+        fs::write(path, current).expect("the golden file should be writable");
     }
-    assert!(
-        changes.is_empty(),
-        "golden runs changed; set UPDATE_GOLDEN=1 if this is intended\n{}",
-        changes.join("\n")
-    );
+}
+
+/// Removing or renaming a lab would otherwise leave its links unchecked.
+fn every_file_belongs_to_a_lab() {
+    for entry in fs::read_dir(golden_dir()).expect("the golden directory should be readable") {
+        let path = entry.expect("the directory entry should be readable").path();
+        let id = path.file_prefix().and_then(|prefix| prefix.to_str());
+        assert!(id.and_then(faultscope_labs::lab).is_some(), "{} belongs to no lab", path.display());
+    }
+}
+
+fn bad_lines_are_rejected() {
+    let spec = "raft:basic;r1;s1;servers=3;clients=0";
+    let digests = compute_digests(spec).expect("the run spec should open");
+    let line = format!("{} {spec}\n", digests.join(" "));
+    assert_eq!(replay_stored(&line, Update::Nothing).as_ref(), Ok(&line));
+    for (stored, problem) in [
+        (line.repeat(2), "duplicate"),
+        (line.replace("basic", "deleted"), "cannot open"),
+        (spec.to_owned(), "malformed"),
+    ] {
+        assert!(replay_stored(&stored, Update::Behavior).expect_err(problem).starts_with(problem));
+    }
+    for (digest, is_behavior) in digests.iter().zip([true, false, false, true, false]) {
+        let stale = line.replace(digest, "0");
+        assert!(replay_stored(&stale, Update::Nothing).is_err());
+        assert_eq!(replay_stored(&stale, Update::Presentation).is_err(), is_behavior);
+        assert_eq!(replay_stored(&stale, Update::Behavior).as_ref(), Ok(&line));
+    }
+}
+
+/// A digest shows only that a log changed; this snapshot of its first steps shows how.
+fn event_log_matches_snapshot(lab: &'static Lab) {
+    let spec = RunSpec::new(lab.id, lab.variants[0].info().id);
+    let mut session = faultscope_labs::open_spec(&spec).expect("the run spec should open");
+    session.play_ahead(UNTIL_US, MAX_STEPS);
+    let log: String = render_log(&session, Lang::En).split_inclusive('\n').take(40).collect();
+    let mut settings = insta::Settings::clone_current();
+    settings.set_snapshot_path(golden_dir());
+    settings.set_prepend_module_to_snapshot(false);
+    settings.bind(|| insta::assert_snapshot!(lab.id, log, &spec.to_string()));
 }

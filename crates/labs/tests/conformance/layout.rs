@@ -2,18 +2,25 @@
 
 use std::collections::BTreeMap;
 
+use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_scene::{HitTarget, Layer, Point, Scene, Shape, out_of_view, overlaps};
 use faultscope_sim::{KeyedRandom, NodePosition};
+use faultscope_testing::by_tier;
 
+use super::harness::{Check, per_lab};
 use super::{trial, variants};
 
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(diagrams_are_legible),
+    per_lab!(diagrams_with_dragged_nodes_are_legible),
+    per_lab!(node_positions_survive_links_and_undo),
+];
+
 const UNTIL_US: u64 = 4_000_000;
-/// The number of points at which each run is rendered.
-const SAMPLES: u64 = 60;
 
 /// Diagram sizes from a desktop down to a 360 × 640 phone, a phone in landscape and a 300-pixel embed.
 const VIEWPORTS: [(ScreenClass, f64, f64); 9] = [
@@ -28,17 +35,17 @@ const VIEWPORTS: [(ScreenClass, f64, f64); 9] = [
     (ScreenClass::Miniature, 304.0, 152.0),
 ];
 
-#[test]
-fn diagrams_are_legible() {
+fn diagrams_are_legible(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
-    for (lab, variant) in variants() {
+    for variant in variants(lab) {
         let spec = trial(lab, variant, 3, UNTIL_US).spec();
         let mut session =
             faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         session.play_ahead(UNTIL_US, 100_000);
         let last = session.len();
-        for sample in 0..=SAMPLES {
-            session.seek_step(last * sample / SAMPLES);
+        let intervals = by_tier(5, 60, 60);
+        for sample in 0..=intervals {
+            session.seek_step(last * sample / intervals);
             let next_us = session.run().index().get(session.step() as usize).map(|entry| entry.at_us);
             let now_us = session.now_us();
             // Render both at the step and halfway to the next.
@@ -65,7 +72,8 @@ pub(crate) fn layout_problems(session: &Session, now_us: u64, is_paused: bool) -
             let frame =
                 RenderOptions { width, height, class, lang, now_us, is_paused, ..RenderOptions::default() };
             let scene = render(session.lab(), session.variant(), session.world(), &frame);
-            let problem = find_layout_problem(session, &frame).or_else(|| find_crossing_rings(&scene));
+            let problem =
+                find_layout_problem(session, &frame, &scene).or_else(|| find_crossing_rings(&scene));
             problems.extend(problem.map(|problem| (format!("{class:?} {width} {}", lang.code()), problem)));
         }
     }
@@ -76,16 +84,15 @@ pub(crate) fn layout_problems(session: &Session, now_us: u64, is_paused: bool) -
 const LAYOUTS: u64 = 6;
 
 /// Includes nodes dragged onto each other or out of view.
-#[test]
-fn diagrams_with_dragged_nodes_are_legible() {
+fn diagrams_with_dragged_nodes_are_legible(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
     let mut rendered = 0;
-    for (lab, variant) in variants() {
+    for variant in variants(lab) {
         let spec = trial(lab, variant, 5, UNTIL_US).spec();
         let mut session =
             faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         session.play_ahead(UNTIL_US, 100_000);
-        for sample in 1..=6 {
+        for sample in by_tier(6, 1, 1)..=6 {
             session.seek_step(session.len() * sample / 6);
             for layout in 0..LAYOUTS {
                 let dragged = random_positions(&session, sample * LAYOUTS + layout);
@@ -104,8 +111,8 @@ fn diagrams_with_dragged_nodes_are_legible() {
                     };
                     rendered += 1;
                     let scene = render(session.lab(), session.variant(), session.world(), &frame);
-                    if let Some(problem) =
-                        find_layout_problem(&session, &frame).or_else(|| find_overlapping_discs(&scene))
+                    if let Some(problem) = find_layout_problem(&session, &frame, &scene)
+                        .or_else(|| find_overlapping_discs(&scene))
                     {
                         let key = format!("{} {class:?} {width}", lab.id);
                         problems
@@ -116,34 +123,31 @@ fn diagrams_with_dragged_nodes_are_legible() {
             }
         }
     }
-    assert!(rendered > 1_000, "{rendered}");
+    assert!(rendered > by_tier(90, 500, 500), "{rendered}");
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
 /// Node positions are stored in the link and take part in undo.
-#[test]
-fn node_positions_survive_links_and_undo() {
-    for lab in faultscope_labs::LABS {
-        let mut session =
-            faultscope_labs::open(lab.miniature).unwrap_or_else(|error| panic!("{}: {error:?}", lab.id));
-        let first = session.world().nodes().map(|node| node.id).next().expect("the run should have a node");
-        let original = session.spec();
-        session.set_node_positions(vec![(first, 100, 200)], false);
-        session.set_node_positions(vec![(first, 300, 400)], false);
-        session.set_node_positions(vec![(first, 300, 420)], true);
-        session.set_node_positions(vec![(first, 300, 420)], false);
-        let link = session.link();
-        let opened = faultscope_labs::open(&link).unwrap_or_else(|error| panic!("{link}: {error:?}"));
-        assert_eq!(opened.node_positions(), [(first, 300, 420)], "{link}");
-        assert_eq!(opened.spec(), session.spec(), "{link}");
-        assert!(
-            session.undo() && session.node_positions() == [(first, 100, 200)],
-            "a continued drag should be one undo step"
-        );
-        assert!(session.undo() && session.node_positions().is_empty() && !session.can_undo());
-        assert_eq!(session.spec(), original);
-        assert!(session.redo() && session.redo() && session.node_positions() == [(first, 300, 420)]);
-    }
+fn node_positions_survive_links_and_undo(lab: &'static Lab) {
+    let mut session =
+        faultscope_labs::open(lab.miniature).unwrap_or_else(|error| panic!("{}: {error:?}", lab.id));
+    let first = session.world().nodes().map(|node| node.id).next().expect("the run should have a node");
+    let original = session.spec();
+    session.set_node_positions(vec![(first, 100, 200)], false);
+    session.set_node_positions(vec![(first, 300, 400)], false);
+    session.set_node_positions(vec![(first, 300, 420)], true);
+    session.set_node_positions(vec![(first, 300, 420)], false);
+    let link = session.link();
+    let opened = faultscope_labs::open(&link).unwrap_or_else(|error| panic!("{link}: {error:?}"));
+    assert_eq!(opened.node_positions(), [(first, 300, 420)], "{link}");
+    assert_eq!(opened.spec(), session.spec(), "{link}");
+    assert!(
+        session.undo() && session.node_positions() == [(first, 100, 200)],
+        "a continued drag should be one undo step"
+    );
+    assert!(session.undo() && session.node_positions().is_empty() && !session.can_undo());
+    assert_eq!(session.spec(), original);
+    assert!(session.redo() && session.redo() && session.node_positions() == [(first, 300, 420)]);
 }
 
 /// Returns random positions for some or all nodes.
@@ -200,10 +204,9 @@ fn is_short_viewport(frame: &RenderOptions) -> bool {
     frame.class != ScreenClass::Miniature && frame.height < 400.0
 }
 
-/// Renders a diagram and describes its first layout problem, if any.
-fn find_layout_problem(session: &Session, frame: &RenderOptions) -> Option<String> {
+/// Describes a diagram's first layout problem, if any.
+fn find_layout_problem(session: &Session, frame: &RenderOptions, scene: &Scene) -> Option<String> {
     let world = session.world();
-    let scene = render(session.lab(), session.variant(), world, frame);
     let nodes: Vec<_> =
         world.nodes().filter(|node| frame.class != ScreenClass::Miniature || !node.id.is_client()).collect();
     let missing = nodes.iter().find(|node| {
@@ -230,8 +233,8 @@ fn find_layout_problem(session: &Session, frame: &RenderOptions) -> Option<Strin
     if let Some(node) = nameless {
         return Some(format!("{} has no name", node.id));
     }
-    if let Some((one, other)) = overlaps(&scene).first() {
+    if let Some((one, other)) = overlaps(scene).first() {
         return Some(format!("“{one}” overlaps “{other}”"));
     }
-    out_of_view(&scene).first().map(|mark| format!("out of view: {mark}"))
+    out_of_view(scene).first().map(|mark| format!("out of view: {mark}"))
 }

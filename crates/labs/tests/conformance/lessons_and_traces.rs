@@ -17,23 +17,31 @@ use faultscope_scene::Shape;
 use faultscope_sim::{Action, RunSpec};
 use serde_json::Value;
 
+use super::harness::{Check, once, per_lab};
 use super::layout::layout_problems;
-use super::{has_workload, trial, variants};
+use super::{has_workload, reference_lab, trial, variants};
+
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(every_lesson_passes),
+    once!(lesson_player_checks_claims_and_goals),
+    per_lab!(correct_answers_vary_in_position),
+    per_lab!(quoted_names_match_ui_titles),
+    per_lab!(lesson_files_and_lists_agree),
+    per_lab!(event_export_is_complete_and_causal),
+    per_lab!(state_and_history_exports_are_consistent),
+];
 
 const UNTIL_US: u64 = 3_000_000;
 
-#[test]
-fn every_lesson_passes() {
+fn every_lesson_passes(lab: &'static Lab) {
     let mut problems = Vec::new();
-    for lab in crate::labs() {
-        for source in lab.lessons {
-            let name = format!("{}/{}", lab.id, source.id);
-            match Lesson::parse(source.text)
-                .and_then(|lesson| verify_lesson(lab, source.id, &lesson, &mut problems))
-            {
-                Ok(()) => {}
-                Err(error) => problems.push(format!("{name}: {error}")),
-            }
+    for source in lab.lessons {
+        let name = format!("{}/{}", lab.id, source.id);
+        match Lesson::parse(source.text)
+            .and_then(|lesson| verify_lesson(lab, source.id, &lesson, &mut problems))
+        {
+            Ok(()) => {}
+            Err(error) => problems.push(format!("{name}: {error}")),
         }
     }
     assert!(problems.is_empty(), "{problems:#?}");
@@ -119,9 +127,9 @@ fn is_visible_on_phone(session: &Session, label: &str) -> bool {
 }
 
 /// Exercises actions, claims, goals, errors and navigation with a lab-independent lesson.
-#[test]
 fn lesson_player_checks_claims_and_goals() {
-    let (lab, variant) = variants().next().expect("there should be a variant");
+    let lab = reference_lab();
+    let variant = lab.variants[0];
     let run = format!("{}:{};r1;s5", lab.id, variant.info().id);
     let lesson = |lines: &str| {
         let head = format!("story x\ntitle\n  en: X\n  zh: 测试\nrun {run}\n");
@@ -171,42 +179,36 @@ fn lesson_player_checks_claims_and_goals() {
 }
 
 /// A predictable position would let learners answer without reading.
-#[test]
-fn correct_answers_vary_in_position() {
-    for lab in crate::labs() {
-        let mut positions: BTreeMap<usize, usize> = BTreeMap::new();
-        for (_, lesson) in lessons(lab) {
-            for question in lesson.steps.iter().filter_map(|step| step.question.as_ref()) {
-                let index = question
-                    .options
-                    .iter()
-                    .position(|option| option.is_correct)
-                    .expect("every question should have a correct option");
-                *positions.entry(index).or_default() += 1;
-            }
+fn correct_answers_vary_in_position(lab: &'static Lab) {
+    let mut positions: BTreeMap<usize, usize> = BTreeMap::new();
+    for (_, lesson) in lessons(lab) {
+        for question in lesson.steps.iter().filter_map(|step| step.question.as_ref()) {
+            let index = question
+                .options
+                .iter()
+                .position(|option| option.is_correct)
+                .expect("every question should have a correct option");
+            *positions.entry(index).or_default() += 1;
         }
-        let (all, max) = (positions.values().sum::<usize>(), positions.values().max().copied().unwrap_or(0));
-        assert!(max <= all.div_ceil(2), "{}: correct answers by position: {positions:?}", lab.id);
     }
+    let (all, max) = (positions.values().sum::<usize>(), positions.values().max().copied().unwrap_or(0));
+    assert!(max <= all.div_ceil(2), "{}: correct answers by position: {positions:?}", lab.id);
 }
 
 /// Every quoted name in a lesson matches a title in the UI.
-#[test]
-fn quoted_names_match_ui_titles() {
+fn quoted_names_match_ui_titles(lab: &'static Lab) {
     let mut unknown = BTreeSet::new();
-    for lab in crate::labs() {
-        for (source, lesson) in lessons(lab) {
-            for lang in Lang::ALL {
-                assert_eq!(lesson.title.get(lang), source.title.get(lang), "{}/{}", lab.id, source.id);
-                let names = ui_titles(lab, lang);
-                for sentence in sentences(&lesson, lang) {
-                    let quoted = sentence.split('“').skip(1).filter_map(|rest| rest.split('”').next());
-                    unknown.extend(
-                        quoted
-                            .filter(|name| !names.contains(*name))
-                            .map(|name| format!("{}/{}: {name}", lab.id, source.id)),
-                    );
-                }
+    for (source, lesson) in lessons(lab) {
+        for lang in Lang::ALL {
+            assert_eq!(lesson.title.get(lang), source.title.get(lang), "{}/{}", lab.id, source.id);
+            let names = ui_titles(lab, lang);
+            for sentence in sentences(&lesson, lang) {
+                let quoted = sentence.split('“').skip(1).filter_map(|rest| rest.split('”').next());
+                unknown.extend(
+                    quoted
+                        .filter(|name| !names.contains(*name))
+                        .map(|name| format!("{}/{}: {name}", lab.id, source.id)),
+                );
             }
         }
     }
@@ -247,33 +249,29 @@ fn ui_titles(lab: &Lab, lang: Lang) -> BTreeSet<&'static str> {
 }
 
 /// An unlisted lesson file would go untested, and a misnamed one could not be found.
-#[test]
-fn lesson_files_and_lists_agree() {
-    for lab in crate::labs() {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src").join(lab.id).join("lessons");
-        let files: BTreeSet<String> = fs::read_dir(&folder)
-            .map(|entries| {
-                entries
-                    .map(|entry| {
-                        entry
-                            .expect("the directory entry should be readable")
-                            .file_name()
-                            .to_string_lossy()
-                            .into_owned()
-                    })
-                    .collect()
-            })
-            .unwrap_or_default();
-        let listed: BTreeSet<String> =
-            lab.lessons.iter().map(|lesson| format!("{}.lesson", lesson.id)).collect();
-        assert_eq!(files, listed, "{}", folder.display());
-    }
+fn lesson_files_and_lists_agree(lab: &'static Lab) {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src").join(lab.id).join("lessons");
+    let files: BTreeSet<String> = fs::read_dir(&folder)
+        .map(|entries| {
+            entries
+                .map(|entry| {
+                    entry
+                        .expect("the directory entry should be readable")
+                        .file_name()
+                        .to_string_lossy()
+                        .into_owned()
+                })
+                .collect()
+        })
+        .unwrap_or_default();
+    let listed: BTreeSet<String> = lab.lessons.iter().map(|lesson| format!("{}.lesson", lesson.id)).collect();
+    assert_eq!(files, listed, "{}", folder.display());
 }
 
 fn capture_json_lines(write: impl FnOnce(&mut Vec<u8>) -> std::io::Result<()>) -> Vec<Value> {
     let mut out = Vec::new();
     write(&mut out).expect("writing to memory cannot fail");
-    let text = String::from_utf8(out).expect("text");
+    let text = String::from_utf8(out).expect("the export should be UTF-8");
     text.lines()
         .map(|line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{error}: {line}")))
         .collect()
@@ -285,13 +283,12 @@ fn play(spec: &RunSpec) -> Session {
     session
 }
 
-#[test]
-fn event_export_is_complete_and_causal() {
+fn event_export_is_complete_and_causal(lab: &'static Lab) {
     const KINDS: [&str; 12] = [
         "boot", "deliver", "timer", "command", "reply", "durable", "lost", "crash", "restart", "pause",
         "resume", "fault",
     ];
-    for (lab, variant) in variants() {
+    for variant in variants(lab) {
         let text = trial(lab, variant, 6, UNTIL_US).spec();
         let session = play(&text);
         let last = session.run().steps_until(UNTIL_US);
@@ -340,9 +337,8 @@ fn event_export_is_complete_and_causal() {
     }
 }
 
-#[test]
-fn state_and_history_exports_are_consistent() {
-    for (lab, variant) in variants() {
+fn state_and_history_exports_are_consistent(lab: &'static Lab) {
+    for variant in variants(lab) {
         let text = trial(lab, variant, 8, UNTIL_US).spec();
         let session = play(&text);
         let last = session.len();

@@ -1,7 +1,7 @@
 //! Tests that correct variants tolerate every fault they assume, naive variants fail as documented, and no
 //! property holds vacuously.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use faultscope_framework::analysis::check::{Faults, Trial, TrialResult};
@@ -15,22 +15,34 @@ use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::lab::{Correctness, Lab, Variant, liveness_timeout_us};
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_sim::{Bounds, FaultKind, FnMonitor, Observation, Property, PropertyKind, Run};
+use faultscope_testing::{Tier, by_tier};
 
-use super::{has_workload, qualified_name, seed_count, trial, variants};
+use super::harness::{Check, per_lab};
+use super::{has_workload, is_reference, qualified_name, trial, variants};
+
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(correct_variants_hold_under_random_faults),
+    per_lab!(correct_variants_hold_under_message_loss),
+    per_lab!(naive_variants_fail_on_their_counterexamples),
+    per_lab!(shrinking_preserves_violation),
+    per_lab!(correct_variants_make_progress_without_faults),
+    per_lab!(every_lab_checks_correct_and_naive_variants),
+    per_lab!(liveness_is_decided_only_after_healing),
+    per_lab!(search_finds_violations_of_naive_variants),
+    per_lab!(generated_challenge_lessons_pass),
+];
 
 /// The minimum number of steps in a run under random faults.
 const MIN_STEPS: u64 = 2_000;
 
-#[test]
-fn correct_variants_hold_under_random_faults() {
-    for (lab, variant) in variants() {
+fn correct_variants_hold_under_random_faults(lab: &'static Lab) {
+    for variant in variants(lab) {
         if variant.info().correctness != Correctness::Correct {
             continue;
         }
         let mut injected = BTreeSet::new();
-        for seed in 0..seed_count() {
-            let trial = trial_with_min_steps(lab, variant, seed);
-            let result = trial.evaluate();
+        for seed in 0..by_tier(4, 40, 200) {
+            let result = evaluate_with_min_steps(lab, variant, seed);
             assert!(result.steps >= MIN_STEPS && !result.hit_step_limit, "{}", result.run);
             injected.extend(result.run.actions.iter().filter_map(|scheduled| scheduled.action.fault_kind()));
             assert_eq!(result.undecided().next(), None, "{}: a monitor exceeded its limit", result.run);
@@ -44,10 +56,10 @@ fn correct_variants_hold_under_random_faults() {
             }
         }
         let assumed: BTreeSet<FaultKind> = variant.info().assumptions.faults.iter().copied().collect();
-        assert_eq!(
-            injected,
-            assumed,
-            "{}: injected and assumed fault kinds differ",
+        // Four seeds need not inject every kind of fault.
+        assert!(
+            injected == assumed || (Tier::current() == Tier::Quick && injected.is_subset(&assumed)),
+            "{}: injected {injected:?}, but assumes {assumed:?}",
             qualified_name(lab, variant)
         );
     }
@@ -55,13 +67,12 @@ fn correct_variants_hold_under_random_faults() {
 
 /// Configured message loss counts as a fault: it excuses liveness, and variants that tolerate loss must stay
 /// safe.
-#[test]
-fn correct_variants_hold_under_message_loss() {
-    for (lab, variant) in variants().filter(|(_, variant)| variant.info().correctness == Correctness::Correct)
-    {
+fn correct_variants_hold_under_message_loss(lab: &'static Lab) {
+    for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
         let tolerates_loss = variant.info().assumptions.faults.contains(&FaultKind::Loss);
         for loss_ppm in [10_000, 300_000, 1_000_000] {
-            let mut trial = Trial { faults: Faults::None, ..trial(lab, variant, 1, 30_000_000) };
+            let mut trial =
+                Trial { faults: Faults::None, ..trial(lab, variant, 1, by_tier(5, 30, 30) * 1_000_000) };
             trial.settings.set("loss_ppm", SettingValue::Number(loss_ppm));
             let result = trial.evaluate();
             for outcome in result
@@ -79,10 +90,14 @@ fn correct_variants_hold_under_message_loss() {
     }
 }
 
-/// Returns a trial of at least `MIN_STEPS` steps. Variants differ in their steps per second.
-fn trial_with_min_steps(lab: &'static Lab, variant: &'static dyn Variant, seed: u64) -> Trial {
+/// Runs a trial of at least `MIN_STEPS` steps. Variants differ in their steps per second.
+fn evaluate_with_min_steps(lab: &'static Lab, variant: &'static dyn Variant, seed: u64) -> TrialResult {
     let mut extended = trial(lab, variant, seed, 10_000_000);
-    while extended.evaluate().steps < MIN_STEPS {
+    loop {
+        let result = extended.evaluate();
+        if result.steps >= MIN_STEPS {
+            return result;
+        }
         extended.until_us *= 2;
         assert!(
             extended.until_us < 1_000_000_000,
@@ -90,12 +105,10 @@ fn trial_with_min_steps(lab: &'static Lab, variant: &'static dyn Variant, seed: 
             qualified_name(lab, variant)
         );
     }
-    extended
 }
 
-#[test]
-fn naive_variants_fail_on_their_counterexamples() {
-    for (lab, variant) in variants() {
+fn naive_variants_fail_on_their_counterexamples(lab: &'static Lab) {
+    for variant in variants(lab) {
         if let Correctness::Naive { broken_by, .. } = variant.info().correctness {
             assert_counterexample_violates_claim(lab, variant, broken_by);
         }
@@ -103,19 +116,16 @@ fn naive_variants_fail_on_their_counterexamples() {
 }
 
 /// In each lab, a violation found under random faults shrinks to a run that still violates the property.
-#[test]
-fn shrinking_preserves_violation() {
-    for lab in super::labs() {
-        let naive = lab.variants.iter().filter(|variant| variant.info().correctness != Correctness::Correct);
-        let trials = naive.flat_map(|variant| (0..5).map(|seed| trial(lab, *variant, seed, 10_000_000)));
-        let found = trials.into_iter().find_map(|trial| {
-            let result = trial.evaluate();
-            let outcome = result.violations().next()?.clone();
-            Some((trial, result, outcome))
-        });
-        let (trial, result, outcome) = found.unwrap_or_else(|| panic!("{}: no violation found", lab.id));
-        assert_shrunk_run_violates(&trial, &result, &outcome);
-    }
+fn shrinking_preserves_violation(lab: &'static Lab) {
+    let naive = lab.variants.iter().filter(|variant| variant.info().correctness != Correctness::Correct);
+    let trials = naive.flat_map(|variant| (0..5).map(|seed| trial(lab, *variant, seed, 10_000_000)));
+    let found = trials.into_iter().find_map(|trial| {
+        let result = trial.evaluate();
+        let outcome = result.violations().next()?.clone();
+        Some((trial, result, outcome))
+    });
+    let (trial, result, outcome) = found.unwrap_or_else(|| panic!("{}: no violation found", lab.id));
+    assert_shrunk_run_violates(&trial, &result, &outcome);
 }
 
 /// Asserts that the shrunk run spec, as the CLI prints it, opens and shows the violation at its cursor.
@@ -124,7 +134,11 @@ fn assert_shrunk_run_violates(trial: &Trial, result: &TrialResult, outcome: &Pro
     assert!(run.actions.len() <= result.counterexample(outcome).actions.len());
     let session = faultscope_labs::open(&run.to_string()).unwrap_or_else(|error| panic!("{run}: {error:?}"));
     let (PropertyVerdict::Violated { step, evidence, .. }, Some(cursor)) = (&verdict, run.cursor) else {
-        let property = session.properties().iter().find(|property| property.id == outcome.id).expect("it");
+        let property = session
+            .properties()
+            .iter()
+            .find(|property| property.id == outcome.id)
+            .expect("the property should exist");
         assert!(matches!(verdict, PropertyVerdict::Unmet { .. }), "{run}: {verdict:?}");
         return assert!(
             matches!(verdict::for_session(&session, property), PropertyVerdict::Unmet { .. }),
@@ -159,9 +173,8 @@ fn assert_counterexample_violates_claim(lab: &Lab, variant: &dyn Variant, spec: 
 }
 
 /// Without faults, a correct variant serves requests and satisfies its properties non-vacuously.
-#[test]
-fn correct_variants_make_progress_without_faults() {
-    for (lab, variant) in variants() {
+fn correct_variants_make_progress_without_faults(lab: &'static Lab) {
+    for variant in variants(lab) {
         if variant.info().correctness != Correctness::Correct {
             continue;
         }
@@ -189,12 +202,11 @@ fn correct_variants_make_progress_without_faults() {
 
 /// Every variant claims a property, every claim is checked, and every lab has both correct and naive
 /// variants.
-#[test]
-fn every_lab_checks_correct_and_naive_variants() {
-    let mut counts: BTreeMap<&str, [usize; 2]> = BTreeMap::new();
-    for (lab, variant) in variants() {
+fn every_lab_checks_correct_and_naive_variants(lab: &'static Lab) {
+    let mut counts = [0; 2];
+    for variant in variants(lab) {
         let is_naive = usize::from(variant.info().correctness != Correctness::Correct);
-        counts.entry(lab.id).or_default()[is_naive] += 1;
+        counts[is_naive] += 1;
         let checked = trial(lab, variant, 1, 1).evaluate();
         let ids: BTreeSet<&str> = checked.properties.iter().map(|outcome| outcome.id).collect();
         for claim in variant.info().claims {
@@ -206,15 +218,13 @@ fn every_lab_checks_correct_and_naive_variants() {
         }
         assert!(!variant.info().claims.is_empty(), "{} claims nothing", qualified_name(lab, variant));
     }
-    for (lab, [correct, naive]) in counts {
-        assert!(correct > 0 && naive > 0, "{lab}: {correct} correct and {naive} naive variants");
-    }
+    let [correct, naive] = counts;
+    assert!(correct > 0 && naive > 0, "{correct} correct and {naive} naive variants");
 }
 
 /// An unsatisfied liveness property is unmet once all faults have healed. Before that it is inconclusive,
 /// with a reason.
-#[test]
-fn liveness_is_decided_only_after_healing() {
+fn liveness_is_decided_only_after_healing(lab: &'static Lab) {
     let never = || {
         Property::new(
             "never",
@@ -223,7 +233,7 @@ fn liveness_is_decided_only_after_healing() {
         )
     };
     let mut active_faults = BTreeSet::new();
-    for (lab, variant) in variants() {
+    for variant in variants(lab) {
         let name = qualified_name(lab, variant);
         let trial = trial(lab, variant, 1, 10_000_000);
         let needed_us = liveness_timeout_us(variant, &trial.settings);
@@ -233,9 +243,11 @@ fn liveness_is_decided_only_after_healing() {
         run.play_with_observer(trial.until_us, 500_000, |state, _| {
             match verdict::evaluate(&never(), state, state.world.now_us(), false, needed_us) {
                 PropertyVerdict::Inconclusive(reason) => {
-                    early.insert(reason.describe(Lang::En));
-                    for lang in Lang::ALL {
-                        assert!(!reason.describe(lang).contains(['{', '}']), "{}", reason.describe(lang));
+                    if early.insert(reason.describe(Lang::En)) {
+                        for lang in Lang::ALL {
+                            let description = reason.describe(lang);
+                            assert!(!description.contains(['{', '}']), "{description}");
+                        }
                     }
                     if let InconclusiveReason::FaultActive(fault) = reason {
                         active_faults.insert(fault);
@@ -265,14 +277,13 @@ fn liveness_is_decided_only_after_healing() {
         let end = verdict::evaluate(&never(), manual.head(), u64::MAX, true, needed_us);
         assert_eq!(end, PropertyVerdict::Inconclusive(InconclusiveReason::ManualSchedule), "{name}");
     }
-    assert!(active_faults.len() > 5, "{active_faults:?}");
+    assert!(!is_reference(lab) || active_faults.len() > 5, "{active_faults:?}");
 }
 
 /// Starting shortly before the stored violation, the web app's default search finds a violation unaided.
-#[test]
-fn search_finds_violations_of_naive_variants() {
+fn search_finds_violations_of_naive_variants(lab: &'static Lab) {
     let mut count = 0;
-    for (lab, variant) in variants() {
+    for variant in variants(lab) {
         let Some(spec) = challenge::run_before_violation(lab, variant) else { continue };
         let session = faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         // The web app's default bounds.
@@ -288,15 +299,14 @@ fn search_finds_violations_of_naive_variants() {
         assert!(explored.iter().any(is_found), "{}: {spec}: {explored:#?}", qualified_name(lab, variant));
         count += 1;
     }
-    assert!(count > 0);
+    assert!(!is_reference(lab) || count > 0);
 }
 
 /// *Watch it break* reaches its violation, and the goal of *Break it yourself* is met by the stored run but
 /// not by waiting.
-#[test]
-fn generated_challenge_lessons_pass() {
+fn generated_challenge_lessons_pass(lab: &'static Lab) {
     let mut failures = Vec::new();
-    for (lab, variant) in variants() {
+    for variant in variants(lab) {
         for source in challenge::sources(variant) {
             let name = format!("{}, {}", qualified_name(lab, variant), source.id);
             let text = challenge::lesson_text(lab, variant, source)

@@ -8,6 +8,22 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::request_liveness::STRINGS;
 use faultscope_labs::open;
 
+use super::harness::{Check, once};
+
+pub(super) const CHECKS: &[Check] = &[
+    once!(stall_during_active_fault_is_inconclusive),
+    once!(stall_after_healing_violates_liveness),
+    once!(stall_reason_names_partitioned_client),
+    once!(liveness_is_inconclusive_without_surviving_requests),
+    once!(violated_assumption_is_reported),
+    once!(unexercised_property_is_inconclusive),
+    once!(liveness_is_violated_only_when_due),
+    once!(deleted_key_reads_as_never_written),
+    once!(timeout_below_ping_interval_violates_assumptions),
+    once!(command_with_unknown_node_is_rejected),
+    once!(liveness_allows_for_pending_slow_writes),
+];
+
 /// Returns the result of property `id` after `seconds`, and a description of any violated assumptions.
 fn evaluate(spec: &str, seconds: u64, id: &str) -> (PropertyResult, String) {
     let mut session = open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
@@ -24,7 +40,6 @@ fn request_liveness(spec: &str) -> (PropertyVerdict, String) {
 }
 
 /// The leader receives no messages, and the only symptom is that clients get no responses.
-#[test]
 fn stall_during_active_fault_is_inconclusive() {
     let (verdict, reason) = request_liveness(
         "raft:prevote;r1;s1;servers=5;clients=2;@20000fire.n1.0;@2000000oneway.n2_n3_n4_n5.n1",
@@ -41,7 +56,6 @@ fn stall_during_active_fault_is_inconclusive() {
     );
 }
 
-#[test]
 fn stall_after_healing_violates_liveness() {
     for spec in ["raft:fixed-timeout;r1;s1;clients=2", "lock:setnx;r1;s1;@18000crash.c1;@50000restart.c1"] {
         let (verdict, _) = request_liveness(spec);
@@ -51,13 +65,11 @@ fn stall_after_healing_violates_liveness() {
     assert!(reason.starts_with("the service still has the lock down for c1"), "{reason}");
 }
 
-#[test]
 fn stall_reason_names_partitioned_client() {
     let (_, reason) = request_liveness("raft:basic;r1;s1;servers=3;clients=1;@2000000cut.c1");
     assert!(reason.starts_with("c1, which asked, is cut off from every server"), "{reason}");
 }
 
-#[test]
 fn liveness_is_inconclusive_without_surviving_requests() {
     assert_eq!(
         request_liveness("raft:basic;r1;s1;clients=0").0,
@@ -72,7 +84,6 @@ fn liveness_is_inconclusive_without_surviving_requests() {
     );
 }
 
-#[test]
 fn violated_assumption_is_reported() {
     let high_latency = "raft:basic;r1;s1;servers=3;latency_us=250000-250000";
     let (result, assumptions) = evaluate(high_latency, 10, "leader-elected");
@@ -89,7 +100,6 @@ fn violated_assumption_is_reported() {
 }
 
 /// A property that was never exercised is vacuous rather than held.
-#[test]
 fn unexercised_property_is_inconclusive() {
     let (result, _) = evaluate("raft:fixed-timeout;r1;s1", 10, "leader-completeness");
     assert_eq!(
@@ -101,7 +111,6 @@ fn unexercised_property_is_inconclusive() {
 }
 
 /// Liveness is not violated if nothing was requested or a planned change is still in progress.
-#[test]
 fn liveness_is_violated_only_when_due() {
     let (single_server, _) = evaluate("quorum:strict;r1;s1;servers=1", 20, "converges");
     assert!(matches!(single_server.verdict, PropertyVerdict::Reached { .. }), "{:?}", single_server.verdict);
@@ -115,7 +124,6 @@ fn liveness_is_violated_only_when_due() {
     );
 }
 
-#[test]
 fn deleted_key_reads_as_never_written() {
     let spec = "quorum:abd;r1;s1;commands=0;without=tombstone;\
         @10000do.c1.write.1.1;@200000do.c1.delete.1;@400000do.c1.read.1";
@@ -123,13 +131,11 @@ fn deleted_key_reads_as_never_written() {
     assert_eq!(result.verdict, PropertyVerdict::Held);
 }
 
-#[test]
 fn timeout_below_ping_interval_violates_assumptions() {
     let (_, assumptions) = evaluate("replication:sync;r1;s1;detect_us=50000", 1, "one-writer");
     assert!(assumptions.contains("time between two pings"), "{assumptions}");
 }
 
-#[test]
 fn command_with_unknown_node_is_rejected() {
     for spec in ["replication:async;r1;s1;@100do.c1.read.n9", "ring:ring;r1;s1;@100do.n1.remove.n99"] {
         let error = open(spec).err().unwrap_or_else(|| panic!("{spec} should not open")).message(Lang::En);
@@ -138,7 +144,6 @@ fn command_with_unknown_node_is_rejected() {
 }
 
 /// Writes issued to a slow disk keep their latency after the disk recovers.
-#[test]
 fn liveness_allows_for_pending_slow_writes() {
     let spec = "queue:confirms;r1;s4088;prefetch=10;request_us=10000;@1400000first.n1.timers;\
         @10760000processor.n1.6854-27416;@10890000disk.n1.12957-51828;@11000000processor.n1.0-0;@11170000disk.n1.500-1500";

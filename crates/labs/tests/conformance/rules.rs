@@ -4,17 +4,24 @@
 use faultscope_framework::analysis::ablation;
 use faultscope_framework::analysis::ablation::RuleAblation;
 use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, SettingKind, Settings};
-use faultscope_framework::lab::{CodeLine, Correctness, Variant};
+use faultscope_framework::lab::{CodeLine, Correctness, Lab, Variant};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 
-use super::{labs, qualified_name, trial, variants};
+use super::harness::{Check, per_lab};
+use super::{is_reference, qualified_name, trial, variants};
+
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(every_switchable_rule_is_documented),
+    per_lab!(variant_with_disabled_rule_matches_reconfigured_base),
+    per_lab!(code_listing_lines_are_executed),
+    per_lab!(ablations_violate_only_without_their_rule),
+];
 
 const UNTIL_US: u64 = 4_000_000;
 
-#[test]
-fn every_switchable_rule_is_documented() {
-    for (lab, variant) in variants() {
+fn every_switchable_rule_is_documented(lab: &'static Lab) {
+    for variant in variants(lab) {
         let name = qualified_name(lab, variant);
         let schema = variant.settings();
         let setting = schema.iter().find(|setting| setting.key == DISABLED_RULES_KEY);
@@ -36,10 +43,9 @@ fn fingerprint(spec: &RunSpec) -> Option<u64> {
     Some(session.run().head().world.fingerprint())
 }
 
-#[test]
-fn variant_with_disabled_rule_matches_reconfigured_base() {
+fn variant_with_disabled_rule_matches_reconfigured_base(lab: &'static Lab) {
     let mut checked = 0;
-    for (lab, variant) in variants() {
+    for variant in variants(lab) {
         let schema = variant.settings();
         if Settings::defaults(&schema).disabled_rules().next().is_none() {
             continue;
@@ -50,22 +56,22 @@ fn variant_with_disabled_rule_matches_reconfigured_base() {
         let settings: Vec<_> = all.collect();
         let enables_all_rules =
             |other: &&&dyn Variant| Settings::defaults(&other.settings()).disabled_rules().next().is_none();
+        let expected = fingerprint(&own).expect("the run spec should open");
         let is_same = |other: &&dyn Variant| {
             let (variant, settings) = (other.info().id.to_owned(), settings.clone());
-            fingerprint(&RunSpec { variant, settings, ..own.clone() }) == fingerprint(&own)
+            fingerprint(&RunSpec { variant, settings, ..own.clone() }) == Some(expected)
         };
         assert!(
             lab.variants.iter().filter(enables_all_rules).any(is_same),
             "{own} matches no variant that enables all rules by default"
         );
     }
-    assert!(checked > 0);
+    assert!(!is_reference(lab) || checked > 0);
 }
 
 /// Every line of a variant's code listing that names steps is executed in some run.
-#[test]
-fn code_listing_lines_are_executed() {
-    for (lab, variant) in variants() {
+fn code_listing_lines_are_executed(lab: &'static Lab) {
+    for variant in variants(lab) {
         let info = variant.info();
         let mut unexecuted: Vec<&CodeLine> = info.code.iter().filter(|line| !line.steps.is_empty()).collect();
         assert!(
@@ -92,30 +98,26 @@ fn code_listing_lines_are_executed() {
 }
 
 /// Each stored ablation violates its property, and stops doing so when the rule is enabled.
-#[test]
-fn ablations_violate_only_without_their_rule() {
-    for lab in labs() {
-        let ablations: Vec<RuleAblation> = ablation::stored_results(lab).collect();
-        let ids: Vec<&str> = ablations.iter().map(|ablation| ablation.rule).collect();
-        assert_eq!(
-            ids,
-            ablation::switchable_rules(lab),
-            "{0}: regenerate ablations.txt with `faultscope rules {0} --search`",
-            lab.id
+fn ablations_violate_only_without_their_rule(lab: &'static Lab) {
+    let ablations: Vec<RuleAblation> = ablation::stored_results(lab).collect();
+    let ids: Vec<&str> = ablations.iter().map(|ablation| ablation.rule).collect();
+    assert_eq!(
+        ids,
+        ablation::switchable_rules(lab),
+        "{0}: regenerate ablations.txt with `faultscope rules {0} --search`",
+        lab.id
+    );
+    for RuleAblation { rule, counterexample } in ablations {
+        let Some((property, run)) = counterexample else { continue };
+        assert!(
+            ablation::violates(lab, &run.parse().expect("the stored run should parse"), property),
+            "{run} does not violate {property}"
         );
-        for RuleAblation { rule, counterexample } in ablations {
-            let Some((property, run)) = counterexample else { continue };
-            assert!(
-                ablation::violates(lab, &run.parse().expect("the stored run should parse"), property),
-                "{run} does not violate {property}"
-            );
-            let session: Session =
-                faultscope_labs::open(run).unwrap_or_else(|error| panic!("{run}: {error:?}"));
-            let with_rule = ablation::with_rule_enabled(&session, rule);
-            assert!(
-                !ablation::violates(lab, &with_rule, property),
-                "{with_rule} violates {property} even with {rule} enabled"
-            );
-        }
+        let session: Session = faultscope_labs::open(run).unwrap_or_else(|error| panic!("{run}: {error:?}"));
+        let with_rule = ablation::with_rule_enabled(&session, rule);
+        assert!(
+            !ablation::violates(lab, &with_rule, property),
+            "{with_rule} violates {property} even with {rule} enabled"
+        );
     }
 }

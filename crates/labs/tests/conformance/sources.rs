@@ -11,7 +11,15 @@ use faultscope_framework::render::metrics::metric_values;
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
 
+use super::harness::{Check, per_lab};
 use super::trial;
+
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(claimed_numbers_appear_in_lesson_or_experiment),
+    per_lab!(product_presets_open_and_have_measurements),
+    per_lab!(lessons_naming_a_product_cite_a_source),
+    per_lab!(every_metric_is_reported_and_varies),
+];
 
 const UNTIL_US: u64 = 4_000_000;
 /// The number of points at which a run's metrics are sampled.
@@ -46,69 +54,58 @@ fn lesson_texts(lab: &'static Lab) -> impl Iterator<Item = (&'static str, String
     })
 }
 
-#[test]
-fn claimed_numbers_appear_in_lesson_or_experiment() {
-    for lab in crate::labs() {
-        let lessons: BTreeMap<&str, String> = lesson_texts(lab).collect();
-        assert!(lab.scope.is_some(), "{}: the model scope is missing", lab.id);
-        assert!(!lab.claims.is_empty(), "{}: there are no sourced claims", lab.id);
-        for claim in lab.claims {
-            let name = format!("{}: claim {}", lab.id, claim.shown_by);
-            assert!(!claim.source.is_empty(), "{name} has no source");
-            let experiment = lab.experiments.iter().find(|candidate| candidate.id == claim.shown_by);
-            let shown = lessons.get(claim.shown_by).cloned();
-            let shown =
-                shown.or_else(|| experiment.map(|candidate| candidate.source.get(Lang::En).to_owned()));
-            let shown = shown.unwrap_or_else(|| panic!("{name}: there is no such lesson or experiment"));
-            let shown = numbers_in(&shown);
-            let claimed = numbers_in(claim.statement.get(Lang::En));
-            assert!(claimed.is_subset(&shown), "{name}: claims {claimed:?} but shows {shown:?}");
-            assert!(
-                numbers_in(claim.statement.get(Lang::Zh)).is_superset(&claimed),
-                "{name}: the Chinese text has different numbers"
-            );
-        }
+fn claimed_numbers_appear_in_lesson_or_experiment(lab: &'static Lab) {
+    let lessons: BTreeMap<&str, String> = lesson_texts(lab).collect();
+    assert!(lab.scope.is_some(), "{}: the model scope is missing", lab.id);
+    assert!(!lab.claims.is_empty(), "{}: there are no sourced claims", lab.id);
+    for claim in lab.claims {
+        let name = format!("{}: claim {}", lab.id, claim.shown_by);
+        assert!(!claim.source.is_empty(), "{name} has no source");
+        let experiment = lab.experiments.iter().find(|candidate| candidate.id == claim.shown_by);
+        let shown = lessons.get(claim.shown_by).cloned();
+        let shown = shown.or_else(|| experiment.map(|candidate| candidate.source.get(Lang::En).to_owned()));
+        let shown = shown.unwrap_or_else(|| panic!("{name}: there is no such lesson or experiment"));
+        let shown = numbers_in(&shown);
+        let claimed = numbers_in(claim.statement.get(Lang::En));
+        assert!(claimed.is_subset(&shown), "{name}: claims {claimed:?} but shows {shown:?}");
+        assert!(
+            numbers_in(claim.statement.get(Lang::Zh)).is_superset(&claimed),
+            "{name}: the Chinese text has different numbers"
+        );
     }
 }
 
 /// Each preset opens with all its settings, and its experiment has a series with a measured reference value.
-#[test]
-fn product_presets_open_and_have_measurements() {
-    for lab in crate::labs() {
-        for product in lab.products {
-            let name = format!("{}: {}", lab.id, product.name);
-            let mut words = product.name.split([' ', ',']);
-            let (product_name, version) =
-                (words.next().unwrap_or_default(), words.next().unwrap_or_default());
-            assert!(version.contains('.'), "{name}: the version is missing");
-            let session =
-                faultscope_labs::open(product.run).unwrap_or_else(|error| panic!("{name}: {error:?}"));
-            assert_eq!(session.lab().id, lab.id, "{name}");
-            for (key, value) in product.settings() {
-                let actual =
-                    session.settings().get(key).unwrap_or_else(|| panic!("{name}: unknown setting {key}"));
-                assert_eq!(actual.to_string(), value, "{name}: {key}");
-            }
-            let experiment = lab.experiments.iter().find(|candidate| candidate.id == product.experiment_id);
-            let experiment = experiment.unwrap_or_else(|| panic!("{name}: no {}", product.experiment_id));
-            let all_series =
-                (experiment.series)(&Settings::defaults(&(experiment.settings)())).expect("lines");
-            let is_measured = |series: &Series| {
-                series.name.contains(product_name)
-                    && series.statistics.iter().any(|statistic| statistic.reference.is_some())
-            };
-            assert!(
-                all_series.iter().any(is_measured),
-                "{name}: {} has no reference value for this product",
-                experiment.id
-            );
+fn product_presets_open_and_have_measurements(lab: &'static Lab) {
+    for product in lab.products {
+        let name = format!("{}: {}", lab.id, product.name);
+        let mut words = product.name.split([' ', ',']);
+        let (product_name, version) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
+        assert!(version.contains('.'), "{name}: the version is missing");
+        let session = faultscope_labs::open(product.run).unwrap_or_else(|error| panic!("{name}: {error:?}"));
+        assert_eq!(session.lab().id, lab.id, "{name}");
+        for (key, value) in product.settings() {
+            let actual =
+                session.settings().get(key).unwrap_or_else(|| panic!("{name}: unknown setting {key}"));
+            assert_eq!(actual.to_string(), value, "{name}: {key}");
         }
+        let experiment = lab.experiments.iter().find(|candidate| candidate.id == product.experiment_id);
+        let experiment = experiment.unwrap_or_else(|| panic!("{name}: no {}", product.experiment_id));
+        let all_series = (experiment.series)(&Settings::defaults(&(experiment.settings)())).expect("lines");
+        let is_measured = |series: &Series| {
+            series.name.contains(product_name)
+                && series.statistics.iter().any(|statistic| statistic.reference.is_some())
+        };
+        assert!(
+            all_series.iter().any(is_measured),
+            "{name}: {} has no reference value for this product",
+            experiment.id
+        );
     }
 }
 
 /// A lesson that names a product version needs a sourced claim.
-#[test]
-fn lessons_naming_a_product_cite_a_source() {
+fn lessons_naming_a_product_cite_a_source(lab: &'static Lab) {
     let sources = faultscope_labs::LABS.iter().flat_map(|lab| lab.claims).map(|claim| claim.source);
     let is_version = |word: &str| word.starts_with(|ch: char| ch.is_ascii_digit()) && word.contains('.');
     let products: BTreeSet<&str> = sources
@@ -116,58 +113,48 @@ fn lessons_naming_a_product_cite_a_source() {
         .filter_map(|(product, version)| is_version(version).then_some(product))
         .collect();
     assert!(products.len() >= 8, "{products:?}");
-    for lab in crate::labs() {
-        for (id, prose) in lesson_texts(lab) {
-            let words: Vec<&str> = prose.split_whitespace().collect();
-            for pair in words.windows(2).filter(|pair| products.contains(pair[0]) && is_version(pair[1])) {
-                let cites_product = |claim: &&_| {
-                    let claim: &faultscope_framework::lab::metric::SourcedClaim = claim;
-                    claim.shown_by == id && claim.source.contains(pair[0])
-                };
-                assert!(
-                    lab.claims.iter().find(cites_product).is_some(),
-                    "{}/{id}: no claim for {pair:?}",
-                    lab.id
-                );
-            }
+    for (id, prose) in lesson_texts(lab) {
+        let words: Vec<&str> = prose.split_whitespace().collect();
+        for pair in words.windows(2).filter(|pair| products.contains(pair[0]) && is_version(pair[1])) {
+            let cites_product = |claim: &&_| {
+                let claim: &faultscope_framework::lab::metric::SourcedClaim = claim;
+                claim.shown_by == id && claim.source.contains(pair[0])
+            };
+            assert!(
+                lab.claims.iter().find(cites_product).is_some(),
+                "{}/{id}: no claim for {pair:?}",
+                lab.id
+            );
         }
     }
 }
 
 /// Each metric takes at least two values in random runs or lesson steps.
-#[test]
-fn every_metric_is_reported_and_varies() {
-    for lab in crate::labs() {
-        let mut seen: BTreeMap<&str, BTreeSet<u64>> = BTreeMap::new();
-        let mut sample_metrics = |session: &Session| {
-            for reading in metric_values(session) {
-                seen.entry(reading.spec.name).or_default().insert(reading.current);
-            }
-        };
-        for variant in lab.variants {
-            let text = trial(lab, *variant, 3, UNTIL_US).spec();
-            let mut session = faultscope_labs::open_spec(&text).expect("the run spec should open");
-            session.play_ahead(UNTIL_US, 100_000);
-            for sample in 1..=SAMPLES {
-                session.seek_step(session.len() * sample / SAMPLES);
-                sample_metrics(&session);
-            }
+fn every_metric_is_reported_and_varies(lab: &'static Lab) {
+    let mut seen: BTreeMap<&str, BTreeSet<u64>> = BTreeMap::new();
+    let mut sample_metrics = |session: &Session| {
+        for reading in metric_values(session) {
+            seen.entry(reading.spec.name).or_default().insert(reading.current);
         }
-        for source in lab.lessons {
-            let lesson = Lesson::parse(source.text).expect("the lesson should parse");
-            let (mut session, mut player) = Player::new(lab, &lesson).expect("the lesson's run should open");
-            while player.next(&mut session).expect("the lesson step should play") {
-                sample_metrics(&session);
-            }
+    };
+    for variant in lab.variants {
+        let text = trial(lab, *variant, 3, UNTIL_US).spec();
+        let mut session = faultscope_labs::open_spec(&text).expect("the run spec should open");
+        session.play_ahead(UNTIL_US, 100_000);
+        for sample in 1..=SAMPLES {
+            session.seek_step(session.len() * sample / SAMPLES);
+            sample_metrics(&session);
         }
-        for metric in lab.metrics {
-            let values = seen.get(metric.name);
-            assert!(
-                values.is_some_and(|values| values.len() > 1),
-                "{}: {} is {values:?}",
-                lab.id,
-                metric.name
-            );
+    }
+    for source in lab.lessons {
+        let lesson = Lesson::parse(source.text).expect("the lesson should parse");
+        let (mut session, mut player) = Player::new(lab, &lesson).expect("the lesson's run should open");
+        while player.next(&mut session).expect("the lesson step should play") {
+            sample_metrics(&session);
         }
+    }
+    for metric in lab.metrics {
+        let values = seen.get(metric.name);
+        assert!(values.is_some_and(|values| values.len() > 1), "{}: {} is {values:?}", lab.id, metric.name);
     }
 }

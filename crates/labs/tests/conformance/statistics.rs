@@ -2,13 +2,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_framework::lab::Lab;
 use faultscope_framework::render::export;
 use faultscope_framework::render::statistics::Statistics;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{RunSpec, WINDOW_US};
 use serde_json::Value;
 
-use super::{trial, variants};
+use super::harness::{Check, per_lab};
+use super::{is_reference, trial, variants};
+
+pub(super) const CHECKS: &[Check] =
+    &[per_lab!(statistics_match_exported_events), per_lab!(message_size_is_plausible_for_content)];
 
 const UNTIL_US: u64 = 3_000_000;
 
@@ -22,8 +27,8 @@ fn play(spec: &RunSpec) -> Session {
 fn exported_events(session: &Session) -> Vec<Value> {
     let mut bytes = Vec::new();
     export::events(session, session.step(), &mut bytes).expect("writing to memory cannot fail");
-    let text = String::from_utf8(bytes).expect("text");
-    text.lines().skip(1).map(|event| serde_json::from_str(event).expect("JSON")).collect()
+    let text = String::from_utf8(bytes).expect("the export should be UTF-8");
+    text.lines().skip(1).map(|event| serde_json::from_str(event).expect("each line should be JSON")).collect()
 }
 
 fn str_field<'a>(event: &'a Value, key: &str) -> &'a str {
@@ -127,10 +132,9 @@ fn check_latencies(statistics: &Statistics, events: &[Value], spec: &RunSpec) {
     }
 }
 
-#[test]
-fn statistics_match_exported_events() {
+fn statistics_match_exported_events(lab: &'static Lab) {
     let (mut answers, mut losses, mut unavailable) = (0, 0, 0);
-    for (lab, variant) in variants() {
+    for variant in variants(lab) {
         let mut session = play(&trial(lab, variant, 11, UNTIL_US).spec());
         let last = session.len();
         for step in [last, last / 3, last * 2 / 3 + 1, 0] {
@@ -142,14 +146,13 @@ fn statistics_match_exported_events() {
         }
     }
     assert!(
-        answers > 0 && losses > 0 && unavailable > 0,
+        !is_reference(lab) || (answers > 0 && losses > 0 && unavailable > 0),
         "{answers} replies, {losses} lost messages, {unavailable} unavailable windows"
     );
 }
 
-#[test]
-fn message_size_is_plausible_for_content() {
-    for (lab, variant) in variants() {
+fn message_size_is_plausible_for_content(lab: &'static Lab) {
+    for variant in variants(lab) {
         let session = play(&trial(lab, variant, 11, UNTIL_US).spec());
         let spec = session.spec_without_cursor();
         session.run().replay(1, session.len(), |_, step| {

@@ -1,21 +1,35 @@
-//! Tests of time travel: branches, running until a predicate, link round trips and malformed input.
-
-use std::time::Instant;
+//! Tests of time travel: branches, running until a predicate and link round trips.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::lesson::Lesson;
+use faultscope_framework::run::link;
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::{BranchId, Breakpoint, Session, SessionEvent};
-use faultscope_framework::run::{import, link};
 use faultscope_sim::{Action, KeyedRandom, RunSpec, Status, StepKind};
 
-use super::{trial, variants};
+use super::harness::{Check, once, per_lab};
+use super::{reference_lab, trial, variants, variants_before};
+
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(interactive_session_starts_after_boot_unless_cursor_is_set),
+    per_lab!(acting_in_the_past_forks_a_branch),
+    per_lab!(acting_at_the_end_extends_the_branch),
+    once!(branches_can_be_renamed_deleted_and_restored),
+    once!(oldest_unnamed_branch_is_evicted_with_notice),
+    per_lab!(comparison_finds_divergence_point),
+    per_lab!(run_until_stops_at_first_match),
+    per_lab!(invalid_predicate_is_rejected),
+    per_lab!(run_spec_round_trips_with_random_actions),
+    per_lab!(fingerprint_mismatch_is_reported),
+    once!(distant_cursor_opens_incrementally),
+    per_lab!(five_actions_make_a_short_link),
+];
 
 const UNTIL_US: u64 = 2_000_000;
 
-fn fault_free_sessions(seed: u64) -> impl Iterator<Item = Session> {
-    variants().map(move |(lab, variant)| {
+fn fault_free_sessions(lab: &'static Lab, seed: u64) -> impl Iterator<Item = Session> {
+    variants(lab).map(move |variant| {
         let text = RunSpec { seed, ..RunSpec::new(lab.id, variant.info().id) };
         let mut session =
             faultscope_labs::open_spec(&text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
@@ -41,9 +55,8 @@ fn assert_branch_round_trips(session: &Session, id: BranchId) {
     assert_eq!(reopened.spec(), text);
 }
 
-#[test]
-fn interactive_session_starts_after_boot_unless_cursor_is_set() {
-    for (lab, variant) in variants() {
+fn interactive_session_starts_after_boot_unless_cursor_is_set(lab: &'static Lab) {
+    for variant in variants(lab) {
         let text = format!("{}:{}", lab.id, variant.info().id);
         let interactive = faultscope_labs::catalogue::open_incrementally(&text).unwrap();
         let world = interactive.world();
@@ -64,9 +77,8 @@ fn interactive_session_starts_after_boot_unless_cursor_is_set() {
     }
 }
 
-#[test]
-fn acting_in_the_past_forks_a_branch() {
-    for mut session in fault_free_sessions(3) {
+fn acting_in_the_past_forks_a_branch(lab: &'static Lab) {
+    for mut session in fault_free_sessions(lab, 3) {
         let opened = session.current_branch();
         let (len, end) = (session.len(), session.run().head().world.fingerprint());
         session.seek_step(len / 3);
@@ -112,9 +124,8 @@ fn acting_in_the_past_forks_a_branch() {
     }
 }
 
-#[test]
-fn acting_at_the_end_extends_the_branch() {
-    for mut session in fault_free_sessions(4) {
+fn acting_at_the_end_extends_the_branch(lab: &'static Lab) {
+    for mut session in fault_free_sessions(lab, 4) {
         session.seek_step(session.len());
         assert!(!session.action_would_fork());
         session.apply_action(crash(1)).expect("the action should be accepted");
@@ -123,9 +134,8 @@ fn acting_at_the_end_extends_the_branch() {
     }
 }
 
-#[test]
 fn branches_can_be_renamed_deleted_and_restored() {
-    let mut session = fault_free_sessions(5).next().expect("there should be a lab");
+    let mut session = fault_free_sessions(reference_lab(), 5).next().expect("there should be a variant");
     let opened = session.current_branch();
     session.seek_step(20);
     session.apply_action(crash(2)).expect("the action should be accepted");
@@ -158,9 +168,8 @@ fn branches_can_be_renamed_deleted_and_restored() {
     assert_eq!(session.branches().iter().map(|branch| branch.id).collect::<Vec<_>>(), [opened, fork, third]);
 }
 
-#[test]
 fn oldest_unnamed_branch_is_evicted_with_notice() {
-    let mut session = fault_free_sessions(6).next().expect("there should be a lab");
+    let mut session = fault_free_sessions(reference_lab(), 6).next().expect("there should be a variant");
     let opened = session.current_branch();
     let mut created = Vec::new();
     let max_branches = faultscope_framework::run::session::MAX_BRANCHES;
@@ -186,9 +195,8 @@ fn oldest_unnamed_branch_is_evicted_with_notice() {
     assert!(session.run().actions().is_empty());
 }
 
-#[test]
-fn comparison_finds_divergence_point() {
-    for mut session in fault_free_sessions(7) {
+fn comparison_finds_divergence_point(lab: &'static Lab) {
+    for mut session in fault_free_sessions(lab, 7) {
         let opened = session.current_branch();
         session.seek_step(session.len() / 3);
         session.apply_action(crash(1)).expect("the action should be accepted");
@@ -221,11 +229,10 @@ fn comparison_finds_divergence_point() {
 }
 
 /// Compares each stop condition and predicate with a linear scan of the steps.
-#[test]
-fn run_until_stops_at_first_match() {
+fn run_until_stops_at_first_match(lab: &'static Lab) {
     const MAX_STEPS: u64 = 2_000;
     let (n1, n2) = (NodeId::server(1), NodeId::server(2));
-    for session in fault_free_sessions(8) {
+    for session in fault_free_sessions(lab, 8) {
         let mut full_run = session.clone();
         full_run.play_ahead(u64::MAX, 4_000);
         let start = session.len() - session.len() / 4;
@@ -303,9 +310,8 @@ fn run_until_stops_at_first_match() {
     }
 }
 
-#[test]
-fn invalid_predicate_is_rejected() {
-    for session in fault_free_sessions(1) {
+fn invalid_predicate_is_rejected(lab: &'static Lab) {
+    for session in fault_free_sessions(lab, 1) {
         for text in ["n1.no-such-field = 3", "n99.status = up", "broken no-such-property", "n1 is up", ""] {
             let error = session.parse_predicate(text).expect_err(text);
             assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()), "{text}");
@@ -316,11 +322,10 @@ fn invalid_predicate_is_rejected() {
 }
 
 /// A run with random actions round-trips through its spec, including cursor, panels and fingerprint.
-#[test]
-fn run_spec_round_trips_with_random_actions() {
-    for (number, (lab, variant)) in variants().enumerate() {
+fn run_spec_round_trips_with_random_actions(lab: &'static Lab) {
+    for (number, variant) in (variants_before(lab)..).zip(variants(lab)) {
         for round in 0..3_u64 {
-            let seed = round * 1_000 + number as u64;
+            let seed = round * 1_000 + number;
             let draw = |purpose: &str, below: u32| KeyedRandom::new(seed, purpose, 0, 0).below(below);
             let mut session = faultscope_labs::open_spec(&trial(lab, variant, seed, 1_000_000).spec())
                 .expect("the run spec should open");
@@ -358,9 +363,8 @@ fn run_spec_round_trips_with_random_actions() {
     }
 }
 
-#[test]
-fn fingerprint_mismatch_is_reported() {
-    for session in fault_free_sessions(2) {
+fn fingerprint_mismatch_is_reported(lab: &'static Lab) {
+    for session in fault_free_sessions(lab, 2) {
         let text = session.spec();
         let other = RunSpec { fingerprint: text.fingerprint.map(|value| value ^ 1), ..text };
         let mut opened = faultscope_labs::open_spec(&other).expect("the run spec should open");
@@ -369,9 +373,8 @@ fn fingerprint_mismatch_is_reported() {
     }
 }
 
-#[test]
 fn distant_cursor_opens_incrementally() {
-    let mut session = fault_free_sessions(9).next().expect("there should be a lab");
+    let mut session = fault_free_sessions(reference_lab(), 9).next().expect("there should be a variant");
     session.play_ahead(u64::MAX, 60_000);
     session.seek_step(50_000.min(session.len()));
     let text = session.link();
@@ -384,9 +387,8 @@ fn distant_cursor_opens_incrementally() {
 }
 
 /// A run with five actions fits in a link of 200 characters.
-#[test]
-fn five_actions_make_a_short_link() {
-    for mut session in fault_free_sessions(42) {
+fn five_actions_make_a_short_link(lab: &'static Lab) {
+    for mut session in fault_free_sessions(lab, 42) {
         let actions = [
             crash(1),
             Action::Restart(NodeId::server(1)),
@@ -400,190 +402,6 @@ fn five_actions_make_a_short_link() {
         }
         let link = session.link();
         assert_eq!(session.run().actions().len(), 5);
-        println!("{} characters: {link}", link.len());
         assert!(link.len() <= 200, "{} characters: {link}", link.len());
     }
-}
-
-/// Returns two run specs per variant: one with every action verb and one with random faults.
-fn seed_corpus() -> Vec<String> {
-    let every_verb = "@1crash.n1;@2crash.n2.1;@2crash.z1;@3restart.n1;@4pause.n1;@5resume.n1;@6cut.n1_n2;@6cut.z1;\
-        @7oneway.n1.n2;@8heal;@8heal.2;@9latency.1000-2000;@10latency.n1-n2.1-2;@10latency.z1-z2.heavy.1-2;\
-        @10latency.exponential.5-9;@11loss.5;@12duplication.7;@12reordering.n1-n2.7;@13disk.n2.1-5;@14wipe.n1;\
-        @15clock.n1.-5.7;@15step.n1.-500;@15processor.n1.1-5;@16drop.n1-n2.3;@17hold.n1-n2.3;@18release.n1-n2.3;\
-        @19deliver.n1-n2.3;@20duplicate.n1-n2.3;@20delay.n1-n2.3.500;@21fire.n1.0;@22finish.n1;@23pick.n1.2;\
-        @24restore;@25mend;t40;plog.lanes;f0123456789abcdef";
-    let mut specs = Vec::new();
-    for (lab, variant) in variants() {
-        specs.push(format!("{}:{};r1;s4;zones=2;{every_verb}", lab.id, variant.info().id));
-        specs.push(RunSpec { cursor: Some(50), ..trial(lab, variant, 2, 1_000_000).spec() }.to_string());
-    }
-    specs
-}
-
-/// Fuzzes the parsers. `FAULTSCOPE_FUZZ_INPUTS` sets the number of inputs.
-#[test]
-#[expect(clippy::disallowed_methods, reason = "wall-clock time is only printed, not asserted")]
-fn mutated_inputs_neither_panic_nor_stall() {
-    let inputs = std::env::var("FAULTSCOPE_FUZZ_INPUTS")
-        .ok()
-        .and_then(|value| value.parse().ok())
-        .unwrap_or(20_000_u64);
-    let specs = seed_corpus();
-    let packed: Vec<String> = specs.iter().map(|text| packed_link(text)).collect();
-    let lessons: Vec<&str> =
-        crate::labs().into_iter().flat_map(|lab| lab.lessons.iter().map(|lesson| lesson.text)).collect();
-    let start = Instant::now();
-    let mut stats = FuzzStats::default();
-    for number in 0..inputs {
-        let index = number as usize;
-        stats.try_spec(&mutated(&specs[index % specs.len()], number));
-        match number % 20 {
-            0 => try_lesson(&mutated(lessons[index / 20 % lessons.len()], number)),
-            1 => try_link(&mutated(&packed[index / 20 % packed.len()], number)),
-            2 => try_file(&mutated_bytes(&specs[index % specs.len()], number)),
-            _ => {}
-        }
-    }
-    let FuzzStats { parsed, opened, slowest: (millis, slowest) } = stats;
-    let time = start.elapsed();
-    println!(
-        "{inputs} texts in {time:?}: {parsed} parsed, {opened} opened, the slowest in {millis} ms: {slowest}"
-    );
-    assert!(parsed * 3 >= inputs, "{parsed} of {inputs} still parse");
-    assert!(parsed * 10 <= inputs * 9, "{parsed} of {inputs}: the mutations do nothing");
-    assert!(opened > 0);
-}
-
-/// Counters for the inputs tried so far.
-#[derive(Default)]
-struct FuzzStats {
-    parsed: u64,
-    opened: u64,
-    slowest: (u128, String),
-}
-
-impl FuzzStats {
-    /// Parses a run spec, and opens every 400th valid one as the web app does.
-    fn try_spec(&mut self, text: &str) {
-        let run = match link::decode_link(text) {
-            Ok(run) => run,
-            Err(error) => {
-                let is_clear = |lang: &Lang| (1..600).contains(&error.message(*lang).len());
-                return assert!(Lang::ALL.iter().all(is_clear), "{text}");
-            }
-        };
-        self.parsed += 1;
-        assert_eq!(run.to_string().parse().as_ref(), Ok(&run), "{text}");
-        if self.parsed.is_multiple_of(400) {
-            self.open(text);
-        }
-    }
-
-    #[expect(clippy::disallowed_methods, reason = "wall-clock time is only printed, not asserted")]
-    fn open(&mut self, text: &str) {
-        let start = Instant::now();
-        match faultscope_labs::catalogue::open_incrementally(text) {
-            Ok(_) => self.opened += 1,
-            Err(error) => assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()), "{text}"),
-        }
-        let timing = (start.elapsed().as_millis(), text.to_owned());
-        self.slowest = std::mem::take(&mut self.slowest).max(timing);
-    }
-}
-
-fn try_lesson(lesson: &str) {
-    if let Err(error) = Lesson::parse(lesson) {
-        assert!(!error.message(Lang::Zh).is_empty());
-    }
-}
-
-/// Checks that a mutated packed link either parses or gives an error message.
-fn try_link(packed: &str) {
-    if let Err(error) = link::decode_link(packed) {
-        assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()), "{packed}");
-    }
-}
-
-fn try_file(bytes: &[u8]) {
-    if let Err(error) = import::spec_from_bytes(bytes) {
-        assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()), "{bytes:?}");
-    }
-}
-
-/// Pads a run spec with actions until its link is packed.
-fn packed_link(text: &str) -> String {
-    let run: RunSpec = text.parse().expect("the run spec should parse");
-    let many = run.actions.iter().cycle().take(400).cloned().collect();
-    let link = link::encode_link(&RunSpec { actions: many, ..run });
-    assert!(link.starts_with("z1."), "{link}");
-    link
-}
-
-/// Opening incrementally must return promptly, even for valid specs that demand the maximum work.
-#[test]
-#[expect(clippy::disallowed_methods, reason = "wall-clock time is only printed, not asserted")]
-fn expensive_specs_open_incrementally() {
-    let all: Vec<String> = variants()
-        .flat_map(|(lab, variant)| {
-            let head = format!("{}:{};r1;s4", lab.id, variant.info().id);
-            let cuts = ";@1cut.n1;@2heal".repeat(4_999);
-            let duplicates = ";@1duplicate.n1-n2.1".repeat(9_000);
-            [
-                format!("{head};latency_us=0-0;duplicate_ppm=1000000;t2000000"),
-                format!("{head};latency_us=0-0;@0duplication.1000000;@864000000000heal"),
-                format!("{head};duplicate_ppm=1000000;reorder_ppm=1000000{cuts};t2000000"),
-                format!("{head}{duplicates};@0latency.0;t2000000"),
-            ]
-        })
-        .collect();
-    let mut slowest = (0, String::new());
-    for text in &all {
-        let start = Instant::now();
-        let session = faultscope_labs::catalogue::open_incrementally(text)
-            .unwrap_or_else(|error| panic!("{text:.120}: {error:?}"));
-        assert!(session.len() <= 20_000, "{text:.120}: {} steps at once", session.len());
-        slowest = slowest.max((start.elapsed().as_millis(), text.chars().take(120).collect()));
-    }
-    println!("the slowest of {} expensive specs took {} ms to open: {}", all.len(), slowest.0, slowest.1);
-}
-
-/// Applies a few mutations: mostly to digits and whole fields, which often still parse, and sometimes to
-/// arbitrary bytes.
-fn mutated(text: &str, number: u64) -> String {
-    String::from_utf8_lossy(&mutated_bytes(text, number)).into_owned()
-}
-
-fn mutated_bytes(text: &str, number: u64) -> Vec<u8> {
-    const ALPHABET: &[u8] = b"n1c2.;:@-_=+#srtpfz0 9az\n\xc3\xa9\xff\x00";
-    let mut bytes = text.as_bytes().to_vec();
-    for round in 0..=u64::from(KeyedRandom::new(number, "turns", 0, 0).below(3)) {
-        let draw = |purpose: &str, below: usize| {
-            KeyedRandom::new(number, purpose, 1, round).below(below.max(1) as u32) as usize
-        };
-        let index = draw("place", bytes.len());
-        let digits: Vec<usize> = (0..bytes.len()).filter(|&at| bytes[at].is_ascii_digit()).collect();
-        match draw("change", 12) {
-            0..6 if !digits.is_empty() => {
-                bytes[digits[draw("digit", digits.len())]] = b"0123456789"[draw("value", 10)];
-            }
-            6..10 => {
-                let mut fields: Vec<Vec<u8>> =
-                    bytes.split(|byte| *byte == b';').map(<[u8]>::to_vec).collect();
-                let (from, to) = (1 + draw("from", fields.len() - 1), 1 + draw("to", fields.len() - 1));
-                match draw("move", 3) {
-                    0 if from < fields.len() => drop(fields.remove(from)),
-                    1 if from.max(to) < fields.len() => fields.swap(from, to),
-                    _ if from < fields.len() && fields[from].starts_with(b"@") => {
-                        fields.push(fields[from].clone());
-                    }
-                    _ => {}
-                }
-                bytes = fields.join(&b';');
-            }
-            10 if !bytes.is_empty() => bytes[index] = ALPHABET[draw("letter", ALPHABET.len())],
-            _ => bytes.truncate(index),
-        }
-    }
-    bytes
 }

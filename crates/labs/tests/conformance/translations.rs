@@ -6,10 +6,22 @@ use std::collections::BTreeSet;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::schema::{ArgumentKind, Setting, SettingKind, Settings};
 use faultscope_framework::lab::{Lab, Variant, properties};
+use faultscope_labs::LABS;
 use faultscope_sim::{ParseCommandError, Payload, Status, StepKind};
+use faultscope_testing::by_tier;
 use serde_json::Value;
 
+use super::harness::{Check, once, per_lab};
 use super::{qualified_name, trial, variants};
+
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(labs_and_variants_are_translated),
+    per_lab!(properties_rules_and_kinds_are_explained),
+    per_lab!(settings_parse_defaults_and_reject_garbage),
+    once!(setting_above_its_limit_is_rejected),
+    per_lab!(every_declared_command_parses),
+    per_lab!(states_messages_and_notes_are_described),
+];
 
 const UNTIL_US: u64 = 4_000_000;
 
@@ -28,10 +40,10 @@ fn is_id(word: &str) -> bool {
         && word.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
 }
 
-#[test]
-fn labs_and_variants_are_translated() {
+fn labs_and_variants_are_translated(lab: &'static Lab) {
+    assert_eq!(LABS.iter().filter(|other| other.id == lab.id).count(), 1, "lab ids should be unique");
     let mut ids = BTreeSet::new();
-    for (lab, variant) in variants() {
+    for variant in variants(lab) {
         let name = qualified_name(lab, variant);
         let info = variant.info();
         assert!(is_id(lab.id) && is_id(info.id) && ids.insert(name.clone()), "{name}");
@@ -49,9 +61,8 @@ fn labs_and_variants_are_translated() {
     }
 }
 
-#[test]
-fn properties_rules_and_kinds_are_explained() {
-    for (lab, variant) in variants() {
+fn properties_rules_and_kinds_are_explained(lab: &'static Lab) {
+    for variant in variants(lab) {
         let name = qualified_name(lab, variant);
         let settings = Settings::defaults(&variant.settings());
         for property in properties(variant, &settings) {
@@ -71,9 +82,8 @@ fn properties_rules_and_kinds_are_explained() {
     }
 }
 
-#[test]
-fn settings_parse_defaults_and_reject_garbage() {
-    for (lab, variant) in variants() {
+fn settings_parse_defaults_and_reject_garbage(lab: &'static Lab) {
+    for variant in variants(lab) {
         let name = qualified_name(lab, variant);
         let mut keys = BTreeSet::new();
         for setting in variant.settings() {
@@ -129,14 +139,13 @@ fn maximized_limits(variant: &dyn Variant, setting: &Setting) -> String {
 
 /// A value above its limit, such as a quorum larger than the cluster, is rejected with both names. A default
 /// is clamped instead.
-#[test]
 fn setting_above_its_limit_is_rejected() {
     let mut count = 0;
     let number = |setting: &Setting| match setting.kind {
         SettingKind::Number { min, max, .. } => (min, max),
         _ => panic!("{} is not a numeric setting", setting.key),
     };
-    for (lab, variant) in variants() {
+    for (lab, variant) in LABS.iter().flat_map(|lab| variants(lab).map(move |variant| (lab, variant))) {
         let (schema, context) = (variant.settings(), format!("{}:{}", lab.id, variant.info().id));
         for setting in &schema {
             let Some(limit) = schema.iter().find(|other| setting.limit == Some(other.key)) else { continue };
@@ -152,12 +161,11 @@ fn setting_above_its_limit_is_rejected() {
             count += 1;
         }
     }
-    assert!(count > 10 || std::env::var_os("FAULTSCOPE_LABS").is_some(), "{count}");
+    assert!(count > 10, "{count}");
 }
 
-#[test]
-fn every_declared_command_parses() {
-    for (lab, variant) in variants() {
+fn every_declared_command_parses(lab: &'static Lab) {
+    for variant in variants(lab) {
         let name = qualified_name(lab, variant);
         let cluster = variant.cluster_spec(&Settings::defaults(&variant.settings()));
         let parse = |tokens: &[String]| {
@@ -208,15 +216,14 @@ pub(super) fn example_values(kind: ArgumentKind) -> Vec<String> {
 /// Field names that traces reserve, so labs must not use them.
 const TRACE_FIELDS: [&str; 5] = ["step", "at_us", "node", "event", "status"];
 
-#[test]
-fn states_messages_and_notes_are_described() {
-    for (lab, variant) in variants() {
-        for seed in [4, 5] {
+fn states_messages_and_notes_are_described(lab: &'static Lab) {
+    for variant in variants(lab) {
+        for seed in 4..=by_tier(4, 5, 5) {
             let text = trial(lab, variant, seed, UNTIL_US).spec();
             let mut session =
                 faultscope_labs::open_spec(&text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
             session.play_ahead(UNTIL_US, 100_000);
-            let last = session.len();
+            let (last, text) = (session.len(), text.to_string());
             session.run().replay(1, last, |sim_state, step| {
                 let context = format!("{text};t{}", step.number);
                 for sent in &step.sent {
@@ -270,9 +277,9 @@ fn check_message(lab: &Lab, variant: &dyn Variant, body: &Payload, context: &str
     for verbose in [false, true] {
         assert!(!variant.describe_message(body, verbose).trim().is_empty(), "{context}: {body:?}");
     }
-    assert_no_floats(&body.value(), context);
-    // A message's name must equal its serde variant name.
     let value = body.value();
+    assert_no_floats(&value, context);
+    // A message's name must equal its serde variant name.
     let named =
         value.as_str().or_else(|| value.as_object().and_then(|map| map.keys().next()).map(String::as_str));
     assert_eq!(named, Some(body.name()), "{context}");

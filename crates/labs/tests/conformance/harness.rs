@@ -1,0 +1,62 @@
+//! Expands checks into one test per lab, and prints the duration of each test.
+//!
+//! Each module lists its checks in `CHECKS`. The dead-code lint reports a check that is not listed.
+
+use std::process::ExitCode;
+use std::time::Instant;
+
+use faultscope_framework::lab::Lab;
+use faultscope_labs::LABS;
+use libtest_mimic::{Arguments, Trial};
+
+/// A test function with its full path. It fails by panicking.
+#[derive(Clone, Copy)]
+pub(crate) enum Check {
+    PerLab(&'static str, fn(&'static Lab)),
+    Once(&'static str, fn()),
+}
+
+/// Declares a check that runs for each lab.
+macro_rules! per_lab {
+    ($check:ident) => {
+        Check::PerLab(concat!(module_path!(), "::", stringify!($check)), $check)
+    };
+}
+
+/// Declares a check that runs once.
+macro_rules! once {
+    ($check:ident) => {
+        Check::Once(concat!(module_path!(), "::", stringify!($check)), $check)
+    };
+}
+
+pub(crate) use {once, per_lab};
+
+/// Runs the tests that the command line selects.
+pub(crate) fn run(modules: &[&[Check]]) -> ExitCode {
+    let mut tests = Vec::new();
+    for check in modules.concat() {
+        match check {
+            Check::PerLab(path, check) => {
+                tests.extend(
+                    LABS.iter().map(|&lab| timed(&format!("{path}::{}", lab.id), move || check(lab))),
+                );
+            }
+            Check::Once(path, check) => tests.push(timed(path, check)),
+        }
+    }
+    libtest_mimic::run(&Arguments::from_args(), tests).exit_code()
+}
+
+#[expect(clippy::disallowed_methods, reason = "test durations need the wall clock")]
+fn timed(path: &str, test: impl FnOnce() + Send + 'static) -> Trial {
+    let name = path.trim_start_matches("conformance::").to_owned();
+    Trial::test(name.clone(), move || {
+        let start = Instant::now();
+        test();
+        let line = format!("time {name}: {} ms\n", start.elapsed().as_millis());
+        // A single write keeps the line intact when stderr and stdout share a pipe.
+        eprint!("{line}");
+        Ok(())
+    })
+}
