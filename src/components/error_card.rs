@@ -35,7 +35,7 @@ pub(crate) fn invalid_run_card(invalid: &InvalidRun, lang: Lang, dismiss: &Callb
             <div class="btn-group">
                 <a href="#">{ strings::HOME.get(lang) }</a>
                 <button type="button" onclick={dismiss.reform(|_: MouseEvent| ())}>
-                    { strings::DISMISS.get(lang) }
+                    { strings::CLOSE.get(lang) }
                 </button>
             </div>
         </div>
@@ -87,7 +87,7 @@ pub(crate) fn load_failure_card(
                     // `static/error-fallback.js` handles this button.
                     <button type="button" data-recovery="reload">{ strings::RELOAD.get(lang) }</button>
                 }
-                <button type="button" onclick={dismiss.reform(|_: MouseEvent| ())}>{ strings::DISMISS.get(lang) }</button>
+                <button type="button" onclick={dismiss.reform(|_: MouseEvent| ())}>{ strings::CLOSE.get(lang) }</button>
             </div>
         </div>
     }

@@ -4,8 +4,8 @@ use faultscope_framework::lab::i18n::Lang;
 use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon, logo};
-use crate::components::panels::strings;
 use crate::state::intent::{Intent, ThemeChoice};
+use crate::strings;
 
 /// Renders the logo, which links to the home page.
 pub(crate) fn home_link(lang: Lang) -> Html {
@@ -16,10 +16,8 @@ pub(crate) fn home_link(lang: Lang) -> Html {
 pub(crate) fn language_switch(current: Lang, on_intent: &Callback<Intent>) -> Html {
     let button = |lang: Lang| {
         let onclick = on_intent.reform(move |_: MouseEvent| Intent::Lang(lang));
-        let (short, code, name) = match lang {
-            Lang::En => ("EN", "en", "English"),
-            Lang::Zh => ("中文", "zh-CN", "简体中文"),
-        };
+        let (short, code, name) =
+            (strings::LANGUAGE_SHORT.get(lang), lang.tag(), strings::LANGUAGE_NAME.get(lang));
         html! {
             <button type="button" {onclick} lang={code} title={name} aria-pressed={(lang == current).to_string()}>{ short }</button>
         }

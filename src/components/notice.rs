@@ -6,22 +6,11 @@ use faultscope_framework::run::session::Session;
 use faultscope_sim::Action;
 use yew::prelude::*;
 
-use crate::components::panels::strings;
 use crate::state::intent::{Intent, LessonIntent, Overlay};
-use crate::strings as page_words;
+use crate::strings;
 
 /// A button's label and the intent it emits.
 pub(crate) type NoticeAction = (LocalizedText, Intent);
-
-const SEARCH_COUNTEREXAMPLE: LocalizedText = LocalizedText::new("Search for a counterexample", "搜索反例");
-const INJECT_FAULTS: LocalizedText = LocalizedText::new("Let random faults strike", "引入随机故障");
-const CHOOSE_CONDITION: LocalizedText = LocalizedText::new("Run until something else", "运行到别的位置");
-
-const MANUAL_MODE_HELP: LocalizedText = LocalizedText::new(
-    "In this run nothing happens by itself: deliver a message, fire a timer, or let time run again",
-    "本次运行中没有什么会自动发生：可以送达消息、触发定时器，或恢复自动推进",
-);
-const RESUME_AUTOMATIC: LocalizedText = LocalizedText::new("Let time run again", "恢复自动推进");
 
 /// A message with optional follow-up actions.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -42,15 +31,16 @@ impl Notice {
     pub(crate) fn no_violation(message: String, session: &Session) -> Self {
         let mut actions = counterexample_actions(session);
         if actions.is_empty() {
-            actions.push((INJECT_FAULTS, Intent::Overlay(Some(Overlay::Faults))));
+            actions.push((strings::INJECT_FAULTS, Intent::Overlay(Some(Overlay::Faults))));
         }
-        actions.push((SEARCH_COUNTEREXAMPLE, Intent::Overlay(Some(Overlay::Search))));
+        actions.push((strings::SEARCH, Intent::Overlay(Some(Overlay::Search))));
         Self { message, actions }
     }
 
     /// Creates the notice for a condition that was never reached, suggesting faults or another condition.
     pub(crate) fn not_found(message: String) -> Self {
-        let actions = [(INJECT_FAULTS, Overlay::Faults), (CHOOSE_CONDITION, Overlay::RunUntil)];
+        let actions =
+            [(strings::INJECT_FAULTS, Overlay::Faults), (strings::CHOOSE_CONDITION, Overlay::RunUntil)];
         Self {
             message,
             actions: actions.map(|(title, overlay)| (title, Intent::Overlay(Some(overlay)))).into(),
@@ -61,10 +51,10 @@ impl Notice {
     /// scheduling.
     pub(crate) fn run_ended(lang: Lang, session: &Session) -> Self {
         if session.world().is_manual() {
-            let actions = vec![(RESUME_AUTOMATIC, Intent::Act(Action::Automatic))];
-            return Self { message: MANUAL_MODE_HELP.get(lang).to_owned(), actions };
+            let actions = vec![(strings::RESUME_AUTOMATIC, Intent::Act(Action::Automatic))];
+            return Self { message: strings::MANUAL_MODE_HELP.get(lang).to_owned(), actions };
         }
-        page_words::RUN_ENDED.get(lang).to_owned().into()
+        strings::RUN_ENDED.get(lang).to_owned().into()
     }
 
     pub(crate) fn message(&self) -> &str {

@@ -102,15 +102,12 @@ fn time_readout(props: &PlaybackControlsProps) -> Html {
 }
 
 fn step_readout(props: &PlaybackControlsProps) -> Html {
-    let (step, total) = (props.playhead.step.clone(), props.playhead.total_steps.clone());
-    match props.lang {
-        Lang::En => html! {
-            <p class="step-readout">{ "step " }<b ref={step}></b>{ " of " }<span ref={total}></span></p>
-        },
-        Lang::Zh => html! {
-            <p class="step-readout">{ "第 " }<b ref={step}></b>{ " 步 / 共 " }<span ref={total}></span>{ " 步" }</p>
-        },
-    }
+    let parts = strings::STEP_COUNTER.get(props.lang).split_terminator(['{', '}']).map(|part| match part {
+        "step" => html! { <b ref={props.playhead.step.clone()}></b> },
+        "total" => html! { <span ref={props.playhead.total_steps.clone()}></span> },
+        text => Html::from(text),
+    });
+    html! { <p class="stepno">{ for parts }</p> }
 }
 
 /// Formats a speed such as `1/20×`.

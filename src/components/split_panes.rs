@@ -10,9 +10,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, PointerEvent};
 use yew::prelude::*;
 
-use crate::components::panels::pane_strings as words;
 use crate::platform::storage;
 use crate::state::intent::Intent;
+use crate::strings;
 
 const STORAGE_KEY: &str = "faultscope.panes";
 /// The distance that one arrow key press moves a splitter.
@@ -84,15 +84,15 @@ impl Pane {
 
     const fn splitter_label(self) -> LocalizedText {
         match self {
-            Self::Lesson => words::LESSON_WIDTH,
-            Self::Sidebar => words::SIDE_WIDTH,
-            Self::Timeline => words::TIME_HEIGHT,
-            Self::LogTable => words::LOGS_HEIGHT,
-            Self::Inspector => words::INSPECTOR_HEIGHT,
-            Self::Verdicts => words::VERDICTS_HEIGHT,
-            Self::Rules => words::RULES_HEIGHT,
-            Self::Statistics => words::STATISTICS_HEIGHT,
-            Self::EventLog => words::LOG_HEIGHT,
+            Self::Lesson => strings::LESSON_WIDTH,
+            Self::Sidebar => strings::SIDE_WIDTH,
+            Self::Timeline => strings::TIME_HEIGHT,
+            Self::LogTable => strings::LOGS_HEIGHT,
+            Self::Inspector => strings::INSPECTOR_HEIGHT,
+            Self::Verdicts => strings::VERDICTS_HEIGHT,
+            Self::Rules => strings::RULES_HEIGHT,
+            Self::Statistics => strings::STATISTICS_HEIGHT,
+            Self::EventLog => strings::LOG_HEIGHT,
         }
     }
 
@@ -232,7 +232,7 @@ pub(crate) fn splitter(pane: Pane, lang: Lang) -> Html {
     let orientation = if pane.is_width() { "vertical" } else { "horizontal" };
     html! {
         <div class={classes!("splitter", orientation)} data-pane={pane.class()} role="separator" tabindex="0" aria-orientation={orientation}
-            aria-label={pane.splitter_label().get(lang)} title={words::SPLIT_HELP.get(lang)} aria-valuemin="0" aria-valuemax="100"
+            aria-label={pane.splitter_label().get(lang)} title={strings::SPLIT_HELP.get(lang)} aria-valuemin="0" aria-valuemax="100"
             aria-valuenow="50" onfocus={Callback::from(|_: FocusEvent| update_aria())}
             onpointerdown={Callback::from(move |event: PointerEvent| on_drag_start(pane, &event))}
             onpointermove={Callback::from(move |event: PointerEvent| on_drag(pane, &event))}

@@ -7,11 +7,12 @@ use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::components::icons::{Icon, icon};
+use crate::components::panels::Menu;
 use crate::components::panels::variants::{correctness_icon, split_by_correctness, variant_item};
-use crate::components::panels::{Menu, pane_strings, strings};
 use crate::state::intent::{Intent, Overlay, ThemeChoice};
 use crate::state::session_handle::SessionHandle;
 use crate::state::view_mode::ViewMode;
+use crate::strings;
 
 /// The inputs of [`top_bar`].
 pub(crate) struct TopBarProps {
@@ -170,8 +171,8 @@ fn page_controls(props: &TopBarProps) -> Html {
     let compare = || {
         html! {
             <button type="button" class="toolbar-btn" onclick={open(Overlay::Compare)} aria-haspopup="dialog" aria-keyshortcuts="="
-                aria-label={pane_strings::COMPARE.get(lang)} title={pane_strings::COMPARE.get(lang)}>
-                { icon(Icon::Compare) }<span>{ pane_strings::COMPARE.get(lang) }</span>
+                aria-label={strings::COMPARE.get(lang)} title={strings::COMPARE.get(lang)}>
+                { icon(Icon::Compare) }<span>{ strings::COMPARE.get(lang) }</span>
             </button>
         }
     };

@@ -20,9 +20,9 @@ use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::components::icons::{Icon, icon};
-use crate::components::panels::strings;
 use crate::platform::embed;
 use crate::state::intent::{Intent, ThemeChoice};
+use crate::strings;
 
 /// Properties of [`Home`].
 #[derive(Clone, PartialEq, Properties)]

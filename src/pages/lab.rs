@@ -34,7 +34,6 @@ use yew::prelude::*;
 
 use crate::components::diagram::{DiagramCanvas, GestureEvent, PaintOptions, PointerListeners};
 use crate::components::notice::Notice;
-use crate::components::panels::pane_strings;
 use crate::components::spacetime::SpacetimeCanvas;
 use crate::components::split_panes;
 use crate::components::timeline::Playhead;
@@ -48,6 +47,7 @@ use crate::state::session_handle::SessionHandle;
 use crate::state::speed;
 use crate::state::speed::FrameClock;
 use crate::state::view_mode::ViewMode;
+use crate::strings;
 
 /// The maximum lag of the panels while scrubbing.
 const PANEL_REFRESH_DELAY_MS: u32 = 100;
@@ -380,7 +380,7 @@ impl LabPage {
             }
             Err(error) => {
                 self.handle.write(|session| session.set_comparison(None));
-                let message = pane_strings::COMPARISON_FAILED.fill(lang, &[("why", &error.message(lang))]);
+                let message = strings::COMPARISON_FAILED.fill(lang, &[("why", &error.message(lang))]);
                 self.notice = Some(message.into());
             }
         }

@@ -4,7 +4,7 @@
 //! The host page sets the language and theme, first in the URL and later by messages (`static/host.js`).
 //! Nothing is stored on the user's device, and the host's history is left alone.
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LAB_SUMMARIES;
 use gloo::events::EventListener;
 use js_sys::Reflect;
@@ -14,8 +14,7 @@ use yew::prelude::*;
 use crate::components::icons::{Icon, icon};
 use crate::platform::route;
 use crate::state::intent::{Intent, ThemeChoice};
-
-const OPEN_FULL_PAGE: LocalizedText = LocalizedText::new("Open in Faultscope", "在 Faultscope 中打开");
+use crate::strings;
 
 /// Returns whether the page is in embedded mode.
 pub(crate) fn is_embedded() -> bool {
@@ -82,8 +81,8 @@ pub(crate) fn full_page_link(current_spec: impl Fn() -> String + 'static, lang: 
     let onclick: Callback<MouseEvent> = update_href.reform(Into::into);
     let onpointerdown: Callback<PointerEvent> = update_href.reform(Into::into);
     html! {
-        <a class="full-page-link" href={route::base_url()} target="_blank" rel="noopener" title={OPEN_FULL_PAGE.get(lang)} {onfocus} {onclick} {onpointerdown}>
-            { icon(Icon::Share) }<span class="visually-hidden">{ OPEN_FULL_PAGE.get(lang) }</span>
+        <a class="full-page-link" href={route::base_url()} target="_blank" rel="noopener" title={strings::OPEN_FULL_PAGE.get(lang)} {onfocus} {onclick} {onpointerdown}>
+            { icon(Icon::Share) }<span class="visually-hidden">{ strings::OPEN_FULL_PAGE.get(lang) }</span>
         </a>
     }
 }

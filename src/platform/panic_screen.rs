@@ -6,9 +6,12 @@
 use std::cell::{Cell, RefCell};
 use std::panic::PanicHookInfo;
 
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::*;
 use web_sys::{Document, Element, HtmlElement, HtmlTextAreaElement};
+
+use crate::strings;
 
 thread_local! {
     /// The spec of the displayed run. Empty on the home page.
@@ -17,20 +20,10 @@ thread_local! {
     static HAS_PANICKED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// The language tag, title and message in both languages, since localisation itself may have failed.
-const MESSAGES: [(&str, &str, &str); 2] = [
-    (
-        "en",
-        "Faultscope failed",
-        "This is a mistake in the program, not in your run. The text below holds the whole run: copy it, reload the page, \
-         and please send it with a report.",
-    ),
-    (
-        "zh-CN",
-        "Faultscope 出错了",
-        "这是程序的错误，不是你的运行有问题。下面的文本包含整个运行：请复制它，重新加载页面，并随错误报告一起发送。",
-    ),
-];
+/// Joins all translations of `text`, since the chosen language is unknown after a panic.
+fn in_all_languages(text: LocalizedText) -> String {
+    Lang::ALL.map(|lang| text.get(lang)).join(" · ")
+}
 
 /// Stores the run spec to show after a panic.
 pub(crate) fn set_run_spec(text: &str) {
@@ -80,11 +73,11 @@ fn show(document: &Document, description: &str) -> Result<(), JsValue> {
     new_body.set_class_name("panic-screen");
     let main = append_element(document, &new_body, "main", "")?;
     main.set_attribute("role", "alert")?;
-    for (language, title, message) in MESSAGES {
+    for lang in Lang::ALL {
         let section = append_element(document, &main, "section", "")?;
-        section.set_attribute("lang", language)?;
-        append_element(document, &section, "h1", title)?;
-        append_element(document, &section, "p", message)?;
+        section.set_attribute("lang", lang.tag())?;
+        append_element(document, &section, "h1", strings::PANIC_TITLE.get(lang))?;
+        append_element(document, &section, "p", strings::PANIC_MESSAGE.get(lang))?;
     }
     append_element(document, &main, "pre", description)?;
     append_run_spec(document, &main)?;
@@ -97,15 +90,15 @@ fn append_run_spec(document: &Document, main: &Element) -> Result<(), JsValue> {
     area.set_read_only(true);
     area.set_rows(6);
     area.set_value(&run);
-    area.set_attribute("aria-label", "The run · 运行文本")?;
+    area.set_attribute("aria-label", &in_all_languages(strings::PANIC_RUN_SPEC))?;
     let buttons = append_element(document, main, "p", "")?;
-    for (name, label) in [("copy", "Copy · 复制"), ("reload", "Reload · 重新加载")] {
-        let button = append_element(document, &buttons, "button", label)?;
+    for (name, label) in [("copy", strings::COPY), ("reload", strings::RELOAD)] {
+        let button = append_element(document, &buttons, "button", &in_all_languages(label))?;
         button.set_attribute("type", "button")?;
         // `static/error-fallback.js` handles these buttons, since no Rust code may run after the panic.
         button.set_attribute("data-recovery", name)?;
     }
-    let home = append_element(document, &buttons, "a", "Home · 首页")?;
+    let home = append_element(document, &buttons, "a", &in_all_languages(strings::PANIC_HOME))?;
     home.set_attribute("href", "?")?;
     Ok(())
 }

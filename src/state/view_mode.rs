@@ -1,16 +1,15 @@
 //! View modes of the lab page. First-time visitors get a simplified view until they ask for all panels.
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::lesson_progress;
 use faultscope_framework::run::session::Session;
 use yew::prelude::*;
 
 use crate::platform::{embed, storage};
 use crate::state::intent::Intent;
+use crate::strings;
 
 const STORAGE_KEY: &str = "faultscope.whole";
-const SHOW_ALL: LocalizedText = LocalizedText::new("Show all panels", "显示全部面板");
-const EXIT_PRESENTATION: LocalizedText = LocalizedText::new("Leave the large view", "退出大屏");
 
 /// The set of panels that the lab page shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,8 +57,8 @@ impl ViewMode {
     /// Renders the button that switches to the full view.
     pub(crate) fn full_view_button(self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let title = match self {
-            Self::Simple => SHOW_ALL,
-            Self::Presentation => EXIT_PRESENTATION,
+            Self::Simple => strings::SHOW_ALL_PANELS,
+            Self::Presentation => strings::EXIT_PRESENTATION,
             Self::Full => return html! {},
         };
         let onclick = on_intent.reform(|_: MouseEvent| Intent::SetViewMode(Self::Full));

@@ -4,7 +4,7 @@ use std::io::Write;
 
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, limit_text};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, unknown_name_message};
+use faultscope_framework::lab::i18n::{Lang, unknown_name_message};
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{
@@ -14,6 +14,7 @@ use serde_json::{Map, Value, json};
 
 use crate::arguments::{Budget, DisksArg, ExploreArgs};
 use crate::error::{CliError, CliOutcome};
+use crate::strings;
 use crate::{progress, run};
 
 /// The number of states generated between progress updates.
@@ -79,7 +80,7 @@ fn resolve_properties(args: &ExploreArgs, session: &Session) -> Result<Vec<&'sta
     let known: Vec<&'static str> = session.properties().iter().map(|property| property.id).collect();
     let find = |word: &String| {
         known.iter().copied().find(|id| id == word).ok_or_else(|| {
-            let template = LocalizedText::new("no property is called “{word}”", "没有名为“{word}”的性质");
+            let template = strings::UNKNOWN_PROPERTY;
             CliError::Input(unknown_name_message(template, word, &known, Lang::En))
         })
     };

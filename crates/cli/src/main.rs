@@ -17,6 +17,7 @@ mod progress;
 mod rules;
 mod run;
 mod script;
+mod strings;
 mod suggestions;
 mod tools;
 mod unused_options;

@@ -4,7 +4,7 @@ use std::io::Write;
 
 use faultscope_framework::analysis::explain::{Cause, CauseSearch, Change, Explanation, MAX_REPLAYS};
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, unknown_name_message};
+use faultscope_framework::lab::i18n::{Lang, unknown_name_message};
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_framework::run::session::Session;
@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use crate::arguments::WhyArgs;
 use crate::error::{CliError, CliOutcome};
+use crate::strings;
 use crate::{progress, run};
 
 /// The number of replays between progress updates.
@@ -50,7 +51,7 @@ fn select_property(args: &WhyArgs, session: &Session) -> Result<Option<&'static 
     let known: Vec<&'static str> = session.properties().iter().map(|property| property.id).collect();
     if let Some(name) = &args.property {
         return known.iter().copied().find(|id| id == name).map(Some).ok_or_else(|| {
-            let template = LocalizedText::new("no property is called “{word}”", "没有名为“{word}”的性质");
+            let template = strings::UNKNOWN_PROPERTY;
             CliError::Input(unknown_name_message(template, name, &known, Lang::En))
         });
     }
@@ -85,14 +86,9 @@ fn report_no_violation(
     let lang = args.lang.into();
     let message = match (id, status) {
         (Some(id), Some((kind, outcome))) => {
-            LocalizedText::new("{id}: {title}; there is nothing to explain", "{id}：{title}，没有需要解释的")
-                .fill(lang, &[("id", id), ("title", outcome.title(kind).get(lang))])
+            strings::NOTHING_TO_EXPLAIN.fill(lang, &[("id", id), ("title", outcome.title(kind).get(lang))])
         }
-        _ => LocalizedText::new(
-            "no property is broken or unmet up to {time}; there is nothing to explain",
-            "截至 {time}，没有性质被违反或未达成，没有需要解释的",
-        )
-        .fill(lang, &[("time", &format_seconds(session.end_us()))]),
+        _ => strings::NO_VIOLATION_TO_EXPLAIN.fill(lang, &[("time", &format_seconds(session.end_us()))]),
     };
     writeln!(out, "{message}")?;
     Ok(CliOutcome::Failed)

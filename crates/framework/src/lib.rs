@@ -18,3 +18,4 @@ pub mod examples;
 pub mod lab;
 pub mod render;
 pub mod run;
+mod strings;

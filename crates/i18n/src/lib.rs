@@ -5,6 +5,7 @@
 //! crate has no dependencies. See [`codegen`] for the catalogue format.
 
 pub mod codegen;
+pub mod locales;
 
 /// A line and its indented children.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 //! message.
 
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{InFlightMessage, Node};
@@ -14,8 +14,6 @@ use crate::strings;
 
 /// The maximum number of nodes listed around the selection. The rest are counted and reachable by shortcut.
 const MAX_NODES: usize = 60;
-const MORE_NODES: LocalizedText =
-    LocalizedText::new("{count} more: N and B pick them up one by one", "另有 {count} 个：按 N、B 逐个选中");
 /// The maximum number of messages listed. The rest are counted.
 const MAX_MESSAGES: usize = 40;
 
@@ -39,7 +37,7 @@ pub(crate) fn accessible_list(props: &PanelProps) -> Html {
             <ul>
                 { for nodes.into_iter().map(|item| row(item, props)) }
                 if omitted_nodes > 0 {
-                    <li key="more">{ MORE_NODES.fill(lang, &[("count", &omitted_nodes.to_string())]) }</li>
+                    <li key="more">{ strings::MORE_NODES.fill(lang, &[("count", &omitted_nodes.to_string())]) }</li>
                 }
             </ul>
             <p class="label">{ strings::MESSAGES.get(lang) }</p>
@@ -123,7 +121,7 @@ pub(crate) fn describe_message(session: &Session, flight: &InFlightMessage, lang
     let text = match (flight.held, flight.waiting) {
         (true, _) => strings::MESSAGE_HELD,
         (false, true) => strings::MESSAGE_WAITING,
-        (false, false) => strings::MESSAGE,
+        (false, false) => strings::MESSAGE_IN_FLIGHT,
     };
     let time = format_time(flight.arrives_us.saturating_sub(session.now_us()));
     text.fill(lang, &[("message", &message), ("from", &from), ("to", &to), ("time", &time)])

@@ -7,11 +7,12 @@ use faultscope_framework::lab::{CodeLine, Correctness, Lab};
 use faultscope_framework::run::session::Session;
 use yew::prelude::*;
 
+use super::PanelProps;
 use super::command::Commands;
 use super::variants::correctness_icon;
-use super::{PanelProps, strings};
 use crate::platform::route;
 use crate::state::intent::{Intent, LessonIntent, Overlay};
+use crate::strings;
 
 /// Properties of [`About`].
 #[derive(Clone, PartialEq, Properties)]

@@ -2,25 +2,16 @@
 //! opened run is kept as a separate branch.
 
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_scaled, format_thousands, parse_scaled};
 use faultscope_sim::{Action, ActionTime, ScheduledAction};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::{PanelProps, strings};
+use super::PanelProps;
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::Intent;
-
-const TITLE: LocalizedText = LocalizedText::new("Actions of this run", "本次运行的操作");
-const NO_ACTIONS: LocalizedText =
-    LocalizedText::new("Nobody has done anything to this run.", "还没有对本次运行做过任何操作。");
-const TIME_LABEL: LocalizedText = LocalizedText::new("When, in ms", "时间，毫秒");
-const ACTION_LABEL: LocalizedText =
-    LocalizedText::new("What, as in a run's text", "操作，写法与运行文本相同");
-const REMOVE: LocalizedText = LocalizedText::new("Remove: {what}", "移除：{what}");
-const SEEK_TO_ACTION: LocalizedText = LocalizedText::new("Go there: {what}", "跳到：{what}");
-const ADD: LocalizedText = LocalizedText::new("Add", "添加");
+use crate::strings;
 
 /// The maximum number of actions listed around the cursor.
 const MAX_LISTED: usize = 100;
@@ -48,7 +39,7 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
             on_intent.reform(move |_: MouseEvent| Intent::ReplaceActions(rest.clone()))
         };
         let seek = on_intent.reform(move |_: MouseEvent| Intent::SeekTime(at_us));
-        let (on_intent, label) = (on_intent.clone(), TIME_LABEL.get(lang));
+        let (on_intent, label) = (on_intent.clone(), strings::ACTION_LIST_TIME.get(lang));
         let onchange = Callback::from(move |event: Event| {
             let field = event.target_unchecked_into::<HtmlInputElement>();
             match parse_scaled(&field.value(), 3) {
@@ -63,16 +54,16 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
         html! {
             <li key={format!("{index} {}", pinned.action)} class={(at_us > now_us).then_some("later")}>
                 <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={label} value={format_scaled(at_us, 3)} {onchange} />
-                <button type="button" class="action-text" onclick={seek} title={SEEK_TO_ACTION.fill(lang, &[("what", &description)])}>{ &description }</button>
-                <button type="button" class="close" onclick={remove} aria-label={REMOVE.fill(lang, &[("what", &description)])}>{ icon(Icon::Close) }</button>
+                <button type="button" class="action-text" onclick={seek} title={strings::ACTION_LIST_SEEK.fill(lang, &[("what", &description)])}>{ &description }</button>
+                <button type="button" class="close" onclick={remove} aria-label={strings::ACTION_LIST_REMOVE.fill(lang, &[("what", &description)])}>{ icon(Icon::Close) }</button>
             </li>
         }
     };
     let hidden = visible - (last - first);
     html! {
         <>
-            <h3 class="label">{ TITLE.get(lang) }</h3>
-            if visible == 0 { <p class="note">{ NO_ACTIONS.get(lang) }</p> }
+            <h3 class="label">{ strings::ACTION_LIST_TITLE.get(lang) }</h3>
+            if visible == 0 { <p class="note">{ strings::ACTION_LIST_EMPTY.get(lang) }</p> }
             <ol class="action-list">{ for (first..last).map(row) }</ol>
             if hidden > 0 { <p class="note">{ strings::MORE.fill(lang, &[("count", &format_thousands(hidden as u64))]) }</p> }
             <AddForm {now_us} {boots} actions={actions.to_vec()} {lang} on_intent={on_intent.clone()} />
@@ -131,10 +122,10 @@ fn AddForm(props: &AddFormProps) -> Html {
     html! {
         <form class={classes!("add-action", parse_error.is_some().then_some("wrong"))} {onsubmit}>
             <div class="control">
-                <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={TIME_LABEL.get(lang)} value={time} oninput={on_time_input} />
-                <input class="field code" type="text" autocomplete="off" spellcheck="false" aria-label={ACTION_LABEL.get(lang)} placeholder="crash.n2"
+                <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={strings::ACTION_LIST_TIME.get(lang)} value={time} oninput={on_time_input} />
+                <input class="field code" type="text" autocomplete="off" spellcheck="false" aria-label={strings::ACTION_LIST_ACTION.get(lang)} placeholder="crash.n2"
                     value={(*action_text).clone()} oninput={on_action_input} aria-invalid={parse_error.is_some().then_some("true")} />
-                <button type="submit" class="btn" {disabled}>{ ADD.get(lang) }</button>
+                <button type="submit" class="btn" {disabled}>{ strings::ACTION_LIST_ADD.get(lang) }</button>
             </div>
             if let Some(parse_error) = parse_error { <p class="help" role="alert">{ parse_error }</p> }
         </form>

@@ -8,11 +8,12 @@ use faultscope_sim::{MonitorStatus, PropertyKind};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use super::PanelProps;
 use super::sheet::Sheet;
-use super::{PanelProps, strings};
 use crate::components::icons::{Icon, icon};
 use crate::platform::route;
 use crate::state::intent::{BranchIntent, Intent};
+use crate::strings;
 
 /// The list of the run's branches.
 #[component]
@@ -68,7 +69,7 @@ fn branch_row(
                     <span class="muted">{ strings::CURRENT_BRANCH.get(lang) }</span>
                 } else {
                     <button type="button" class="btn" onclick={emit(BranchIntent::Switch(id))}>{ icon(Icon::Play) }{ strings::SWITCH.get(lang) }</button>
-                    <button type="button" class="btn" onclick={compare} aria-pressed={(**compared == Some(id)).to_string()}>{ strings::COMPARE.get(lang) }</button>
+                    <button type="button" class="btn" onclick={compare} aria-pressed={(**compared == Some(id)).to_string()}>{ strings::COMPARE_BRANCH.get(lang) }</button>
                 }
                 <a class="btn" href={url}>{ icon(Icon::Share) }{ strings::BRANCH_LINK.get(lang) }</a>
                 if has_others {
@@ -129,14 +130,14 @@ fn comparison_table(
     html! {
         <>
             <h3 class="label">{ strings::COMPARED.fill(lang, &[("step", &format_thousands(step)), ("time", &format_time(comparison.fork_us)), ("until", &format_time(comparison.until_us))]) }</h3>
-            <button type="button" class="btn" onclick={seek}>{ strings::GO_TO_DIVERGENCE.get(lang) }</button>
+            <button type="button" class="btn" onclick={seek}>{ strings::GO_TO_BRANCH_DIVERGENCE.get(lang) }</button>
             <table class="compare">
                 <thead><tr><td></td><th scope="col">{ title(ours) }</th><th scope="col">{ title(theirs) }</th></tr></thead>
                 <tbody>
                     <tr><th scope="row">{ strings::FIRST_DIFFERENCE.get(lang) }</th><td>{ first_difference(ours) }</td><td>{ first_difference(theirs) }</td></tr>
-                    { count_row(strings::ARRIVED.get(lang), ours.messages, theirs.messages) }
-                    { count_row(strings::LOST_COUNT.get(lang), ours.lost, theirs.lost) }
-                    { count_row(strings::ANSWERED.get(lang), ours.replies, theirs.replies) }
+                    { count_row(strings::MESSAGES_ARRIVED.get(lang), ours.messages, theirs.messages) }
+                    { count_row(strings::MESSAGES_LOST.get(lang), ours.lost, theirs.lost) }
+                    { count_row(strings::BRANCH_COMMANDS_ANSWERED.get(lang), ours.replies, theirs.replies) }
                     { for verdicts.map(|(ours, theirs)| verdict_row(session, ours, theirs, lang)) }
                 </tbody>
             </table>

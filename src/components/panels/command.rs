@@ -8,9 +8,10 @@ use faultscope_sim::{Action, Node, Status};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::{PanelProps, strings};
+use super::PanelProps;
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::{Intent, Selection};
+use crate::strings;
 
 /// Properties of [`CommandForm`].
 #[derive(Clone, PartialEq, Properties)]

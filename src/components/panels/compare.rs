@@ -11,10 +11,11 @@ use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::variants::correctness_icon;
-use super::{PanelProps, pane_strings as words, statistics, verdicts};
+use super::{PanelProps, statistics, verdicts};
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::Intent;
 use crate::state::reopen;
+use crate::strings;
 
 /// Display data for two compared runs.
 #[derive(Clone, PartialEq)]
@@ -33,11 +34,10 @@ impl ComparisonSummary {
     /// Formats the comparison's heading.
     pub(crate) fn title(&self, lang: Lang) -> String {
         let [first, second] = &self.names;
-        let title = words::COMPARISON_TITLE.fill(lang, &[("first", first), ("second", second)]);
-        match (self.note, lang) {
-            (None, _) => title,
-            (Some(note), Lang::En) => format!("{title}, {}", note.get(lang)),
-            (Some(note), Lang::Zh) => format!("{title}，{}", note.get(lang)),
+        let title = strings::COMPARISON_TITLE.fill(lang, &[("first", first), ("second", second)]);
+        match self.note {
+            None => title,
+            Some(note) => title + strings::LIST_SEPARATOR.get(lang) + note.get(lang),
         }
     }
 }
@@ -52,16 +52,16 @@ pub(crate) fn cost_table(
 ) -> Html {
     let end = on_intent.reform(|_: MouseEvent| Intent::Compare(None));
     html! {
-        <section class="section comparison" aria-label={words::COMPARE.get(lang)}>
+        <section class="section comparison" aria-label={strings::COMPARE.get(lang)}>
             <h2 class="title">{ summary.title(lang) }</h2>
             { divergence_note(first, summary, lang, on_intent) }
             if !summary.omitted.is_empty() {
                 <p class="note bad" role="alert">
-                    { words::NOT_APPLICABLE.fill(lang, &[("second", &summary.names[1]), ("what", &summary.omitted.join(" "))]) }
+                    { strings::NOT_APPLICABLE.fill(lang, &[("second", &summary.names[1]), ("what", &summary.omitted.join(" "))]) }
                 </p>
             }
             <table class="compare">
-                <caption class="label">{ words::COSTS.fill(lang, &[("time", &format_time(first.now_us()))]) }</caption>
+                <caption class="label">{ strings::COSTS.fill(lang, &[("time", &format_time(first.now_us()))]) }</caption>
                 <thead><tr><td></td>{ for summary.names.iter().map(|name| html! { <th scope="col">{ name }</th> }) }</tr></thead>
                 <tbody>{ cost_rows(&first.statistics(), &second.statistics(), lang) }</tbody>
                 { verdict_rows(first, second, lang) }
@@ -69,7 +69,7 @@ pub(crate) fn cost_table(
             { for [first, second].into_iter().zip(&summary.names).map(|(session, name)| {
                 verdicts::assumption_warning(session, &format!("{name}: "), lang)
             }) }
-            <button type="button" class="btn" onclick={end}>{ icon(Icon::Close) }{ words::END_COMPARISON.get(lang) }</button>
+            <button type="button" class="btn" onclick={end}>{ icon(Icon::Close) }{ strings::END_COMPARISON.get(lang) }</button>
         </section>
     }
 }
@@ -81,24 +81,24 @@ fn divergence_note(
     on_intent: &Callback<Intent>,
 ) -> Html {
     let Some(step) = summary.last_shared_step else {
-        return html! { <p class="note">{ words::NOT_DIVERGED.get(lang) }</p> };
+        return html! { <p class="note">{ strings::NOT_DIVERGED.get(lang) }</p> };
     };
     let at_us = first.run().index().get(step as usize).map_or_else(|| first.end_us(), |entry| entry.at_us);
     let label =
-        words::DIVERGED.fill(lang, &[("step", &format_thousands(step)), ("time", &format_time(at_us))]);
+        strings::DIVERGED.fill(lang, &[("step", &format_thousands(step)), ("time", &format_time(at_us))]);
     let seek = on_intent.reform(move |_: MouseEvent| Intent::SeekStep(step));
     html! {
-        <p class="note">{ label }{ " " }<button type="button" class="link" onclick={seek}>{ words::GO_TO_DIVERGENCE.get(lang) }</button></p>
+        <p class="note">{ label }{ " " }<button type="button" class="link" onclick={seek}>{ strings::GO_TO_DIVERGENCE.get(lang) }</button></p>
     }
 }
 
 fn cost_rows(first: &Statistics, second: &Statistics, lang: Lang) -> Html {
     let messages = |statistics: &Statistics| {
         [
-            (words::MESSAGES_SENT, format_thousands(statistics.sum(|kind| kind.stats.sent))),
-            (words::MESSAGES_ARRIVED, format_thousands(statistics.sum(|kind| kind.stats.delivered))),
-            (words::MESSAGES_LOST, format_thousands(statistics.sum(|kind| kind.stats.lost))),
-            (words::MESSAGES_IN_FLIGHT, format_thousands(statistics.sum(|kind| kind.in_flight))),
+            (strings::MESSAGES_SENT, format_thousands(statistics.sum(|kind| kind.stats.sent))),
+            (strings::MESSAGES_ARRIVED, format_thousands(statistics.sum(|kind| kind.stats.delivered))),
+            (strings::MESSAGES_LOST, format_thousands(statistics.sum(|kind| kind.stats.lost))),
+            (strings::MESSAGES_IN_FLIGHT, format_thousands(statistics.sum(|kind| kind.in_flight))),
         ]
     };
     let metrics = |statistics: &Statistics| {
@@ -117,7 +117,7 @@ fn verdict_rows(first: &Session, second: &Session, lang: Lang) -> Html {
     let verdict_text = |session: &Session, id: &str| {
         let property = session.properties().iter().find(|property| property.id == id);
         property.map_or_else(
-            || words::NOT_CHECKED.get(lang).to_owned(),
+            || strings::NOT_CHECKED.get(lang).to_owned(),
             |property| {
                 verdicts::verdict_label(
                     &verdict::for_session(session, property),
@@ -146,7 +146,7 @@ fn verdict_rows(first: &Session, second: &Session, lang: Lang) -> Html {
             row(info.map_or(id, |info| info.title.get(lang)), &ours, &theirs)
         })
         .collect();
-    let title = if rows.is_empty() { words::SAME_VERDICTS } else { words::VERDICTS_DIFFER };
+    let title = if rows.is_empty() { strings::SAME_VERDICTS } else { strings::VERDICTS_DIFFER };
     html! { <tbody><tr><th class="label" colspan="3" scope="colgroup">{ title.get(lang) }</th></tr>{ for rows }</tbody> }
 }
 
@@ -163,12 +163,12 @@ pub(crate) fn CompareSheet(props: &PanelProps) -> Html {
     let branches = session.branches();
     let branches: Vec<_> = branches.iter().filter(|branch| !branch.is_current).collect();
     html! {
-        <Sheet title={words::COMPARE_WITH.get(lang)} class="compare-sheet" {lang} on_intent={props.on_intent.clone()}>
-            <p class="note">{ words::COMPARE_NOTE.get(lang) }</p>
-            <h3 class="label">{ words::OTHER_SETTING.get(lang) }</h3>
+        <Sheet title={strings::COMPARE_WITH.get(lang)} class="compare-sheet" {lang} on_intent={props.on_intent.clone()}>
+            <p class="note">{ strings::COMPARE_NOTE.get(lang) }</p>
+            <h3 class="label">{ strings::OTHER_SETTING.get(lang) }</h3>
             <SettingField panel={props.clone()} />
-            <h3 class="label">{ words::OTHER_BRANCH.get(lang) }</h3>
-            if branches.is_empty() { <p class="help">{ words::NO_BRANCHES.get(lang) }</p> }
+            <h3 class="label">{ strings::OTHER_BRANCH.get(lang) }</h3>
+            if branches.is_empty() { <p class="help">{ strings::NO_BRANCHES.get(lang) }</p> }
             <ul class="choices">
                 { for branches.into_iter().map(|branch| html! {
                     <li><button type="button" class="choice" onclick={branch_comparison(&session, branch.id).map(versus)}>
@@ -176,7 +176,7 @@ pub(crate) fn CompareSheet(props: &PanelProps) -> Html {
                     </button></li>
                 }) }
             </ul>
-            <h3 class="label">{ words::OTHER_VARIANT.get(lang) }</h3>
+            <h3 class="label">{ strings::OTHER_VARIANT.get(lang) }</h3>
             <ul class="choices">
                 { for others.map(|variant| {
                     let about = variant.info();
@@ -247,14 +247,14 @@ fn SettingField(props: &SettingFieldProps) -> Html {
     html! {
         <form class={classes!("setting", is_invalid.then_some("wrong"))} {onsubmit}>
             <div class="control">
-                <select class="field" aria-label={words::SETTING.get(lang)} onchange={choose}>
+                <select class="field" aria-label={strings::SETTING.get(lang)} onchange={choose}>
                     { for schema.iter().enumerate().map(|(index, setting)| html! {
                         <option value={setting.key} selected={index == *chosen}>{ setting.title.get(lang) }</option>
                     }) }
                 </select>
-                <input class="field code" type="text" autocomplete="off" spellcheck="false" aria-label={words::VALUE.get(lang)}
+                <input class="field code" type="text" autocomplete="off" spellcheck="false" aria-label={strings::VALUE.get(lang)}
                     placeholder={value} value={(*draft).clone()} {oninput} aria-invalid={is_invalid.then_some("true")} />
-                <button type="submit" class="btn" disabled={draft.trim().is_empty()}>{ words::START_COMPARISON.get(lang) }</button>
+                <button type="submit" class="btn" disabled={draft.trim().is_empty()}>{ strings::START_COMPARISON.get(lang) }</button>
             </div>
             <p class="help" role={is_invalid.then_some("alert")}>
                 { (*error_text).clone().unwrap_or_else(|| format!("{} ({})", setting.help.get(lang), setting.expected())) }

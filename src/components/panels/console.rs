@@ -2,24 +2,15 @@
 
 use faultscope_framework::lab::appearance::Severity;
 use faultscope_framework::lab::console::{ConsoleLine, Gauge};
-use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::units::format_time;
 use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::{Icon, icon};
+use crate::strings;
 
 /// The number of most recent lines shown.
 const MAX_LINES: usize = 60;
-
-const TITLE: LocalizedText = LocalizedText::new("On call: what has reached you", "值班：你收到的信息");
-const METRICS: LocalizedText = LocalizedText::new("Metrics, as last heard", "指标（最后一次收到的值）");
-const LINES_TITLE: LocalizedText =
-    LocalizedText::new("Alerts and logs, newest first", "告警与日志（最新在前）");
-const NONE_YET: LocalizedText = LocalizedText::new("Nothing has come yet.", "还没有收到任何信息。");
-const AGO: LocalizedText = LocalizedText::new("{time} ago", "{time} 前");
-const LATE: LocalizedText = LocalizedText::new("{time} late", "迟到 {time}");
-const ALERT: LocalizedText = LocalizedText::new("Alert", "告警");
 
 /// The delivery delay from which a line is labelled as late.
 const LATE_THRESHOLD_US: u64 = 500_000;
@@ -32,7 +23,8 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
     let Some(console) = session.variant().console(session.world(), lang) else { return html! {} };
     let now_us = session.now_us();
     let gauge = |gauge: &Gauge| {
-        let ago = AGO.fill(lang, &[("time", &format_time(now_us.saturating_sub(gauge.received_us)))]);
+        let ago = strings::CONSOLE_AGO
+            .fill(lang, &[("time", &format_time(now_us.saturating_sub(gauge.received_us)))]);
         html! {
             <div key={gauge.name.clone()} class={tone_class(gauge.severity)}>
                 <dt>{ &gauge.name }</dt><dd><b>{ &gauge.value }</b><span>{ ago }</span></dd>
@@ -46,19 +38,19 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
                 <time>{ format_time(line.written_us) }</time>
                 <b>{ line.from.to_string() }</b>
                 <span>
-                    if line.is_alert { { icon(Icon::Pending) }<span class="visually-hidden">{ ALERT.get(lang) }</span> }
+                    if line.is_alert { { icon(Icon::Pending) }<span class="visually-hidden">{ strings::CONSOLE_ALERT.get(lang) }</span> }
                     { &line.text }
-                    if delay_us >= LATE_THRESHOLD_US { <i>{ LATE.fill(lang, &[("time", &format_time(delay_us))]) }</i> }
+                    if delay_us >= LATE_THRESHOLD_US { <i>{ strings::CONSOLE_LATE.fill(lang, &[("time", &format_time(delay_us))]) }</i> }
                 </span>
             </li>
         }
     };
     html! {
-        <section class="console" aria-label={TITLE.get(lang)} tabindex="0">
-            <h3 class="label">{ METRICS.get(lang) }</h3>
+        <section class="console" aria-label={strings::CONSOLE_TITLE.get(lang)} tabindex="0">
+            <h3 class="label">{ strings::CONSOLE_METRICS.get(lang) }</h3>
             <dl>{ for console.gauges.iter().map(gauge) }</dl>
-            <h3 class="label">{ LINES_TITLE.get(lang) }</h3>
-            if console.lines.is_empty() { <p class="note">{ NONE_YET.get(lang) }</p> }
+            <h3 class="label">{ strings::CONSOLE_LINES.get(lang) }</h3>
+            if console.lines.is_empty() { <p class="note">{ strings::CONSOLE_EMPTY.get(lang) }</p> }
             <ol>{ for console.lines.iter().rev().take(MAX_LINES).map(line) }</ol>
         </section>
     }

@@ -10,9 +10,10 @@ use faultscope_sim::{Action, ArmedTimer, InFlightMessage, InboxOrder, Node, Stat
 use serde_json::Value;
 use yew::prelude::*;
 
-use super::{fault_forms, strings};
+use super::fault_forms;
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::Intent;
+use crate::strings;
 
 /// The preset clock offset.
 const SKEW_US: i64 = 500_000;

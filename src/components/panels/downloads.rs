@@ -16,21 +16,16 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::{PanelProps, strings};
+use super::PanelProps;
 use crate::components::icons::{Icon, icon};
 use crate::platform::{files, host};
 use crate::state::preferences;
+use crate::strings;
 
 /// The width and height of an exported diagram, in pixels.
 const DIAGRAM_SIZE: (f64, f64) = (760.0, 520.0);
 /// The width of an exported space-time diagram, in pixels.
 const SPACETIME_WIDTH: f64 = 1104.0;
-
-const PNG_TITLE: LocalizedText = LocalizedText::new("Picture in pixels", "像素图片");
-const PNG_HELP: LocalizedText = LocalizedText::new(
-    "The same as PNG, twice as fine as a plain screen.",
-    "同一画面，PNG，精度为普通屏幕的两倍。",
-);
 
 /// A downloadable format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -82,7 +77,7 @@ impl ExportFormat {
         match self {
             Self::Run => (strings::FILE_RUN, strings::FILE_RUN_HELP),
             Self::Svg => (strings::FILE_PICTURE, strings::FILE_PICTURE_HELP),
-            Self::Png => (PNG_TITLE, PNG_HELP),
+            Self::Png => (strings::FILE_PNG, strings::FILE_PNG_HELP),
             Self::Spacetime => (strings::FILE_SPACETIME, strings::FILE_SPACETIME_HELP),
             Self::Animation => (strings::FILE_ANIMATION, strings::FILE_ANIMATION_HELP),
             Self::Events => (strings::FILE_EVENTS, strings::FILE_EVENTS_HELP),

@@ -18,12 +18,13 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::{PanelProps, strings};
+use super::PanelProps;
 use crate::components::icons::{Icon, icon};
 use crate::components::split_panes;
 use crate::components::split_panes::Pane;
 use crate::state::highlight::ResolvedHighlight;
 use crate::state::intent::Intent;
+use crate::strings;
 
 /// The number of extra lines rendered above and below the viewport.
 const OVERSCAN_LINES: u64 = 8;

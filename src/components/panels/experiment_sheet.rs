@@ -12,10 +12,11 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
+use super::PanelProps;
 use super::settings::Field;
 use super::sheet::Sheet;
-use super::{PanelProps, strings};
 use crate::components::icons::{Icon, icon};
+use crate::strings;
 use crate::worker::{now_ms, send_request};
 
 /// The target duration of one worker request. Cancellation is checked between requests.

@@ -4,9 +4,10 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_sim::Action;
 use yew::prelude::*;
 
-use super::{PanelProps, strings};
+use super::PanelProps;
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::{Intent, Overlay, Tool};
+use crate::strings;
 
 /// Each tool with its icon, label, shortcut and help text.
 const TOOLS: [(Option<Tool>, Icon, LocalizedText, &str, LocalizedText); 5] = [

@@ -7,7 +7,7 @@ use faultscope_framework::lab::units::parse_scaled;
 use faultscope_framework::run::session::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults, Session};
 use faultscope_sim::{Action, FaultKind, Latency, LatencyDistribution, Links, NodeAction, World};
 
-use super::strings;
+use crate::strings;
 
 /// The target of a fault: a node, or all nodes of a zone (zero-based).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

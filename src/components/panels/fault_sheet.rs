@@ -8,16 +8,17 @@ use faultscope_sim::{Action, ActiveFault};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
+use super::PanelProps;
 use super::action_list::ActionList;
 use super::fault_forms::{
     Amount, FaultTarget, LinkFault, NodeFault, Side, links_between, parse_random_faults, partition,
     unassumed_fault, validate,
 };
 use super::sheet::Sheet;
-use super::{PanelProps, strings};
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::{Intent, Selection};
 use crate::state::session_handle::SessionHandle;
+use crate::strings;
 
 /// The sheet with all fault forms.
 #[component]

@@ -11,11 +11,12 @@ use faultscope_sim::{DeliveryOutcome, InFlightMessage, Node, Status};
 use serde_json::Value;
 use yew::prelude::*;
 
-use super::{PanelProps, context_actions, strings, value};
+use super::{PanelProps, context_actions, value};
 use crate::components::icons::{Icon, icon};
 use crate::components::split_panes;
 use crate::components::split_panes::Pane;
 use crate::state::intent::{Intent, Overlay, Selection};
+use crate::strings;
 
 /// The inspector pane.
 #[component]

@@ -1,6 +1,5 @@
 //! The diagram's legend, with each symbol drawn as in the diagram.
 
-use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::render::diagram::{LegendEntry, legend};
 use faultscope_scene::{SvgOptions, Theme, svg};
 use yew::prelude::*;
@@ -8,8 +7,7 @@ use yew::prelude::*;
 use super::PanelProps;
 use super::sheet::Sheet;
 use crate::state::intent::{Intent, Overlay};
-
-const TITLE: LocalizedText = LocalizedText::new("Key to the picture", "图例");
+use crate::strings;
 
 /// The legend sheet.
 #[component]
@@ -17,7 +15,7 @@ pub(crate) fn LegendSheet(props: &PanelProps) -> Html {
     let lang = props.lang;
     let entries = legend(props.handle.read().lab(), lang);
     html! {
-        <Sheet title={TITLE.get(lang)} class="legend-sheet" {lang} on_intent={props.on_intent.clone()}>
+        <Sheet title={strings::LEGEND_TITLE.get(lang)} class="legend-sheet" {lang} on_intent={props.on_intent.clone()}>
             <ul>{ for entries.iter().enumerate().map(|(index, entry)| legend_entry(index, entry)) }</ul>
         </Sheet>
     }
@@ -35,6 +33,6 @@ fn legend_entry(index: usize, entry: &LegendEntry) -> Html {
 /// Renders the button in the diagram's corner that opens the legend.
 pub(crate) fn open_button(lang: faultscope_framework::lab::i18n::Lang, on_intent: &Callback<Intent>) -> Html {
     let onclick = on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Legend)));
-    let title = TITLE.get(lang);
+    let title = strings::LEGEND_TITLE.get(lang);
     html! { <button type="button" class="legend-btn" {onclick} aria-haspopup="dialog" aria-label={title} {title}>{ "?" }</button> }
 }

@@ -14,12 +14,13 @@ use yew::prelude::*;
 use super::about::{self, About};
 use super::annotated_text::AnnotatedText;
 use super::command::Commands;
-use super::{LogTablePanel, PanelProps, pane_strings, strings};
+use super::{LogTablePanel, PanelProps};
 use crate::components::icons::{Icon, icon};
 use crate::platform::focus;
 use crate::state::intent::{Intent, LessonIntent, Overlay};
 use crate::state::lesson::LessonState;
 use crate::state::progress;
+use crate::strings;
 
 /// Properties of [`LessonPanel`].
 #[derive(Clone, PartialEq, Properties)]
@@ -446,7 +447,7 @@ fn lesson_list(lab: &'static Lab, open: Option<&str>, cx: &RenderContext) -> Htm
         let name = source.title.get(lang);
         let onclick = cx.on_click(LessonIntent::Open(source.id));
         let glyph = if progress::is_completed(lab.id, source.id) {
-            html! { <span class="pass">{ icon(Icon::Check) }<span class="visually-hidden">{ pane_strings::DONE.get(lang) }</span></span> }
+            html! { <span class="pass">{ icon(Icon::Check) }<span class="visually-hidden">{ strings::DONE.get(lang) }</span></span> }
         } else {
             icon(Icon::Lesson)
         };

@@ -1,7 +1,6 @@
 //! A table of all servers' replicated logs at the cursor, showing missing entries and each commit index.
 
 use faultscope_framework::lab::appearance::Cell;
-use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::render::log_table::{LogRow, LogTable, log_table};
 use yew::prelude::*;
 
@@ -9,15 +8,10 @@ use super::PanelProps;
 use crate::components::split_panes;
 use crate::components::split_panes::Pane;
 use crate::state::intent::{Intent, Selection};
+use crate::strings;
 
 /// The number of log indices shown.
 const MAX_COLUMNS: usize = 7;
-
-const TITLE: LocalizedText = LocalizedText::new("Logs", "各节点的日志");
-const EMPTY: LocalizedText = LocalizedText::new("empty", "空");
-const INDEX: LocalizedText = LocalizedText::new("index", "索引");
-const MISSING: LocalizedText = LocalizedText::new("missing", "缺少");
-const UNCOMMITTED: LocalizedText = LocalizedText::new("not committed", "未提交");
 
 /// The replicated log pane. Renders nothing in labs without logs.
 #[component]
@@ -25,14 +19,14 @@ pub(crate) fn LogTablePanel(props: &PanelProps) -> Html {
     let lang = props.lang;
     let Some(table) = log_table(&props.handle.read(), MAX_COLUMNS, lang) else { return html! {} };
     html! {
-        <section class={split_panes::class(Pane::LogTable)} aria-label={TITLE.get(lang)}>
-            <header>{ split_panes::heading(Pane::LogTable, TITLE.get(lang), &props.on_intent) }</header>
+        <section class={split_panes::class(Pane::LogTable)} aria-label={strings::LOG_TABLE_TITLE.get(lang)}>
+            <header>{ split_panes::heading(Pane::LogTable, strings::LOG_TABLE_TITLE.get(lang), &props.on_intent) }</header>
             if !split_panes::is_collapsed(Pane::LogTable) {
                 <table>
                     <thead><tr>
-                        <th scope="col"><span class="visually-hidden">{ INDEX.get(lang) }</span></th>
+                        <th scope="col"><span class="visually-hidden">{ strings::LOG_TABLE_INDEX.get(lang) }</span></th>
                         { for table.indices.iter().map(|index| html! { <th scope="col" key={*index}>{ *index }</th> }) }
-                        if table.indices.is_empty() { <th scope="col" class="none">{ EMPTY.get(lang) }</th> }
+                        if table.indices.is_empty() { <th scope="col" class="none">{ strings::EMPTY.get(lang) }</th> }
                     </tr></thead>
                     <tbody>{ for table.rows.iter().map(|row| server_row(row, &table, props)) }</tbody>
                 </table>
@@ -67,7 +61,7 @@ fn entry_cell(
 ) -> Html {
     let commit_boundary = commit_boundary.then_some("committed");
     let Some(cell) = cell else {
-        return html! { <td key={index} class="missing"><span class="visually-hidden">{ MISSING.get(lang) }</span></td> };
+        return html! { <td key={index} class="missing"><span class="visually-hidden">{ strings::LOG_TABLE_MISSING.get(lang) }</span></td> };
     };
     let epoch = match cell.epoch.checked_sub(1) {
         Some(before) => format!("epoch-{}", before % 8 + 1),
@@ -77,7 +71,7 @@ fn entry_cell(
     html! {
         <td key={index} {class}>
             <i title={cell.label.clone()}>{ &cell.label }</i>
-            if cell.is_tentative { <span class="visually-hidden">{ UNCOMMITTED.get(lang) }</span> }
+            if cell.is_tentative { <span class="visually-hidden">{ strings::LOG_TABLE_UNCOMMITTED.get(lang) }</span> }
         </td>
     }
 }

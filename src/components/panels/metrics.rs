@@ -1,14 +1,11 @@
 //! The metrics that operators of the real system monitor, before and after the last step.
 
-use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::render::metrics::{MetricValue, metric_values};
 use yew::prelude::*;
 
 use super::PanelProps;
-
-const TITLE: LocalizedText = LocalizedText::new("Metrics: was → now", "指标：之前 → 现在");
-const PREVIOUS_VALUE: LocalizedText = LocalizedText::new("was {was}, now", "之前为 {was}，现在为");
+use crate::strings;
 
 /// The metrics pane. Renders nothing if the lab defines none.
 #[component]
@@ -30,7 +27,7 @@ pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
                 <dt>{ spec.name }</dt>
                 <dd>
                     if let Some(was) = was {
-                        <span class="visually-hidden">{ PREVIOUS_VALUE.fill(lang, &[("was", &was)]) }</span>
+                        <span class="visually-hidden">{ strings::METRICS_PREVIOUS.fill(lang, &[("was", &was)]) }</span>
                         <span aria-hidden="true">{ was }{ " → " }</span>
                     }
                     { format_thousands(*current) }
@@ -39,7 +36,7 @@ pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
         }
     };
     html! {
-        <section class="section metrics" aria-label={TITLE.get(lang)}>
+        <section class="section metrics" aria-label={strings::METRICS_TITLE.get(lang)}>
             <dl class="kv">{ for readings.iter().map(row) }</dl>
         </section>
     }

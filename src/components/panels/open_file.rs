@@ -1,6 +1,6 @@
 //! Imports a run from a file, replacing the displayed one.
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::Lang;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -9,13 +9,7 @@ use crate::components::icons::{Icon, icon};
 use crate::lazy::{ImportFailure, ImportSource};
 use crate::platform::files;
 use crate::state::intent::Intent;
-
-const TITLE: LocalizedText = LocalizedText::new("Bring a run", "导入运行");
-const CHOOSE: LocalizedText = LocalizedText::new("Open a file …", "打开文件……");
-const HELP: LocalizedText = LocalizedText::new(
-    "A file dropped anywhere on the page opens as well.",
-    "也可以把文件拖到页面任意位置。",
-);
+use crate::strings;
 
 /// Properties of [`OpenFile`].
 #[derive(Clone, PartialEq, Properties)]
@@ -52,16 +46,16 @@ pub(super) fn OpenFile(props: &OpenFileProps) -> Html {
     };
     html! {
         <section class="downloads open-file" aria-labelledby="open-file">
-            <h3 class="label" id="open-file">{ TITLE.get(lang) }</h3>
+            <h3 class="label" id="open-file">{ strings::OPEN_FILE_TITLE.get(lang) }</h3>
             <p class="error-text" role="alert">{ error.as_ref().map(|error| error.message(lang)) }</p>
             <ul>
                 <li>
                     <label class="btn">
-                        { icon(Icon::File) }<span>{ CHOOSE.get(lang) }</span>
+                        { icon(Icon::File) }<span>{ strings::OPEN_FILE_CHOOSE.get(lang) }</span>
                         <input class="visually-hidden" type="file" accept=".run,.txt,.faultscope,text/plain" {onchange}
                             aria-describedby="open-file-help" />
                     </label>
-                    <span class="help" id="open-file-help">{ HELP.get(lang) }</span>
+                    <span class="help" id="open-file-help">{ strings::OPEN_FILE_HELP.get(lang) }</span>
                 </li>
             </ul>
         </section>

@@ -15,11 +15,12 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use super::{PanelProps, pane_strings as words};
+use super::PanelProps;
 use crate::components::icons::{Icon, icon};
 use crate::components::split_panes;
 use crate::components::split_panes::Pane;
 use crate::state::intent::Intent;
+use crate::strings;
 
 /// The time for which auto-scrolling is suspended after the user scrolls.
 const AUTOSCROLL_PAUSE_MS: f64 = 4_000.0;
@@ -43,10 +44,10 @@ pub(crate) fn Rules(props: &PanelProps) -> Html {
         return html! {};
     }
     html! {
-        <section class={split_panes::class(Pane::Rules)} aria-label={words::RULES.get(lang)}>
+        <section class={split_panes::class(Pane::Rules)} aria-label={strings::RULES.get(lang)}>
             <header>
-                { split_panes::heading(Pane::Rules, words::RULES.get(lang), &props.on_intent) }
-                <span class="muted">{ words::RULES_NOTE.get(lang) }</span>
+                { split_panes::heading(Pane::Rules, strings::RULES.get(lang), &props.on_intent) }
+                <span class="muted">{ strings::RULES_NOTE.get(lang) }</span>
             </header>
             if !split_panes::is_collapsed(Pane::Rules) {
                 <ol class="scroll" ref={list} onwheel={|_: WheelEvent| record_user_scroll()} ontouchmove={|_: TouchEvent| record_user_scroll()}>
@@ -75,15 +76,15 @@ fn rule_row(
             data-rule={rule.id}>
             <details>
                 <summary class="rule">
-                    if is_disabled { <b>{ words::RULE_DISABLED.get(lang) }</b> }
+                    if is_disabled { <b>{ strings::RULE_DISABLED.get(lang) }</b> }
                     { sentence }<cite>{ rule.source }</cite>
                 </summary>
                 { rule_controls(rule, is_disabled, session, lang, on_intent) }
             </details>
             <span class="btn-group">
-                <button type="button" class="inline-btn" title={words::PREVIOUS_USE.get(lang)} aria-label={label(words::PREVIOUS_USE_LABEL)}
+                <button type="button" class="inline-btn" title={strings::PREVIOUS_USE.get(lang)} aria-label={label(strings::PREVIOUS_USE_LABEL)}
                     onclick={emit(back)}>{ split_panes::arrow(false) }</button>
-                <button type="button" class="inline-btn" title={words::NEXT_USE.get(lang)} aria-label={label(words::NEXT_USE_LABEL)}
+                <button type="button" class="inline-btn" title={strings::NEXT_USE.get(lang)} aria-label={label(strings::NEXT_USE_LABEL)}
                     onclick={emit(next)}>{ split_panes::arrow(true) }</button>
             </span>
         </li>
@@ -100,7 +101,7 @@ fn rule_controls(
 ) -> Html {
     let controls_rule = |setting: &&Setting| setting.kind.rules().contains(&rule.id);
     if !session.schema().iter().any(|setting| controls_rule(&setting)) {
-        return html! { <p class="muted">{ words::RULE_NOT_SWITCHABLE.get(lang) }</p> };
+        return html! { <p class="muted">{ strings::RULE_NOT_SWITCHABLE.get(lang) }</p> };
     }
     let others = session.settings().disabled_rules().filter(|id| *id != rule.id);
     let disabled: Vec<&str> = others.chain((!is_disabled).then_some(rule.id)).collect();
@@ -114,17 +115,17 @@ fn rule_controls(
         let open = on_intent.reform(move |_: MouseEvent| Intent::Open(run.to_owned()));
         html! {
             <>
-                <button type="button" class="btn" onclick={open}>{ icon(Icon::Play) }{ words::SHOW_RULE_COUNTEREXAMPLE.get(lang) }</button>
-                <p class="muted">{ words::RULE_VIOLATION.fill(lang, &[("property", title)]) }</p>
+                <button type="button" class="btn" onclick={open}>{ icon(Icon::Play) }{ strings::SHOW_RULE_COUNTEREXAMPLE.get(lang) }</button>
+                <p class="muted">{ strings::RULE_VIOLATION.fill(lang, &[("property", title)]) }</p>
             </>
         }
     });
     html! {
         <div class="rule-purpose">
             <button type="button" class="btn" aria-pressed={is_disabled.to_string()} onclick={toggle}>
-                { if is_disabled { words::ENABLE_RULE } else { words::DISABLE_RULE }.get(lang) }
+                { if is_disabled { strings::ENABLE_RULE } else { strings::DISABLE_RULE }.get(lang) }
             </button>
-            { violation.unwrap_or_else(|| html! { <p class="muted">{ words::RULE_NO_COUNTEREXAMPLE.get(lang) }</p> }) }
+            { violation.unwrap_or_else(|| html! { <p class="muted">{ strings::RULE_NO_COUNTEREXAMPLE.get(lang) }</p> }) }
         </div>
     }
 }

@@ -6,10 +6,11 @@ use faultscope_framework::run::session::Breakpoint;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
+use super::PanelProps;
 use super::sheet::Sheet;
-use super::{PanelProps, strings};
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::{Intent, Selection};
+use crate::strings;
 
 /// Example conditions, which fill in the field when clicked.
 const EXAMPLES: [&str; 4] = ["any.status = down", "time >= 500ms", "event crash", "event lost"];

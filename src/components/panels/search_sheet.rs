@@ -12,10 +12,11 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::sheet::Sheet;
-use super::{PanelProps, strings, verdicts};
+use super::{PanelProps, verdicts};
 use crate::components::icons::{Icon, icon};
 use crate::components::notice;
 use crate::state::intent::Intent;
+use crate::strings;
 use crate::worker::{now_ms, send_request};
 
 /// The number of states explored per worker request. Cancellation is checked between requests.

@@ -7,16 +7,10 @@ use faultscope_sim::InFlightMessage;
 use yew::prelude::*;
 
 use super::sheet::Sheet;
-use super::{PanelProps, context_actions, inspector, strings};
+use super::{PanelProps, context_actions, inspector};
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::{Intent, Overlay, Selection, Tab};
-
-pub(super) const MOVE_KEYS: LocalizedText =
-    LocalizedText::new("move the node on the stage", "在舞台上移动节点");
-pub(super) const RESET_POSITION_KEYS: LocalizedText =
-    LocalizedText::new("put the node, or all nodes, back in place", "把节点或全部节点放回原位");
-const RESET_POSITION: LocalizedText = LocalizedText::new("Put back in place", "放回原位");
-const RESET_ALL_POSITIONS: LocalizedText = LocalizedText::new("Put all back in place", "全部放回原位");
+use crate::strings;
 
 /// Renders the popover, which follows the selection and does not take the focus. The diagram positions it
 /// through `node`.
@@ -111,8 +105,8 @@ fn reset_buttons(session: &Session, id: NodeId, props: &PanelProps) -> Html {
     let has_more = session.node_positions().len() > 1;
     html! {
         <>
-            { button(RESET_POSITION, "L", Some(id)) }
-            if has_more { { button(RESET_ALL_POSITIONS, "Shift+L", None) } }
+            { button(strings::RESET_POSITION, "L", Some(id)) }
+            if has_more { { button(strings::RESET_ALL_POSITIONS, "Shift+L", None) } }
         </>
     }
 }

@@ -8,10 +8,11 @@ use faultscope_framework::lab::units::{format_scaled, parse_scaled};
 use web_sys::{HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
+use super::PanelProps;
 use super::sheet::Sheet;
-use super::{PanelProps, strings};
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::Intent;
+use crate::strings;
 
 /// The widest range of a count that gets a slider.
 const MAX_SLIDER_RANGE: u64 = 1_000;
@@ -240,7 +241,7 @@ fn control(
                 let text = if remaining.is_empty() { "none".to_owned() } else { remaining.join("+") };
                 let submit = submit.clone();
                 let onclick = Callback::from(move |_: MouseEvent| submit.emit(RawInput::Rules(text.clone())));
-                html! { <button type="button" class="btn" {onclick} title={strings::ENABLE_RULE.get(lang)}>{ rule }{ icon(Icon::Close) }</button> }
+                html! { <button type="button" class="btn" {onclick} title={strings::ENABLE_RULE_LABEL.get(lang)}>{ rule }{ icon(Icon::Close) }</button> }
             };
             html! {
                 <div class="control" {id}>

@@ -6,18 +6,13 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use super::PanelProps;
 use super::downloads::Downloads;
 use super::open_file::OpenFile;
 use super::sheet::Sheet;
-use super::{PanelProps, strings};
 use crate::components::icons::{Icon, icon};
 use crate::platform::route;
-
-const ELEMENT: LocalizedText = LocalizedText::new("Element for a page", "网页元素");
-const ELEMENT_HELP: LocalizedText = LocalizedText::new(
-    "Shows a picture of the lab first, and plays the run at a touch. For a picture of your own, add poster=\"…\".",
-    "先显示实验的图片，点一下即播放。想用自己的图片，可加上 poster=\"…\"。",
-);
+use crate::strings;
 
 /// The share sheet.
 #[component]
@@ -39,7 +34,7 @@ pub(crate) fn ShareSheet(props: &PanelProps) -> Html {
             if let Some(warning) = warning { <p class="assumption-warning">{ warning }</p> }
             <CopyField id="share-link" title={strings::LINK} help={strings::LINK_HELP} text={link} {lang} />
             <CopyField id="share-text" title={strings::RUN_SPEC} help={strings::RUN_SPEC_HELP} {text} {lang} />
-            <CopyField id="share-element" title={ELEMENT} help={ELEMENT_HELP} text={element} {lang} />
+            <CopyField id="share-element" title={strings::EMBED_ELEMENT} help={strings::EMBED_ELEMENT_HELP} text={element} {lang} />
             <CopyField id="share-embed" title={strings::EMBED} help={strings::EMBED_HELP} text={frame} {lang} />
             <Downloads handle={props.handle.clone()} {lang} selection={props.selection} on_intent={props.on_intent.clone()} />
             <OpenFile {lang} on_intent={props.on_intent.clone()} />

@@ -7,10 +7,10 @@ use faultscope_framework::lab::i18n::Lang;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use super::strings;
 use crate::components::icons::{Icon, icon};
 use crate::platform::focus;
 use crate::state::intent::Intent;
+use crate::strings;
 
 /// Properties of [`Sheet`].
 #[derive(Clone, PartialEq, Properties)]

@@ -6,10 +6,11 @@ use faultscope_framework::render::statistics::{MessageCounts, Statistics};
 use faultscope_sim::LatencyHistogram;
 use yew::prelude::*;
 
+use super::PanelProps;
 use super::inspector::message_icon;
-use super::{PanelProps, pane_strings as words};
 use crate::components::split_panes;
 use crate::components::split_panes::Pane;
+use crate::strings;
 
 const HISTOGRAM_BINS: usize = 24;
 
@@ -18,15 +19,15 @@ const HISTOGRAM_BINS: usize = 24;
 pub(crate) fn StatisticsPanel(props: &PanelProps) -> Html {
     let session = props.handle.read();
     let lang = props.lang;
-    let step = words::UP_TO_STEP.fill(lang, &[("step", &format_thousands(session.step()))]);
+    let step = strings::UP_TO_STEP.fill(lang, &[("step", &format_thousands(session.step()))]);
     html! {
-        <section class={split_panes::class(Pane::Statistics)} aria-label={words::STATISTICS.get(lang)}>
+        <section class={split_panes::class(Pane::Statistics)} aria-label={strings::STATISTICS.get(lang)}>
             <header>
-                { split_panes::heading(Pane::Statistics, words::STATISTICS.get(lang), &props.on_intent) }
+                { split_panes::heading(Pane::Statistics, strings::STATISTICS.get(lang), &props.on_intent) }
                 <span class="muted">{ step }</span>
             </header>
             if !split_panes::is_collapsed(Pane::Statistics) {
-                <div class="scroll" tabindex="0" role="group" aria-label={words::STATISTICS.get(lang)}>
+                <div class="scroll" tabindex="0" role="group" aria-label={strings::STATISTICS.get(lang)}>
                     { content(&session.statistics(), lang) }
                 </div>
             }
@@ -38,7 +39,7 @@ fn content(statistics: &Statistics, lang: Lang) -> Html {
     html! {
         <>
             if statistics.kinds.is_empty() {
-                <p class="note">{ words::NO_MESSAGES.get(lang) }</p>
+                <p class="note">{ strings::NO_MESSAGES.get(lang) }</p>
             } else {
                 { message_table(statistics, lang) }
             }
@@ -49,7 +50,7 @@ fn content(statistics: &Statistics, lang: Lang) -> Html {
             </dl>
             { histogram(&statistics.latencies, lang) }
             <details class="more">
-                <summary>{ words::DEFINITIONS.get(lang) }</summary>
+                <summary>{ strings::DEFINITIONS.get(lang) }</summary>
                 <ul>{ for DEFINITIONS.iter().map(|text| html! { <li>{ text.get(lang) }</li> }) }</ul>
             </details>
         </>
@@ -57,11 +58,11 @@ fn content(statistics: &Statistics, lang: Lang) -> Html {
 }
 
 const DEFINITIONS: [LocalizedText; 5] = [
-    words::BYTES_HELP,
-    words::LATENCY_HELP,
-    words::AVAILABILITY_HELP,
-    words::OUTAGE_HELP,
-    words::WRITES_HELP,
+    strings::BYTES_HELP,
+    strings::LATENCY_HELP,
+    strings::AVAILABILITY_HELP,
+    strings::OUTAGE_HELP,
+    strings::WRITES_HELP,
 ];
 
 fn message_table(statistics: &Statistics, lang: Lang) -> Html {
@@ -84,14 +85,14 @@ fn message_table(statistics: &Statistics, lang: Lang) -> Html {
     html! {
         <table class="kinds">
             <thead><tr>
-                <th scope="col">{ words::KIND.get(lang) }</th><td></td>
-                <th scope="col">{ words::SENT.get(lang) }</th>
-                <th scope="col">{ words::LOST.get(lang) }</th>
-                <th scope="col">{ words::IN_FLIGHT.get(lang) }</th>
+                <th scope="col">{ strings::KIND_COLUMN.get(lang) }</th><td></td>
+                <th scope="col">{ strings::SENT_COLUMN.get(lang) }</th>
+                <th scope="col">{ strings::LOST_COLUMN.get(lang) }</th>
+                <th scope="col">{ strings::IN_FLIGHT_COLUMN.get(lang) }</th>
             </tr></thead>
             <tbody>{ for statistics.kinds.iter().map(row) }</tbody>
             <tfoot><tr>
-                <th scope="row">{ words::ALL_KINDS.get(lang) }</th><td></td>
+                <th scope="row">{ strings::TOTAL.get(lang) }</th><td></td>
                 <td>{ sum(|kind| kind.stats.sent) }</td><td>{ sum(|kind| kind.stats.lost) }</td><td>{ sum(|kind| kind.in_flight) }</td>
             </tr></tfoot>
         </table>
@@ -103,7 +104,7 @@ fn bar(kind: &MessageCounts, max_count: u64, lang: Lang) -> Html {
     let (tally, to_width) = (kind.stats, |count: u64| count as f64 / max_count as f64 * 64.0);
     let (arrived, lost, in_flight) =
         (to_width(tally.delivered), to_width(tally.lost), to_width(kind.in_flight));
-    let label = words::BAR_LABEL.fill(
+    let label = strings::BAR_LABEL.fill(
         lang,
         &[
             ("sent", &format_thousands(tally.sent)),
@@ -134,21 +135,21 @@ pub(super) fn summary_rows(statistics: &Statistics, lang: Lang) -> Vec<(Localize
     let answered = answered.each_ref().map(|(name, text)| (*name, text.as_str()));
     let has_commands = statistics.commands > 0;
     vec![
-        (words::BYTES, format_thousands(statistics.sum(|kind| kind.stats.bytes))),
-        (words::ANSWERED, words::COUNT_OF_TOTAL.fill(lang, &answered)),
-        (words::MEDIAN, latency(50)),
-        (words::P99, latency(99)),
-        (words::AVAILABILITY, statistics.availability_permille().map_or_else(no_value, format_percent)),
+        (strings::BYTES, format_thousands(statistics.sum(|kind| kind.stats.bytes))),
+        (strings::COMMANDS_ANSWERED, strings::COUNT_OF_TOTAL.fill(lang, &answered)),
+        (strings::MEDIAN, latency(50)),
+        (strings::P99, latency(99)),
+        (strings::AVAILABILITY, statistics.availability_permille().map_or_else(no_value, format_percent)),
         (
-            words::LONGEST_OUTAGE,
+            strings::LONGEST_OUTAGE,
             if has_commands {
                 format_duration(statistics.availability.longest_outage_us)
             } else {
                 no_value()
             },
         ),
-        (words::WRITES, format_thousands(statistics.writes)),
-        (words::TIMEOUTS, format_thousands(statistics.timeouts)),
+        (strings::WRITES, format_thousands(statistics.writes)),
+        (strings::TIMEOUTS, format_thousands(statistics.timeouts)),
     ]
 }
 
@@ -185,7 +186,7 @@ fn histogram(latencies: &LatencyHistogram, lang: Lang) -> Html {
         path.push_str(&format!("M{:.1} 28v-{height:.1}", index as f64 * 6.0 + 3.0));
     }
     let label =
-        words::LATENCIES.fill(lang, &[("low", &format_duration(low)), ("high", &format_duration(high))]);
+        strings::LATENCIES.fill(lang, &[("low", &format_duration(low)), ("high", &format_duration(high))]);
     html! {
         <figure class="histogram">
             <svg viewBox="0 0 144 29" role="img" aria-label={label.clone()} preserveAspectRatio="none">

@@ -6,7 +6,7 @@ use faultscope_framework::lab::units::format_thousands;
 use serde_json::{Map, Value};
 use yew::prelude::*;
 
-use super::strings;
+use crate::strings;
 
 /// The number of array items shown before the rest are collapsed.
 const VISIBLE_ITEMS: usize = 12;

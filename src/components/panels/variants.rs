@@ -4,10 +4,11 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{Correctness, Variant};
 use yew::prelude::*;
 
+use super::PanelProps;
 use super::sheet::Sheet;
-use super::{PanelProps, strings};
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::Intent;
+use crate::strings;
 
 /// The variant picker sheet.
 #[component]

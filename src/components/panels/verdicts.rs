@@ -9,12 +9,13 @@ use faultscope_framework::run::session::Session;
 use faultscope_sim::{Evidence, Property, PropertyKind};
 use yew::prelude::*;
 
+use super::PanelProps;
 use super::why::CauseAnalysis;
-use super::{PanelProps, strings};
 use crate::components::icons::{Icon, icon};
 use crate::components::split_panes;
 use crate::components::split_panes::Pane;
 use crate::state::intent::{Intent, Overlay};
+use crate::strings;
 
 /// The verdicts pane.
 #[component]

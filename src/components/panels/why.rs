@@ -11,10 +11,10 @@ use serde_json::Value;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use super::strings;
 use crate::components::notice;
 use crate::state::intent::{Intent, Overlay};
 use crate::state::session_handle::SessionHandle;
+use crate::strings;
 use crate::worker::send_request;
 
 /// The number of replays per worker request. Cancellation is checked between requests.

@@ -22,7 +22,6 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlElement, Node};
 use yew::NodeRef;
 
-use super::strings;
 use super::window::{panned, scrolled_to, with_margins, zoomed};
 use crate::components::diagram::Painter;
 use crate::components::timeline::Playhead;
@@ -30,6 +29,7 @@ use crate::pages::lab::listeners;
 use crate::state::highlight::ResolvedHighlight;
 use crate::state::intent::{Intent, Selection};
 use crate::state::session_handle::SessionHandle;
+use crate::strings;
 
 /// The maximum number of steps drawn individually. Larger windows show message density.
 const MAX_DETAILED_STEPS: u64 = 1_600;

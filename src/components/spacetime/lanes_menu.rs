@@ -6,8 +6,8 @@ use faultscope_framework::render::spacetime::LaneLayout;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::strings;
 use crate::components::panels::Menu;
+use crate::strings;
 
 /// A change to the lane arrangement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -98,7 +98,7 @@ pub(super) fn menu(
                     }
                     <ul>{ for arrangement.ordered(default_order).into_iter().map(|node| lane_item(arrangement, node, lang, on_command)) }</ul>
                     <button type="button" class="btn" onclick={on_command.reform(|_: MouseEvent| LaneCommand::Reset)}>
-                        { strings::RESET.get(lang) }
+                        { strings::RESET_LANES.get(lang) }
                     </button>
                 </div>
             </Menu>

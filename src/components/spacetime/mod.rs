@@ -7,7 +7,6 @@
 mod canvas;
 mod gesture;
 mod lanes_menu;
-mod strings;
 mod window;
 
 use std::rc::Rc;
@@ -19,7 +18,6 @@ use faultscope_scene::{Point, Theme};
 use gesture::{Gesture, GestureTracker};
 use gloo::events::{EventListener, EventListenerOptions};
 use lanes_menu::LaneCommand;
-pub(crate) use strings::KEY_GROUP as KEYS;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, HtmlElement, WheelEvent};
@@ -28,6 +26,7 @@ use yew::prelude::*;
 use crate::components::diagram::test_api;
 use crate::state::intent::{Intent, Selection};
 use crate::state::session_handle::SessionHandle;
+use crate::strings;
 
 /// The zoom exponent per pixel of wheel movement.
 const ZOOM_PER_WHEEL_PX: f64 = 0.002;
@@ -149,11 +148,11 @@ impl Component for SpaceTime {
         let is_open = !spacetime.is_collapsed();
         let toggle = ctx.link().callback(|_: MouseEvent| Msg::ToggleCollapsed);
         html! {
-            <section class="spacetime" aria-label={strings::DIAGRAM.get(lang)}>
+            <section class="spacetime" aria-label={strings::SPACETIME_DIAGRAM.get(lang)}>
                 <div class="spacetime-bar">
                     <button type="button" class="label spacetime-toggle" onclick={toggle} aria-expanded={is_open.to_string()}>
                         <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={CHEVRON_ICON} /></svg>
-                        { strings::TITLE.get(lang) }
+                        { strings::SPACETIME_TITLE.get(lang) }
                     </button>
                     if is_open {
                         <p class="spacetime-caption" ref={spacetime.caption.clone()}></p>
@@ -166,7 +165,7 @@ impl Component for SpaceTime {
                         { self.view_surface(ctx) }
                     </div>
                 }
-                <p class="visually-hidden" id="spacetime-keys">{ strings::KEYBOARD_HELP.get(lang) }</p>
+                <p class="visually-hidden" id="spacetime-keys">{ strings::SPACETIME_KEYBOARD_HELP.get(lang) }</p>
                 <p class="visually-hidden" aria-live="polite" ref={spacetime.live_region.clone()}></p>
             </section>
         }
@@ -257,7 +256,7 @@ impl SpaceTime {
         let key_target = spacetime.clone();
         html! {
             <div class="spacetime-plot" ref={self.surface.clone()} role="application" tabindex="0"
-                aria-label={strings::DIAGRAM.get(lang)} aria-describedby="spacetime-keys"
+                aria-label={strings::SPACETIME_DIAGRAM.get(lang)} aria-describedby="spacetime-keys"
                 onpointerdown={link.callback(Msg::PointerDown)} onpointermove={link.callback(Msg::PointerMove)}
                 onpointerup={link.callback(Msg::PointerUp)} onpointercancel={link.callback(Msg::PointerUp)}
                 onpointerleave={link.callback(|_: PointerEvent| Msg::PointerLeave)}

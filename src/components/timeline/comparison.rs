@@ -8,8 +8,8 @@ use yew::prelude::*;
 
 use super::margins;
 use super::marks::{self, COLUMN_WIDTH_PX};
-use crate::components::panels::pane_strings as words;
 use crate::components::timeline::scale::Scale;
+use crate::strings;
 
 /// Height of the row, in pixels.
 const HEIGHT: f64 = 22.0;
@@ -36,7 +36,7 @@ pub(crate) fn comparison_row(
     }
     let divergence = last_shared_step.map(|step| {
         let at_us = main.run().index().get(step as usize).map_or_else(|| main.end_us(), |entry| entry.at_us);
-        let label = words::DIVERGENCE_MARK.fill(lang, &[("step", &format_thousands(step))]);
+        let label = strings::DIVERGENCE_MARK.fill(lang, &[("step", &format_thousands(step))]);
         html! {
             <g class="divergence"><title>{ label }</title><path d={format!("M{:.1} 0v{HEIGHT}", scale.x(at_us))} /></g>
         }

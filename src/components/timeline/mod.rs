@@ -110,7 +110,7 @@ pub(crate) fn timeline(props: &TimelineProps) -> Html {
                 if layout.is_full {
                     { render_branches(lines, &scale, layout) }{ render_density(&session, &scale, layout) }
                     if !layout.has_spacetime { { render_ticks(&scale, layout) } }
-                    <text class="run" x="24" y={px(layout.bar_top + 11.0)}>{ strings::RUN.get(props.lang) }</text>
+                    <text class="run" x="24" y={px(layout.bar_top + 11.0)}>{ strings::TIMELINE_RUN.get(props.lang) }</text>
                 }
                 { render_bar(&session, &scale, layout, &marks) }
                 { for marks.iter().map(|mark| render_mark(mark, layout)) }

@@ -9,10 +9,11 @@ use yew::prelude::*;
 use super::lazy_previews::{LazyPreview, PreviewKind};
 use super::preview::PreviewProps;
 use crate::components::icons::{Icon, icon};
-use crate::components::panels::{pane_strings, strings};
+
 use crate::platform::route;
 use crate::state::intent::ThemeChoice;
 use crate::state::progress;
+use crate::strings;
 
 /// The maximum number of grid columns that a section spans.
 const MAX_COLUMNS: usize = 4;
@@ -58,8 +59,8 @@ fn lab_card(lab: &'static LabSummary, lang: Lang, theme: ThemeChoice) -> Html {
     };
     let completed = progress::completed_count(lab);
     let completion = [("done", completed.to_string()), ("count", lab.lesson_count.to_string())];
-    let completion = pane_strings::LESSONS_DONE
-        .fill(lang, &completion.each_ref().map(|(name, text)| (*name, text.as_str())));
+    let completion =
+        strings::LESSONS_DONE.fill(lang, &completion.each_ref().map(|(name, text)| (*name, text.as_str())));
     html! {
         <a key={lab.id} class="lab-card" data-lab={lab.id} {href}>
             <LazyPreview view={PreviewKind::Card(PreviewProps { lab, lang, theme, load_eagerly: false })} />

@@ -12,8 +12,8 @@ use gloo::timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use crate::components::panels::strings;
 use crate::platform::{host, route};
+use crate::strings;
 
 /// The virtual time shown.
 const SPAN_US: u64 = 360_000;

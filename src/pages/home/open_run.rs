@@ -6,9 +6,9 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
-use crate::components::panels::strings;
 use crate::lazy::{self, ImportFailure, ImportSource};
 use crate::state::intent::Intent;
+use crate::strings;
 
 /// Properties of [`OpenRun`].
 #[derive(Clone, PartialEq, Properties)]

@@ -10,10 +10,11 @@ use faultscope_framework::run::session::Session;
 use faultscope_sim::{Action, ScheduledAction};
 
 use crate::components::diagram::{DiagramCanvas, PointerListeners};
-use crate::components::panels::{ComparisonSummary, pane_strings as words};
+use crate::components::panels::ComparisonSummary;
 use crate::state::reopen;
 use crate::state::reopen::Reopened;
 use crate::state::session_handle::SessionHandle;
+use crate::strings;
 
 /// The maximum number of new steps simulated per frame.
 const MAX_STEPS_PER_FRAME: u64 = 4_000;
@@ -139,8 +140,8 @@ impl ComparisonRun {
         };
         let note = match &self.versus {
             ComparisonSpec::Run(_) if main.seed() != comparison.seed() => None,
-            ComparisonSpec::Run(_) => Some(words::SAME_SEED),
-            _ => Some(words::SAME_FAULTS),
+            ComparisonSpec::Run(_) => Some(strings::SAME_SEED),
+            _ => Some(strings::SAME_FAULTS),
         };
         ComparisonSummary {
             names,

@@ -13,9 +13,7 @@ use super::{LabPage, Msg};
 use crate::components::diagram::{accessible_list, legend};
 use crate::components::icons::{Icon, icon};
 use crate::components::notice::Notice;
-use crate::components::panels::{
-    ComparisonSummary, LessonProps, PanelProps, fault_bar, legend_sheet, pane_strings,
-};
+use crate::components::panels::{ComparisonSummary, LessonProps, PanelProps, fault_bar, legend_sheet};
 use crate::components::playback_controls::{PlaybackControlsProps, dock_row, playback_controls, time_panel};
 use crate::components::spacetime::SpaceTimeProps;
 use crate::components::split_panes::{Pane, splitter};
@@ -138,7 +136,7 @@ impl LabPage {
         let (Some(summary), Some(comparison)) = (summary, comparison.as_ref()) else {
             return Html::default();
         };
-        let label = pane_strings::COMPARISON_DIAGRAM_LABEL.fill(lang, &[("label", label)]);
+        let label = strings::COMPARISON_DIAGRAM_LABEL.fill(lang, &[("label", label)]);
         html! {
             <>
                 <canvas class="diagram-canvas other" ref={comparison.canvas.node.clone()} role="img" aria-label={label} />

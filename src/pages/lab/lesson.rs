@@ -13,11 +13,11 @@ use wasm_bindgen_futures::spawn_local;
 use yew::Context;
 
 use super::{LabPage, Msg};
-use crate::components::panels::strings;
 use crate::platform::{embed, host, route};
 use crate::state::intent::{LessonIntent, Selection};
 use crate::state::lesson::LessonState;
 use crate::state::{progress, speed};
+use crate::strings;
 
 impl LabPage {
     /// Opens or navigates a lesson.

@@ -17,7 +17,6 @@ use super::{LabPage, Msg, PANEL_REFRESH_DELAY_MS};
 use crate::components::diagram::canvas::selection_of;
 use crate::components::diagram::{DiagramCanvas, GestureEvent, list};
 use crate::components::notice::Notice;
-use crate::components::panels::pane_strings;
 use crate::components::{panels, playback_controls, split_panes};
 use crate::platform::focus;
 use crate::shortcuts::Shortcut;
@@ -330,7 +329,7 @@ impl LabPage {
         self.handle.write(|session| session.set_comparison(Some(comparison.versus())));
         let name = comparison.summary(&self.handle.read(), lang).names[1].clone();
         failure.map(|description| {
-            pane_strings::NOT_APPLICABLE.fill(lang, &[("second", &name), ("what", &description)])
+            strings::NOT_APPLICABLE.fill(lang, &[("second", &name), ("what", &description)])
         })
     }
 

@@ -9,6 +9,7 @@ use faultscope_sim::{Action, FaultKind, NodeAction, SimConfig};
 use crate::analysis::ablation;
 use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label};
 use crate::run::session::Session;
+use crate::strings;
 
 /// An assumption that does not hold in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,16 +33,12 @@ impl AssumptionViolation {
     /// Returns a short description.
     pub fn describe(self, lang: Lang) -> String {
         match self {
-            Self::Setting(text) => LocalizedText::new("settings against “{what}”", "设置违背了“{what}”")
+            Self::Setting(text) => strings::ASSUMPTION_SETTINGS
                 .fill(lang, &[("what", text.get(lang).trim_end_matches(['.', '。']))]),
-            Self::DisabledRule(rule) => LocalizedText::new("without the rule {rule}", "去掉了规则 {rule}")
-                .fill(lang, &[("rule", rule)]),
+            Self::DisabledRule(rule) => strings::ASSUMPTION_RULE_DISABLED.fill(lang, &[("rule", rule)]),
             Self::Fault(kind) => fault_kind_label(kind).get(lang).to_owned(),
-            Self::TooManyDown { down, max } => LocalizedText::new(
-                "{down} servers down at once, and no more than {most} may be",
-                "同时有 {down} 台服务器宕机，而假设最多 {most} 台",
-            )
-            .fill(lang, &[("down", &down.to_string()), ("most", &max.to_string())]),
+            Self::TooManyDown { down, max } => strings::ASSUMPTION_TOO_MANY_DOWN
+                .fill(lang, &[("down", &down.to_string()), ("most", &max.to_string())]),
         }
     }
 }
@@ -95,12 +92,10 @@ pub fn max_tolerated_down(session: &Session) -> usize {
 
 /// Describes all violations in one sentence, or returns `None` if there are none.
 pub fn summarize(all: &[AssumptionViolation], lang: Lang) -> Option<String> {
-    let separator = LocalizedText::new("; ", "；").get(lang);
+    let separator = strings::CLAUSE_SEPARATOR.get(lang);
     let descriptions: Vec<String> = all.iter().map(|violation| violation.describe(lang)).collect();
-    (!descriptions.is_empty()).then(|| {
-        LocalizedText::new("beyond what the variant assumes: {what}", "超出变体的假设：{what}")
-            .fill(lang, &[("what", &descriptions.join(separator))])
-    })
+    (!descriptions.is_empty())
+        .then(|| strings::ASSUMPTION_SUMMARY.fill(lang, &[("what", &descriptions.join(separator))]))
 }
 
 fn peak_servers_down<'a>(config: &SimConfig, actions: impl Iterator<Item = &'a Action>) -> usize {

@@ -6,21 +6,18 @@ use std::fmt::Write;
 use faultscope_sim::{MonitorStatus, PropertyKind, RunSpec};
 
 use crate::analysis::verdict::evaluate_property;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::lab::{Correctness, Lab, LessonSource, PropertyStrings, Variant};
 use crate::run::lesson::{MAX_UNTIL_US, is_free_action};
 use crate::run::session::Session;
+use crate::strings;
 
 /// The lesson that replays the stored counterexample.
 pub static REPLAY_LESSON: LessonSource =
-    LessonSource {
-        id: "watch-it", title: LocalizedText::new("Watch it break", "看它怎么出错"), text: ""
-    };
+    LessonSource { id: "watch-it", title: strings::CHALLENGE_WATCH, text: "" };
 /// The lesson that starts from the same run without its actions and sets the violation as the goal.
 pub static CHALLENGE_LESSON: LessonSource =
-    LessonSource {
-        id: "break-it", title: LocalizedText::new("Break it yourself", "亲手攻破它"), text: ""
-    };
+    LessonSource { id: "break-it", title: strings::CHALLENGE_TRY, text: "" };
 
 /// The time simulated after a counterexample's last action, in microseconds. Matches the tests.
 const TAIL_US: u64 = 10_000_000;
@@ -137,7 +134,7 @@ impl Violation {
     fn write_replay(&self, run: &RunSpec, text: &mut String) -> std::fmt::Result {
         let narration = |lang: Lang| {
             let evidence = &self.descriptions[Lang::ALL.iter().position(|known| *known == lang).unwrap_or(0)];
-            LocalizedText::new("“{title}” is broken: {finding}.", "“{title}”被违反：{finding}。").fill(
+            strings::CHALLENGE_VIOLATED.fill(
                 lang,
                 &[
                     ("title", self.strings.title.get(lang)),
@@ -153,11 +150,7 @@ impl Violation {
     fn write_challenge(&self, mut run: RunSpec, text: &mut String) -> std::fmt::Result {
         let actions = std::mem::take(&mut run.actions);
         let narration = |lang: Lang| {
-            LocalizedText::new(
-                "Now you: break “{title}”. It says: {sentence}",
-                "轮到你了：违反“{title}”。它的内容是：{sentence}",
-            )
-            .fill(
+            strings::CHALLENGE_GOAL.fill(
                 lang,
                 &[("title", self.strings.title.get(lang)), ("sentence", self.strings.sentence.get(lang))],
             )

@@ -20,6 +20,7 @@ use crate::lab::experiment::{Experiment, Measure, Sample, Series};
 use crate::lab::i18n::{Lang, LocalizedText, unknown_name_message};
 use crate::lab::open_error::OpenError;
 use crate::lab::schema::Settings;
+use crate::strings;
 
 /// The maximum number of trials per series.
 pub const MAX_TRIALS: u64 = 1_000_000;
@@ -60,13 +61,13 @@ impl ExperimentError {
     pub fn message(&self, lang: Lang) -> String {
         match self {
             Self::Unknown { id, known } => {
-                let text = LocalizedText::new("no experiment is called “{word}”", "没有名为“{word}”的实验");
+                let text = strings::UNKNOWN_EXPERIMENT;
                 unknown_name_message(text, id, known, lang)
             }
             Self::Setting(error) => error.message(lang),
             Self::IncompatibleSettings(text) => text.get(lang).to_owned(),
             Self::TrialCount => {
-                let text = LocalizedText::new("trials: from 2 to {most}", "试验次数：2 到 {most}");
+                let text = strings::EXPERIMENT_TRIAL_RANGE;
                 text.fill(lang, &[("most", &MAX_TRIALS.to_string())])
             }
         }

@@ -5,13 +5,14 @@
 use faultscope_sim::RunSpec;
 
 use crate::lab::Lab;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::lab::open_error::OpenError;
 use crate::lab::units::format_seconds;
 use crate::run::lesson::{Lesson, LessonError, MAX_UNTIL_STEPS, Player};
 use crate::run::lesson_progress::LessonProgress;
 use crate::run::link;
 use crate::run::session::Session;
+use crate::strings;
 
 /// The virtual time simulated between goal checks, in microseconds.
 const CHUNK_US: u64 = 2_000_000;
@@ -135,15 +136,11 @@ impl Assignment {
 impl Grade {
     /// Returns a one-line explanation of the grade.
     pub fn message(&self, lang: Lang) -> String {
-        let localize = |en, zh, values: &[(&str, &str)]| LocalizedText::new(en, zh).fill(lang, values);
         match self {
-            Self::Reached(at_us) => {
-                localize("reached at {time}", "在 {time} 达成", &[("time", &format_seconds(*at_us))])
-            }
-            Self::Missed => localize("the goal is not reached in time", "未在时限内达成目标", &[]),
-            Self::OverBudget(verb, used, allowed) => localize(
-                "{verb}: done {done} times, allowed {allowed}",
-                "{verb}：用了 {done} 次，只允许 {allowed} 次",
+            Self::Reached(at_us) => strings::GRADE_REACHED.fill(lang, &[("time", &format_seconds(*at_us))]),
+            Self::Missed => strings::GRADE_MISSED.get(lang).to_owned(),
+            Self::OverBudget(verb, used, allowed) => strings::GRADE_OVER_BUDGET.fill(
+                lang,
                 &[("verb", verb), ("done", &used.to_string()), ("allowed", &allowed.to_string())],
             ),
             Self::Rejected(rejection) => rejection.message(lang),
@@ -153,35 +150,17 @@ impl Grade {
 
 impl Rejection {
     fn message(&self, lang: Lang) -> String {
-        let localize = |en, zh, values: &[(&str, &str)]| LocalizedText::new(en, zh).fill(lang, values);
         match self {
             Self::Run(error) => error.message(lang),
-            Self::Variant(expected, actual) => localize(
-                "this is a run of {given}, and the goal is one of {wanted}",
-                "这是 {given} 的运行，而目标属于 {wanted}",
-                &[("wanted", expected), ("given", actual)],
-            ),
-            Self::Seed(expected, actual) => localize(
-                "its seed is {given}, and should be {wanted}",
-                "种子是 {given}，应为 {wanted}",
-                &[("wanted", &expected.to_string()), ("given", &actual.to_string())],
-            ),
-            Self::Setting(key) => {
-                localize("the setting {key} was changed", "设置 {key} 被改动过", &[("key", key)])
+            Self::Variant(expected, actual) => {
+                strings::GRADE_WRONG_VARIANT.fill(lang, &[("wanted", expected), ("given", actual)])
             }
-            Self::AlteredStart => {
-                localize("what happened before the goal began was changed", "目标开始之前的内容被改动过", &[])
-            }
-            Self::MissingFingerprint => localize(
-                "the link is incomplete: it has no fingerprint (f…) at its end",
-                "链接不完整：末尾缺少指纹（f…）",
-                &[],
-            ),
-            Self::FingerprintMismatch => localize(
-                "played again, it comes to another fingerprint: its text was changed, or another version made it",
-                "重放得到的指纹不同：文本被改动过，或由其他版本生成",
-                &[],
-            ),
+            Self::Seed(expected, actual) => strings::GRADE_WRONG_SEED
+                .fill(lang, &[("wanted", &expected.to_string()), ("given", &actual.to_string())]),
+            Self::Setting(key) => strings::GRADE_SETTING_CHANGED.fill(lang, &[("key", key)]),
+            Self::AlteredStart => strings::GRADE_START_CHANGED.get(lang).to_owned(),
+            Self::MissingFingerprint => strings::GRADE_NO_FINGERPRINT.get(lang).to_owned(),
+            Self::FingerprintMismatch => strings::GRADE_FINGERPRINT_MISMATCH.get(lang).to_owned(),
         }
     }
 }

@@ -15,6 +15,7 @@ use crate::lab::schema::Settings;
 use crate::lab::units::format_seconds;
 use crate::lab::{Variant, liveness_timeout_us};
 use crate::run::session::Session;
+use crate::strings;
 
 /// The verdict on a property at the end of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -195,45 +196,29 @@ impl PropertyVerdict {
     /// Returns the display label.
     pub const fn title(&self, mode: PropertyKind) -> LocalizedText {
         match self {
-            Self::Held => LocalizedText::new("held", "成立"),
-            Self::Reached { .. } if matches!(mode, PropertyKind::Sometimes) => {
-                LocalizedText::new("seen", "出现过")
-            }
-            Self::Reached { .. } => LocalizedText::new("met", "已达成"),
-            Self::Violated { .. } => LocalizedText::new("broken", "被违反"),
-            Self::Unmet { .. } => LocalizedText::new("unmet", "未达成"),
-            Self::Inconclusive(_) => LocalizedText::new("open", "未定"),
-            Self::Unseen => LocalizedText::new("unseen", "未出现"),
-            Self::GaveUp { .. } => LocalizedText::new("given up", "放弃判定"),
+            Self::Held => strings::VERDICT_HELD,
+            Self::Reached { .. } if matches!(mode, PropertyKind::Sometimes) => strings::VERDICT_SEEN,
+            Self::Reached { .. } => strings::VERDICT_MET,
+            Self::Violated { .. } => strings::VERDICT_VIOLATED,
+            Self::Unmet { .. } => strings::VERDICT_UNMET,
+            Self::Inconclusive(_) => strings::VERDICT_OPEN,
+            Self::Unseen => strings::VERDICT_UNSEEN,
+            Self::GaveUp { .. } => strings::VERDICT_INCONCLUSIVE,
         }
     }
 
     /// Explains an unmet, inconclusive or undecided verdict.
     pub fn reason(&self, lang: Lang) -> Option<String> {
         Some(match self {
-            Self::Unmet { quiet_us: Some(quiet_us) } => LocalizedText::new(
-                "every fault was healed and nobody interfered for {time}: messages arrived, timers ran out, every node ran",
-                "故障均已恢复，此后 {time} 内无人干预：消息照常送达，定时器照常到期，所有节点都在运行",
-            )
-            .fill(lang, &[("time", &format_seconds(*quiet_us))]),
-            Self::Unmet { quiet_us: None } => LocalizedText::new(
-                "no fault is left to heal, and nothing is left to happen",
-                "没有待恢复的故障，且不会再有任何事件发生",
-            )
-            .get(lang)
-            .to_owned(),
+            Self::Unmet { quiet_us: Some(quiet_us) } => {
+                strings::REASON_STABLE.fill(lang, &[("time", &format_seconds(*quiet_us))])
+            }
+            Self::Unmet { quiet_us: None } => strings::REASON_QUIESCENT.get(lang).to_owned(),
             Self::Inconclusive(reason) => reason.describe(lang),
-            Self::GaveUp { states: 0, .. } => LocalizedText::new(
-                "a node answered a command from before its crash",
-                "有节点应答了崩溃之前的命令",
-            )
-            .get(lang)
-            .to_owned(),
-            Self::GaveUp { states, .. } => LocalizedText::new(
-                "more than {count} states would have to be looked at",
-                "需要检查的状态超过 {count} 个",
-            )
-            .fill(lang, &[("count", &states.to_string())]),
+            Self::GaveUp { states: 0, .. } => strings::REASON_STALE_REPLY.get(lang).to_owned(),
+            Self::GaveUp { states, .. } => {
+                strings::REASON_STATE_LIMIT.fill(lang, &[("count", &states.to_string())])
+            }
             _ => return None,
         })
     }
@@ -243,32 +228,13 @@ impl InconclusiveReason {
     /// Describes the reason in one sentence.
     pub fn describe(self, lang: Lang) -> String {
         match self {
-            Self::ManualSchedule => LocalizedText::new(
-                "the schedule is by hand: nothing has to happen",
-                "调度由人工控制：没有什么必然会发生",
-            )
-            .get(lang)
-            .to_owned(),
+            Self::ManualSchedule => strings::REASON_MANUAL.get(lang).to_owned(),
             Self::FaultActive(fault) => describe_active_fault(fault, lang),
-            Self::TooSoon { quiet_us, needed_us } => LocalizedText::new(
-                "only {quiet} since the last interference, {needed} are needed",
-                "距上次干预仅 {quiet}，需要 {needed}",
-            )
-            .fill(lang, &[("quiet", &format_seconds(quiet_us)), ("needed", &format_seconds(needed_us))]),
-            Self::Vacuous => {
-                LocalizedText::new("nothing happened that could break it", "没有发生任何可能违反它的事情")
-                    .get(lang)
-                    .to_owned()
-            }
-            Self::NoRequests => {
-                LocalizedText::new("no command was given", "没有发出过命令").get(lang).to_owned()
-            }
-            Self::RequestsAbandoned => LocalizedText::new(
-                "the node that was asked has crashed, and nobody waits for the answer any more",
-                "接到命令的节点已经崩溃，不再有人等待应答",
-            )
-            .get(lang)
-            .to_owned(),
+            Self::TooSoon { quiet_us, needed_us } => strings::REASON_TOO_SOON
+                .fill(lang, &[("quiet", &format_seconds(quiet_us)), ("needed", &format_seconds(needed_us))]),
+            Self::Vacuous => strings::REASON_VACUOUS.get(lang).to_owned(),
+            Self::NoRequests => strings::REASON_NO_COMMANDS.get(lang).to_owned(),
+            Self::RequestsAbandoned => strings::REASON_CALLER_CRASHED.get(lang).to_owned(),
         }
     }
 }
@@ -277,54 +243,23 @@ impl InconclusiveReason {
 pub fn explain_verdict(verdict: &PropertyVerdict, cause: Option<&StallReason>, lang: Lang) -> Option<String> {
     let reason = verdict.reason(lang);
     let Some(cause) = cause.map(|cause| cause.describe(lang)) else { return reason };
-    let both = |reason: String| {
-        LocalizedText::new("{cause}; {reason}", "{cause}；{reason}")
-            .fill(lang, &[("cause", &cause), ("reason", &reason)])
-    };
+    let both =
+        |reason: String| strings::REASON_WITH_CAUSE.fill(lang, &[("cause", &cause), ("reason", &reason)]);
     Some(reason.map_or_else(|| cause.clone(), both))
 }
 
 fn describe_active_fault(fault: ActiveFault, lang: Lang) -> String {
     let (text, node) = match fault {
-        ActiveFault::Partition(_) => (LocalizedText::new("links are still cut", "链路仍被切断"), None),
-        ActiveFault::Network => {
-            (LocalizedText::new("the network is still not as planned", "网络仍未恢复到设定状态"), None)
-        }
-        ActiveFault::Link { from, .. } => (
-            LocalizedText::new("a link of {node} is still not as planned", "{node} 的链路仍未恢复到设定状态"),
-            Some(from),
-        ),
-        ActiveFault::Held(name) => (
-            LocalizedText::new("a message from {node} is still held", "{node} 发出的消息仍被扣住"),
-            Some(name.from),
-        ),
-        ActiveFault::Down(node) => {
-            (LocalizedText::new("{node} is still down", "{node} 仍处于宕机状态"), Some(node))
-        }
-        ActiveFault::Paused(node) => {
-            (LocalizedText::new("{node} is still frozen", "{node} 仍处于冻结状态"), Some(node))
-        }
-        ActiveFault::Disk(node) => (
-            LocalizedText::new(
-                "the disk of {node} is still not as planned",
-                "{node} 的磁盘仍未恢复到设定状态",
-            ),
-            Some(node),
-        ),
-        ActiveFault::Clock(node) => {
-            (LocalizedText::new("the clock of {node} is still wrong", "{node} 的时钟仍有偏差"), Some(node))
-        }
-        ActiveFault::Processor(node) => (
-            LocalizedText::new("the processor of {node} is still slow", "{node} 的处理器仍然缓慢"),
-            Some(node),
-        ),
-        ActiveFault::Lossy => (
-            LocalizedText::new(
-                "the run's settings lose messages all along: any of them may be missing",
-                "运行设置始终会丢失消息：任何一条都可能缺失",
-            ),
-            None,
-        ),
+        ActiveFault::Partition(_) => (strings::REASON_PARTITION, None),
+        ActiveFault::Network => (strings::REASON_NETWORK, None),
+        ActiveFault::Link { from, .. } => (strings::REASON_LINK, Some(from)),
+        ActiveFault::Held(name) => (strings::REASON_HELD, Some(name.from)),
+        ActiveFault::Down(node) => (strings::REASON_DOWN, Some(node)),
+        ActiveFault::Paused(node) => (strings::REASON_PAUSED, Some(node)),
+        ActiveFault::Disk(node) => (strings::REASON_DISK, Some(node)),
+        ActiveFault::Clock(node) => (strings::REASON_CLOCK, Some(node)),
+        ActiveFault::Processor(node) => (strings::REASON_PROCESSOR, Some(node)),
+        ActiveFault::Lossy => (strings::REASON_LOSSY, None),
     };
     let node = node.map(|node| node.to_string()).unwrap_or_default();
     text.fill(lang, &[("node", &node)])

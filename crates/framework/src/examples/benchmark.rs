@@ -12,9 +12,10 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 
 use crate::lab::appearance::{Edge, NodeAppearance};
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::lab::schema::{Setting, Settings};
 use crate::lab::{Assumptions, ClusterSpec, Correctness, Family, Lab, MessageKind, Variant, VariantInfo};
+use crate::strings;
 
 /// The messages that a node sends on each timer tick.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -169,13 +170,10 @@ fn sim_config(nodes: u16, params: Params, latency_us: Range<u64>) -> SimConfig {
 pub static LARGE_CLUSTER_LAB: Lab = Lab {
     id: "crowd",
     family: Family::Detect,
-    title: LocalizedText::new("A crowd", "一千个节点"),
-    sentence: LocalizedText::new(
-        "A thousand nodes and two thousand messages, to measure the stage.",
-        "一千个节点、两千条消息，用来测量舞台的绘制耗时。",
-    ),
-    problem: LocalizedText::new("None.", "无。"),
-    broken_by: LocalizedText::new("nothing.", "无。"),
+    title: strings::BENCHMARK_TITLE,
+    sentence: strings::BENCHMARK_DESCRIPTION,
+    problem: strings::BENCHMARK_PROBLEM,
+    broken_by: strings::BENCHMARK_BROKEN_BY,
     variants: &[&LargeClusterVariant],
     properties: &[],
     rules: &[],

@@ -2,6 +2,7 @@
 
 use crate::lab::i18n::LocalizedText;
 use crate::lab::schema::{Setting, Settings};
+use crate::strings;
 
 /// A repeatable measurement that a lab offers.
 pub struct Experiment {
@@ -195,13 +196,13 @@ impl Statistic {
     /// Returns the display name.
     pub const fn name(self) -> LocalizedText {
         match self {
-            Self::Mean => LocalizedText::new("mean", "均值"),
-            Self::Quantile(500) => LocalizedText::new("median", "中位数"),
-            Self::Quantile(990) => LocalizedText::new("99th percentile", "第 99 百分位"),
-            Self::Quantile(999) => LocalizedText::new("99.9th percentile", "第 99.9 百分位"),
-            Self::Quantile(_) => LocalizedText::new("quantile", "分位数"),
-            Self::Max => LocalizedText::new("worst", "最差"),
-            Self::RootMean => LocalizedText::new("deviation", "偏差"),
+            Self::Mean => strings::STATISTIC_MEAN,
+            Self::Quantile(500) => strings::STATISTIC_MEDIAN,
+            Self::Quantile(990) => strings::STATISTIC_P99,
+            Self::Quantile(999) => strings::STATISTIC_P999,
+            Self::Quantile(_) => strings::STATISTIC_QUANTILE,
+            Self::Max => strings::STATISTIC_WORST,
+            Self::RootMean => strings::STATISTIC_DEVIATION,
         }
     }
 

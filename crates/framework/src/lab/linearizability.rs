@@ -14,20 +14,14 @@ use faultscope_sim::{
 use serde_json::{Value, json};
 
 use crate::lab::PropertyStrings;
-use crate::lab::i18n::LocalizedText;
+use crate::strings;
 
 /// The property's strings, to be listed by labs that claim it.
 pub const STRINGS: PropertyStrings = PropertyStrings {
     id: "linearizable",
-    title: LocalizedText::new("Linearizability", "线性一致性"),
-    sentence: LocalizedText::new(
-        "Every answered command seems to take effect at one instant between call and answer.",
-        "每条得到应答的命令，看起来都在发出与应答之间的某一瞬间生效。",
-    ),
-    finding: LocalizedText::new(
-        "{node} got the answer {what}: no order of the commands explains it",
-        "{node} 得到应答 {what}：任何命令次序都无法解释",
-    ),
+    title: strings::LINEARIZABILITY_TITLE,
+    sentence: strings::LINEARIZABILITY_DESCRIPTION,
+    finding: strings::LINEARIZABILITY_VIOLATION,
 };
 
 /// An operation on one key.

@@ -30,6 +30,7 @@ use crate::lab::i18n::{Lang, LocalizedText, fill};
 use crate::lab::metric::{MetricSpec, ModelScope, SourcedClaim};
 use crate::lab::schema::{CommandSchema, Setting, Settings};
 use crate::lab::tool::Tool;
+use crate::strings;
 
 /// A group of related labs. Families are declared in home page order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -56,38 +57,14 @@ impl Family {
     /// Returns the family's title and the question that its labs address.
     pub const fn title_and_question(self) -> (LocalizedText, LocalizedText) {
         match self {
-            Self::Agree => (
-                LocalizedText::new("Agree", "共识"),
-                LocalizedText::new("How do machines decide one thing?", "多台机器如何做出同一个决定？"),
-            ),
-            Self::Coordinate => (
-                LocalizedText::new("Coordinate", "协调"),
-                LocalizedText::new("Who may act now?", "现在轮到谁？"),
-            ),
-            Self::Commit => (
-                LocalizedText::new("Commit", "提交"),
-                LocalizedText::new("All of it, or none of it?", "要么全做，要么全不做？"),
-            ),
-            Self::Place => (
-                LocalizedText::new("Place", "放置"),
-                LocalizedText::new("Where does it live?", "数据放在哪里？"),
-            ),
-            Self::Replicate => (
-                LocalizedText::new("Replicate", "复制"),
-                LocalizedText::new("How do copies stay one?", "多个副本如何保持一致？"),
-            ),
-            Self::Detect => (
-                LocalizedText::new("Detect", "检测"),
-                LocalizedText::new("Is it dead, or slow?", "是宕机了，还是变慢了？"),
-            ),
-            Self::Compute => (
-                LocalizedText::new("Compute", "计算"),
-                LocalizedText::new("Does the answer survive?", "结果经得起故障吗？"),
-            ),
-            Self::Recover => (
-                LocalizedText::new("Recover", "恢复"),
-                LocalizedText::new("How do we come back?", "如何恢复如初？"),
-            ),
+            Self::Agree => (strings::FAMILY_AGREE, strings::FAMILY_AGREE_QUESTION),
+            Self::Coordinate => (strings::FAMILY_COORDINATE, strings::FAMILY_COORDINATE_QUESTION),
+            Self::Commit => (strings::FAMILY_COMMIT, strings::FAMILY_COMMIT_QUESTION),
+            Self::Place => (strings::FAMILY_PLACE, strings::FAMILY_PLACE_QUESTION),
+            Self::Replicate => (strings::FAMILY_REPLICATE, strings::FAMILY_REPLICATE_QUESTION),
+            Self::Detect => (strings::FAMILY_DETECT, strings::FAMILY_DETECT_QUESTION),
+            Self::Compute => (strings::FAMILY_COMPUTE, strings::FAMILY_COMPUTE_QUESTION),
+            Self::Recover => (strings::FAMILY_RECOVER, strings::FAMILY_RECOVER_QUESTION),
         }
     }
 }

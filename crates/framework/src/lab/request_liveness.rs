@@ -12,16 +12,14 @@ use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::schema::Settings;
 use crate::lab::units::format_seconds;
 use crate::lab::{PropertyStrings, Variant, liveness_timeout_us};
+use crate::strings;
 
 /// The property's strings. Labs do not list them among their own.
 pub const STRINGS: PropertyStrings = PropertyStrings {
     id: "answered",
-    title: LocalizedText::new("Commands are answered", "命令得到应答"),
-    sentence: LocalizedText::new(
-        "Once every fault is healed, no command waits for its answer for long.",
-        "故障全部恢复后，没有命令会长时间得不到应答。",
-    ),
-    finding: LocalizedText::new("a command waits for its answer", "有命令仍在等待应答"),
+    title: strings::LIVENESS_TITLE,
+    sentence: strings::LIVENESS_DESCRIPTION,
+    finding: strings::LIVENESS_VIOLATION,
 };
 
 /// The reason why a request has no reply, as a localisable message.
@@ -89,26 +87,14 @@ pub fn stall_reason(variant: &dyn Variant, settings: &Settings, world: &World) -
             others().count() > 0 && others().all(|server| world.is_partitioned(server.id, id));
         let cannot_send = others().count() > 0 && others().all(|server| world.is_partitioned(id, server.id));
         Some(if node.status == Status::Paused {
-            StallReason::new(
-                LocalizedText::new("{node}, which asked, is frozen", "发出命令的 {node} 处于冻结状态"),
-                &[("node", &id)],
-            )
+            StallReason::new(strings::LIVENESS_CALLER_PAUSED, &[("node", &id)])
         } else if cannot_receive || cannot_send {
-            StallReason::new(
-                LocalizedText::new(
-                    "{node}, which asked, is cut off from every server",
-                    "发出命令的 {node} 与所有服务器断开",
-                ),
-                &[("node", &id)],
-            )
+            StallReason::new(strings::LIVENESS_CALLER_ISOLATED, &[("node", &id)])
         } else if others().all(|server| server.status != Status::Up) && others().count() > 0 {
-            StallReason::new(LocalizedText::new("no server runs", "没有服务器在运行"), &[])
+            StallReason::new(strings::LIVENESS_NO_SERVER, &[])
         } else {
             let waited = format_seconds(world.now_us().saturating_sub(requested_us));
-            StallReason::new(
-                LocalizedText::new("{node} has waited for an answer for {time}", "{node} 已等待应答 {time}"),
-                &[("node", &id), ("time", &waited)],
-            )
+            StallReason::new(strings::LIVENESS_WAITING, &[("node", &id), ("time", &waited)])
         })
     })
 }

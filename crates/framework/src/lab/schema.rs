@@ -11,6 +11,7 @@ use faultscope_sim::{ClientWorkload, MakeCommand, ParseCommandError};
 use crate::lab::i18n::LocalizedText;
 use crate::lab::text_setting;
 use crate::lab::units::parse_duration_us;
+use crate::strings;
 
 /// The unit of a numeric setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,11 +78,8 @@ pub const DISABLED_RULES_KEY: &str = "without";
 pub const fn disabled_rules_setting(ids: &'static [&'static str]) -> Setting {
     Setting {
         key: DISABLED_RULES_KEY,
-        title: LocalizedText::new("Rules left out", "去掉的规则"),
-        help: LocalizedText::new(
-            "What these rules of the protocol demand, nobody does: to see what each is for.",
-            "没有节点遵守这些规则，由此可以看出每条规则的用处。",
-        ),
+        title: strings::SETTING_DISABLED_RULES,
+        help: strings::SETTING_DISABLED_RULES_HELP,
         unit: Unit::Count,
         kind: SettingKind::Rules { ids },
         preset: None,
@@ -528,11 +526,8 @@ pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting;
             preset: None,
             limit: None,
             key: "latency_us",
-            title: LocalizedText::new("One-way latency", "单向延迟"),
-            help: LocalizedText::new(
-                "How long a message travels, drawn anew for each.",
-                "每条消息的传输时间，逐条随机抽取。",
-            ),
+            title: strings::SETTING_LATENCY,
+            help: strings::SETTING_LATENCY_HELP,
             unit: Unit::Micros,
             kind: SettingKind::Range { min: 0, max: 10_000_000, default: latency_us },
         },
@@ -540,18 +535,15 @@ pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting;
             preset: None,
             limit: None,
             key: "latency_shape",
-            title: LocalizedText::new("Spread of latency", "延迟分布"),
-            help: LocalizedText::new(
-                "How the draws are spread: over the range, or from its start with a mean at its end.",
-                "延迟如何分布：在区间内均匀，或以区间起点为下限、终点为均值。",
-            ),
+            title: strings::SETTING_DISTRIBUTION,
+            help: strings::SETTING_DISTRIBUTION_HELP,
             unit: Unit::Count,
             kind: SettingKind::Choice {
                 options: const {
                     &[
-                        ("uniform", LocalizedText::new("uniform", "均匀")),
-                        ("exponential", LocalizedText::new("exponential", "指数")),
-                        ("heavy", LocalizedText::new("heavy tail", "重尾")),
+                        ("uniform", strings::SETTING_UNIFORM),
+                        ("exponential", strings::SETTING_EXPONENTIAL),
+                        ("heavy", strings::SETTING_HEAVY_TAILED),
                     ]
                 },
             },
@@ -560,11 +552,8 @@ pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting;
             preset: None,
             limit: None,
             key: "loss_ppm",
-            title: LocalizedText::new("Loss", "丢包率"),
-            help: LocalizedText::new(
-                "The chance that a message is lost on its way.",
-                "消息在途中丢失的概率。",
-            ),
+            title: strings::SETTING_LOSS,
+            help: strings::SETTING_LOSS_HELP,
             unit: Unit::Ppm,
             kind: SettingKind::Number { min: 0, max: 1_000_000, default: 0 },
         },
@@ -572,8 +561,8 @@ pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting;
             preset: None,
             limit: None,
             key: "duplicate_ppm",
-            title: LocalizedText::new("Duplication", "重复率"),
-            help: LocalizedText::new("The chance that a message arrives twice.", "消息到达两次的概率。"),
+            title: strings::SETTING_DUPLICATION,
+            help: strings::SETTING_DUPLICATION_HELP,
             unit: Unit::Ppm,
             kind: SettingKind::Number { min: 0, max: 1_000_000, default: 0 },
         },
@@ -581,11 +570,8 @@ pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting;
             preset: None,
             limit: None,
             key: "reorder_ppm",
-            title: LocalizedText::new("Reordering", "乱序率"),
-            help: LocalizedText::new(
-                "The chance that a message falls behind, so that later ones overtake it.",
-                "消息落后、被后发消息超越的概率。",
-            ),
+            title: strings::SETTING_REORDERING,
+            help: strings::SETTING_REORDERING_HELP,
             unit: Unit::Ppm,
             kind: SettingKind::Number { min: 0, max: 1_000_000, default: 0 },
         },
@@ -593,11 +579,8 @@ pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting;
             preset: None,
             limit: None,
             key: "disk_us",
-            title: LocalizedText::new("Forced disk write", "强制写盘耗时"),
-            help: LocalizedText::new(
-                "How long a forced write takes; what must not be said before it is safe waits that long.",
-                "强制写盘所需时间；落盘之前不能说出口的消息会一直等待。",
-            ),
+            title: strings::SETTING_DISK,
+            help: strings::SETTING_DISK_HELP,
             unit: Unit::Micros,
             kind: SettingKind::Range { min: 0, max: 10_000_000, default: disk_us },
         },
@@ -605,30 +588,19 @@ pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting;
             preset: None,
             limit: None,
             key: "fifo",
-            title: LocalizedText::new("Order on a link", "链路顺序"),
-            help: LocalizedText::new(
-                "Whether messages on one link may overtake each other.",
-                "同一链路上的消息能否互相超车。",
-            ),
+            title: strings::SETTING_ORDER,
+            help: strings::SETTING_ORDER_HELP,
             unit: Unit::Count,
             kind: SettingKind::Choice {
-                options: const {
-                    &[
-                        ("free", LocalizedText::new("may overtake", "可乱序")),
-                        ("kept", LocalizedText::new("first in, first out", "先进先出")),
-                    ]
-                },
+                options: const { &[("free", strings::SETTING_UNORDERED), ("kept", strings::SETTING_FIFO)] },
             },
         },
         Setting {
             preset: None,
             limit: None,
             key: "zones",
-            title: LocalizedText::new("Zones", "可用区数"),
-            help: LocalizedText::new(
-                "Into how many racks or sites the nodes are divided; a fault can strike a whole one.",
-                "节点分布在几个机架或机房；故障可以整体打击其中一个。",
-            ),
+            title: strings::SETTING_ZONES,
+            help: strings::SETTING_ZONES_HELP,
             unit: Unit::Count,
             kind: SettingKind::Number { min: 1, max: MAX_ZONES, default: 1 },
         },

@@ -8,8 +8,9 @@ use std::ops::RangeInclusive;
 use faultscope_core::NodeId;
 use faultscope_sim::{IndexEntry, Step, StepKind};
 
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::run::session::{EventRow, Session};
+use crate::strings;
 
 /// The replay batching scale. Lines up to an eighth of this many steps apart share one replay.
 const REPLAY_STEPS: u64 = 4_000;
@@ -67,15 +68,15 @@ impl EventCategory {
     /// Returns the display label.
     pub fn label(self, lang: Lang) -> &'static str {
         let text = match self {
-            Self::Messages => LocalizedText::new("messages", "消息"),
-            Self::Losses => LocalizedText::new("lost messages", "丢失的消息"),
-            Self::Timers => LocalizedText::new("timers", "定时器"),
-            Self::Commands => LocalizedText::new("commands and answers", "命令与应答"),
-            Self::Writes => LocalizedText::new("writes", "写盘"),
-            Self::Faults => LocalizedText::new("faults", "故障"),
-            Self::Notes => LocalizedText::new("notes", "备注"),
-            Self::Decisions => LocalizedText::new("decisions", "决定"),
-            Self::Violations => LocalizedText::new("broken properties", "被破坏的性质"),
+            Self::Messages => strings::CATEGORY_MESSAGES,
+            Self::Losses => strings::CATEGORY_LOSSES,
+            Self::Timers => strings::CATEGORY_TIMERS,
+            Self::Commands => strings::CATEGORY_COMMANDS,
+            Self::Writes => strings::CATEGORY_WRITES,
+            Self::Faults => strings::CATEGORY_FAULTS,
+            Self::Notes => strings::CATEGORY_NOTES,
+            Self::Decisions => strings::CATEGORY_DECISIONS,
+            Self::Violations => strings::CATEGORY_VIOLATIONS,
             Self::MessageType(name) => return name,
         };
         text.get(lang)

@@ -47,6 +47,7 @@ use crate::run::predicate::status_name;
 use crate::run::session::Session;
 use crate::run::span::Span;
 use crate::run::vector_clock::{VectorClock, VectorClocks};
+use crate::strings;
 
 /// Returns the contents of a run file: one line that [`crate::run::import::spec_from_text`] accepts.
 pub fn run_file(session: &Session) -> String {
@@ -85,10 +86,7 @@ pub fn spacetime_with_cut(
 }
 
 fn svg_options(lang: Lang) -> SvgOptions<'static> {
-    let language = match lang {
-        Lang::En => "en",
-        Lang::Zh => "zh-CN",
-    };
+    let language = lang.tag();
     SvgOptions { language, ..SvgOptions::default() }
 }
 
@@ -165,8 +163,7 @@ pub fn diagram_svg(session: &Session, options: &RenderOptions, theme: Theme) -> 
 /// Appends violated assumptions to the title, because an exported image has no verdict panel.
 fn with_assumption_note(mut scene: Scene, session: &Session, until_us: u64, lang: Lang) -> Scene {
     if let Some(violated) = assumptions::summarize(&assumptions::violations(session, until_us), lang) {
-        scene.label = LocalizedText::new("{label}; {beyond}", "{label}；{beyond}")
-            .fill(lang, &[("label", &scene.label), ("beyond", &violated)]);
+        scene.label = strings::SUMMARY_LABEL.fill(lang, &[("label", &scene.label), ("beyond", &violated)]);
     }
     scene
 }
@@ -499,22 +496,18 @@ impl Summary {
     /// Formats the summary as human-readable lines.
     pub fn format(&self, lang: Lang) -> String {
         let mut lines = vec![
-            self.format_field(LocalizedText::new("run", "运行"), self.run.clone(), lang),
+            self.format_field(strings::SUMMARY_RUN, self.run.clone(), lang),
             self.format_field(
-                LocalizedText::new("steps", "步数"),
-                LocalizedText::new("{steps} in {time} of virtual time", "{steps}，虚拟时间 {time}").fill(
+                strings::SUMMARY_STEPS,
+                strings::SUMMARY_STEP_COUNT.fill(
                     lang,
                     &[("steps", &self.steps.to_string()), ("time", &format_seconds(self.now_us))],
                 ),
                 lang,
             ),
-            self.format_field(
-                LocalizedText::new("fingerprint", "指纹"),
-                format_fingerprint(self.fingerprint),
-                lang,
-            ),
-            self.format_field(LocalizedText::new("messages", "消息"), self.format_messages(lang), lang),
-            self.format_field(LocalizedText::new("commands", "命令"), self.format_commands(lang), lang),
+            self.format_field(strings::SUMMARY_FINGERPRINT, format_fingerprint(self.fingerprint), lang),
+            self.format_field(strings::SUMMARY_MESSAGES, self.format_messages(lang), lang),
+            self.format_field(strings::SUMMARY_COMMANDS, self.format_commands(lang), lang),
         ];
         lines.extend(assumptions::summarize(&self.assumption_violations, lang));
         lines.extend(self.verdicts.iter().map(|result| self.verdict_line(result, lang)));
@@ -526,20 +519,19 @@ impl Summary {
     }
 
     fn format_messages(&self, lang: Lang) -> String {
-        let text = LocalizedText::new("{name} {sent} sent, {lost} lost", "{name} 发送 {sent}，丢失 {lost}");
+        let text = strings::SUMMARY_MESSAGE_COUNT;
         let entry = |(name, (sent, lost)): (&&str, &(u64, u64))| {
             text.fill(lang, &[("name", name), ("sent", &sent.to_string()), ("lost", &lost.to_string())])
         };
         let total = self.messages.values().fold((0, 0), |sum, entry| (sum.0 + entry.0, sum.1 + entry.1));
-        let all = LocalizedText::new("all", "合计");
+        let all = strings::SUMMARY_TOTAL;
         let mut parts = vec![entry((&all.get(lang), &total))];
         parts.extend(self.messages.iter().map(entry));
         parts.join("; ")
     }
 
     fn format_commands(&self, lang: Lang) -> String {
-        let mut line = LocalizedText::new("{given} given", "共 {given}")
-            .fill(lang, &[("given", &self.commands.to_string())]);
+        let mut line = strings::SUMMARY_COMMAND_COUNT.fill(lang, &[("given", &self.commands.to_string())]);
         for (outcome, count) in &self.replies {
             line.push_str(&format!(", {count} {outcome}"));
         }
@@ -548,12 +540,11 @@ impl Summary {
 
     fn verdict_line(&self, result: &PropertyResult, lang: Lang) -> String {
         let label = result.verdict.title(result.mode).get(lang);
-        let mut line =
-            LocalizedText::new("{id}: {word} (premise {count} times)", "{id}：{word}（前提成立 {count} 次）")
-                .fill(lang, &[("id", result.id), ("word", label), ("count", &result.premises.to_string())]);
+        let mut line = strings::SUMMARY_VERDICT
+            .fill(lang, &[("id", result.id), ("word", label), ("count", &result.premises.to_string())]);
         if let Some((step, at_us)) = result.verdict.step_and_time() {
             line.push_str(
-                &LocalizedText::new(" at step {step}, {time}", "，第 {step} 步，{time}")
+                &strings::SUMMARY_AT_STEP
                     .fill(lang, &[("step", &step.to_string()), ("time", &format_seconds(at_us))]),
             );
         }
@@ -561,10 +552,10 @@ impl Summary {
             .reportable_evidence()
             .map(|evidence| self.lab.describe_evidence(result.id, evidence, lang));
         if let Some(detail) = found.or_else(|| result.reason(lang)) {
-            line.push_str(&LocalizedText::new(": {why}", "：{why}").fill(lang, &[("why", &detail)]));
+            line.push_str(&strings::SUMMARY_REASON.fill(lang, &[("why", &detail)]));
         }
         if !result.is_claimed {
-            line.push_str(LocalizedText::new(" [not claimed]", " [未声称]").get(lang));
+            line.push_str(strings::SUMMARY_NOT_CLAIMED.get(lang));
         }
         line
     }

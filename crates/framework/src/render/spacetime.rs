@@ -31,10 +31,11 @@ pub use model::{
 pub use navigation::{adjacent_step, nearest_step, receiving_step, sending_step};
 pub use panel::{Content, PanelOptions, panel};
 
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::lab::units::format_millis;
 use crate::run::session::Session;
 use crate::run::span::Span;
+use crate::strings;
 
 /// The maximum number of steps in one diagram. More would be unreadable and slow to paint.
 pub const MAX_STEPS: u64 = 4_000;
@@ -135,11 +136,7 @@ pub struct TooManySteps {
 impl TooManySteps {
     /// Returns a localised message that suggests a shorter window.
     pub fn message(self, lang: Lang) -> String {
-        LocalizedText::new(
-            "{steps} steps are too many for one diagram ({limit} at the most): choose a span that ends by {until}",
-            "区间内有 {steps} 步，一张图最多 {limit} 步：请把区间终点提前到 {until} 之前",
-        )
-        .fill(
+        strings::SPACETIME_TOO_LARGE.fill(
             lang,
             &[
                 ("steps", &self.steps.to_string()),

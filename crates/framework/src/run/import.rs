@@ -7,6 +7,7 @@ use faultscope_sim::MAX_SPEC_BYTES;
 
 use crate::lab::i18n::{Lang, LocalizedText, excerpt};
 use crate::lab::open_error::OpenError;
+use crate::strings;
 
 /// An error from importing a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,29 +53,16 @@ impl DetectedFormat {
     /// Returns a description phrased to follow "looks like".
     const fn description(self) -> LocalizedText {
         match self {
-            Self::Url => {
-                LocalizedText::new("an address without a run behind its #", "没有在 # 后附带运行文本的网址")
-            }
-            Self::Json => LocalizedText::new("JSON", "JSON"),
-            Self::Html => LocalizedText::new("a page in HTML", "HTML 页面"),
-            Self::Image => LocalizedText::new("a picture", "图片"),
-            Self::Binary => LocalizedText::new("a document, an archive or a program", "文档、压缩包或程序"),
-            Self::Utf16 => {
-                LocalizedText::new("a text in UTF-16, to be saved in UTF-8", "UTF-16 文本，请另存为 UTF-8")
-            }
-            Self::Lesson => LocalizedText::new(
-                "a story, which the command `faultscope story` plays",
-                "故事文件，可用命令 `faultscope story` 播放",
-            ),
-            Self::Script => LocalizedText::new(
-                "a script of actions, for the option --script of `faultscope run`",
-                "动作脚本，用于 `faultscope run` 的 --script 选项",
-            ),
-            Self::MultilineText => LocalizedText::new(
-                "a log, a table or another text of several lines",
-                "日志、表格或其他多行文本",
-            ),
-            Self::Export => LocalizedText::new("what was exported from a run", "从运行导出的内容"),
+            Self::Url => strings::IMPORT_URL,
+            Self::Json => strings::IMPORT_JSON,
+            Self::Html => strings::IMPORT_HTML,
+            Self::Image => strings::IMPORT_IMAGE,
+            Self::Binary => strings::IMPORT_BINARY,
+            Self::Utf16 => strings::IMPORT_UTF16,
+            Self::Lesson => strings::IMPORT_LESSON,
+            Self::Script => strings::IMPORT_SCRIPT,
+            Self::MultilineText => strings::IMPORT_MULTILINE,
+            Self::Export => strings::IMPORT_EXPORT,
         }
     }
 
@@ -122,38 +110,17 @@ impl ImportError {
     /// Returns a localised error message.
     pub fn message(&self, lang: Lang) -> String {
         match self {
-            Self::Empty => {
-                LocalizedText::new(
-                    "there is nothing in it: a run is a text that begins with lab:variant, or a link that ends in one",
-                    "内容为空：请提供以 lab:variant 开头的运行文本，或以它结尾的链接",
-                )
-                .get(lang)
-                .to_owned()
-            }
-            Self::TooLarge(bytes) => LocalizedText::new(
-                "{size} KB are more than a run can have ({limit} KB)",
-                "大小为 {size} KB，超过运行文本的上限 {limit} KB",
-            )
-            .fill(
+            Self::Empty => strings::IMPORT_EMPTY.get(lang).to_owned(),
+            Self::TooLarge(bytes) => strings::IMPORT_TOO_LARGE.fill(
                 lang,
                 &[
                     ("size", &bytes.div_ceil(1024).to_string()),
                     ("limit", &(MAX_SPEC_BYTES / 1024).to_string()),
                 ],
             ),
-            Self::NotText => LocalizedText::new(
-                "this is no text in UTF-8, so it cannot be a run",
-                "不是 UTF-8 文本，无法作为运行打开",
-            )
-            .get(lang)
-            .to_owned(),
-            Self::WrongFormat(detected, start) => LocalizedText::new(
-                "this is no run: it looks like {what} (“{start}”); a run is a text in UTF-8 that begins with lab:variant, a link that ends in \
-                 one, or a file with either",
-                "这不是运行文本，看起来是{what}（“{start}”）；可以打开的是 以 lab:variant 开头的 UTF-8 运行文本、以它结尾的链接，\
-                 或包含二者之一的文件",
-            )
-            .fill(lang, &[("what", detected.description().get(lang)), ("start", start)]),
+            Self::NotText => strings::IMPORT_NOT_UTF8.get(lang).to_owned(),
+            Self::WrongFormat(detected, start) => strings::IMPORT_WRONG_FORMAT
+                .fill(lang, &[("what", detected.description().get(lang)), ("start", start)]),
             Self::Run(error) => error.message(lang),
         }
     }

@@ -87,9 +87,10 @@ use std::fmt;
 
 use faultscope_sim::ParseErrorKind;
 
-use crate::lab::i18n::{self, Lang, LocalizedText, unknown_name_message};
+use crate::lab::i18n::{self, Lang, unknown_name_message};
 use crate::lab::open_error::OpenError;
 use crate::run::predicate::ParsePredicateError;
+use crate::strings;
 
 pub use model::{Choice, Goal, GoalStatus, Lesson, LessonStep, LocalizedString, Question};
 pub use player::Player;
@@ -174,8 +175,7 @@ impl LessonError {
     /// Returns a localised message that includes the line number.
     pub fn message(&self, lang: Lang) -> String {
         let what = self.kind.message(lang);
-        LocalizedText::new("line {line}: {what}", "第 {line} 行：{what}")
-            .fill(lang, &[("line", &self.line.to_string()), ("what", &what)])
+        strings::LESSON_ERROR_AT.fill(lang, &[("line", &self.line.to_string()), ("what", &what)])
     }
 }
 
@@ -187,84 +187,31 @@ impl fmt::Display for LessonError {
 
 impl LessonErrorKind {
     fn message(&self, lang: Lang) -> String {
-        let localize = |text: LocalizedText, values: &[(&str, &str)]| text.fill(lang, values);
         match self {
-            Self::TooLong(limit) => localize(
-                LocalizedText::new("the story is longer than {limit} bytes", "故事超过 {limit} 字节"),
-                &[("limit", &limit.to_string())],
-            ),
-            Self::UnknownKeyword(word, known) => unknown_name_message(
-                LocalizedText::new("no line begins with “{word}” here", "此处没有以“{word}”开头的行"),
-                word,
-                known,
-                lang,
-            ),
-            Self::Missing(what) => localize(
-                LocalizedText::new("“{what}” is missing here", "此处缺少“{what}”"),
-                &[("what", what)],
-            ),
-            Self::Repeated(word) => {
-                localize(LocalizedText::new("“{word}” stands twice", "“{word}”重复出现"), &[("word", word)])
+            Self::TooLong(limit) => strings::LESSON_TOO_LONG.fill(lang, &[("limit", &limit.to_string())]),
+            Self::UnknownKeyword(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_KEYWORD, word, known, lang)
             }
-            Self::Syntax(syntax) => {
-                localize(LocalizedText::new("expected {form}", "应写作 {form}"), &[("form", syntax)])
-            }
-            Self::Indentation => localize(
-                LocalizedText::new(
-                    "this indentation fits no line above (spaces only)",
-                    "缩进与上文不一致（只能用空格）",
-                ),
-                &[],
-            ),
-            Self::Options => localize(
-                LocalizedText::new(
-                    "a question has two options or more, and exactly one is right",
-                    "问题至少有两个选项，且恰有一个正确",
-                ),
-                &[],
-            ),
-            Self::UnknownName(name) => localize(
-                LocalizedText::new("no “as {name}” stands above", "上文没有“as {name}”"),
-                &[("name", name)],
-            ),
+            Self::Missing(what) => strings::LESSON_MISSING.fill(lang, &[("what", what)]),
+            Self::Repeated(word) => strings::SYNTAX_DUPLICATE.fill(lang, &[("word", word)]),
+            Self::Syntax(syntax) => strings::SYNTAX_EXPECTED.fill(lang, &[("form", syntax)]),
+            Self::Indentation => strings::LESSON_INDENTATION.get(lang).to_owned(),
+            Self::Options => strings::LESSON_INVALID_QUESTION.get(lang).to_owned(),
+            Self::UnknownName(name) => strings::LESSON_UNBOUND_NAME.fill(lang, &[("name", name)]),
             Self::Predicate(error) => error.message(lang),
-            Self::UnknownProperty(word, known) => unknown_name_message(
-                LocalizedText::new("no property is called “{word}”", "没有名为“{word}”的性质"),
-                word,
-                known,
-                lang,
-            ),
+            Self::UnknownProperty(word, known) => {
+                unknown_name_message(strings::UNKNOWN_PROPERTY, word, known, lang)
+            }
             Self::Action(kind) => i18n::describe_syntax_error_kind(kind, lang),
-            Self::ActsInThePast => localize(
-                LocalizedText::new(
-                    "this action comes before an action of the run's text",
-                    "此动作早于运行文本中已有的动作",
-                ),
-                &[],
-            ),
+            Self::ActsInThePast => strings::LESSON_ACTION_ORDER.get(lang).to_owned(),
             Self::Run(error) => error.message(lang),
-            Self::NotReached(predicate, step) => localize(
-                LocalizedText::new(
-                    "“{place}” is not reached from step {step}",
-                    "从第 {step} 步起未到达“{place}”",
-                ),
-                &[("place", predicate), ("step", &step.to_string())],
-            ),
-            Self::ClaimFails(predicate, step) => localize(
-                LocalizedText::new("“{place}” does not hold at step {step}", "“{place}”在第 {step} 步不成立"),
-                &[("place", predicate), ("step", &step.to_string())],
-            ),
-            Self::SolutionFails => localize(
-                LocalizedText::new(
-                    "the solution does not reach the goal within its budget",
-                    "给出的解法未能在限额内达成目标",
-                ),
-                &[],
-            ),
-            Self::TrivialGoal => localize(
-                LocalizedText::new("the goal is reached without doing anything", "什么都不做就已达成目标"),
-                &[],
-            ),
+            Self::NotReached(predicate, step) => {
+                strings::LESSON_NOT_REACHED.fill(lang, &[("place", predicate), ("step", &step.to_string())])
+            }
+            Self::ClaimFails(predicate, step) => strings::LESSON_ASSERTION_FAILED
+                .fill(lang, &[("place", predicate), ("step", &step.to_string())]),
+            Self::SolutionFails => strings::LESSON_SOLUTION_FAILED.get(lang).to_owned(),
+            Self::TrivialGoal => strings::LESSON_TRIVIAL_GOAL.get(lang).to_owned(),
         }
     }
 }

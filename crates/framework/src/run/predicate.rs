@@ -30,8 +30,9 @@ use faultscope_sim::{MonitorStatus, Node, Payload, PropertyKind, SimState, Statu
 use serde_json::{Map, Value};
 
 use crate::lab::Variant;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::lab::units::parse_duration_us;
+use crate::strings;
 
 /// A syntax error in a predicate.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,14 +52,9 @@ impl ParsePredicateError {
     pub fn message(&self, lang: Lang) -> String {
         let values = [("word", self.token.as_str()), ("expected", self.expected.as_str())];
         if self.token.is_empty() {
-            return LocalizedText::new(
-                "something is missing, expected {expected}",
-                "缺少内容，应为 {expected}",
-            )
-            .fill(lang, &values);
+            return strings::PREDICATE_INCOMPLETE.fill(lang, &values);
         }
-        LocalizedText::new("“{word}” does not fit, expected {expected}", "“{word}”不合适，应为 {expected}")
-            .fill(lang, &values)
+        strings::PREDICATE_UNEXPECTED.fill(lang, &values)
     }
 }
 

@@ -34,6 +34,7 @@ use crate::lab::units::format_seconds;
 use crate::lab::{Lab, Variant};
 use crate::run::comparison::{self, ComparisonSpec};
 use crate::run::link;
+use crate::strings;
 
 /// The furthest step to which a link's cursor may point.
 pub const MAX_LINK_CURSOR: u64 = 2_000_000;
@@ -97,33 +98,17 @@ impl SessionEvent {
     /// Returns a localised message.
     pub fn message(&self, lang: Lang) -> String {
         match self {
-            Self::BehaviorChanged => LocalizedText::new(
-                "this link was made when the run went differently: the rules have changed since, and what its author saw may be \
-                 elsewhere",
-                "链接生成之后规则有变化：本次运行与作者当时看到的不同",
-            )
-            .get(lang)
-            .to_owned(),
-            Self::BranchDropped(branch) => LocalizedText::new(
-                "no more than {limit} branches are kept: “{name}” was dropped; named branches go last",
-                "最多保留 {limit} 个分支：已移除“{name}”；已命名的分支最后移除",
-            )
-            .fill(lang, &[("limit", &MAX_BRANCHES.to_string()), ("name", &branch.title(lang))]),
-            Self::InapplicableSetting(key, variant) => LocalizedText::new(
-                "{key} has no effect: the variant {variant} has no such setting",
-                "{key} 不起作用：变体 {variant} 没有这项设置",
-            )
-            .fill(lang, &[("key", key), ("variant", variant)]),
-            Self::FieldsDropped(parts) => LocalizedText::new(
-                "a part of the link could not be read, and was left out: {what}",
-                "链接中有无法识别的部分，已略去：{what}",
-            )
-            .fill(lang, &[("what", &parts.join(" "))]),
-            Self::ActionNotReached { at_us, steps } => LocalizedText::new(
-                "the last action, at {time}, lies beyond the {steps} steps that were played; is there a digit too many?",
-                "最后一个动作在 {time}，超出已播放的 {steps} 步；是否多写了一位数字？",
-            )
-            .fill(lang, &[("time", &format_seconds(*at_us)), ("steps", &steps.to_string())]),
+            Self::BehaviorChanged => strings::NOTICE_FINGERPRINT.get(lang).to_owned(),
+            Self::BranchDropped(branch) => strings::NOTICE_BRANCH_EVICTED
+                .fill(lang, &[("limit", &MAX_BRANCHES.to_string()), ("name", &branch.title(lang))]),
+            Self::InapplicableSetting(key, variant) => {
+                strings::NOTICE_UNUSED_SETTING.fill(lang, &[("key", key), ("variant", variant)])
+            }
+            Self::FieldsDropped(parts) => {
+                strings::NOTICE_LINK_RECOVERED.fill(lang, &[("what", &parts.join(" "))])
+            }
+            Self::ActionNotReached { at_us, steps } => strings::NOTICE_DISTANT_ACTION
+                .fill(lang, &[("time", &format_seconds(*at_us)), ("steps", &steps.to_string())]),
         }
     }
 }
@@ -592,23 +577,21 @@ impl Session {
         }
         match (step.kind, &step.body) {
             (StepKind::Deliver, Some(body)) => localize(
-                LocalizedText::new("{message} from {from}", "收到 {from} 的 {message}"),
+                strings::EVENT_DELIVER,
                 &[("message", &self.variant.describe_message(body, true)), ("from", &from)],
             ),
             (StepKind::Lost, Some(body)) => localize(
-                LocalizedText::new("{message} from {from} is lost", "{from} 发来的 {message} 丢失"),
+                strings::EVENT_LOST,
                 &[("message", &self.variant.describe_message(body, true)), ("from", &from)],
             ),
-            (StepKind::Command, Some(body)) => localize(
-                LocalizedText::new("asks {command}", "请求 {command}"),
-                &[("command", &self.variant.describe_command(body, lang))],
-            ),
-            (StepKind::Reply, Some(body)) => localize(
-                LocalizedText::new("gets {reply}", "得到 {reply}"),
-                &[("reply", &self.variant.describe_command(body, lang))],
-            ),
+            (StepKind::Command, Some(body)) => {
+                localize(strings::EVENT_COMMAND, &[("command", &self.variant.describe_command(body, lang))])
+            }
+            (StepKind::Reply, Some(body)) => {
+                localize(strings::EVENT_REPLY, &[("reply", &self.variant.describe_command(body, lang))])
+            }
             (StepKind::Timer, _) => localize(
-                LocalizedText::new("{timer} runs out", "{timer} 到期"),
+                strings::EVENT_TIMER,
                 &[("timer", self.lab.timer_label(step.timer.unwrap_or_default(), lang))],
             ),
             (kind, _) => i18n::step_kind_label(kind).get(lang).to_owned(),

@@ -10,6 +10,7 @@ use super::estimate::Estimate;
 use super::report::{ReferencePosition, Report, SeriesReport};
 use crate::lab::experiment::Statistic;
 use crate::lab::i18n::{Lang, LocalizedText};
+use crate::strings;
 
 const ROW_HEIGHT: f64 = 34.0;
 const TOP_MARGIN: f64 = 26.0;
@@ -44,7 +45,7 @@ pub fn chart(report: &Report, lang: Lang, width: f64) -> Scene {
 
 /// Formats the number of censored trials, if there are any.
 fn censored_label(series: &SeriesReport, lang: Lang) -> Option<String> {
-    let text = LocalizedText::new("{count} unended", "{count} 次未结束");
+    let text = strings::CHART_UNFINISHED;
     (series.censored > 0).then(|| text.fill(lang, &[("count", &series.censored.to_string())]))
 }
 
@@ -316,16 +317,13 @@ fn legend_items(report: &Report) -> Vec<(LegendItem, LocalizedText)> {
         .iter()
         .any(|series| series.estimates.iter().any(|(reported, _)| reported.reference.is_some()))
     {
-        items.push((LegendItem::Reference, LocalizedText::new("the source's figure", "来源数值")));
+        items.push((LegendItem::Reference, strings::CHART_REFERENCE));
     }
     if report.series.iter().any(|series| spread(series).is_some()) {
-        items.push((LegendItem::Spread, LocalizedText::new("nine of ten trials", "九成试验")));
+        items.push((LegendItem::Spread, strings::CHART_PERCENTILE_BAND));
     }
     if report.series.iter().any(|series| series.censored > 0) {
-        items.push((
-            LegendItem::AtLeast,
-            LocalizedText::new("at least: trials were broken off", "至少：有试验被中断"),
-        ));
+        items.push((LegendItem::AtLeast, strings::CHART_LOWER_BOUND));
     }
     items
 }

@@ -6,6 +6,7 @@ use super::ExperimentRun;
 use super::estimate::{Estimate, SortedSamples, estimate};
 use crate::lab::experiment::{Experiment, Measure, ReportedStatistic, Sample, Series, Statistic};
 use crate::lab::i18n::{Lang, LocalizedText};
+use crate::strings;
 
 /// The position of a reference value relative to a confidence interval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,13 +68,13 @@ impl Report {
     pub fn table(&self, lang: Lang) -> String {
         let field = |text: LocalizedText, value: &str| format!("{}{value}\n", text.get(lang));
         let mut out = format!("{}: {}\n", self.experiment.id, self.experiment.title.get(lang));
-        out += &field(LocalizedText::new("asked:    ", "问题："), self.experiment.question.get(lang));
-        out += &field(LocalizedText::new("a trial:  ", "每次试验："), self.experiment.method.get(lang));
-        out += &field(LocalizedText::new("source:   ", "来源："), self.experiment.source.get(lang));
+        out += &field(strings::REPORT_QUESTION, self.experiment.question.get(lang));
+        out += &field(strings::REPORT_METHOD, self.experiment.method.get(lang));
+        out += &field(strings::REPORT_SOURCE, self.experiment.source.get(lang));
         let settings: Vec<String> =
             self.settings.iter().map(|(key, value)| format!("{key}={value}")).collect();
-        out += &field(LocalizedText::new("settings: ", "设置："), &settings.join(" "));
-        out += &field(LocalizedText::new("seed:     ", "种子："), &self.seed.to_string());
+        out += &field(strings::REPORT_SETTINGS, &settings.join(" "));
+        out += &field(strings::REPORT_SEED, &self.seed.to_string());
         out.push('\n');
         out += &align_columns(&self.rows(lang));
         match self.censoring_note(lang) {
@@ -84,22 +85,19 @@ impl Report {
 
     /// Returns a footnote about censored trials, if there are any.
     pub fn censoring_note(&self, lang: Lang) -> Option<&'static str> {
-        let text = LocalizedText::new(
-            "Trials that had not ended were broken off. They count as “at least” what they had come to.",
-            "未结束的试验已被中断，按“至少”达到的数值计入。",
-        );
+        let text = strings::REPORT_UNFINISHED_NOTE;
         self.series.iter().any(|series| series.censored > 0).then(|| text.get(lang))
     }
 
     /// Returns the formatted table cells, starting with the header row.
     pub fn rows(&self, lang: Lang) -> Vec<[String; 6]> {
         let headers = [
-            LocalizedText::new("line", "行"),
-            LocalizedText::new("trials", "试验"),
-            LocalizedText::new("measured", "测得"),
-            LocalizedText::new("95 % interval", "95 % 置信区间"),
-            LocalizedText::new("source says", "来源数值"),
-            LocalizedText::new("so", "比较"),
+            strings::REPORT_SERIES,
+            strings::REPORT_TRIALS,
+            strings::REPORT_MEASURED,
+            strings::REPORT_INTERVAL,
+            strings::REPORT_REFERENCE,
+            strings::REPORT_COMPARISON,
         ];
         let mut rows = vec![headers.map(|header| header.get(lang).to_owned())];
         for series in &self.series {
@@ -193,7 +191,8 @@ impl SeriesReport {
             estimate.map_or_else(
                 || "–".to_owned(),
                 |estimate| {
-                    let at_least = if estimate.is_lower_bound { AT_LEAST.get(lang) } else { "" };
+                    let at_least =
+                        if estimate.is_lower_bound { strings::REPORT_AT_LEAST.get(lang) } else { "" };
                     format!("{statistic} {at_least}{}", with_unit(estimate.value))
                 },
             ),
@@ -229,7 +228,7 @@ impl SeriesReport {
         if self.censored == 0 {
             return total;
         }
-        let text = LocalizedText::new("{all}, {unended} unended", "{all}（{unended} 次未结束）");
+        let text = strings::REPORT_TRIAL_COUNT;
         text.fill(lang, &[("all", &total), ("unended", &self.censored.to_string())])
     }
 
@@ -279,9 +278,6 @@ impl ReferencePosition {
     }
 }
 
-/// The prefix of an estimate that is only a lower bound.
-const AT_LEAST: LocalizedText = LocalizedText::new("at least ", "至少 ");
-
 /// Describes how an estimate compares with its reference value.
 fn describe_comparison(
     statistic: Statistic,
@@ -291,23 +287,13 @@ fn describe_comparison(
     lang: Lang,
 ) -> String {
     let text = match ReferencePosition::locate(reference, estimate) {
-        ReferencePosition::Within if estimate.is_lower_bound => {
-            LocalizedText::new("not ruled out", "不能排除")
-        }
-        ReferencePosition::Within if estimate.low == estimate.high => LocalizedText::new("equal", "相等"),
-        ReferencePosition::Within => LocalizedText::new("within the interval", "在区间内"),
-        ReferencePosition::Below if statistic == Statistic::Max => {
-            LocalizedText::new("measured {apart} more", "测得高 {apart}")
-        }
-        ReferencePosition::Above if statistic == Statistic::Max => {
-            LocalizedText::new("measured {apart} less", "测得低 {apart}")
-        }
-        ReferencePosition::Below => {
-            LocalizedText::new("outside: measured {apart} more", "区间外：测得高 {apart}")
-        }
-        ReferencePosition::Above => {
-            LocalizedText::new("outside: measured {apart} less", "区间外：测得低 {apart}")
-        }
+        ReferencePosition::Within if estimate.is_lower_bound => strings::REPORT_NOT_RULED_OUT,
+        ReferencePosition::Within if estimate.low == estimate.high => strings::REPORT_EQUAL,
+        ReferencePosition::Within => strings::REPORT_WITHIN_INTERVAL,
+        ReferencePosition::Below if statistic == Statistic::Max => strings::REPORT_HIGHER,
+        ReferencePosition::Above if statistic == Statistic::Max => strings::REPORT_LOWER,
+        ReferencePosition::Below => strings::REPORT_ABOVE_INTERVAL,
+        ReferencePosition::Above => strings::REPORT_BELOW_INTERVAL,
     };
     text.fill(lang, &[("apart", difference)])
 }

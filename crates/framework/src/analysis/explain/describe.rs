@@ -7,8 +7,9 @@ use super::{Cause, CauseSearch, Change, Explanation, Factor, apply_changes};
 use crate::analysis::shrink::repairs;
 use crate::analysis::verdict::PropertyVerdict;
 use crate::lab::Correctness;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::lab::units::format_millis;
+use crate::strings;
 
 impl CauseSearch {
     /// Describes the violation, or why the property counts as unmet.
@@ -22,22 +23,10 @@ impl CauseSearch {
     /// Describes how the explanation was verified and whether the search was complete.
     pub fn describe_verification(&self, explanation: &Explanation, lang: Lang) -> String {
         let text = match (explanation.causes.is_empty(), explanation.hit_replay_limit) {
-            (true, true) => LocalizedText::new(
-                "No cause was found in {count} replays; not everything was tried.",
-                "重放 {count} 次仍未找到原因，且尚未试完全部可能。",
-            ),
-            (true, false) => LocalizedText::new(
-                "Nothing that was tried prevents it, in {count} replays.",
-                "重放 {count} 次，所试的改动都不能避免它。",
-            ),
-            _ if matches!(self.verdict, PropertyVerdict::Unmet { .. }) => LocalizedText::new(
-                "Each is proved: without it, played again up to the same moment, the property is met. Replays: {count}.",
-                "每一条都经过验证：去掉它，重放到同一时刻，该性质就能达成。重放次数：{count}。",
-            ),
-            _ => LocalizedText::new(
-                "Each is proved: without it, played again up to the same moment, it does not break. Replays: {count}.",
-                "每一条都经过验证：去掉它，重放到同一时刻，就不会违反。重放次数：{count}。",
-            ),
+            (true, true) => strings::EXPLAIN_INCOMPLETE,
+            (true, false) => strings::EXPLAIN_NO_CAUSE,
+            _ if matches!(self.verdict, PropertyVerdict::Unmet { .. }) => strings::EXPLAIN_VERIFIED_LIVENESS,
+            _ => strings::EXPLAIN_VERIFIED_SAFETY,
         };
         text.fill(lang, &[("count", &explanation.replays.to_string())])
     }
@@ -54,22 +43,14 @@ impl CauseSearch {
             cause.factors.iter().map(|factor| self.describe_factor(factor, lang)).collect();
         let description = match &description[..] {
             [only] => only.clone(),
-            _ => {
-                LocalizedText::new("Any one of these is enough: {all}", "以下任何一项单独发生就足够了：{all}")
-                    .fill(lang, &[("all", &description.join(LocalizedText::new("; ", "；").get(lang)))])
-            }
+            _ => strings::EXPLAIN_ALTERNATIVES
+                .fill(lang, &[("all", &description.join(strings::CLAUSE_SEPARATOR.get(lang)))]),
         };
         let Some(later_us) = cause.delayed_until_us else { return to_sentence(&description, lang) };
         let text = if cause.factors.len() == 1 {
-            LocalizedText::new(
-                "{said} (without it, the property still breaks, but later, at {time})",
-                "{said}（去掉它，仍会违反，只是推迟到 {time}）",
-            )
+            strings::EXPLAIN_ONLY_DELAYS
         } else {
-            LocalizedText::new(
-                "{said} (without all of them, the property still breaks, but later, at {time})",
-                "{said}（全部去掉，仍会违反，只是推迟到 {time}）",
-            )
+            strings::EXPLAIN_ALL_ONLY_DELAY
         };
         let later = text.fill(lang, &[("said", &description), ("time", &format_millis(later_us))]);
         to_sentence(&later, lang)
@@ -80,11 +61,7 @@ impl CauseSearch {
             Change::RemoveAction(scheduled) => self.describe_action(factor.step, scheduled, lang),
             Change::KeepWrites { crash, .. } => {
                 let node = crash.action.node().map(|node| node.to_string()).unwrap_or_default();
-                LocalizedText::new(
-                    "{node} crashes before its last write is on disk, and the write is lost",
-                    "{node} 在最近一次写入落盘之前崩溃，这次写入丢失",
-                )
-                .fill(lang, &[("node", &node)])
+                strings::EXPLAIN_LOST_WRITE.fill(lang, &[("node", &node)])
             }
             Change::DropMessage(_) | Change::DeliverMessage(_) => self.describe_step_at(factor.step, lang),
             Change::ResetSetting(key) => self.describe_setting(key, lang),
@@ -103,10 +80,8 @@ impl CauseSearch {
             return detail;
         };
         let text = match repair.action {
-            Action::Restart(_) => {
-                LocalizedText::new("{what}; it restarts at {time}", "{what}；{time} 时重启")
-            }
-            _ => LocalizedText::new("{what}, until {time}", "{what}，直到 {time}"),
+            Action::Restart(_) => strings::EXPLAIN_RESTART,
+            _ => strings::EXPLAIN_UNTIL,
         };
         text.fill(lang, &[("what", &detail), ("time", &format_millis(repair.time.at_us))])
     }
@@ -131,19 +106,12 @@ impl CauseSearch {
             _ => self.session.describe_step(step, lang),
         };
         let text = match step.kind {
-            StepKind::Deliver => {
-                LocalizedText::new("{node} receives {what} from {from}", "{node} 收到 {from} 发来的 {what}")
-            }
-            StepKind::Lost => LocalizedText::new(
-                "{what} from {from} to {node} is lost",
-                "{from} 发给 {node} 的 {what} 丢失",
-            ),
-            StepKind::Command => {
-                LocalizedText::new("{node} is asked for “{what}”", "{node} 收到请求“{what}”")
-            }
-            StepKind::Timer => LocalizedText::new("the {what} of {node} runs out", "{node} 的{what}到期"),
-            StepKind::Fault if step.node.is_some() => LocalizedText::new("{node}: {what}", "{node}：{what}"),
-            _ => LocalizedText::new("{node} {what}", "{node} {what}"),
+            StepKind::Deliver => strings::EXPLAIN_DELIVERY,
+            StepKind::Lost => strings::EXPLAIN_LOSS,
+            StepKind::Command => strings::EXPLAIN_COMMAND,
+            StepKind::Timer => strings::EXPLAIN_TIMER,
+            StepKind::Fault if step.node.is_some() => strings::EXPLAIN_NODE_EVENT,
+            _ => strings::EXPLAIN_NODE_ACTION,
         };
         let description = text.fill(lang, &[("node", &node), ("what", &detail), ("from", &from)]);
         let includes_notes =
@@ -152,9 +120,8 @@ impl CauseSearch {
             return description.trim_start().to_owned();
         }
         let notes: Vec<String> = step.notes.iter().map(|note| variant.describe_note(note, lang)).collect();
-        let notes = notes.join(LocalizedText::new("; ", "；").get(lang));
-        LocalizedText::new("{said}: {notes}", "{said}：{notes}")
-            .fill(lang, &[("said", &description), ("notes", &notes)])
+        let notes = notes.join(strings::CLAUSE_SEPARATOR.get(lang));
+        strings::EXPLAIN_WITH_NOTES.fill(lang, &[("said", &description), ("notes", &notes)])
     }
 
     fn describe_setting(&self, key: &str, lang: Lang) -> String {
@@ -162,11 +129,7 @@ impl CauseSearch {
         let value = self.session.settings().get(key).map(|value| value.to_string()).unwrap_or_default();
         let default = schema.map(|setting| setting.default_value().to_string()).unwrap_or_default();
         let title = schema.map_or(key, |setting| setting.title.get(lang));
-        LocalizedText::new(
-            "The setting “{title}” is {value}, not {default}",
-            "设置“{title}”为 {value}，而不是 {default}",
-        )
-        .fill(lang, &[("title", title), ("value", &value), ("default", &default)])
+        strings::EXPLAIN_SETTING.fill(lang, &[("title", title), ("value", &value), ("default", &default)])
     }
 
     fn describe_missing_rule(&self, variant: &str, lang: Lang) -> String {
@@ -176,11 +139,7 @@ impl CauseSearch {
             Correctness::Naive { flaw, .. } => flaw.get(lang),
             Correctness::Correct => "",
         };
-        LocalizedText::new(
-            "A rule is missing. {flaw} Under “{title}”, which has it, the same run goes well",
-            "缺少一条规则。{flaw}“{title}”有这条规则，同样的运行就不会出错",
-        )
-        .fill(lang, &[("flaw", flaw), ("title", title)])
+        strings::EXPLAIN_MISSING_RULE.fill(lang, &[("flaw", flaw), ("title", title)])
     }
 }
 
@@ -189,8 +148,7 @@ fn to_sentence(description: &str, lang: Lang) -> String {
     let word = description.split(' ').next().unwrap_or_default();
     let is_word = word.chars().all(char::is_alphabetic);
     let (first, rest) = description.split_at(usize::from(is_word && word.is_ascii() && !word.is_empty()));
-    let stop =
-        if description.ends_with(['.', '。']) { "" } else { LocalizedText::new(".", "。").get(lang) };
+    let stop = if description.ends_with(['.', '。']) { "" } else { strings::FULL_STOP.get(lang) };
     format!("{}{rest}{stop}", first.to_uppercase())
 }
 
@@ -199,23 +157,13 @@ fn quoted(text: String) -> String {
 }
 
 fn describe_partition(from: &[NodeId], to: &[NodeId], one_way: bool, lang: Lang) -> String {
-    let comma = LocalizedText::new(", ", "、").get(lang);
+    let comma = strings::LIST_SEPARATOR.get(lang);
     let list = |nodes: &[NodeId]| nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(comma);
     let text = match (one_way, to.is_empty()) {
-        (false, true) => {
-            LocalizedText::new("the network cuts {from} off from all others", "网络切断了 {from} 与其余节点")
-        }
-        (false, false) => LocalizedText::new(
-            "the network is cut between {from} and {to}",
-            "{from} 与 {to} 之间的网络被切断",
-        ),
-        (true, true) => {
-            LocalizedText::new("nothing that {from} sends arrives any more", "{from} 发出的消息不再送达")
-        }
-        (true, false) => LocalizedText::new(
-            "nothing that {from} sends to {to} arrives any more",
-            "{from} 发给 {to} 的消息不再送达",
-        ),
+        (false, true) => strings::EXPLAIN_ISOLATION,
+        (false, false) => strings::EXPLAIN_PARTITION,
+        (true, true) => strings::EXPLAIN_ONE_WAY_ISOLATION,
+        (true, false) => strings::EXPLAIN_ONE_WAY_PARTITION,
     };
     text.fill(lang, &[("from", &list(from)), ("to", &list(to))])
 }

@@ -12,11 +12,12 @@ use faultscope_scene::{
 
 use super::{svg_options, with_assumption_note};
 use crate::lab::appearance::RenderOptions;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::lab::units::format_millis;
 use crate::render::diagram;
 use crate::render::spacetime::Window;
 use crate::run::session::Session;
+use crate::strings;
 
 /// The maximum number of frames.
 pub const MAX_ANIMATION_FRAMES: u32 = 240;
@@ -57,11 +58,7 @@ pub struct TooLarge;
 impl TooLarge {
     /// Returns a localised message that suggests a remedy.
     pub fn message(self, lang: Lang) -> String {
-        LocalizedText::new(
-            "the film would be larger than {limit} MB: choose a shorter span or fewer frames",
-            "动画会超过 {limit} MB：请缩短区间或减少帧数",
-        )
-        .fill(lang, &[("limit", &(MAX_ANIMATION_BYTES >> 20).to_string())])
+        strings::ANIMATION_TOO_LARGE.fill(lang, &[("limit", &(MAX_ANIMATION_BYTES >> 20).to_string())])
     }
 }
 

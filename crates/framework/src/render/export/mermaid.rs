@@ -5,9 +5,10 @@ use std::io::{self, Write};
 use faultscope_sim::{Step, StepKind};
 
 use super::try_for_each_step;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 use crate::run::span::Span;
+use crate::strings;
 
 /// Mermaid's default `maxTextSize`, in UTF-16 code units.
 pub const MAX_MERMAID_LEN: usize = 50_000;
@@ -58,11 +59,7 @@ pub fn mermaid(session: &Session, span: impl Into<Span>, lang: Lang, out: &mut d
 
 /// Formats the note that a diagram was truncated.
 pub fn ending(written: u64, last: u64, lang: Lang) -> String {
-    LocalizedText::new(
-        "ends at step {written} of {last}: Mermaid takes {limit} characters",
-        "到第 {written} 步为止（共 {last} 步）：Mermaid 最多接受 {limit} 个字符",
-    )
-    .fill(
+    strings::MERMAID_TRUNCATED.fill(
         lang,
         &[
             ("written", &written.to_string()),

@@ -7,11 +7,12 @@ use faultscope_core::collections::VecSet;
 use faultscope_sim::StepKind;
 
 use super::Window;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::lab::units::format_thousands;
 use crate::run::session::Session;
 use crate::run::span::Span;
 use crate::run::vector_clock::{VectorClock, VectorClocks};
+use crate::strings;
 
 /// The steps of a window that happened before or after a given step. All others are concurrent with it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -68,11 +69,7 @@ pub fn describe_cone(session: &Session, step: u64, cone: &CausalCone, lang: Lang
     let row = session.rows(step, step, lang).pop();
     let node_label = row.as_ref().and_then(|row| row.node).map(|node| format!("{node} ")).unwrap_or_default();
     let description = row.map(|row| row.description).unwrap_or_default();
-    LocalizedText::new(
-        "Everything that can have caused step {step}, {who}{what}: {past} steps. It can have caused {future}.",
-        "可能引起第 {step} 步（{who}{what}）的全部步骤：{past} 步；此步可能影响其后 {future} 步。",
-    )
-    .fill(
+    strings::CAUSAL_CONE.fill(
         lang,
         &[
             ("step", &format_thousands(step)),

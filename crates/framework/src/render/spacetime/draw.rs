@@ -15,9 +15,10 @@ use super::model::{
 use super::{SpacetimeOptions, Window, arrows, x_within};
 use crate::lab::Lab;
 use crate::lab::appearance::Edge;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::lab::units::{format_millis, format_thousands};
 use crate::run::session::Session;
+use crate::strings;
 
 /// The x coordinate of lane names, in pixels.
 const NAME_X: f64 = 16.0;
@@ -188,11 +189,7 @@ fn title(session: &Session, chart: &Chart, options: &SpacetimeOptions) -> String
 }
 
 pub(super) fn window_title(session: &Session, window: Window, lang: Lang) -> String {
-    LocalizedText::new(
-        "{lab}, {variant}: space-time diagram from {from} to {until}",
-        "{lab}，{variant}：{from} 到 {until} 的时空图",
-    )
-    .fill(
+    strings::SPACETIME_LABEL.fill(
         lang,
         &[
             ("lab", session.lab().title.get(lang)),

@@ -13,8 +13,9 @@ use faultscope_sim::{Payload, StepKind};
 use super::draw::{Canvas, LanePlacement};
 use super::panel::PanelOptions;
 use crate::lab::ConservedQuantity;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 use crate::run::session::Session;
+use crate::strings;
 
 /// Radius of a handle, in pixels.
 const HANDLE_RADIUS: f64 = 5.0;
@@ -160,21 +161,12 @@ impl CutState {
     pub fn describe(&self, session: &Session, lang: Lang) -> String {
         let sum = self.totals.map(|(held, in_flight)| {
             let values = [held, in_flight, held + in_flight].map(|number| number.to_string());
-            LocalizedText::new("{held} + {moving} on the way = {sum}. ", "{held} + 在途 {moving} = {sum}。")
+            strings::CUT_TOTAL
                 .fill(lang, &[("held", &values[0]), ("moving", &values[1]), ("sum", &values[2])])
         });
         let consistency = match self.orphans.first() {
-            None => LocalizedText::new(
-                "Consistent: nothing was received that is not sent yet.",
-                "一致：没有收到尚未发出的消息。",
-            )
-            .get(lang)
-            .to_owned(),
-            Some(orphan) => LocalizedText::new(
-                "Not consistent: {to} has “{message}” from {from}, which has not sent it yet.",
-                "不一致：{to} 已收到 {from} 的“{message}”，而 {from} 还没有发出。",
-            )
-            .fill(
+            None => strings::CUT_CONSISTENT.get(lang).to_owned(),
+            Some(orphan) => strings::CUT_INCONSISTENT.fill(
                 lang,
                 &[
                     ("to", &orphan.to.to_string()),

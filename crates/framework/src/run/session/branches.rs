@@ -20,8 +20,9 @@ use super::random_faults::RandomFaults;
 use super::{
     EventRow, MAX_LINK_CURSOR, MAX_LOOKAHEAD_STEPS, OpenError, Session, SessionEvent, validate_action,
 };
-use crate::lab::i18n::{self, Lang, LocalizedText};
+use crate::lab::i18n::{self, Lang};
 use crate::lab::units::format_scaled;
+use crate::strings;
 
 /// The maximum number of branches in a session.
 pub const MAX_BRANCHES: usize = 32;
@@ -71,16 +72,11 @@ impl BranchInfo {
             (Some(cause), _) => {
                 let description = i18n::describe_action(&cause.action, lang);
                 let node = cause.action.node().map(|node| format!("{node} ")).unwrap_or_default();
-                LocalizedText::new("{node}{what} at {time}", "{time} 时 {node}{what}")
-                    .fill(lang, &[("node", &node), ("what", &description), ("time", &time)])
+                strings::BRANCH_ACTION.fill(lang, &[("node", &node), ("what", &description), ("time", &time)])
             }
-            (None, None) if self.id == BranchId(0) => {
-                LocalizedText::new("as opened", "打开时的运行").get(lang).to_owned()
-            }
-            (None, None) => LocalizedText::new("branch {number}", "分支 {number}")
-                .fill(lang, &[("number", &self.id.0.to_string())]),
-            (None, Some(_)) => LocalizedText::new("undisturbed from {time} on", "{time} 之后不加干预")
-                .fill(lang, &[("time", &time)]),
+            (None, None) if self.id == BranchId(0) => strings::BRANCH_ORIGINAL.get(lang).to_owned(),
+            (None, None) => strings::BRANCH_NUMBERED.fill(lang, &[("number", &self.id.0.to_string())]),
+            (None, Some(_)) => strings::BRANCH_UNDISTURBED.fill(lang, &[("time", &time)]),
         }
     }
 }

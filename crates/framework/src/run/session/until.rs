@@ -4,8 +4,9 @@ use faultscope_core::NodeId;
 use faultscope_sim::{IndexEntry, Status, Step, StepKind};
 
 use super::Session;
-use crate::lab::i18n::{Lang, LocalizedText, unknown_name_message};
+use crate::lab::i18n::{Lang, unknown_name_message};
 use crate::run::predicate::{ParsePredicateError, Predicate, PredicateMatcher};
+use crate::strings;
 
 /// A kind of step at which seeking stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,25 +47,14 @@ impl PredicateError {
     pub fn message(&self, lang: Lang) -> String {
         match self {
             Self::Syntax(error) => error.message(lang),
-            Self::UnknownNode(node) => {
-                LocalizedText::new("this run has no node {node}", "本次运行没有节点 {node}")
-                    .fill(lang, &[("node", &node.to_string())])
-            }
+            Self::UnknownNode(node) => strings::UNKNOWN_NODE.fill(lang, &[("node", &node.to_string())]),
             Self::UnknownField(word, known) => {
                 let known: Vec<&str> = known.iter().map(String::as_str).collect();
-                unknown_name_message(
-                    LocalizedText::new("no field is called “{word}”", "没有名为“{word}”的字段"),
-                    word,
-                    &known,
-                    lang,
-                )
+                unknown_name_message(strings::UNKNOWN_FIELD, word, &known, lang)
             }
-            Self::UnknownProperty(word, known) => unknown_name_message(
-                LocalizedText::new("no property is called “{word}”", "没有名为“{word}”的性质"),
-                word,
-                known,
-                lang,
-            ),
+            Self::UnknownProperty(word, known) => {
+                unknown_name_message(strings::UNKNOWN_PROPERTY, word, known, lang)
+            }
         }
     }
 }
