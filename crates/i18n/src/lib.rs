@@ -1,11 +1,116 @@
-//! A parser for the indentation-based format of lessons and string catalogues, and a build-time code
-//! generator for the catalogues.
+//! The `.i18n` string catalogue format and its compiler.
 //!
-//! A line's children are indented deeper than it. Blank lines and lines that start with `#` are ignored. The
-//! crate has no dependencies. See [`codegen`] for the catalogue format.
+//! A catalogue holds all languages side by side, and [`codegen::build`] compiles it to Rust. [`parse`] reads
+//! the underlying syntax, which lesson files share: each line starts with a keyword, and its children are
+//! indented deeper, with spaces. Blank lines and lines that start with `#` are ignored.
+//!
+//! # Translating
+//!
+//! Edit only the text after `en:` and `zh:`. Short strings fit on one line. Longer ones take a line per
+//! language, and continue on lines that are indented deeper.
+//!
+//! ```text
+//! text waiting  en: waiting  zh: 等待
+//! text timed-out
+//!   en: {node} did not respond
+//!     within {timeout}.
+//!   zh: {node} 未在 {timeout} 内响应。
+//! ```
+//!
+//! - `{name}` is a placeholder. Move it freely, but do not translate it. `\{` is a literal brace.
+//! - Every language must use the same placeholders. If one does not need a placeholder, such as a plural
+//!   ending, add the child line `optional NAME…`.
+//! - In a `format` block, `[held by {owner}|free]` yields its first part if the first placeholder has a value,
+//!   and otherwise its second part, which is plain text and may be left out. `\[` is a literal bracket.
+//! - A `zh:` text that is all ASCII must equal the English, as a product name does.
+//!
+//! `cargo check --workspace` reports mistakes with their file and line.
+//!
+//! # Blocks
+//!
+//! Blocks and children marked † take `en:` and `zh:` texts. Children in parentheses are optional.
+//!
+//! | Block | Defines | Children |
+//! |---|---|---|
+//! | `text ID`† | the constant `ID` | |
+//! | `format NAME TYPE` | the function `NAME` | see below |
+//! | `variant ID`† | `variant::ID` | `description`†, (`flaw`†, `code`) |
+//! | `setting KEY`† | `setting::KEY` | `help`†, (`option VALUE`† for each choice) |
+//! | `command ID`†, `argument ID`† | `command::ID`, `argument::ID` | |
+//! | `experiment ID`† | `experiment::ID` | `question`†, `method`†, `source`† |
+//! | `lab ID` | `LAB` | `family NAME`, `title`†, `description`†, `problem`†, `broken-by`† |
+//!
+//! Constants are in upper snake case. A second word overrides the name: `variant 2pc two-phase` defines
+//! `variant::TWO_PHASE`. A `lab` may also have `keywords` for search, `lessons ID…` in display order, and
+//! `import NAME`, which adds the messages, rules and timers of `NAME.i18n`. These blocks become part of `LAB`:
+//!
+//! | Block | Describes | Children |
+//! |---|---|---|
+//! | `property ID`† | a checked property | `description`†, `evidence`† |
+//! | `property linearizability::STRINGS` | a property that the framework provides | |
+//! | `rule ID, SOURCE`† | a protocol rule | |
+//! | `message NAME ABBREVIATION COLOUR` | a message type, with a colour index | |
+//! | `timer NAME`† | a timer | |
+//! | `legend SYMBOL`† | a symbol in the diagram | |
+//! | `term FORM, FORM…`† | a glossary entry | (`legend SYMBOL`) |
+//! | `field KEY LABEL` | the display name of a state field | |
+//! | `scope` | the limits of the model | `modelled`†, `omitted`† |
+//! | `claim ID, SOURCE`† | a claim that the lesson or experiment `ID` shows | |
+//! | `metric NAME, PRODUCT`† | a metric; the product is optional | `expression`, such as `sum queue` |
+//!
+//! A variant's `code` is pseudocode with one dash per nesting level. `!` marks the bug, and `@` lists the
+//! messages or notes that a line emits:
+//!
+//! ```text
+//! code
+//!   - if SETNX(lock, me):
+//!   --! DEL(lock)  @ released
+//! ```
+//!
+//! # Formatting enums
+//!
+//! A `format` block generates a function with one match arm per child:
+//!
+//! ```text
+//! format note Note
+//!   Granted token=none  en: grants the lock  zh: 授予锁
+//!   Granted|Renewed
+//!     let client = owner.client
+//!     en: {client} holds the lock[ (#{token})]
+//!     zh: {client} 持有锁[ (#{token})]
+//! ```
+//!
+//! A placeholder names a field of the variant or a `let` binding. A binding is a Rust expression over the
+//! fields and `lang`; it cannot refer to other bindings. Guards follow the variant and contain no spaces:
+//! `FIELD=VALUE`, where the value is `none`, `some`, a pattern or another field, or a call that returns `bool`.
+//!
+//! Text that is not translated, such as a message label, uses `short:` and `long:` (the function then takes
+//! `verbose` instead of `lang`) or `all:`. Only these may contain Rust expressions in braces. If every arm uses
+//! `all:`, the header `format NAME TYPE lang` keeps the language parameter.
 
 pub mod codegen;
 pub mod locales;
+
+use std::fmt;
+
+/// A line whose indentation matches no enclosing line or contains a tab.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct IndentationError {
+    /// The 1-based line number.
+    pub line: usize,
+}
+
+impl IndentationError {
+    const MESSAGE: &str = "inconsistent indentation (use spaces only)";
+}
+
+impl fmt::Display for IndentationError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "line {}: {}", self.line, Self::MESSAGE)
+    }
+}
+
+impl std::error::Error for IndentationError {}
 
 /// A line and its indented children.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,8 +161,8 @@ impl<'a> Entry<'a> {
 /// Parses text into a tree by indentation.
 ///
 /// # Errors
-/// Returns the number of the first line whose indentation is inconsistent or contains a tab.
-pub fn parse(text: &str) -> Result<Vec<Entry<'_>>, usize> {
+/// Returns an error for the first line whose indentation is inconsistent or contains a tab.
+pub fn parse(text: &str) -> Result<Vec<Entry<'_>>, IndentationError> {
     // The entries that can still get children, outermost first. The first is a synthetic root.
     let mut stack = vec![Entry::new(0, "")];
     for (index, line) in text.lines().enumerate() {
@@ -75,7 +180,7 @@ pub fn parse(text: &str) -> Result<Vec<Entry<'_>>, usize> {
         }
         let starts_with_tab = line[entry.indent..].starts_with(char::is_whitespace);
         if starts_with_tab || stack.last().is_none_or(is_misplaced) {
-            return Err(entry.line);
+            return Err(IndentationError { line: entry.line });
         }
         stack.push(entry);
     }

@@ -102,7 +102,7 @@ fn customer_appearance(customer: &Customer, lang: Lang) -> NodeAppearance {
 
 fn console_appearance(console: &Console, lang: Lang) -> NodeAppearance {
     let newest = console.lines.iter().rfind(|line| line.news.is_alert() || line.news == ConsoleEvent::Over);
-    let remark = newest.map_or_else(String::new, |line| strings::said(&line.news, lang));
+    let remark = newest.map_or_else(String::new, |line| strings::console_event(&line.news, lang));
     let is_alert = newest.is_some_and(|line| line.news.is_alert());
     let severity = if is_alert { Severity::Warn } else { Severity::Normal };
     NodeAppearance {
@@ -214,7 +214,7 @@ pub(super) fn draw_incident_chart(world: &World, diagram: &mut Diagram<'_>) {
         if diagram.bottom_area.is_none() {
             continue;
         }
-        let label = strings::wish(action, diagram.options.lang);
+        let label = strings::operator_action(action, diagram.options.lang);
         let candidates = [
             Point::new(x + 5.0, corner.y + 12.0),
             Point::new(x - LABEL_STYLE.width_of(&label) - 5.0, corner.y + 12.0),

@@ -19,7 +19,7 @@ pub(super) fn console(world: &World, lang: Lang) -> Option<Console> {
         received_us: line.received_us,
         is_alert: line.news.is_alert(),
         from: line.from,
-        text: strings::said(&line.news, lang),
+        text: strings::console_event(&line.news, lang),
         severity: if line.news.is_alert() { Severity::Danger } else { Severity::Normal },
     };
     Some(Console { gauges: gauges(console, lang), lines: console.lines.iter().map(line).collect() })

@@ -10,7 +10,7 @@ use faultscope_protocol::raft::{
 use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
-use super::strings::{self, asked, op_words};
+use super::strings::{self, format_command, format_op};
 
 /// Formats a set of servers, such as `n1,n2,n3`.
 pub(super) fn format_members(members: Members) -> String {
@@ -23,7 +23,7 @@ pub(super) fn format_op_short(op: &Op) -> String {
     match op {
         Op::Config { members, outgoing, .. } if outgoing.is_empty() => format!("C{}", members.len()),
         Op::Config { members, outgoing, .. } => format!("C{}/{}", outgoing.len(), members.len()),
-        other => op_words(other),
+        other => format_op(other),
     }
 }
 
@@ -49,7 +49,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
 }
 
 fn log_json(log: &Log) -> Value {
-    log.iter().map(|Entry { term, op }| json!([term, op_words(op)])).collect()
+    log.iter().map(|Entry { term, op }| json!([term, format_op(op)])).collect()
 }
 
 /// Returns a server's state. While a forced write is pending, persistent fields come from disk and the new
@@ -177,7 +177,7 @@ pub(super) fn is_writing(node: &Node) -> bool {
 
 fn client_state(client: &Client) -> Value {
     json!({
-        "waits_for": client.call.map(|call| asked(&call.command)),
+        "waits_for": client.call.map(|call| format_command(&call.command)),
         "asked": client.call.map(|call| call.server),
         "attempts": client.call.map(|call| call.attempts),
         "serial": client.last_serial,
@@ -312,7 +312,7 @@ fn crashed_appearance(stable: &Stable) -> NodeAppearance {
 
 fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
     let role = match client.call {
-        Some(call) => asked(&call.command),
+        Some(call) => format_command(&call.command),
         None => strings::CLIENT.get(lang).to_owned(),
     };
     let is_retrying = client.call.is_some_and(|call| call.attempts > call.hints_followed + 1);

@@ -8,5 +8,5 @@ include!(concat!(env!("OUT_DIR"), "/raft/raft.rs"));
 
 /// Formats a command, identically in every language.
 pub(super) fn command(command: &Command, _: faultscope_framework::lab::i18n::Lang) -> String {
-    asked(command)
+    format_command(command)
 }

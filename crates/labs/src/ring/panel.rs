@@ -76,10 +76,10 @@ impl Panel {
         let captions = unit_captions(params).map(|text| text.fill(lang, &[("all", &all)]));
         self.draw_headline(diagram, keys.copies.total, &captions);
         self.y += 18.0;
-        let change_label = format!("{} {}", pending.node, strings::does(&pending.kind, lang));
+        let change_label = format!("{} {}", pending.node, strings::change_kind(&pending.kind, lang));
         self.write(diagram, 0.0, &change_label, small.bold(), ColorToken::Ink);
         self.y += 17.0;
-        let phase_label = strings::how(&pending.phase, lang);
+        let phase_label = strings::phase(&pending.phase, lang);
         self.write(diagram, 0.0, &phase_label, small, ColorToken::InkSoft);
         self.y += 17.0;
         if let Some(compared) = self.format_comparison(diagram, keys, params, small) {

@@ -122,7 +122,7 @@ impl Lesson {
         let (mut id, mut title, mut run, mut steps) = (None, None, None, Vec::new());
         let mut bindings = Bindings::default();
         let entries = faultscope_i18n::parse(text);
-        for entry in entries.map_err(|line| LessonError::new(line, LessonErrorKind::Indentation))? {
+        for entry in entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))? {
             match canonical(entry.keyword) {
                 "lesson" => set_once(&mut id, entry.expect_argument("lesson ID")?.to_owned(), &entry)?,
                 "title" => set_once(&mut title, parse_translations(&entry)?, &entry)?,

@@ -10,7 +10,7 @@ use faultscope_protocol::paxos::multi::{
 use faultscope_sim::{Node, World};
 
 use super::state;
-use super::strings::{self, entry_words};
+use super::strings::{self, format_entry};
 use crate::paxos::state::ballot_epoch;
 
 pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
@@ -83,7 +83,7 @@ fn newest_slots<T>(log: &BySlot<T>) -> Vec<u64> {
 fn with_log(log: &BySlot<Entry>, base: NodeAppearance) -> NodeAppearance {
     let newest = log.iter().rev().take(MAX_VISIBLE_CELLS);
     let mut cells: Vec<Cell> =
-        newest.map(|(_, entry)| Cell { label: entry_words(entry), epoch: 0, is_tentative: false }).collect();
+        newest.map(|(_, entry)| Cell { label: format_entry(entry), epoch: 0, is_tentative: false }).collect();
     cells.reverse();
     let slots = Some(newest_slots(log));
     NodeAppearance {
@@ -113,7 +113,7 @@ fn with_votes(world: &World, accepted: &BySlot<Vote>, base: NodeAppearance) -> N
     let newest = accepted.iter().rev().take(MAX_VISIBLE_CELLS);
     let mut cells: Vec<Cell> = newest
         .map(|(&slot, vote)| Cell {
-            label: entry_words(&vote.entry),
+            label: format_entry(&vote.entry),
             epoch: ballot_epoch(vote.ballot),
             is_tentative: !is_learned(world, slot),
         })
@@ -154,7 +154,7 @@ fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
     };
     let is_retrying = call.attempts > 1;
     let remark = if is_retrying { strings::ASKS_AGAIN.get(lang).to_owned() } else { String::new() };
-    let role = strings::asked(&call.body);
+    let role = strings::format_command(&call.body);
     NodeAppearance {
         role,
         remark,

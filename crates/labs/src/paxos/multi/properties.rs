@@ -11,7 +11,7 @@ use faultscope_sim::{FnMonitor, Observation, Payload, Property, PropertyKind, St
 
 use super::key_name;
 use super::ledger::Ledger;
-use super::strings::entry_words;
+use super::strings::format_entry;
 
 /// Returns the variant's properties.
 pub(super) fn all() -> Vec<Property> {
@@ -66,8 +66,8 @@ fn agreement(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
     match choice.previous.filter(|&previous| previous != choice.vote.entry) {
         Some(previous) => Observation::Triggered(vec![
             ("instance", choice.instance.to_string()),
-            ("first", entry_words(&previous)),
-            ("second", entry_words(&choice.vote.entry)),
+            ("first", format_entry(&previous)),
+            ("second", format_entry(&choice.vote.entry)),
             ("ballot", choice.vote.ballot.to_string()),
         ]),
         None => Observation::Held,
@@ -97,7 +97,7 @@ fn validity(state: &mut ValidityState, world: &World, step: &Step) -> Observatio
         }
         entry => Observation::Triggered(vec![
             ("instance", choice.instance.to_string()),
-            ("value", entry_words(&entry)),
+            ("value", format_entry(&entry)),
         ]),
     }
 }
@@ -114,7 +114,7 @@ fn learned_is_chosen(ledger: &mut Ledger, world: &World, step: &Step) -> Observa
         let Note::Learned { slot, entry } = note else { continue };
         if ledger.chosen(slot) != Some(entry) {
             let node = step.node.map(|id| id.to_string()).unwrap_or_default();
-            let evidence = [("node", node), ("instance", slot.to_string()), ("value", entry_words(&entry))];
+            let evidence = [("node", node), ("instance", slot.to_string()), ("value", format_entry(&entry))];
             return Observation::Triggered(evidence.to_vec());
         }
         signal = Observation::Held;

@@ -6,7 +6,7 @@ include!(concat!(env!("OUT_DIR"), "/paxos/multi/multi.rs"));
 
 /// Formats a command, identically in every language.
 pub(super) fn command(command: &Command, _: faultscope_framework::lab::i18n::Lang) -> String {
-    asked(command)
+    format_command(command)
 }
 
 fn format_read_result(found: Option<u32>) -> String {
