@@ -98,15 +98,13 @@ fn tool_counts_a_file_despite_crashes() {
     let text = "The sea, the sea!\n看海 the shore\n".repeat(40);
     let output = run_tool(&["--text", "sea.txt", "--faults", "5"], Ok(&text)).expect("counts");
     assert!(output.starts_with("    120  the\n     80  sea\n"), "{output}");
-    assert!(output.contains("320 words, 5 different; the same as one computer counts"), "{output}");
+    assert!(output.contains("320 words, 5 distinct; matches a sequential count"), "{output}");
     assert!(!output.contains("\n0 crashes"), "{output}");
-    assert!(run_tool(&["--text", "empty"], Ok("")).expect("none").starts_with("0 words, 0 different"));
+    assert!(run_tool(&["--text", "empty"], Ok("")).expect("none").starts_with("0 words, 0 distinct"));
     let hindi = run_tool(&["--text", "hi.txt"], Ok("नमस्ते दुनिया हिन्दी\n")).expect("counts");
-    assert!(hindi.contains("3 words, 3 different; the same as one computer counts"), "{hindi}");
+    assert!(hindi.contains("3 words, 3 distinct; matches a sequential count"), "{hindi}");
     let long = "a ".repeat(500_001);
-    for (file, reason) in
-        [(Err("x: this is no text in UTF-8"), "UTF-8"), (Ok(long.as_str()), "at most 1000000")]
-    {
+    for (file, reason) in [(Err("x: invalid UTF-8"), "UTF-8"), (Ok(long.as_str()), "at most 1000000")] {
         assert!(run_tool(&["--text", "x"], file).expect_err("refused").contains(reason));
     }
 }

@@ -31,7 +31,8 @@ const FAULTS_END_US: u64 = 4_000_000;
 fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
     let arguments = Arguments::parse(args, &["--text", "--faults", "--top"], &["--json"])?;
     let number = |flag: &str| -> Result<Option<u64>, ToolError> {
-        let invalid = |text: &str| ToolError::Input(format!("{flag} {text}: expected a whole number"));
+        let invalid =
+            |text: &str| ToolError::Input(format!("{flag} {text}: expected a non-negative integer"));
         arguments.value(flag).map(|text| text.parse().map_err(|_| invalid(text))).transpose()
     };
     let (faults, top) = (number("--faults")?, number("--top")?);
@@ -40,11 +41,11 @@ fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<
     if text.len() > MAX_FILE_BYTES {
         let bytes = text.len();
         return Err(ToolError::Input(format!(
-            "{path}: {bytes} bytes are too many; expected at most {MAX_FILE_BYTES}"
+            "{path}: file too large ({bytes} bytes); expected at most {MAX_FILE_BYTES}"
         )));
     }
     let report = simulate_count(&text, faults)
-        .ok_or_else(|| ToolError::Input(format!("{path}: no job came to its end")))?;
+        .ok_or_else(|| ToolError::Input(format!("{path}: the job did not finish within the time limit")))?;
     if arguments.has("--json") {
         let counts: serde_json::Map<_, _> =
             report.counts.into_iter().map(|(word, n)| (word, n.into())).collect();
@@ -60,9 +61,9 @@ fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<
         writeln!(out, "{count:>7}  {word}")?;
     }
     let total: u64 = report.counts.iter().map(|(_, count)| count).sum();
-    let comparison = if report.matches_sequential { "the same as" } else { "NOT the same as" };
-    writeln!(out, "{total} words, {} different; {comparison} one computer counts", report.counts.len())?;
-    Ok(writeln!(out, "{} crashes on the way, {} steps", report.crashes, report.steps)?)
+    let comparison = if report.matches_sequential { "matches" } else { "DOES NOT match" };
+    writeln!(out, "{total} words, {} distinct; {comparison} a sequential count", report.counts.len())?;
+    Ok(writeln!(out, "{} crashes, {} steps", report.crashes, report.steps)?)
 }
 
 /// The result of a simulated word count.

@@ -61,7 +61,7 @@ fn parse_scheme(arguments: &Arguments) -> Result<Scheme, ToolError> {
     let inapplicable = |option: &str, owner: Algorithm| {
         let owner = owner.name();
         Err(ToolError::Input(format!(
-            "{option} has no effect with --algo {name}: it belongs to --algo {owner}"
+            "{option} has no effect with --algo {name}; use it with --algo {owner}"
         )))
     };
     let mut scheme = Scheme { hashed_keys: arguments.has("--hashed"), ..Scheme::new(algorithm) };
@@ -82,8 +82,9 @@ fn parse_scheme(arguments: &Arguments) -> Result<Scheme, ToolError> {
             return inapplicable("--bound", Algorithm::BoundedLoad);
         }
         let percent = text.parse().ok().filter(|percent| (100..=10_000).contains(percent));
-        let invalid =
-            || ToolError::Input(format!("--bound {text}: expected 100..10000, in percent of an even share"));
+        let invalid = || {
+            ToolError::Input(format!("--bound {text}: expected 100..10000, as a percentage of the mean load"))
+        };
         scheme.bound_percent = percent.ok_or_else(invalid)?;
     }
     Ok(scheme)
@@ -103,7 +104,7 @@ fn parse_hash(arguments: &Arguments, algorithm: Algorithm) -> Result<Option<nutc
         }
     };
     if algorithm != Algorithm::Ketama {
-        return Err(ToolError::Input("--as nutcracker belongs to --algo ketama".into()));
+        return Err(ToolError::Input("--as nutcracker requires --algo ketama".into()));
     }
     let found = nutcracker::HASHES.into_iter().find(|(known, _)| *known == name);
     found
@@ -139,9 +140,7 @@ fn input_lines<'a>(path: &str, text: &'a str) -> Result<Vec<InputLine<'a>>, Tool
         lines.map(|(number, text)| InputLine { text, location: format!("{path}:{number}") }).collect();
     let is_control = |ch: char| ch.is_control() && ch != '\t';
     match lines.iter().find(|line| line.text.contains(is_control)) {
-        Some(line) => {
-            Err(line.error("a control character stands in it; expected a text with one name a line"))
-        }
+        Some(line) => Err(line.error("unexpected control character; expected one name per line")),
         None => Ok(lines),
     }
 }
@@ -155,15 +154,15 @@ fn read_keys(path: &str, read: &mut ReadFile<'_>) -> Result<Vec<String>, ToolErr
             continue;
         }
         if line.text.starts_with('#') {
-            return Err(line.error("a key or a comment? Write “\\#” for a key, and “# ” for a comment"));
+            return Err(line.error("ambiguous “#”; write “\\#” for a key or “# ” for a comment"));
         }
         if line.text.contains('\t') {
-            return Err(line.error("a tab stands in it; expected one key a line, and nothing else"));
+            return Err(line.error("unexpected tab; expected one key per line"));
         }
         let key = if line.text.starts_with("\\#") { &line.text[1..] } else { line.text };
         keys.push(key.to_owned());
     }
-    if keys.is_empty() { Err(ToolError::Input(format!("{path}: no key stands in it"))) } else { Ok(keys) }
+    if keys.is_empty() { Err(ToolError::Input(format!("{path}: no keys found"))) } else { Ok(keys) }
 }
 
 /// Reads a node list in libketama's format: a name and an optional weight per line, with `#` comments.
@@ -176,19 +175,21 @@ fn read_placement(scheme: Scheme, path: &str, read: &mut ReadFile<'_>) -> Result
         }
         let (name, weight) = parse_node(&line)?;
         if nodes.iter().any(|(known, _)| known == name) {
-            return Err(line.error(&format!("the node “{name}” stands twice")));
+            return Err(line.error(&format!("duplicate node “{name}”")));
         }
         if weight.is_some() && scheme.algorithm != Algorithm::Ketama {
             let algorithm = scheme.algorithm.name();
-            return Err(line.error(&format!("--algo {algorithm} knows no weights; --algo ketama does")));
+            return Err(
+                line.error(&format!("--algo {algorithm} does not support weights; use --algo ketama"))
+            );
         }
         if nodes.first().is_some_and(|(_, first)| first.is_some() != weight.is_some()) {
-            return Err(line.error("either every server has a weight, or none"));
+            return Err(line.error("give weights for all servers or for none"));
         }
         nodes.push((name.to_owned(), weight));
     }
     if nodes.is_empty() {
-        return Err(ToolError::Input(format!("{path}: no node stands in it")));
+        return Err(ToolError::Input(format!("{path}: no nodes found")));
     }
     let weights: Option<Vec<u32>> = nodes.iter().map(|(_, weight)| *weight).collect();
     let names = nodes.into_iter().map(|(name, _)| name);
@@ -203,16 +204,15 @@ fn read_nutcracker_placement(path: &str, read: &mut ReadFile<'_>) -> Result<Plac
     let text = read(path).map_err(ToolError::Input)?;
     let mut servers: Vec<nutcracker::Server> = Vec::new();
     for line in input_lines(path, &text)?.into_iter().filter(|line| !line.text.starts_with('#')) {
-        let invalid =
-            || line.error("expected a server as in nutcracker's list, such as “- 10.0.1.1:11211:1”");
+        let invalid = || line.error("expected a server in nutcracker's format, such as “- 10.0.1.1:11211:1”");
         let server = nutcracker::parse_server(line.text).ok_or_else(invalid)?;
         if servers.iter().any(|known| known.name == server.name) {
-            return Err(line.error(&format!("the node “{}” stands twice", server.name)));
+            return Err(line.error(&format!("duplicate node “{}”", server.name)));
         }
         servers.push(server);
     }
     if servers.is_empty() {
-        return Err(ToolError::Input(format!("{path}: no node stands in it")));
+        return Err(ToolError::Input(format!("{path}: no nodes found")));
     }
     Ok(nutcracker::placement(servers))
 }
@@ -221,20 +221,20 @@ fn parse_node<'a>(line: &InputLine<'a>) -> Result<(&'a str, Option<u32>), ToolEr
     let mut tokens = line.text.split_whitespace();
     let name = tokens.next().unwrap_or_default();
     if name == "-" || name.contains([',', ';', '"', '\'', '{', '}', '<', '>']) {
-        return Err(line.error("expected one name a line, and perhaps a weight behind it"));
+        return Err(line.error("expected one name per line, optionally followed by a weight"));
     }
     if let [_, port, weight] = name.split(':').collect::<Vec<_>>()[..] {
         // Reject twemproxy's `host:port:weight` syntax: hashing the weight as part of the name would change
         // every owner.
         if [port, weight].iter().all(|part| part.parse::<u32>().is_ok()) {
-            return Err(line.error("a weight stands behind a blank, as in “10.0.1.1:11211 600”"));
+            return Err(line.error("separate the weight with a space, as in “10.0.1.1:11211 600”"));
         }
     }
     let Some(token) = tokens.next() else { return Ok((name, None)) };
     let weight = token.parse().ok().filter(|&weight: &u32| weight > 0 && !token.starts_with('+'));
     match (weight, tokens.next()) {
         (Some(weight), None) => Ok((name, Some(weight))),
-        _ => Err(line.error("behind a name may stand its weight, a whole number above 0, and nothing else")),
+        _ => Err(line.error("invalid weight; expected a single positive integer after the name")),
     }
 }
 
@@ -286,7 +286,7 @@ fn write_text(
     let balance = Balance::from_loads(&loads);
     writeln!(
         out,
-        "# most to mean {}.{:03}, variation {}.{:03}",
+        "# max/mean load {}.{:03}, coefficient of variation {}.{:03}",
         balance.max_to_mean_ppm / 1_000_000,
         balance.max_to_mean_ppm % 1_000_000 / 1000,
         balance.variation_ppm / 1_000_000,
@@ -427,16 +427,16 @@ mod tests {
             run_tool(&args, &[("nodes", nodes), ("keys", keys)]).expect_err(nodes)
         };
         for (algorithm, nodes, keys, part) in [
-            ("ring", "a 1\nb 2", "0", "nodes:1: --algo ring knows no weights"),
-            ("ketama", "a 1\nb", "0", "nodes:2: either every server has a weight, or none"),
-            ("ketama", "a 1\nb 0", "0", "nodes:2: behind a name"),
-            ("ketama", "a 1 # first", "0", "nodes:1: behind a name"),
-            ("ketama", "a:11211:1", "0", "nodes:1: a weight stands behind a blank"),
-            ("ring", "[\"a\", \"b\"]", "0", "nodes:1: expected one name a line"),
-            ("ring", "servers:\n - a:1", "0", "nodes:2: expected one name a line"),
-            ("ring", "a\nb\u{1}", "0", "nodes:2: a control character"),
-            ("ring", "a", "0\ta", "keys:1: a tab"),
-            ("ring", "a", "0\n#1", "keys:2: a key or a comment?"),
+            ("ring", "a 1\nb 2", "0", "nodes:1: --algo ring does not support weights"),
+            ("ketama", "a 1\nb", "0", "nodes:2: give weights for all servers or for none"),
+            ("ketama", "a 1\nb 0", "0", "nodes:2: invalid weight"),
+            ("ketama", "a 1 # first", "0", "nodes:1: invalid weight"),
+            ("ketama", "a:11211:1", "0", "nodes:1: separate the weight with a space"),
+            ("ring", "[\"a\", \"b\"]", "0", "nodes:1: expected one name per line"),
+            ("ring", "servers:\n - a:1", "0", "nodes:2: expected one name per line"),
+            ("ring", "a\nb\u{1}", "0", "nodes:2: unexpected control character"),
+            ("ring", "a", "0\ta", "keys:1: unexpected tab"),
+            ("ring", "a", "0\n#1", "keys:2: ambiguous “#”"),
             ("ring", "a", "# none", "keys: no key"),
         ] {
             let error = error_for(algorithm, nodes, keys);
@@ -453,7 +453,7 @@ mod tests {
             ("--algo ring --keys keys", "--nodes is missing"),
             ("--algo ring --nodes gone --keys keys", "gone: not found"),
             ("--algo ring --nodes empty --keys keys", "empty: no node"),
-            ("--algo ring --nodes twice --keys keys", "twice:3: the node “a” stands twice"),
+            ("--algo ring --nodes twice --keys keys", "twice:3: duplicate node “a”"),
             (
                 "--algo ring --nodes nodes --keys keys --jsn",
                 "unknown argument “--jsn”; did you mean “--json”?",
@@ -470,7 +470,7 @@ mod tests {
             ),
             (
                 "--algo ring --as nutcracker --nodes nodes --keys keys",
-                "--as nutcracker belongs to --algo ketama",
+                "--as nutcracker requires --algo ketama",
             ),
             (
                 "--algo ketama --hash md5 --nodes nodes --keys keys",
@@ -479,7 +479,7 @@ mod tests {
             ("--algo ketama --as nutcracker --hash md4 --nodes nodes --keys keys", "did you mean “md5”?"),
             (
                 "--algo ketama --as nutcracker --nodes nodes --keys keys",
-                "nodes:1: expected a server as in nutcracker's list",
+                "nodes:1: expected a server in nutcracker's format",
             ),
             ("--algo ring --bound 110 --nodes nodes --keys keys", "--bound has no effect with --algo ring"),
             ("--algo ring --hashed --nodes nodes --keys keys", "--hashed has no effect with --algo ring"),
