@@ -70,7 +70,7 @@ impl LabIndex {
 
 /// Renders the page body. Errors include the outline's line number.
 fn render_body(source: &str, labs: &LabIndex) -> std::result::Result<String, String> {
-    let entries = parse(source).map_err(|line| format!("line {line}: inconsistent indentation"))?;
+    let entries = parse(source).map_err(|error| error.to_string())?;
     let (mut head, mut sections, mut seen) = (String::new(), String::new(), Vec::new());
     for entry in &entries {
         match entry.keyword {

@@ -67,7 +67,7 @@ fn render_code_line(line: &JsonValue) -> Option<String> {
 
 /// Renders the page heading and the claims section. Errors include the source line number.
 fn render_claims(source: &str, labs: &[JsonValue]) -> std::result::Result<(String, String), String> {
-    let entries = parse(source).map_err(|line| format!("line {line}: inconsistent indentation"))?;
+    let entries = parse(source).map_err(|error| error.to_string())?;
     let (mut head, mut claims) = (String::new(), String::new());
     for entry in &entries {
         match entry.keyword {

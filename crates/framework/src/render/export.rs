@@ -3,8 +3,8 @@
 //! The first three formats are JSON Lines with stable field names. Each line is self-contained, and times are
 //! integer microseconds of virtual time.
 //!
-//! - [`events`]: a header ("lab", "variant", "revision", "seed", "manual", "settings", "nodes", "run",
-//!   "steps", "fingerprint"), then one line per step: `step`, `at_us`, `node` (null for network-wide events),
+//! - [`events`]: a header (`lab`, `variant`, `revision`, `seed`, `manual`, `settings`, `nodes`, `run`,
+//!   `steps`, `fingerprint`), then one line per step: `step`, `at_us`, `node` (null for network-wide events),
 //!   `kind`, the trigger (`message`, `from`, `type`, `body`; `op`; `timer`; `action`), `sent`, `notes` and
 //!   the vector `clock` after the step.
 //! - [`states`]: one line per node changed by a step: `step`, `at_us`, `node`, `event`, `status` and the

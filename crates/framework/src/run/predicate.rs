@@ -5,7 +5,7 @@
 //! `any` or `all` of the servers. The conditions are:
 //!
 //! ```text
-//! n3.role = leader              a state field, with = != < <= > >=; `status` is up, paused or down
+//! n3.role = leader              a state field, with = != < <= > >=; `status` is up, paused, down or absent
 //! any.log.len >= 2              a path of keys, zero-based indices, `last` and `len`
 //! count role = leader >= 2      the number of servers whose field matches
 //! time >= 500ms                 virtual time in us, ms, s or bare microseconds
