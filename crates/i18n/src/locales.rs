@@ -43,7 +43,7 @@ fn write_module() -> io::Result<()> {
 
 /// Generates one constant per entry, or returns a line number and an error message.
 fn generate(file: &str, source: &str) -> Result<String, (usize, &'static str)> {
-    let entries = parse(source).map_err(|line| (line, "inconsistent indentation (use spaces only)"))?;
+    let entries = parse(source).map_err(|error| (error.line, crate::IndentationError::MESSAGE))?;
     let constant = |entry: &Entry<'_>| {
         let (line, name) = (entry.line, entry.rest.to_uppercase().replace('-', "_"));
         let [en, zh] = translations(entry).map_err(|message| (line, message))?;
