@@ -4,9 +4,9 @@
 //! with a comment giving its catalogue location, which the compiler then shows for an unhandled variant, an
 //! unknown field or an unused string.
 
-mod error;
+pub(crate) mod error;
 mod formatter;
-mod text;
+pub(crate) mod text;
 
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
@@ -48,7 +48,7 @@ pub fn build() {
 }
 
 /// Writes a file unless it already has these contents, which preserves its modification time.
-fn write_if_changed(path: &Path, contents: &str) -> io::Result<()> {
+pub(crate) fn write_if_changed(path: &Path, contents: &str) -> io::Result<()> {
     if fs::read(path).is_ok_and(|existing| existing == contents.as_bytes()) {
         return Ok(());
     }

@@ -4,6 +4,9 @@
 //! the underlying syntax, which lesson files share: each line starts with a keyword, and its children are
 //! indented deeper, with spaces. Blank lines and lines that start with `#` are ignored.
 //!
+//! Each lab keeps its catalogues next to its source. The page, framework and CLI keep theirs in [`locales`],
+//! which allows only `text` blocks with one line per language and no `optional` line.
+//!
 //! # Translating
 //!
 //! Edit only the text after `en:` and `zh:`. Short strings fit on one line. Longer ones take a line per

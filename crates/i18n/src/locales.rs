@@ -12,9 +12,10 @@
 use std::path::PathBuf;
 use std::{env, fs, io};
 
+use crate::codegen::error::CodegenError;
+use crate::codegen::text::{TEXT_TYPE, check_placeholders, placeholders};
+use crate::codegen::write_if_changed;
 use crate::{Entry, parse};
-
-const TEXT_TYPE: &str = "faultscope_framework::lab::i18n::LocalizedText";
 
 /// Writes `strings.rs` to `OUT_DIR`; call it from a build script. Errors are reported through Cargo.
 pub fn build() {
@@ -35,18 +36,20 @@ fn write_module() -> io::Result<()> {
         let file = path.to_string_lossy();
         match generate(&file, &fs::read_to_string(&path)?) {
             Ok(constants) => module += &constants,
-            Err((line, message)) => println!("cargo::error={file}:{line}: {message}"),
+            Err(error) => println!("cargo::error={file}:{error}"),
         }
     }
-    fs::write(out.join("strings.rs"), module)
+    write_if_changed(&out.join("strings.rs"), &module)
 }
 
-/// Generates one constant per entry, or returns a line number and an error message.
-fn generate(file: &str, source: &str) -> Result<String, (usize, &'static str)> {
-    let entries = parse(source).map_err(|error| (error.line, crate::IndentationError::MESSAGE))?;
+/// Generates one constant per entry.
+fn generate(file: &str, source: &str) -> Result<String, CodegenError> {
+    let entries = parse(source)?;
     let constant = |entry: &Entry<'_>| {
         let (line, name) = (entry.line, entry.rest.to_uppercase().replace('-', "_"));
-        let [en, zh] = translations(entry).map_err(|message| (line, message))?;
+        let texts = translations(entry).map_err(|message| CodegenError::new(line, message))?;
+        check_placeholders(entry, &texts)?;
+        let [en, zh] = texts.map(|text| text.replace("\\{", "{"));
         Ok(format!(
             "/* {file}:{line} */ pub(crate) const {name}: {TEXT_TYPE} = {TEXT_TYPE}::new({en:?}, {zh:?});\n"
         ))
@@ -63,7 +66,7 @@ fn translations(entry: &Entry<'_>) -> Result<[String; 2], &'static str> {
     let [en, zh] = [en, zh].map(|line| unquote(&line.text()).to_owned());
     if en.trim().is_empty() || zh.trim().is_empty() {
         Err("a translation is empty")
-    } else if placeholders(&en) != placeholders(&zh) {
+    } else if sorted_placeholders(&en) != sorted_placeholders(&zh) {
         Err("en: and zh: have different placeholders")
     } else if zh.contains(", ") || zh.ends_with('.') {
         Err("zh: should use full-width punctuation")
@@ -77,9 +80,8 @@ fn unquote(text: &str) -> &str {
 }
 
 /// Returns a template's placeholder names, sorted.
-fn placeholders(text: &str) -> Vec<&str> {
-    let mut names: Vec<&str> =
-        text.split('{').skip(1).filter_map(|part| Some(part.split_once('}')?.0)).collect();
+fn sorted_placeholders(text: &str) -> Vec<&str> {
+    let mut names: Vec<&str> = placeholders(text).collect();
     names.sort_unstable();
     names
 }
@@ -105,7 +107,8 @@ mod tests {
             ("at {step}", "at {time}", "placeholders"),
             ("步", "步.", "punctuation"),
         ] {
-            let (line, message) = generate("a.i18n", &SAMPLE.replace(from, to)).expect_err(expected);
+            let CodegenError { line, message } =
+                generate("a.i18n", &SAMPLE.replace(from, to)).expect_err(expected);
             assert!(line == 2 && message.contains(expected), "{line}: {message}");
         }
     }

@@ -6,13 +6,13 @@ use crate::IndentationError;
 
 /// An error in a catalogue. Displays as `LINE: MESSAGE`, to follow a file name.
 #[derive(Debug)]
-pub(super) struct CodegenError {
-    pub(super) line: usize,
-    pub(super) message: String,
+pub(crate) struct CodegenError {
+    pub(crate) line: usize,
+    pub(crate) message: String,
 }
 
 impl CodegenError {
-    pub(super) fn new(line: usize, message: impl Into<String>) -> Self {
+    pub(crate) fn new(line: usize, message: impl Into<String>) -> Self {
         Self { line, message: message.into() }
     }
 }

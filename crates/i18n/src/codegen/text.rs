@@ -11,7 +11,7 @@ const ALL: &[&str] = &["all:"];
 /// The keyword that exempts placeholders from appearing in every language.
 pub(super) const OPTIONAL: &str = "optional";
 
-pub(super) const TEXT_TYPE: &str = "faultscope_framework::lab::i18n::LocalizedText";
+pub(crate) const TEXT_TYPE: &str = "faultscope_framework::lab::i18n::LocalizedText";
 
 pub(super) fn child<'e, 'a>(block: &'e Entry<'a>, word: &str) -> Option<&'e Entry<'a>> {
     block.children.iter().find(|child| child.keyword == word)
@@ -101,14 +101,14 @@ pub(super) fn labeled_texts(
 }
 
 /// Returns the contents of each unescaped `{…}` in `text`.
-pub(super) fn placeholders(text: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn placeholders(text: &str) -> impl Iterator<Item = &str> {
     text.match_indices('{')
         .filter(|(start, _)| !text[..*start].ends_with('\\'))
         .filter_map(|(start, _)| Some(text[start + 1..].split_once('}')?.0))
 }
 
 /// Checks that placeholders are plain names, and that each is in every translation unless marked optional.
-fn check_placeholders(entry: &Entry<'_>, translations: &[String]) -> Result<(), CodegenError> {
+pub(crate) fn check_placeholders(entry: &Entry<'_>, translations: &[String]) -> Result<(), CodegenError> {
     let error = |message| Err(CodegenError::new(entry.line, message));
     let optional = child(entry, OPTIONAL);
     let exempt: Vec<&str> = optional.iter().flat_map(|line| line.rest.split_whitespace()).collect();
