@@ -11,3 +11,4 @@ pub(crate) mod spacetime;
 pub(crate) mod split_panes;
 pub(crate) mod timeline;
 pub(crate) mod top_bar;
+pub(crate) mod view_switch;

@@ -1,23 +1,25 @@
-//! The client for the web worker, which shares the page's compiled module and exchanges text requests and
-//! responses.
+//! The client for the web worker, which shares the page's compiled module and exchanges requests and
+//! responses as text.
 //!
 //! The first request spawns the worker through `static/host.js`. In the worker, `static/worker.js` passes
 //! each request to [`faultscope_handle_request`].
 
 pub(crate) mod handlers;
+pub(crate) mod request;
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use faultscope_core::collections::VecMap;
 use gloo::timers::future::TimeoutFuture;
-use js_sys::{Function, Object, Promise, Reflect};
+use js_sys::{Function, JSON, Object, Promise, Reflect};
 use serde_json::Value;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Event, MessageEvent, Worker};
 
 use crate::lazy;
+use crate::worker::request::Request;
 
 /// Handles one request. Called by `static/worker.js` in the worker.
 #[wasm_bindgen]
@@ -52,9 +54,13 @@ thread_local! {
     static IS_UNAVAILABLE: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Exposes `window.faultscope_request(text) -> Promise<string>`.
+/// Exposes `window.faultscope_request(request) -> Promise<string>`, which takes a [`Request`] as an object.
 pub(crate) fn expose_api() {
-    let callback = Closure::<dyn FnMut(String) -> Promise>::new(|text: String| dispatch(&text));
+    let callback =
+        Closure::<dyn FnMut(JsValue) -> Promise>::new(|request: JsValue| match JSON::stringify(&request) {
+            Ok(text) => dispatch(&text.as_string().unwrap_or_default()),
+            Err(error) => Promise::reject(&error),
+        });
     crate::components::diagram::test_api::expose("faultscope_request", callback.into_js_value());
 }
 
@@ -76,8 +82,9 @@ fn handle_on_main_thread(text: String, resolve: Function) {
 }
 
 /// Sends a request and parses the JSON response. An error response becomes `Err`.
-pub(crate) async fn send_request(request: &str) -> Result<Value, String> {
-    let response = JsFuture::from(dispatch(request)).await.map_err(|failure| format!("{failure:?}"))?;
+pub(crate) async fn send_request(request: &Request) -> Result<Value, String> {
+    let text = serde_json::to_string(request).map_err(|error| error.to_string())?;
+    let response = JsFuture::from(dispatch(&text)).await.map_err(|failure| format!("{failure:?}"))?;
     let response = response.as_string().unwrap_or_default();
     match response.strip_prefix("error ") {
         Some(reason) => Err(reason.to_owned()),

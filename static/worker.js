@@ -1,10 +1,8 @@
 // Web worker that handles requests using the page's WebAssembly module. The first message supplies the URL of the
 // page's script and the compiled module. In the single-file build, the script is prepended to this file instead.
 //
-// Each later request `{ id, text }` receives `{ id, text }`, or `{ id, failure }` on error. If the text starts with
-// `timed `, the response is prefixed with the processing time in milliseconds, excluding messaging overhead.
-
-const TIMED_PREFIX = 'timed ';
+// Each later request `{ id, text }` receives `{ id, text }`, or `{ id, failure }` on error. If the text is
+// `{"timed": request}`, the response is prefixed with the processing time in milliseconds, excluding messaging.
 
 const { promise: ready, resolve: resolveReady } = Promise.withResolvers?.() ?? deferred();
 
@@ -21,9 +19,10 @@ async function load({ script, program }) {
 }
 
 async function handleRequest(glue, text) {
-  if (!text.startsWith(TIMED_PREFIX)) return glue.faultscope_handle_request(text);
+  const { timed } = JSON.parse(text);
+  if (!timed) return glue.faultscope_handle_request(text);
   const startMs = performance.now();
-  const response = await glue.faultscope_handle_request(text.slice(TIMED_PREFIX.length));
+  const response = await glue.faultscope_handle_request(JSON.stringify(timed));
   return `${performance.now() - startMs} ${response}`;
 }
 

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::components::timeline::Playhead;
 use crate::state::intent::{Intent, Overlay};
-use crate::state::speed::{FASTEST, SLOWEST, factor, format_speed};
+use crate::state::speed::{FASTEST, SLOWEST, factor, format_speed, next_preset};
 use crate::strings;
 
 /// The inputs of the playback controls.
@@ -39,14 +39,16 @@ pub(crate) fn playback_controls(props: &PlaybackControlsProps) -> Html {
 
 /// Renders the controls that are always visible on a phone.
 pub(crate) fn dock_row(props: &PlaybackControlsProps) -> Html {
+    let next_speed = next_preset(props.speed);
+    let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::Speed(next_speed));
     html! {
         <div class="row" role="group" aria-label={strings::PLAYBACK.get(props.lang)}>
             { time_readout(props) }
             { step_buttons(props, false) }
-            <div class="position">
-                <p class="step-readout"><b ref={props.playhead.step.clone()}></b>{ " / " }<span ref={props.playhead.total_steps.clone()}></span></p>
-                <p class="step-readout">{ speed_label(props.speed) }</p>
-            </div>
+            <button type="button" class="position" title={strings::SPEED.get(props.lang)} {onclick}>
+                <span class="step-readout"><b ref={props.playhead.step.clone()}></b>{ " / " }<span ref={props.playhead.total_steps.clone()}></span></span>
+                <span class="step-readout">{ speed_label(props.speed) }</span>
+            </button>
         </div>
     }
 }

@@ -9,6 +9,7 @@ use crate::components::header_controls::{home_link, language_switch, theme_switc
 use crate::components::icons::{Icon, icon};
 use crate::components::panels::Menu;
 use crate::components::panels::variants::{correctness_icon, split_by_correctness, variant_item};
+use crate::components::view_switch::view_switch;
 use crate::state::intent::{Intent, Overlay, ThemeChoice};
 use crate::state::session_handle::SessionHandle;
 use crate::state::view_mode::ViewMode;
@@ -19,6 +20,7 @@ pub(crate) struct TopBarProps {
     pub handle: SessionHandle,
     pub lang: Lang,
     pub theme: ThemeChoice,
+    pub view_mode: ViewMode,
     /// Receives the user's intents.
     pub on_intent: Callback<Intent>,
 }
@@ -62,7 +64,7 @@ fn variant_picker(
     html! {
         <>
             if columns > MAX_TAB_COLUMNS {
-                { variant_menu("of-right", &correct, current, is_correct_variant, is_correct || !is_correct_variant, props) }
+                { variant_menu("correct-variants", &correct, current, is_correct_variant, is_correct || !is_correct_variant, props) }
             } else {
                 { variant_tabs(lab, &correct, current, is_correct, props) }
             }
@@ -194,13 +196,15 @@ fn page_controls(props: &TopBarProps) -> Html {
     };
     html! {
         <div class="toolbar">
+            { view_switch(props.view_mode, lang, &props.on_intent) }
             <div class="toolbar-wide">
                 { settings() }{ compare() }{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }{ presentation() }{ shortcuts() }
             </div>
             <button type="button" class="share" onclick={open(Overlay::Share)} aria-haspopup="dialog"
                 aria-label={strings::SHARE.get(lang)}>{ icon(Icon::Share) }<span>{ strings::SHARE.get(lang) }</span></button>
             <Menu class="toolbar-menu" trigger={icon(Icon::More)} name={strings::MENU.get(lang)}>
-                { settings() }{ compare() }{ shortcuts() }{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }
+                { settings() }{ compare() }{ shortcuts() }{ view_switch(props.view_mode, lang, &props.on_intent) }
+                { language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }
             </Menu>
         </div>
     }

@@ -12,6 +12,7 @@ pub(crate) mod listeners;
 mod live_region;
 mod node_drag;
 mod panel_params;
+mod run_until;
 mod update;
 
 use std::cell::RefCell;
@@ -30,6 +31,7 @@ use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use listeners::WindowListeners;
 use live_region::LiveRegion;
+use run_until::PendingSearch;
 use yew::prelude::*;
 
 use crate::components::diagram::{DiagramCanvas, GestureEvent, PaintOptions, PointerListeners};
@@ -104,6 +106,7 @@ pub(crate) struct LabPage {
     /// The nodes emphasised by the lesson.
     spotlight: Vec<NodeId>,
     view_mode: ViewMode,
+    view_before_presentation: ViewMode,
     tool: Option<Tool>,
     /// The node being moved by keyboard. Consecutive moves form one undo step.
     nudged: Option<NodeId>,
@@ -112,6 +115,7 @@ pub(crate) struct LabPage {
     screen_class: ScreenClass,
     timeline_width: f64,
     playback: Playback,
+    pending_search: Option<PendingSearch>,
     speed: i32,
     /// Whether the user has set the speed. Until then, a lesson goal may set it.
     is_speed_chosen: bool,
@@ -147,6 +151,7 @@ impl Component for LabPage {
             highlight: Highlight::Nothing,
             spotlight: Vec::new(),
             view_mode: ViewMode::for_session(&ctx.props().opened.read()),
+            view_before_presentation: ViewMode::Inspect,
             tool: None,
             nudged: None,
             overlay: None,
@@ -154,6 +159,7 @@ impl Component for LabPage {
             screen_class: listeners::screen_class(),
             timeline_width: 0.0,
             playback: Playback::default(),
+            pending_search: None,
             speed: speed::DEFAULT_SPEED,
             is_speed_chosen: false,
             clock: FrameClock::default(),
@@ -377,6 +383,9 @@ impl LabPage {
             Ok(comparison) => {
                 self.handle.write(|session| session.set_comparison(Some(comparison.versus())));
                 self.comparison = RefCell::new(Some(comparison));
+                if self.view_mode != ViewMode::Presentation {
+                    self.view_mode = ViewMode::Inspect;
+                }
             }
             Err(error) => {
                 self.handle.write(|session| session.set_comparison(None));
@@ -463,7 +472,12 @@ impl LabPage {
         self.frame = None;
         let real_us = self.clock.tick(now_ms);
         let has_ended = match self.advance_playback(ctx, real_us) {
-            TickOutcome::ReachedTarget | TickOutcome::RunEnded => true,
+            TickOutcome::ReachedTarget | TickOutcome::NotFound | TickOutcome::RunEnded => true,
+            // The steps that a search simulates may be discarded, so do not show them.
+            TickOutcome::Advanced if self.is_searching() => {
+                self.request_frame(ctx);
+                return false;
+            }
             TickOutcome::Advanced => false,
             // Only the comparison run was catching up.
             TickOutcome::Idle => {
@@ -476,7 +490,14 @@ impl LabPage {
             if self.playback.is_playing() {
                 self.live_region.announce_throttled(&self.handle.read(), now_ms, ctx.props().lang);
             }
+            let was_attempting = self.lesson_state.is_attempting_goal();
             self.refresh_panels();
+            if was_attempting
+                && !self.lesson_state.is_attempting_goal()
+                && matches!(self.playback.target(), PlaybackTarget::Continuous)
+            {
+                self.pause(ctx);
+            }
             // Paint without waiting for Yew, which may render much later on a slow device.
             self.paint(ctx);
             return true;
@@ -489,8 +510,13 @@ impl LabPage {
     fn advance_playback(&mut self, ctx: &Context<Self>, real_us: u64) -> TickOutcome {
         let (was_animating, rate) =
             (matches!(self.playback.target(), PlaybackTarget::Transition(_)), speed::rate(self.speed));
+        let was_searching = self.is_searching();
+        let follows_speed = was_animating && self.is_speed_chosen && self.lesson_state.active().is_some();
+        let real_us = if follows_speed { speed::scale_animation_us(real_us, self.speed) } else { real_us };
         let progress = self.handle.write(|session| self.playback.advance_by(session, real_us, rate));
         match progress {
+            TickOutcome::NotFound => self.on_search_end(ctx, false),
+            TickOutcome::ReachedTarget if was_searching => self.on_search_end(ctx, true),
             TickOutcome::ReachedTarget if was_animating => self.on_animation_end(ctx),
             TickOutcome::ReachedTarget => {
                 self.hide_future();

@@ -12,14 +12,10 @@ use web_sys::{Element, Window};
 use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
+use crate::platform::host::root;
 use crate::platform::route;
 use crate::state::intent::{Intent, ThemeChoice};
 use crate::strings;
-
-/// Returns whether the page is in embedded mode.
-pub(crate) fn is_embedded() -> bool {
-    root().is_some_and(|root| root.has_attribute("data-embed"))
-}
 
 /// Takes the lesson requested in the URL, so that it applies only to the first run opened.
 pub(crate) fn take_requested_lesson() -> Option<String> {
@@ -33,10 +29,6 @@ pub(crate) fn take_requested_lesson() -> Option<String> {
 /// Returns whether playback should start at once because the user clicked the preview image.
 pub(crate) fn should_autoplay() -> bool {
     root().is_some_and(|root| root.has_attribute("data-play"))
-}
-
-fn root() -> Option<Element> {
-    web_sys::window()?.document()?.document_element()
 }
 
 /// Expands a bare lab id, ignoring case and trailing punctuation, to the spec of its first variant. Returns

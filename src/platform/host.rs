@@ -2,7 +2,7 @@
 //! file or embedded in a frame.
 
 use wasm_bindgen::prelude::*;
-use web_sys::Worker;
+use web_sys::{Element, Worker};
 
 #[wasm_bindgen]
 extern "C" {
@@ -29,4 +29,14 @@ extern "C" {
     /// Rasterises an SVG to a PNG blob at twice its size.
     #[wasm_bindgen(js_namespace = faultscopeHost, catch, js_name = svgToPng)]
     pub(crate) async fn svg_to_png(svg: &str) -> Result<JsValue, JsValue>;
+}
+
+/// Returns whether the page is in embedded mode.
+pub(crate) fn is_embedded() -> bool {
+    root().is_some_and(|root| root.has_attribute("data-embed"))
+}
+
+/// Returns the document's root element.
+pub(super) fn root() -> Option<Element> {
+    web_sys::window()?.document()?.document_element()
 }

@@ -11,7 +11,7 @@ use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsValue;
 use web_sys::History;
 
-use crate::platform::{embed, history_state};
+use crate::platform::{history_state, host};
 use crate::state::session_handle::SessionHandle;
 
 /// The quiet period before the URL is updated.
@@ -64,7 +64,7 @@ pub(crate) fn base_url() -> String {
 /// Pushes a history entry for a run. An embedded page replaces the current entry instead, since it shares the
 /// host's history.
 pub(crate) fn push(session: &Session) {
-    if embed::is_embedded() {
+    if host::is_embedded() {
         return replace(session);
     }
     write_history(session, |history, state, url| history.push_state_with_url(state, "", Some(url)));

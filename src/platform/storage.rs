@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use faultscope_core::collections::VecMap;
 use web_sys::Storage;
 
-use crate::platform::embed;
+use crate::platform::host;
 
 thread_local! {
     static IN_MEMORY: RefCell<VecMap<&'static str, String>> = const { RefCell::new(VecMap::new()) };
@@ -27,5 +27,5 @@ pub(crate) fn set_item(key: &'static str, value: String) {
 /// Returns `localStorage`, unless a sandbox or the user blocks it, or the page is embedded and must store
 /// nothing.
 fn local_storage() -> Option<Storage> {
-    web_sys::window().filter(|_| !embed::is_embedded())?.local_storage().ok().flatten()
+    web_sys::window().filter(|_| !host::is_embedded())?.local_storage().ok().flatten()
 }

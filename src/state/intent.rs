@@ -33,7 +33,7 @@ pub(crate) enum ThemeChoice {
 /// A user request to the lab page.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Intent {
-    /// Starts or pauses playback.
+    /// Starts or pauses playback. In a lesson, plays the next step unless a goal is open.
     TogglePlay,
     /// Pauses playback.
     Pause,
@@ -127,7 +127,7 @@ pub(crate) enum LessonIntent {
     Skip,
     /// Returns to the previous step, or leaves the lesson from the first one.
     Back,
-    /// Chooses an answer by index.
+    /// Chooses an answer by index and checks it.
     Choose(usize),
     /// Reveals the answers.
     RevealAnswers,

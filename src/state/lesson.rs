@@ -6,6 +6,7 @@ use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 
+use crate::state::intent::LessonIntent;
 use crate::state::session_handle::SessionHandle;
 
 /// The content of the lesson panel.
@@ -42,6 +43,23 @@ impl LessonState {
             Self::Open(lesson) => Some(lesson),
             _ => None,
         }
+    }
+
+    /// Returns the open lesson, unless it has ended.
+    pub(crate) fn active(&self) -> Option<&LessonProgress> {
+        self.lesson().filter(|lesson| !lesson.has_ended())
+    }
+
+    /// Returns whether a goal is neither achieved nor past its time limit.
+    pub(crate) fn is_attempting_goal(&self) -> bool {
+        let goal = self.active().and_then(LessonProgress::goal);
+        goal.is_some_and(|(_, status)| !status.is_achieved() && !status.is_expired)
+    }
+
+    /// Returns the play button's effect on the lesson, or `None` if it should just let time pass.
+    pub(crate) fn play_intent(&self) -> Option<LessonIntent> {
+        let lesson = self.active().filter(|lesson| !lesson.has_open_goal())?;
+        Some(if lesson.is_question_open() { LessonIntent::RevealAnswers } else { LessonIntent::Next })
     }
 
     /// Returns the open lesson mutably, cloning it if it is shared.

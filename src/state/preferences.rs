@@ -4,7 +4,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_scene::Theme;
 use web_sys::{Document, Storage};
 
-use crate::platform::embed;
+use crate::platform::host;
 use crate::state::intent::ThemeChoice;
 
 // `static/pre-paint.js` reads these keys too.
@@ -124,7 +124,7 @@ fn storage() -> Option<Storage> {
 }
 
 fn save(key: &str, value: &str) {
-    if embed::is_embedded() {
+    if host::is_embedded() {
         // The host's choice applies only to its own page.
         return;
     }

@@ -1,18 +1,4 @@
-//! Handlers for the web worker's one-line text requests. Tests also compare their responses with a native
-//! build's.
-//!
-//! - `fingerprint RUN STEPS` simulates a run and returns `STEPS_PLAYED FINGERPRINT`, the latter in
-//!   hexadecimal.
-//! - `fingerprints LAB:VARIANT FIRST LAST STEPS faults|quiet` does so for each seed, with or without random
-//!   faults from the variant's fault model, and returns one `SEED STEPS_PLAYED FINGERPRINT` line per seed.
-//! - `bench WORKLOAD SECONDS with|without` runs a benchmark workload for that many simulated seconds, with or
-//!   without property checks, and returns `STEPS_PLAYED MESSAGES_SENT FINGERPRINT`.
-//! - `long WORKLOAD STEPS` runs a workload, stores it in place of the previous one, and returns
-//!   `STEPS_PLAYED SNAPSHOTS FINGERPRINT`.
-//! - `seek STEP` seeks in the stored run and returns `STEP FINGERPRINT`.
-//! - `search …`, `experiment …` and `why …` are described in the submodules of the same names.
-//!
-//! A failed request returns `error` followed by the reason.
+//! Handlers for the web worker's requests. Tests also compare their responses with a native build's.
 
 mod experiment;
 mod search;
@@ -27,6 +13,8 @@ use faultscope_labs::bench::{WORKLOADS, Workload};
 use faultscope_labs::catalogue;
 use faultscope_sim::{Run, RunSpec};
 
+use crate::worker::request::{Request, SeedRange};
+
 /// The maximum total number of steps simulated per request.
 const MAX_STEPS: u64 = 50_000_000;
 /// The virtual time up to which random faults are injected.
@@ -40,52 +28,68 @@ thread_local! {
     static STORED_RUN: RefCell<Option<Run>> = const { RefCell::new(None) };
 }
 
-/// Loads the labs that a request names, then handles it.
-pub(crate) async fn load_and_handle(request: String) -> String {
-    for word in request.split_whitespace() {
-        let id = word.split(':').next().unwrap_or_default();
-        if catalogue::load_lab(id).await.is_err() || catalogue::load_lab_for(word).await.is_err() {
-            return format!("error failed to load the lab of `{word}`");
+/// Parses a request, loads the lab that it needs and handles it.
+pub(crate) async fn load_and_handle(text: String) -> String {
+    let response = async {
+        let request = parse_request(&text)?;
+        if let Some(name) = required_lab(&request) {
+            let id = name.split(':').next().unwrap_or_default();
+            if catalogue::load_lab(id).await.is_err() || catalogue::load_lab_for(name).await.is_err() {
+                return Err(format!("failed to load the lab of `{name}`"));
+            }
         }
-    }
-    handle_request(&request)
-}
-
-/// Handles one request and returns the response.
-pub(crate) fn handle_request(request: &str) -> String {
-    let args: Vec<&str> = request.split_whitespace().collect();
-    let response = match args[..] {
-        ["fingerprint", run, steps] => fingerprint(run, steps),
-        ["fingerprints", variant_spec, first, last, steps, faults] => {
-            SeedRange::parse(first, last, steps, faults).and_then(|seeds| seeds.fingerprints(variant_spec))
-        }
-        ["bench", workload, seconds, properties] => bench(workload, seconds, properties),
-        ["long", workload, steps] => long(workload, steps),
-        ["seek", step] => seek(step),
-        ["search", ref args @ ..] => search::handle_request(args),
-        ["experiment", ref args @ ..] => experiment::handle_request(args),
-        ["why", ref args @ ..] => why::handle_request(args),
-        [] => Err("empty request".to_owned()),
-        [word, ..] => Err(format!("unknown request: `{word}` with {} more words", args.len() - 1)),
+        handle_request(request)
     };
-    response.unwrap_or_else(|reason| format!("error {reason}"))
+    response.await.unwrap_or_else(|reason| format!("error {reason}"))
 }
 
-fn fingerprint(run: &str, steps: &str) -> Result<String, String> {
+fn parse_request(text: &str) -> Result<Request, String> {
+    serde_json::from_str(text).map_err(|error| format!("invalid request: {error}"))
+}
+
+/// Returns the lab id or run spec that a request names. Workloads are named after their labs.
+fn required_lab(request: &Request) -> Option<&str> {
+    match request {
+        Request::Fingerprint { run, .. } | Request::OpenAnalysis { run, .. } => Some(run),
+        Request::Fingerprints(seeds) => Some(&seeds.variant),
+        Request::Bench { workload, .. } | Request::StoreRun { workload, .. } => Some(workload),
+        Request::OpenSearch(options) => Some(&options.run),
+        Request::OpenExperiment(options) => Some(&options.lab),
+        _ => None,
+    }
+}
+
+/// Handles a request whose lab is loaded.
+pub(crate) fn handle_request(request: Request) -> Result<String, String> {
+    let json = match request {
+        Request::Fingerprint { run, steps } => return fingerprint(&run, steps),
+        Request::Fingerprints(seeds) => return seeds.fingerprints(),
+        Request::Bench { workload, seconds, with_properties } => {
+            return bench(&workload, seconds, with_properties);
+        }
+        Request::StoreRun { workload, steps } => return store_run(&workload, steps),
+        Request::Seek { step } => return seek(step),
+        Request::OpenSearch(options) => search::open(&options),
+        Request::RunSearch { id, states } => search::run(id, states),
+        Request::StopSearch { id } => search::stop(id),
+        Request::SearchResult { id, lang } => search::result(id, lang),
+        Request::OpenExperiment(options) => experiment::open(&options),
+        Request::RunExperiment { trials } => experiment::run(trials),
+        Request::ExperimentResult { width_px, lang } => experiment::result(lang, width_px),
+        Request::OpenAnalysis { run, property, until_us } => why::open(&run, &property, until_us),
+        Request::RunAnalysis { property, replays, lang } => why::run(&property, replays, lang),
+    };
+    Ok(json?.to_string())
+}
+
+fn fingerprint(run: &str, steps: u64) -> Result<String, String> {
     let session = open(run)?;
-    let steps = parse_number("steps", steps)?;
     check_step_limit(steps)?;
     let run = Run::new(session.run().config().clone(), session.run().actions().to_vec());
     Ok(simulate(run, steps))
 }
 
-fn bench(name: &str, seconds: &str, properties: &str) -> Result<String, String> {
-    let with_properties = match properties {
-        "with" => true,
-        "without" => false,
-        other => return Err(format!("`{other}` is neither with nor without")),
-    };
-    let seconds = parse_number("seconds", seconds)?;
+fn bench(name: &str, seconds: u64, with_properties: bool) -> Result<String, String> {
     if seconds > MAX_SECONDS {
         return Err(format!("{seconds} seconds are more than {MAX_SECONDS}"));
     }
@@ -95,8 +99,7 @@ fn bench(name: &str, seconds: &str, properties: &str) -> Result<String, String> 
     Ok(format!("{played} {} {:016x}", world.messages_sent(), world.fingerprint()))
 }
 
-fn long(name: &str, steps: &str) -> Result<String, String> {
-    let steps = parse_number("steps", steps)?;
+fn store_run(name: &str, steps: u64) -> Result<String, String> {
     check_step_limit(steps)?;
     let mut run = workload_run(name, true)?;
     let played = run.play_until(u64::MAX, steps);
@@ -105,10 +108,9 @@ fn long(name: &str, steps: &str) -> Result<String, String> {
     Ok(response)
 }
 
-fn seek(step: &str) -> Result<String, String> {
-    let step = parse_number("step", step)?;
+fn seek(step: u64) -> Result<String, String> {
     STORED_RUN.with_borrow(|stored| match stored {
-        None => Err("no run is stored: send a long request first".to_owned()),
+        None => Err("no run is stored: send `store_run` first".to_owned()),
         Some(run) if step > run.len() => Err(format!("the run has {} steps only", run.len())),
         Some(run) => Ok(format!("{step} {:016x}", run.state_after(step).world.fingerprint())),
     })
@@ -132,35 +134,11 @@ fn simulate(mut run: Run, steps: u64) -> String {
     format!("{played} {:016x}", run.head().world.fingerprint())
 }
 
-/// A range of seeds to simulate for one variant.
-struct SeedRange {
-    first: u64,
-    last: u64,
-    steps: u64,
-    with_faults: bool,
-}
-
 impl SeedRange {
-    fn parse(first: &str, last: &str, steps: &str, faults: &str) -> Result<Self, String> {
-        let with_faults = match faults {
-            "faults" => true,
-            "quiet" => false,
-            other => return Err(format!("`{other}` is neither faults nor quiet")),
-        };
-        let seeds = Self {
-            first: parse_number("first seed", first)?,
-            last: parse_number("last seed", last)?,
-            steps: parse_number("steps", steps)?,
-            with_faults,
-        };
-        let runs = (seeds.last.checked_sub(seeds.first))
-            .map(|more| more.saturating_add(1))
-            .ok_or("the last seed comes before the first")?;
-        check_step_limit(runs.saturating_mul(seeds.steps.max(1)))?;
-        Ok(seeds)
-    }
-
-    fn fingerprints(&self, variant_spec: &str) -> Result<String, String> {
+    fn fingerprints(&self) -> Result<String, String> {
+        let span = self.last.checked_sub(self.first).ok_or("the last seed comes before the first")?;
+        check_step_limit(span.saturating_add(1).saturating_mul(self.steps.max(1)))?;
+        let variant_spec = &self.variant;
         let text: RunSpec =
             variant_spec.parse().map_err(|_| format!("`{variant_spec}` is not LAB:VARIANT"))?;
         // Opening a session simulates its first steps, so open just one and reuse its settings for all seeds.
@@ -181,10 +159,6 @@ impl SeedRange {
     }
 }
 
-fn parse_number(name: &str, text: &str) -> Result<u64, String> {
-    text.parse().map_err(|_| format!("{name}: `{text}` is not a number"))
-}
-
 fn check_step_limit(steps: u64) -> Result<(), String> {
     if steps > MAX_STEPS { Err(format!("{steps} steps are more than {MAX_STEPS}")) } else { Ok(()) }
 }
@@ -193,52 +167,71 @@ fn check_step_limit(steps: u64) -> Result<(), String> {
 mod tests {
     use faultscope_labs::LABS;
 
+    use serde_json::{Value, json};
+
     use super::*;
 
-    #[track_caller]
-    fn assert_rejected(request: &str, expected: &str) {
-        let response = handle_request(request);
-        assert!(response.starts_with("error ") && response.contains(expected), "{request:?}: {response}");
+    fn send(request: &Value) -> Result<String, String> {
+        parse_request(&request.to_string()).and_then(handle_request)
+    }
+
+    fn seeds(variant: &str, first: u64, last: u64, steps: u64, with_faults: bool) -> Value {
+        json!(Request::Fingerprints(SeedRange {
+            variant: variant.to_owned(),
+            first,
+            last,
+            steps,
+            with_faults
+        }))
     }
 
     #[test]
     fn invalid_requests_report_reason() {
-        assert_rejected("", "empty");
-        assert_rejected("dance", "`dance` with 0 more words");
-        assert_rejected("fingerprint a", "`fingerprint` with 1 more words");
-        assert_rejected("fingerprint nowhere:x 10", "nowhere");
-        assert_rejected("fingerprints nowhere:x 1 2 10 quiet", "nowhere");
-        assert_rejected("fingerprints : 1 2 10 quiet", "LAB:VARIANT");
-        assert_rejected("fingerprints nowhere:x 2 1 10 quiet", "before the first");
-        assert_rejected("fingerprints nowhere:x 1 2 10 loud", "`loud`");
-        assert_rejected("fingerprints nowhere:x 1 1000000 1000000 quiet", "more than");
-        assert_rejected("fingerprints nowhere:x 0 18446744073709551615 1 quiet", "more than");
-        assert_rejected("bench nowhere 10 with", "no workload is called `nowhere`");
-        assert_rejected("bench nowhere 10 perhaps", "`perhaps`");
-        assert_rejected("bench nowhere 3601 with", "more than");
-        assert_rejected("long nowhere 99999999999", "more than");
-        assert_rejected("seek x", "`x` is not a number");
+        assert!(parse_request("").is_err());
+        for (request, expected) in [
+            (json!("dance"), "`dance`"),
+            (json!({"fingerprint": {"run": "a"}}), "`steps`"),
+            (json!({"fingerprint": {"run": "nowhere:x", "steps": 10}}), "nowhere"),
+            (seeds("nowhere:x", 1, 2, 10, false), "nowhere"),
+            (seeds(":", 1, 2, 10, false), "LAB:VARIANT"),
+            (seeds("nowhere:x", 2, 1, 10, false), "before the first"),
+            (seeds("nowhere:x", 1, 1_000_000, 1_000_000, false), "more than"),
+            (seeds("nowhere:x", 0, u64::MAX, 1, false), "more than"),
+            (json!({"fingerprints": {"with_faults": "loud"}}), "loud"),
+            (
+                json!({"bench": {"workload": "x", "seconds": 10, "with_properties": true}}),
+                "no workload is called `x`",
+            ),
+            (json!({"bench": {"with_properties": "perhaps"}}), "perhaps"),
+            (json!({"bench": {"workload": "x", "seconds": 3601, "with_properties": true}}), "more than"),
+            (json!({"store_run": {"workload": "x", "steps": u64::MAX}}), "more than"),
+            (json!({"seek": {"step": "x"}}), "expected u64"),
+            (json!({"open_experiment": {"trials": "x"}}), "expected u64"),
+            (json!({"experiment_result": {"lang": "xx"}}), "`xx`"),
+            (json!({"open_search": {"bounds": [["crashes"]]}}), "invalid length"),
+        ] {
+            let error = send(&request).unwrap_err();
+            assert!(error.contains(expected), "{request}: {error}");
+        }
     }
 
     #[test]
     fn property_checks_do_not_affect_run() {
         for workload in WORKLOADS {
-            let unchecked = handle_request(&format!("bench {} 20 without", workload.name));
-            assert_eq!(handle_request(&format!("bench {} 20 with", workload.name)), unchecked);
-            assert!(!unchecked.starts_with("error"), "{unchecked}");
+            assert_eq!(bench(workload.name, 20, true).unwrap(), bench(workload.name, 20, false).unwrap());
         }
     }
 
     #[test]
     fn stored_run_supports_seeking() {
-        assert_rejected("seek 1", "no run is stored");
+        assert!(seek(1).unwrap_err().contains("no run is stored"));
         for workload in WORKLOADS {
-            let response = handle_request(&format!("long {} 5000", workload.name));
-            let args: Vec<&str> = response.split(' ').collect();
-            assert_eq!(args[0], "5000", "{response}");
-            assert_eq!(handle_request("seek 5000"), format!("5000 {}", args[2]));
-            assert_ne!(handle_request("seek 4999"), format!("4999 {}", args[2]));
-            assert_rejected("seek 5001", "5000 steps only");
+            let response = store_run(workload.name, 5_000).unwrap();
+            let fields: Vec<&str> = response.split(' ').collect();
+            assert_eq!(fields[0], "5000", "{response}");
+            assert_eq!(seek(5_000).unwrap(), format!("5000 {}", fields[2]));
+            assert_ne!(seek(4_999).unwrap(), format!("4999 {}", fields[2]));
+            assert!(seek(5_001).unwrap_err().contains("5000 steps only"));
         }
     }
 
@@ -246,12 +239,12 @@ mod tests {
     fn batch_and_single_fingerprints_match() {
         for lab in LABS {
             let variant_spec = format!("{}:{}", lab.id, lab.variants[0].info().id);
-            let batch = handle_request(&format!("fingerprints {variant_spec} 1 3 500 quiet"));
+            let batch = send(&seeds(&variant_spec, 1, 3, 500, false)).unwrap();
             let lines: Vec<&str> = batch.lines().collect();
             assert_eq!(lines.len(), 3, "{batch}");
             for (seed, line) in (1..).zip(&lines) {
-                let text = RunSpec { seed, ..variant_spec.parse().unwrap() };
-                let single = handle_request(&format!("fingerprint {text} 500"));
+                let spec = RunSpec { seed, ..variant_spec.parse().unwrap() };
+                let single = fingerprint(&spec.to_string(), 500).unwrap();
                 assert_eq!(*line, format!("{seed} {single}"));
                 assert!(single.starts_with("500 "), "{single}");
             }
@@ -263,10 +256,8 @@ mod tests {
     fn random_faults_are_deterministic() {
         for lab in LABS {
             for variant in lab.variants {
-                let request = format!("fingerprints {}:{} 1 2 2000 faults", lab.id, variant.info().id);
-                let response = handle_request(&request);
-                assert_eq!(response, handle_request(&request));
-                assert!(!response.starts_with("error"), "{request}: {response}");
+                let request = seeds(&format!("{}:{}", lab.id, variant.info().id), 1, 2, 2_000, true);
+                assert_eq!(send(&request).unwrap(), send(&request).unwrap(), "{request}");
             }
         }
     }

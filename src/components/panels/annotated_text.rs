@@ -14,8 +14,6 @@ use crate::state::session_handle::SessionHandle;
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct AnnotatedTextProps {
     pub text: AttrValue,
-    /// Whether the run has moved past the moment that the text describes.
-    pub is_past: bool,
     /// The run that the text describes.
     pub handle: SessionHandle,
     pub lang: Lang,
@@ -80,7 +78,7 @@ pub(super) fn AnnotatedText(props: &AnnotatedTextProps) -> Html {
     };
     html! {
         <>
-            <p class={classes!("narration", props.is_past.then_some("past"))}>{ for segments.iter().enumerate().map(segment) }</p>
+            <p class="narration">{ for segments.iter().enumerate().map(segment) }</p>
             if let Some(term) = explained.and_then(|index| terms.get(index)) {
                 <p class="definition" role="status">{ term.sentence.get(props.lang) }</p>
             }

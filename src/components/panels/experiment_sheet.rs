@@ -17,6 +17,7 @@ use super::settings::Field;
 use super::sheet::Sheet;
 use crate::components::icons::{Icon, icon};
 use crate::strings;
+use crate::worker::request::{ExperimentOptions, Request};
 use crate::worker::{now_ms, send_request};
 
 /// The target duration of one worker request. Cancellation is checked between requests.
@@ -82,20 +83,26 @@ impl Form {
         }
     }
 
-    /// Formats the worker request that starts the experiment.
-    fn open_request(&self, lab: &str, experiment: &Experiment, lang: Lang) -> String {
-        let number = |text: &str| {
-            if text.trim().is_empty() { "?".to_owned() } else { text.split_whitespace().collect() }
+    /// Builds the worker request that starts the experiment, or an error that names the invalid field.
+    fn open_request(&self, lab: &str, experiment: &Experiment, lang: Lang) -> Result<Request, String> {
+        let number = |label: &str, text: &str| {
+            let digits: String = text.split_whitespace().collect();
+            digits.parse().map_err(|_| format!("{label}: {}", strings::EXPECTED_SEED.get(lang)))
         };
-        let (trials, seed) = (number(&self.trials), number(&self.seed));
-        let mut request =
-            format!("experiment open {lab}:{} {trials} {seed} lang={}", experiment.id, lang.code());
+        let mut settings = Vec::new();
         for setting in (experiment.settings)() {
             if let Some(value) = self.settings.get(setting.key) {
-                request += &format!(" {}={value}", setting.key);
+                settings.push((setting.key.to_owned(), value.to_string()));
             }
         }
-        request
+        Ok(Request::OpenExperiment(ExperimentOptions {
+            lab: lab.to_owned(),
+            id: experiment.id.to_owned(),
+            trials: number(strings::TRIALS.get(lang), &self.trials)?,
+            seed: number(strings::SEED.get(lang), &self.seed)?,
+            settings,
+            lang,
+        }))
     }
 }
 
@@ -171,10 +178,14 @@ fn ExperimentRunner(props: &ExperimentRunnerProps) -> Html {
     let start = {
         let (form, status, control) = (form.clone(), status.setter(), control.clone());
         Callback::from(move |_: MouseEvent| {
+            let request = match form.open_request(lab, experiment, lang) {
+                Ok(request) => request,
+                Err(reason) => return status.set(Status::Failed(reason)),
+            };
             let stop = Rc::new(Cell::new(Control::Continue));
             control.replace(stop.clone()).set(Control::Cancel);
             status.set(Status::Running { completed: 0, total: 1 });
-            spawn_local(run_experiment(form.open_request(lab, experiment, lang), lang, stop, status.clone()));
+            spawn_local(run_experiment(request, lang, stop, status.clone()));
         })
     };
     let stop = Callback::from(move |_: MouseEvent| control.borrow().set(Control::Stop));
@@ -316,7 +327,7 @@ fn table(rows: &[Vec<String>]) -> Html {
 
 /// Drives an experiment in the worker until it finishes or is stopped, reporting progress.
 async fn run_experiment(
-    request: String,
+    request: Request,
     lang: Lang,
     control: Rc<Cell<Control>>,
     status: UseStateSetter<Status>,
@@ -328,7 +339,7 @@ async fn run_experiment(
 }
 
 async fn run_batches(
-    request: &str,
+    request: &Request,
     lang: Lang,
     control: &Cell<Control>,
     status: &UseStateSetter<Status>,
@@ -337,7 +348,7 @@ async fn run_batches(
     let mut batch_size = 1_u64;
     while response["played"] != response["of"] && control.get() == Control::Continue {
         let start_ms = now_ms();
-        response = send_request(&format!("experiment run {batch_size}")).await?;
+        response = send_request(&Request::RunExperiment { trials: batch_size }).await?;
         let elapsed_ms = now_ms() - start_ms;
         batch_size =
             if elapsed_ms < BATCH_MS { (batch_size * 2).min(100_000) } else { (batch_size / 2).max(1) };
@@ -347,7 +358,7 @@ async fn run_batches(
         }
     }
     let (completed, total) = parse_progress(&response);
-    let results = send_request(&format!("experiment result {} {}", lang.code(), chart_width())).await?;
+    let results = send_request(&Request::ExperimentResult { lang, width_px: chart_width() }).await?;
     Ok(Status::Done { completed, total, results: parse_results(&results) })
 }
 
@@ -384,14 +395,13 @@ mod tests {
     fn worker_accepts_request_of_every_form() {
         for (lab, experiment) in experiments() {
             let form = Form { trials: " 2".to_owned(), ..Form::new(experiment) };
-            let response =
-                crate::worker::handlers::handle_request(&form.open_request(lab.id, experiment, Lang::Zh));
+            let response = crate::worker::handlers::handle_request(
+                form.open_request(lab.id, experiment, Lang::Zh).unwrap(),
+            )
+            .unwrap();
             assert!(response.starts_with('{'), "{response}");
             let empty = Form { trials: String::new(), ..form };
-            assert!(
-                crate::worker::handlers::handle_request(&empty.open_request(lab.id, experiment, Lang::En))
-                    .starts_with("error")
-            );
+            assert!(empty.open_request(lab.id, experiment, Lang::En).is_err());
         }
     }
 }

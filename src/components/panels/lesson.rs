@@ -51,18 +51,17 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
             }
         });
     }
-    // After a choice, scroll to the reveal button and then to the explanation.
-    let answer = lesson_state
-        .lesson()
-        .filter(|it| it.choice().is_some() || it.is_revealed())
-        .map(LessonProgress::is_revealed);
+    // Scroll to the explanation once the answer is revealed.
     {
         let container = container.clone();
-        use_effect_with(answer, move |answer| {
-            let Some((is_revealed, container)) = answer.zip(container.cast::<Element>()) else { return };
-            focus::scroll_into_view(&container, if is_revealed { ".explanation" } else { ".reveal" });
-            focus::scroll_into_view(&container, ".option.on + .explanation");
-        });
+        use_effect_with(
+            lesson_state.lesson().is_some_and(LessonProgress::is_revealed),
+            move |&is_revealed| {
+                let Some(container) = container.cast::<Element>().filter(|_| is_revealed) else { return };
+                focus::scroll_into_view(&container, ".explanation");
+                focus::scroll_into_view(&container, ".option.on + .explanation");
+            },
+        );
     }
     // Scroll to the goal's status whenever it changes.
     let goal_state = lesson_state
@@ -90,8 +89,9 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
     }
     let cx = RenderContext { on_intent: panel.on_intent.clone(), lang };
     let open = lesson_state.lesson().map(|lesson| lesson.lesson().id.as_str());
+    let is_animating = lesson_state.lesson().is_some_and(LessonProgress::is_in_transition);
     html! {
-        <section class="lesson" ref={container} aria-label={strings::LESSON.get(lang)}>
+        <section class={classes!("lesson", is_animating.then_some("animating"))} ref={container} aria-label={strings::LESSON.get(lang)}>
             {
                 match lesson_state {
                     LessonState::About => html! {
@@ -169,7 +169,7 @@ fn step_view(lesson: &LessonProgress, panel: &PanelProps, cx: &RenderContext) ->
             // Screen readers announce the text, then the question and its options, then the explanation.
             <div class="lesson-step" aria-live="polite">
                 if let Some(text) = lesson.narration(lang) {
-                    <AnnotatedText text={text} is_past={!is_at_step} handle={panel.handle.clone()} {lang} on_intent={cx.on_intent.clone()} />
+                    <AnnotatedText text={text} handle={panel.handle.clone()} {lang} on_intent={cx.on_intent.clone()} />
                 }
                 { lesson.question().filter(|_| is_at_step).map(|question| question_view(question, lesson, cx)) }
                 if is_at_step { { goal_view(lesson, cx) } }
@@ -229,22 +229,22 @@ fn end_view(
 fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContext) -> Html {
     let lang = cx.lang;
     let localize = |text: &faultscope_framework::run::lesson::LocalizedString| lesson.interpolate(text, lang);
-    let reveal = {
+    let choose = |index: usize| {
         let cx = cx.clone();
         Callback::from(move |event: MouseEvent| {
-            // The reveal button disappears, so move the focus to Next.
+            // The options become disabled, so move the focus to Next.
             let panel = event
                 .target_dyn_into::<Element>()
                 .and_then(|target| target.closest(".lesson").ok().flatten());
             if let Some(panel) = panel {
                 focus::set_within(&panel, ".lesson-nav .primary");
             }
-            cx.on_intent.emit(Intent::Lesson(LessonIntent::RevealAnswers));
+            cx.on_intent.emit(Intent::Lesson(LessonIntent::Choose(index)));
         })
     };
     let option = |(index, choice): (usize, &faultscope_framework::run::lesson::Choice)| {
         let is_chosen = lesson.choice() == Some(index);
-        let onclick = cx.on_click(LessonIntent::Choose(index));
+        let onclick = choose(index);
         let is_explained = lesson.is_revealed() && (is_chosen || choice.is_correct);
         let verdict = lesson.is_revealed().then_some(if choice.is_correct { "correct" } else { "wrong" });
         html! {
@@ -264,15 +264,10 @@ fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContex
         }
     };
     html! {
-        <div class="prompt">
+        <div class={classes!("prompt", lesson.is_question_open().then_some("unanswered"))}>
             <p class="label">{ strings::PREDICT.get(lang) }</p>
             <p class="prompt-text" id="question">{ localize(&question.text) }</p>
             <div role="group" aria-labelledby="question">{ for question.options.iter().enumerate().map(option) }</div>
-            if !lesson.is_revealed() {
-                <button type="button" class="btn reveal" onclick={reveal} disabled={lesson.choice().is_none()}>
-                    { strings::REVEAL.get(lang) }
-                </button>
-            }
         </div>
     }
 }
@@ -383,7 +378,7 @@ fn step_controls(lesson: &LessonProgress, cx: &RenderContext) -> Html {
 }
 
 /// Renders the lab's problem statement and a button for the first uncompleted lesson. The style sheet shows
-/// it only in the simple view.
+/// it only in the *Learn* view.
 fn start_prompt(lab: &'static Lab, cx: &RenderContext) -> Html {
     let uncompleted = lab.lessons.iter().find(|lesson| !progress::is_completed(lab.id, lesson.id));
     let Some(source) = uncompleted.or(lab.lessons.first()) else { return html! {} };

@@ -17,10 +17,11 @@ use crate::components::icons::{Icon, icon};
 use crate::components::notice;
 use crate::state::intent::Intent;
 use crate::strings;
+use crate::worker::request::{Request, SearchOptions};
 use crate::worker::{now_ms, send_request};
 
 /// The number of states explored per worker request. Cancellation is checked between requests.
-const BATCH_STATES: u32 = 20_000;
+const BATCH_STATES: u64 = 20_000;
 
 /// Each bound's request key, label and default value, where "any" means unbounded.
 const BOUNDS: [(&str, LocalizedText, &str); BOUND_COUNT] = [
@@ -271,22 +272,19 @@ fn widened(inputs: &BoundInputs) -> BoundInputs {
     })
 }
 
-/// Formats the worker request that starts a search.
-fn open_request(run: &str, inputs: &BoundInputs, pending_writes: bool, near_violation: bool) -> String {
+/// Builds the worker request that starts a search. The worker reports invalid bounds by name.
+fn open_request(run: &str, inputs: &BoundInputs, pending_writes: bool, near_violation: bool) -> Request {
     let disks = if pending_writes { "pending" } else { "immediate" };
-    let mut args =
-        vec!["search open".to_owned(), run.to_owned(), format!("disks={disks}"), "goal=first".to_owned()];
-    args.extend(near_violation.then(|| "begin=break".to_owned()));
-    for ((key, ..), value) in BOUNDS.iter().zip(inputs) {
-        // Whitespace would split the argument. The worker reports invalid values by name.
-        let value: String = value.chars().filter(|ch| !ch.is_whitespace()).collect();
-        args.push(format!("{key}={}", if value.is_empty() { "any" } else { &value }));
+    let mut bounds = vec![("disks".to_owned(), disks.to_owned()), ("goal".to_owned(), "first".to_owned())];
+    for (&(key, ..), value) in BOUNDS.iter().zip(inputs) {
+        let value: String = value.split_whitespace().collect();
+        bounds.push((key.to_owned(), if value.is_empty() { "any".to_owned() } else { value }));
     }
-    args.join(" ")
+    Request::OpenSearch(SearchOptions { run: run.to_owned(), near_violation, bounds, property: None })
 }
 
 /// Drives a search in the worker until it finishes or is stopped, reporting progress.
-async fn run_search(request: String, lang: Lang, stop: Rc<Cell<bool>>, status: UseStateSetter<Status>) {
+async fn run_search(request: Request, lang: Lang, stop: Rc<Cell<bool>>, status: UseStateSetter<Status>) {
     let result = run_batches(&request, lang, &stop, &status).await;
     match result {
         Ok(done) => status.set(done),
@@ -295,25 +293,26 @@ async fn run_search(request: String, lang: Lang, stop: Rc<Cell<bool>>, status: U
 }
 
 async fn run_batches(
-    request: &str,
+    request: &Request,
     lang: Lang,
     stop: &Cell<bool>,
     status: &UseStateSetter<Status>,
 ) -> Result<Status, String> {
     let start_ms = now_ms();
     let mut response = send_request(request).await?;
+    let id = response["id"].as_u64().ok_or("the worker returned no search id")?;
     let mut progress = Progress::default();
     while response["done"] != true {
         if stop.get() {
-            response = send_request("search stop").await?;
+            response = send_request(&Request::StopSearch { id }).await?;
             progress = parse_progress(&response, start_ms);
             break;
         }
-        response = send_request(&format!("search run {BATCH_STATES}")).await?;
+        response = send_request(&Request::RunSearch { id, states: BATCH_STATES }).await?;
         progress = parse_progress(&response, start_ms);
         status.set(Status::Running(progress.clone()));
     }
-    let result = send_request(&format!("search result {}", lang.code())).await?;
+    let result = send_request(&Request::SearchResult { id, lang }).await?;
     let findings =
         result["properties"].as_array().map(|all| all.iter().map(parse_result).collect()).unwrap_or_default();
     Ok(Status::Done(progress, findings, json_string(&result["says"])))
@@ -357,9 +356,14 @@ mod tests {
         let mut inputs = BOUNDS.map(|(_, _, default)| default.to_owned());
         inputs[0] = " 1 ".to_owned();
         inputs[6] = String::new();
+        let Request::OpenSearch(options) = open_request("a:b;r1;s2", &inputs, true, false) else {
+            panic!("the request should open a search")
+        };
+        assert_eq!(options.run, "a:b;r1;s2");
+        let bounds: Vec<_> = options.bounds.iter().map(|(key, value)| format!("{key}={value}")).collect();
         assert_eq!(
-            open_request("a:b;r1;s2", &inputs, true, false),
-            "search open a:b;r1;s2 disks=pending goal=first crashes=1 drops=0 duplicates=0 pauses=0 timers=6 commands=1 \
+            bounds.join(" "),
+            "disks=pending goal=first crashes=1 drops=0 duplicates=0 pauses=0 timers=6 commands=1 \
              depth=any states=1000000 memory_mb=512"
         );
         let wider = widened(&inputs);
@@ -371,7 +375,8 @@ mod tests {
         let lab = faultscope_labs::LABS[0];
         let run = format!("{}:{}", lab.id, lab.variants[0].info().id);
         let inputs = BOUNDS.map(|(_, _, default)| default.to_owned());
-        let response = crate::worker::handlers::handle_request(&open_request(&run, &inputs, false, false));
+        let response =
+            crate::worker::handlers::handle_request(open_request(&run, &inputs, false, false)).unwrap();
         assert!(response.starts_with('{'), "{response}");
     }
 }

@@ -299,7 +299,7 @@ struct SeedFieldProps {
     on_intent: Callback<Intent>,
 }
 
-/// The seed input and a button for the next seed.
+/// The seed input and buttons for the next seed and a random one.
 #[component]
 fn SeedField(props: &SeedFieldProps) -> Html {
     let is_invalid = use_state(|| false);
@@ -318,6 +318,18 @@ fn SeedField(props: &SeedFieldProps) -> Html {
         let seed = props.seed;
         props.on_intent.reform(move |_: MouseEvent| Intent::Seed(next_seed(seed)))
     };
+    let has_random_failed = use_state(|| false);
+    let on_random = {
+        let (has_failed, on_intent) = (has_random_failed.setter(), props.on_intent.clone());
+        Callback::from(move |_: MouseEvent| {
+            // The seed goes into the link, so the run stays reproducible. 32 bits keep the link short.
+            let seed = getrandom::u32();
+            has_failed.set(seed.is_err());
+            if let Ok(seed) = seed {
+                on_intent.emit(Intent::Seed(seed.into()));
+            }
+        })
+    };
     let help = if *is_invalid { strings::EXPECTED_SEED } else { strings::SEED_HELP };
     html! {
         <div class={classes!("setting", is_invalid.then_some("wrong"))}>
@@ -327,7 +339,9 @@ fn SeedField(props: &SeedFieldProps) -> Html {
                     value={props.seed.to_string()} {onchange} aria-describedby="set-seed-help"
                     aria-invalid={is_invalid.then_some("true")} />
                 <button type="button" class="btn" onclick={on_next}>{ icon(Icon::Seed) }{ strings::ANOTHER_SEED.get(lang) }</button>
+                <button type="button" class="btn" id="random-seed" onclick={on_random}>{ strings::RANDOM_SEED.get(lang) }</button>
             </div>
+            if *has_random_failed { <p class="note bad" role="alert">{ strings::RANDOM_SEED_FAILED.get(lang) }</p> }
             <p class="help" id="set-seed-help" role={is_invalid.then_some("alert")}>{ help.get(lang) }</p>
         </div>
     }

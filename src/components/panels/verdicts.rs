@@ -40,7 +40,7 @@ pub(crate) fn Verdicts(props: &PanelProps) -> Html {
                     if session.hides_verdicts() {
                         <p class="note">{ strings::VERDICTS_HIDDEN.get(lang) }</p>
                     } else {
-                        { for [PropertyKind::Always, PropertyKind::Eventually, PropertyKind::Sometimes].map(|mode| mode_group(&session, mode, &expanded, props)) }
+                        { for groups(&session).iter().map(|group| group_view(&session, group, &expanded, props)) }
                     }
                 </div>
             }
@@ -56,21 +56,35 @@ pub(crate) fn assumption_warning(session: &Session, name: &str, lang: Lang) -> H
         .map_or_else(Html::default, |warning| html! { <p class="assumption-warning">{ name }{ warning }</p> })
 }
 
-fn mode_group(
+/// Groups the properties by kind. Violated properties and their groups come first.
+fn groups(session: &Session) -> Vec<Vec<&Property>> {
+    let (mut failing, mut passing) = (Vec::new(), Vec::new());
+    for kind in [PropertyKind::Always, PropertyKind::Eventually, PropertyKind::Sometimes] {
+        let properties = session.properties().iter().filter(|property| property.kind == kind);
+        let (mut violated, mut others): (Vec<_>, Vec<_>) =
+            properties.partition(|property| verdict::for_session(session, property).is_violated());
+        if violated.is_empty() {
+            passing.push(others);
+        } else {
+            violated.append(&mut others);
+            failing.push(violated);
+        }
+    }
+    failing.append(&mut passing);
+    failing
+}
+
+fn group_view(
     session: &Session,
-    group_mode: PropertyKind,
+    group: &[&Property],
     expanded: &UseStateHandle<Option<&'static str>>,
     props: &PanelProps,
 ) -> Html {
-    let properties: Vec<&Property> =
-        session.properties().iter().filter(|property| property.kind == group_mode).collect();
-    if properties.is_empty() {
-        return html! {};
-    }
+    let Some(first) = group.first() else { return html! {} };
     html! {
         <>
-            <h3 class="verdict-group">{ mode_label(group_mode).get(props.lang) }</h3>
-            <ul class="verdict-list">{ for properties.into_iter().map(|property| verdict_row(session, property, expanded, props)) }</ul>
+            <h3 class="verdict-group">{ mode_label(first.kind).get(props.lang) }</h3>
+            <ul class="verdict-list">{ for group.iter().map(|property| verdict_row(session, property, expanded, props)) }</ul>
         </>
     }
 }
@@ -101,7 +115,7 @@ fn verdict_row(
     };
     let label = verdict_label(outcome, property.kind, session.step(), lang);
     html! {
-        <li class={class}>
+        <li key={property.id} class={class}>
             <button type="button" class="line" {onclick} aria-expanded={is_open.to_string()}>
                 { icon(glyph) }<span class="verdict-title">{ title }</span><span class="verdict-status">{ label }</span>
             </button>
@@ -183,7 +197,21 @@ pub(super) fn verdict_label(
 
 #[cfg(test)]
 mod tests {
+    use faultscope_framework::lab::Correctness;
+
     use super::*;
+
+    #[test]
+    fn violated_property_comes_first() {
+        for variant in faultscope_labs::LABS[0].variants {
+            let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
+            let session = faultscope_labs::open(broken_by).unwrap();
+            let is_violated = |property: &Property| verdict::for_session(&session, property).is_violated();
+            let listed = groups(&session).concat();
+            assert_eq!(listed.len(), session.properties().len());
+            assert_eq!(is_violated(listed[0]), session.properties().iter().any(is_violated), "{broken_by}");
+        }
+    }
 
     #[test]
     fn violation_past_cursor_is_phrased_as_upcoming() {

@@ -15,6 +15,7 @@ use crate::components::notice;
 use crate::state::intent::{Intent, Overlay};
 use crate::state::session_handle::SessionHandle;
 use crate::strings;
+use crate::worker::request::Request;
 use crate::worker::send_request;
 
 /// The number of replays per worker request. Cancellation is checked between requests.
@@ -154,7 +155,8 @@ async fn run_analysis(
     on_intent: Callback<Intent>,
 ) {
     let (run, id, lang) = &query;
-    let mut response = send_request(&format!("why open {run} {id} {until_us}")).await;
+    let mut response =
+        send_request(&Request::OpenAnalysis { run: run.clone(), property: (*id).to_owned(), until_us }).await;
     while !stop.get() {
         match response {
             Err(reason) => return status.set(Status::Failed(reason)),
@@ -167,7 +169,12 @@ async fn run_analysis(
             }
             Ok(response) => status.set(Status::Running(response["replays"].as_u64().unwrap_or_default())),
         }
-        response = send_request(&format!("why run {id} {BATCH_REPLAYS} {}", lang.code())).await;
+        response = send_request(&Request::RunAnalysis {
+            property: (*id).to_owned(),
+            replays: BATCH_REPLAYS,
+            lang: *lang,
+        })
+        .await;
     }
 }
 

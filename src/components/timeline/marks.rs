@@ -261,7 +261,12 @@ fn estimate_messages(steps: Entries<'_>) -> f64 {
         seen += 1;
         found += usize::from(matches!(entry.kind, StepKind::Deliver | StepKind::Lost));
     }
-    (found * steps.len()) as f64 / seen.max(1) as f64
+    extrapolate(found, seen, steps.len())
+}
+
+/// Scales a count in a sample to the whole population. The product can exceed a 32-bit `usize`.
+fn extrapolate(count: usize, sample_size: usize, population: usize) -> f64 {
+    count as f64 * population as f64 / sample_size.max(1) as f64
 }
 
 #[cfg(test)]
@@ -270,6 +275,12 @@ mod tests {
     use faultscope_labs::LABS;
 
     use super::*;
+
+    #[test]
+    fn extrapolation_does_not_overflow() {
+        assert_eq!(extrapolate(256, 512, usize::MAX), usize::MAX as f64 / 2.0);
+        assert_eq!(extrapolate(0, 0, 0), 0.0);
+    }
 
     /// Returns each lab's first variant, simulated for three seconds.
     fn sessions() -> impl Iterator<Item = Session> {

@@ -9,7 +9,7 @@ use faultscope_sim::{MonitorStatus, Property};
 use yew::prelude::*;
 
 use super::lazy_panels::{LazyPanel, LazyView};
-use super::{LabPage, Msg};
+use super::{LabPage, Msg, live_region};
 use crate::components::diagram::{accessible_list, legend};
 use crate::components::icons::{Icon, icon};
 use crate::components::notice::Notice;
@@ -19,9 +19,11 @@ use crate::components::spacetime::SpaceTimeProps;
 use crate::components::split_panes::{Pane, splitter};
 use crate::components::timeline::{TimelineProps, comparison_row, timeline};
 use crate::components::top_bar::{TopBarProps, top_bar};
-use crate::platform::{embed, focus};
+use crate::components::view_switch;
+use crate::platform::{focus, host};
 use crate::state::highlight::ResolvedHighlight;
 use crate::state::intent::{Intent, Overlay, Selection, Tab};
+use crate::state::view_mode::ViewMode;
 use crate::strings;
 
 const TABS: [(Tab, LocalizedText); 5] = [
@@ -47,15 +49,15 @@ impl LabPage {
         let is_small = self.screen_class == ScreenClass::Phone;
         let highlight = ResolvedHighlight::resolve(self.highlight, &session);
         let is_diagram_hidden = self.lesson_state.lesson().is_some_and(LessonProgress::is_diagram_hidden);
-        // A hidden diagram uses a reduced form of the simple view.
-        let mode_class = if is_diagram_hidden { Some("view-simple on-call") } else { self.view_mode.class() };
+        // A hidden diagram uses a reduced form of the *Learn* view.
+        let mode_class = if is_diagram_hidden { Some("view-learn on-call") } else { self.view_mode.class() };
         html! {
             <ContextProvider<ResolvedHighlight> context={highlight}>
             <div class="app" data-lab={session.lab().id} data-variant={session.variant().info().id}
                 data-step={session.step().to_string()} data-now-us={session.now_us().to_string()}
                 data-playing={self.playback.is_playing().to_string()}>
-                if !embed::is_embedded() {
-                    { top_bar(&TopBarProps { handle: self.handle.clone(), lang, theme, on_intent: on_intent.clone() }) }
+                if !host::is_embedded() {
+                    { top_bar(&TopBarProps { handle: self.handle.clone(), lang, theme, view_mode: self.view_mode, on_intent: on_intent.clone() }) }
                 }
                 { ctx.props().error_card.clone() }
                 if let Some(notice) = &self.notice {
@@ -63,10 +65,12 @@ impl LabPage {
                 }
                 <main class={classes!("layout", is_small.then_some("small"), summary.is_some().then_some("comparing"), mode_class)} data-tab={tab_name(self.tab)}>
                     { self.view_diagram(summary.as_ref(), is_diagram_hidden, lang, &on_intent) }
-                    if embed::is_embedded() {
+                    if host::is_embedded() {
                         { self.view_embedded(ctx, &on_intent) }
                     } else if let Some(summary) = &summary {
                         { self.view_comparison(summary, lang, &on_intent) }
+                    } else if self.view_mode == ViewMode::Play {
+                        { self.view_play(lang, &on_intent) }
                     } else if self.screen_class == ScreenClass::Phone {
                         { self.view_phone(ctx, &on_intent) }
                     } else {
@@ -106,7 +110,10 @@ impl LabPage {
                     { legend(&session, self.highlight, lang, on_intent) }
                     { violation_list(&session, lang, on_intent) }
                     { legend_sheet::open_button(lang, on_intent) }
-                    { self.view_mode.full_view_button(lang, on_intent) }
+                    { view_switch::exit_button(self.view_mode, self.view_before_presentation, lang, on_intent) }
+                    if self.lesson_state.active().is_some() && self.playback.is_fast_forwarding() {
+                        <p class="fast-forward">{ icon(Icon::Play) }{ icon(Icon::Play) }{ strings::FAST_FORWARD.get(lang) }</p>
+                    }
                     { accessible_list(&panel) }
                 }
             </section>
@@ -176,6 +183,22 @@ impl LabPage {
                 { costs }
                 { splitter(Pane::Sidebar, lang) }
                 <div class="time-pane">{ playback_controls(&self.playback_props(lang, on_intent)) }{ timelines }</div>
+            </>
+        }
+    }
+
+    /// Renders the status line, which describes the latest step, and the playback controls.
+    fn view_play(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+        let (controls, timeline) =
+            (self.playback_props(lang, on_intent), self.view_timeline(lang, on_intent));
+        html! {
+            <>
+                <p class="status-line">{ live_region::describe_step(&self.handle.read(), lang) }</p>
+                if self.screen_class == ScreenClass::Phone {
+                    <div class="dock">{ timeline }{ dock_row(&controls) }</div>
+                } else {
+                    <div class="time-pane">{ playback_controls(&controls) }{ timeline }</div>
+                }
             </>
         }
     }

@@ -14,8 +14,9 @@ use yew::Context;
 
 use super::{LabPage, Msg};
 use crate::platform::{embed, host, route};
-use crate::state::intent::{LessonIntent, Selection};
+use crate::state::intent::{LessonIntent, Overlay, Selection};
 use crate::state::lesson::LessonState;
+use crate::state::view_mode::ViewMode;
 use crate::state::{progress, speed};
 use crate::strings;
 
@@ -41,13 +42,13 @@ impl LabPage {
             LessonIntent::Back => self.navigate_lesson(ctx, LessonProgress::back),
             LessonIntent::Leave => self.leave_lesson(),
             LessonIntent::Choose(choice) => {
-                self.lesson_state.lesson_mut().into_iter().for_each(|lesson| lesson.choose(choice))
+                self.lesson_state.lesson_mut().into_iter().for_each(|lesson| lesson.choose(choice));
             }
             LessonIntent::RevealAnswers => {
-                self.lesson_state.lesson_mut().into_iter().for_each(LessonProgress::reveal)
+                self.lesson_state.lesson_mut().into_iter().for_each(LessonProgress::reveal);
             }
             LessonIntent::RevealDiagram => {
-                self.lesson_state.lesson_mut().into_iter().for_each(LessonProgress::reveal_diagram)
+                self.lesson_state.lesson_mut().into_iter().for_each(LessonProgress::reveal_diagram);
             }
             // The caller has already skipped the animation.
             LessonIntent::Skip => {}
@@ -83,6 +84,9 @@ impl LabPage {
     /// Loads a lesson's source, which may be generated, compiled in or fetched from the site.
     fn load_lesson(&mut self, ctx: &Context<Self>, source: &'static LessonSource, step: Option<usize>) {
         self.lesson_state = LessonState::Loading(source, step);
+        if self.view_mode == ViewMode::Play {
+            self.view_mode = ViewMode::Learn;
+        }
         let (link, lab) = (ctx.link().clone(), self.handle.read().lab().id);
         let generated = {
             let session = self.handle.read();
@@ -165,17 +169,34 @@ impl LabPage {
         }
     }
 
-    /// Ends the lesson and, if it is one of the lab's own, records it as completed.
+    /// Ends the lesson and, if it is one of the lab's own and no task was skipped, records it as completed.
     fn end_lesson(&mut self) {
         if let Some(lesson) = self.lesson_state.lesson_mut() {
             lesson.end();
             let lab = self.handle.read().lab();
             let belongs_to_lab = lab.lessons.iter().any(|source| source.id == lesson.lesson().id);
-            if belongs_to_lab {
+            if belongs_to_lab && lesson.is_solved() {
                 progress::mark_completed(lab.id, &lesson.lesson().id);
             }
             self.spotlight.clear();
             self.handle.write(Session::play_initial_span);
+        }
+    }
+
+    /// Closes the action menu and starts time after the user acts in an exercise, so that the effect is seen.
+    pub(super) fn on_exercise_action(&mut self, ctx: &Context<Self>) {
+        if !self.lesson_state.active().is_some_and(LessonProgress::has_open_goal) {
+            return;
+        }
+        self.shows_popover = false;
+        self.overlay = self.overlay.filter(|overlay| !matches!(overlay, Overlay::Actions | Overlay::Faults));
+        self.sync_panels_to_url(ctx);
+        self.stop_animation();
+        self.lesson_state.sync(&self.handle);
+        if self.lesson_state.is_attempting_goal() {
+            self.play(ctx);
+        } else {
+            self.pause(ctx);
         }
     }
 
@@ -185,7 +206,7 @@ impl LabPage {
         self.handle.write(Session::play_initial_span);
     }
 
-    /// Shows a lesson step's text and spotlight once the run has reached it.
+    /// Shows a lesson step's task and spotlight once the run has reached it.
     pub(super) fn on_lesson_step_reached(&mut self) {
         if let Some(lesson) = self.lesson_state.lesson_mut().filter(|lesson| lesson.is_in_transition()) {
             lesson.finish_transition();

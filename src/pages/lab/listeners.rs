@@ -13,7 +13,7 @@ use yew::html::Scope;
 
 use super::{LabPage, Msg};
 use crate::components::diagram::{DiagramCanvas, test_api};
-use crate::platform::embed;
+use crate::platform::host;
 use crate::shortcuts;
 
 /// The phone breakpoint. All breakpoints must match the style sheet.
@@ -134,7 +134,7 @@ fn media_matches(query: &str) -> bool {
 /// Returns the screen size class. An embedded page always uses the phone layout.
 pub(crate) fn screen_class() -> ScreenClass {
     match (
-        media_matches(PHONE_QUERY) || media_matches(SHORT_QUERY) || embed::is_embedded(),
+        media_matches(PHONE_QUERY) || media_matches(SHORT_QUERY) || host::is_embedded(),
         media_matches(TABLET_QUERY),
     ) {
         (true, _) => ScreenClass::Phone,

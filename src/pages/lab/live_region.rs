@@ -80,7 +80,7 @@ impl LiveRegion {
 }
 
 /// Describes the step at the cursor and any violations it caused.
-fn describe_step(session: &Session, lang: Lang) -> String {
+pub(super) fn describe_step(session: &Session, lang: Lang) -> String {
     let step = session.step();
     let Some(row) = session.rows(step, step, lang).pop().filter(|_| step > 0) else {
         return strings::ANNOUNCE_START.get(lang).to_owned();

@@ -7,7 +7,7 @@ use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::{Pace, PlaybackTarget, Transition};
-use faultscope_framework::run::session::{Breakpoint, CursorPosition, PredicateError, Session};
+use faultscope_framework::run::session::{Breakpoint, Session};
 use faultscope_scene::HitTarget;
 use faultscope_sim::{Action, ScheduledAction};
 use gloo::timers::callback::Timeout;
@@ -17,19 +17,17 @@ use super::{LabPage, Msg, PANEL_REFRESH_DELAY_MS};
 use crate::components::diagram::canvas::selection_of;
 use crate::components::diagram::{DiagramCanvas, GestureEvent, list};
 use crate::components::notice::Notice;
-use crate::components::{panels, playback_controls, split_panes};
+use crate::components::{panels, split_panes};
 use crate::platform::focus;
 use crate::shortcuts::Shortcut;
 use crate::state::highlight::ResolvedHighlight;
-use crate::state::intent::{BranchIntent, Intent, LessonIntent, Overlay, Selection, Tool};
+use crate::state::intent::{BranchIntent, Intent, LessonIntent, Overlay, Selection, Tab, Tool};
+use crate::state::lesson::LessonState;
 use crate::state::reopen::Reopened;
 use crate::state::session_handle::SessionHandle;
 use crate::state::view_mode::ViewMode;
 use crate::state::{actions, reopen, speed};
 use crate::strings;
-
-/// The maximum number of steps examined when running to an event or condition.
-const MAX_RUN_TO_STEPS: u64 = 100_000;
 
 impl LabPage {
     /// Applies an intent to the run or the page.
@@ -43,7 +41,16 @@ impl LabPage {
             | Intent::MarkSteps(_)
             | Intent::Lang(_)
             | Intent::Theme(_)
+            | Intent::Highlight(_)
+            | Intent::SetViewMode(_)
             | Intent::Speed(_) => {}
+            Intent::TogglePlay
+                if self.lesson_state.active().is_some() && self.playback.toggle_transition() =>
+            {
+                self.request_frame(ctx);
+                self.refresh_panels();
+                return true;
+            }
             // An action applies at the displayed time, not at the animation's target.
             Intent::Act(_) => self.stop_animation(),
             _ => {
@@ -57,7 +64,10 @@ impl LabPage {
         }
         match intent {
             Intent::TogglePlay if self.playback.is_playing() => return self.pause(ctx),
-            Intent::TogglePlay => self.play(ctx),
+            Intent::TogglePlay => match self.lesson_state.play_intent() {
+                Some(request) => return self.handle_lesson_intent(ctx, request),
+                None => self.play(ctx),
+            },
             Intent::Pause => return self.pause(ctx),
             Intent::StepForward => {
                 let has_stepped = self.handle.write(Session::step_forward);
@@ -73,13 +83,13 @@ impl LabPage {
                 return self.on_cursor_moved(ctx, None);
             }
             Intent::SeekTime(at_us) => return self.scrub(ctx, at_us),
-            Intent::RunTo(stop) => return self.run_to(ctx, stop),
+            Intent::RunTo(stop) => self.run_to(ctx, stop),
             Intent::RewindTo(stop) => {
                 let was_found = self.handle.write(|session| session.run_back(stop));
                 let notice = (!was_found).then(|| strings::NOTHING_BEFORE.get(lang).to_owned().into());
                 return self.on_cursor_moved(ctx, notice);
             }
-            Intent::RunUntil(condition) => return self.run_until(ctx, &condition),
+            Intent::RunUntil(condition) => self.run_until(ctx, condition),
             Intent::RandomFaults(faults) => {
                 let count = self.handle.write(|session| session.inject_random_faults(&faults));
                 self.notice = (count == 0).then(|| strings::NO_FAULTS_GENERATED.get(lang).to_owned().into());
@@ -99,7 +109,7 @@ impl LabPage {
             Intent::Redo => return self.change_actions(ctx, Session::redo),
             Intent::Select(selection) => (self.selection, self.shows_popover) = (selection, true),
             Intent::SelectWithoutPopover(selection) => {
-                (self.selection, self.shows_popover) = (selection, false)
+                (self.selection, self.shows_popover) = (selection, false);
             }
             Intent::ResetPosition(node) => return self.reset_position(ctx, node),
             Intent::Tool(tool) => self.set_tool(tool),
@@ -126,10 +136,7 @@ impl LabPage {
             }
             Intent::Open(_) | Intent::Lang(_) | Intent::Theme(_) => ctx.props().on_intent.emit(intent),
             Intent::ViewChanged => self.sync_panels_to_url(ctx),
-            Intent::SetViewMode(view_mode) => {
-                view_mode.persist();
-                self.view_mode = view_mode;
-            }
+            Intent::SetViewMode(view_mode) => self.set_view_mode(ctx, view_mode),
             Intent::Overlay(overlay) => {
                 if overlay.is_some() {
                     // The overlay may have been opened from the notice.
@@ -170,7 +177,25 @@ impl LabPage {
         true
     }
 
-    fn pause(&mut self, ctx: &Context<Self>) -> bool {
+    fn set_view_mode(&mut self, ctx: &Context<Self>, view_mode: ViewMode) {
+        view_mode.persist();
+        if self.view_mode != ViewMode::Presentation {
+            self.view_before_presentation = self.view_mode;
+        }
+        self.view_mode = view_mode;
+        if matches!(view_mode, ViewMode::Learn | ViewMode::Play) {
+            // These views have neither tabs nor space for a comparison.
+            self.tab = Tab::Lesson;
+            self.handle.write(|session| session.set_comparison(None));
+            self.open_comparison(ctx.props().lang);
+            self.sync_panels_to_url(ctx);
+        }
+        if view_mode == ViewMode::Play && self.lesson_state != LessonState::About {
+            self.handle_intent(ctx, Intent::Lesson(LessonIntent::Leave));
+        }
+    }
+
+    pub(super) fn pause(&mut self, ctx: &Context<Self>) -> bool {
         let was_playing = self.playback.is_playing();
         self.stop_playback();
         if was_playing {
@@ -182,7 +207,7 @@ impl LabPage {
     }
 
     /// Pauses and announces the current step after the user moved the cursor.
-    fn on_cursor_moved(&mut self, ctx: &Context<Self>, notice: Option<Notice>) -> bool {
+    pub(super) fn on_cursor_moved(&mut self, ctx: &Context<Self>, notice: Option<Notice>) -> bool {
         self.stop_playback();
         self.notice = notice;
         self.announce_step(ctx.props().lang);
@@ -203,39 +228,6 @@ impl LabPage {
             self.refresh_timer = Some(timer);
         }
         false
-    }
-
-    fn run_to(&mut self, ctx: &Context<Self>, stop: Breakpoint) -> bool {
-        let lang = ctx.props().lang;
-        let from = self.handle.read().cursor_position();
-        let was_found = self.handle.write(|session| session.run_to(stop, MAX_RUN_TO_STEPS));
-        // Moving between the steps of one node is instant.
-        if was_found && !matches!(stop, Breakpoint::StepAt(_)) {
-            return self.animate_from(ctx, from, Pace::Quick);
-        }
-        let notice = (!was_found).then(|| {
-            let description = playback_controls::stop_label(stop, lang);
-            let steps = faultscope_framework::lab::units::format_thousands(MAX_RUN_TO_STEPS);
-            let message = strings::NOT_FOUND.fill(lang, &[("what", &description), ("steps", &steps)]);
-            if stop == Breakpoint::Violation {
-                Notice::no_violation(message, &self.handle.read())
-            } else {
-                Notice::not_found(message)
-            }
-        });
-        self.on_cursor_moved(ctx, notice)
-    }
-
-    /// Animates the run from `from` to the current cursor.
-    fn animate_from(&mut self, ctx: &Context<Self>, from: CursorPosition, pace: Pace) -> bool {
-        let animation = self.handle.write(|session| {
-            let end = session.cursor_position();
-            session.go_to(from, 0);
-            Transition::new(session.run(), from, &[end], pace)
-        });
-        self.notice = None;
-        self.play_animation(ctx, animation);
-        true
     }
 
     /// Opens a run and animates it to its cursor, starting where it diverges from the displayed run.
@@ -259,25 +251,6 @@ impl LabPage {
         true
     }
 
-    /// Runs until a condition given as text.
-    fn run_until(&mut self, ctx: &Context<Self>, text: &str) -> bool {
-        let lang = ctx.props().lang;
-        let from = self.handle.read().cursor_position();
-        let result = self.handle.write(|session| {
-            let condition = session.parse_predicate(text)?;
-            Ok(session.run_until(&condition, MAX_RUN_TO_STEPS))
-        });
-        let notice = match result {
-            Ok(true) => return self.animate_from(ctx, from, Pace::Quick),
-            Ok(false) => {
-                let steps = faultscope_framework::lab::units::format_thousands(MAX_RUN_TO_STEPS);
-                Some(Notice::not_found(strings::NOT_FOUND.fill(lang, &[("what", text), ("steps", &steps)])))
-            }
-            Err(error) => Some(PredicateError::message(&error, lang).into()),
-        };
-        self.on_cursor_moved(ctx, notice)
-    }
-
     fn handle_branch_intent(&mut self, ctx: &Context<Self>, request: &BranchIntent) -> bool {
         self.handle.write(|session| match request {
             BranchIntent::Switch(id) => session.switch(*id),
@@ -288,23 +261,17 @@ impl LabPage {
         self.after_change(ctx)
     }
 
-    /// Applies an action at the cursor without pausing playback.
+    /// Applies an action at the cursor without pausing playback. In an exercise, also starts playback.
     fn apply_action(&mut self, ctx: &Context<Self>, action: Action) -> bool {
         let lang = ctx.props().lang;
         self.spotlight.clear();
-        // On a phone, the node's card covers the goal and the play button.
-        if self.overlay == Some(Overlay::Actions)
-            && self.lesson_state.lesson().is_some_and(LessonProgress::has_open_goal)
-        {
-            self.overlay = None;
-            self.sync_panels_to_url(ctx);
-        }
         let result = self.handle.write(|session| session.apply_action(action.clone()));
         match result {
             Ok(()) => {
                 let notifications =
                     self.mirror_action(action, lang).or_else(|| self.take_notifications(lang));
                 self.notice = notifications.map(Notice::from);
+                self.on_exercise_action(ctx);
             }
             Err(error) => self.notice = Some(format_error(&error, lang).into()),
         }
@@ -342,6 +309,9 @@ impl LabPage {
     }
 
     fn after_change(&mut self, ctx: &Context<Self>) -> bool {
+        if self.is_searching() {
+            self.stop_playback();
+        }
         self.playback.reset_end_detection();
         if !self.playback.is_playing() {
             self.announce_step(ctx.props().lang);
@@ -379,8 +349,16 @@ impl LabPage {
 
     /// Translates a shortcut into an intent and handles it.
     pub(super) fn on_shortcut(&mut self, ctx: &Context<Self>, shortcut: Shortcut) -> bool {
-        // Presentation mode and help do not affect the run, so they do not skip an animation.
-        if !matches!(shortcut, Shortcut::Presentation | Shortcut::Help) && self.skip_animation(ctx) {
+        // Any other shortcut only skips the current animation.
+        if !matches!(
+            shortcut,
+            Shortcut::Presentation
+                | Shortcut::Help
+                | Shortcut::Slower
+                | Shortcut::Faster
+                | Shortcut::TogglePlay
+        ) && self.skip_animation(ctx)
+        {
             return true;
         }
         let intent = match shortcut {
@@ -417,16 +395,14 @@ impl LabPage {
             Shortcut::ResetPosition => Intent::ResetPosition(self.selected_node()),
             Shortcut::ResetAllPositions => Intent::ResetPosition(None),
             Shortcut::Presentation => Intent::SetViewMode(if self.view_mode == ViewMode::Presentation {
-                ViewMode::Full
+                self.view_before_presentation
             } else {
                 ViewMode::Presentation
             }),
             Shortcut::LessonBack => return focus::click(".lesson .lesson-nav .btn:not(.primary, .replay)"),
             // Reveal the answer before advancing, so that an audience sees it.
             Shortcut::LessonNext
-                if self.lesson_state.lesson().is_some_and(|lesson| {
-                    lesson.question().is_some() && !lesson.is_in_transition() && !lesson.is_revealed()
-                }) =>
+                if self.lesson_state.active().is_some_and(LessonProgress::is_question_open) =>
             {
                 Intent::Lesson(LessonIntent::RevealAnswers)
             }
@@ -477,7 +453,9 @@ impl LabPage {
     fn escape_intent(&self) -> Intent {
         match (self.overlay, self.tool) {
             (Some(_), _) => Intent::Overlay(None),
-            (None, None) if self.view_mode == ViewMode::Presentation => Intent::SetViewMode(ViewMode::Full),
+            (None, None) if self.view_mode == ViewMode::Presentation => {
+                Intent::SetViewMode(self.view_before_presentation)
+            }
             (None, Some(_)) => Intent::Tool(None),
             (None, None) => Intent::Select(Selection::Nothing),
         }

@@ -1,12 +1,6 @@
 //! Worker requests that run a bounded state-space search incrementally.
-//!
-//! - `search open RUN [KEY=VALUE]…` starts a search at a run's cursor, replacing any other. With
-//!   `begin=break` it starts shortly before the violation in the variant's stored counterexample.
-//! - `search run STATES` explores about that many more states and returns the progress as JSON.
-//! - `search stop` stops the search and keeps its results.
-//! - `search result LANG` returns the results as JSON.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 
 use faultscope_framework::analysis::challenge;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
@@ -15,76 +9,68 @@ use faultscope_framework::run::session::Session;
 use faultscope_sim::{Bounds, DiskModel, PropertyKind, SearchVerdict, StopCondition};
 use serde_json::{Value, json};
 
+use crate::worker::request::SearchOptions;
+
 thread_local! {
     static SEARCH: RefCell<Option<Explorer>> = const { RefCell::new(None) };
+    /// The id of the open search. It keeps a cancelled search's late requests from affecting its successor.
+    static SEARCH_ID: Cell<u64> = const { Cell::new(0) };
 }
 
-/// The prefix of an argument that selects a property to check.
-const PROPERTY_PREFIX: &str = "property=";
-/// The argument that starts the search just before the variant's known violation.
-const START_NEAR_VIOLATION: &str = "begin=break";
 /// The maximum number of states explored per request.
 const MAX_STATES: u64 = 10_000_000;
 
-/// Handles a search request, given the arguments after the first word.
-pub(super) fn handle_request(args: &[&str]) -> Result<String, String> {
-    match *args {
-        ["open", run, ref bounds @ ..] => open(run, bounds),
-        ["run", states] => {
-            let states = super::parse_number("states", states)?.min(MAX_STATES);
-            with_search(|search| {
-                search.run(states);
-                progress(search).to_string()
-            })
-        }
-        ["stop"] => with_search(|search| {
-            search.stop();
-            progress(search).to_string()
-        }),
-        ["result", lang] => {
-            let lang = Lang::ALL.into_iter().find(|known| known.code() == lang);
-            let lang = lang.ok_or_else(|| "result: expected a language".to_owned())?;
-            with_search(|search| result(search, lang).to_string())
-        }
-        _ => Err("search: expected open, run, stop or result".to_owned()),
-    }
-}
-
-fn with_search(run: impl FnOnce(&mut Explorer) -> String) -> Result<String, String> {
-    SEARCH.with_borrow_mut(|search| search.as_mut().map(run).ok_or_else(|| "no search is open".to_owned()))
-}
-
-fn open(run: &str, args: &[&str]) -> Result<String, String> {
+pub(super) fn open(options: &SearchOptions) -> Result<Value, String> {
     let mut bounds = Bounds::default();
-    let (property_args, args): (Vec<&str>, Vec<&str>) =
-        args.iter().partition(|arg| arg.starts_with(PROPERTY_PREFIX));
-    for arg in args.iter().filter(|arg| **arg != START_NEAR_VIOLATION) {
-        set_bound(&mut bounds, arg)?;
+    for (key, value) in &options.bounds {
+        set_bound(&mut bounds, key, value)?;
     }
-    let mut session: Session = super::open(run)?;
-    if args.contains(&START_NEAR_VIOLATION) {
+    let mut session = super::open(&options.run)?;
+    if options.near_violation {
         let start = challenge::run_before_violation(session.lab(), session.variant());
         session = super::open(&start.ok_or("this variant has no stored counterexample")?.to_string())?;
     }
     bounds.properties =
-        property_args.into_iter().map(|arg| parse_property(&session, arg)).collect::<Result<_, _>>()?;
+        options.property.iter().map(|id| find_property(&session, id)).collect::<Result<_, _>>()?;
     let search = Explorer::new(&session, bounds);
-    let response = progress(&search).to_string();
+    SEARCH_ID.set(SEARCH_ID.get() + 1);
+    let response = progress(&search);
     SEARCH.set(Some(search));
     Ok(response)
 }
 
-/// Parses an argument such as `property=agreement`. Without any such argument, all properties are checked.
-fn parse_property(session: &Session, arg: &str) -> Result<&'static str, String> {
-    let id = arg.strip_prefix(PROPERTY_PREFIX).unwrap_or_default();
+pub(super) fn run(id: u64, states: u64) -> Result<Value, String> {
+    with_search(id, |search| {
+        search.run(states.min(MAX_STATES));
+        progress(search)
+    })
+}
+
+pub(super) fn stop(id: u64) -> Result<Value, String> {
+    with_search(id, |search| {
+        search.stop();
+        progress(search)
+    })
+}
+
+pub(super) fn result(id: u64, lang: Lang) -> Result<Value, String> {
+    with_search(id, |search| report(search, lang))
+}
+
+fn with_search(id: u64, run: impl FnOnce(&mut Explorer) -> Value) -> Result<Value, String> {
+    let response =
+        SEARCH.with_borrow_mut(|search| search.as_mut().filter(|_| id == SEARCH_ID.get()).map(run));
+    response.ok_or_else(|| format!("search {id} is not open"))
+}
+
+fn find_property(session: &Session, id: &str) -> Result<&'static str, String> {
     let mut known = session.properties().iter().map(|property| property.id);
     known.find(|known| *known == id).ok_or_else(|| format!("no property is called `{id}`"))
 }
 
-/// Sets one bound from an argument such as `crashes=1`, `depth=any` or `disks=pending`.
-fn set_bound(bounds: &mut Bounds, arg: &str) -> Result<(), String> {
-    let (key, value) = arg.split_once('=').ok_or_else(|| format!("`{arg}` is not KEY=VALUE"))?;
-    let parse_count = || super::parse_number(key, value);
+/// Validates and sets one bound.
+fn set_bound(bounds: &mut Bounds, key: &str, value: &str) -> Result<(), String> {
+    let parse_count = || value.parse::<u64>().map_err(|_| format!("{key}: `{value}` is not a number"));
     let parse_limit = || -> Result<Option<u32>, String> {
         if value == "any" {
             return Ok(None);
@@ -107,7 +93,7 @@ fn set_bound(bounds: &mut Bounds, arg: &str) -> Result<(), String> {
         ("symmetry", "on" | "off") => bounds.symmetry = value == "on",
         ("goal", "first") => bounds.stop_condition = StopCondition::FirstViolation,
         ("goal", "all") => bounds.stop_condition = StopCondition::AllTriggered,
-        _ => return Err(format!("unknown search bound `{arg}`")),
+        _ => return Err(format!("unknown search bound `{key}={value}`")),
     }
     Ok(())
 }
@@ -115,6 +101,7 @@ fn set_bound(bounds: &mut Bounds, arg: &str) -> Result<(), String> {
 fn progress(search: &Explorer) -> Value {
     let progress = search.progress();
     json!({
+        "id": SEARCH_ID.get(),
         "generated": progress.generated,
         "unique": progress.unique,
         "waiting": progress.queued,
@@ -124,7 +111,7 @@ fn progress(search: &Explorer) -> Value {
     })
 }
 
-fn result(search: &Explorer, lang: Lang) -> Value {
+fn report(search: &Explorer, lang: Lang) -> Value {
     let property = |explored: &ExploredProperty| {
         let title = search.lab().property(explored.id).map_or(explored.id, |info| info.title.get(lang));
         json!({
@@ -152,44 +139,41 @@ fn result(search: &Explorer, lang: Lang) -> Value {
 mod tests {
     use super::*;
 
-    fn send(request: &str) -> Result<Value, String> {
-        let args: Vec<&str> = request.split_whitespace().collect();
-        handle_request(&args).map(|response| serde_json::from_str(&response).expect("JSON"))
+    fn open_with(run: &str, bounds: &[(&str, &str)]) -> Result<Value, String> {
+        let bounds = bounds.iter().map(|&(key, value)| (key.to_owned(), value.to_owned())).collect();
+        open(&SearchOptions { run: run.to_owned(), bounds, ..SearchOptions::default() })
+    }
+
+    fn open_small_search() -> u64 {
+        let lab = faultscope_labs::LABS[0];
+        let run = format!("{}:{}", lab.id, lab.variants[0].info().id);
+        let opened = open_with(&run, &[("timers", "2"), ("crashes", "0"), ("states", "500")]).unwrap();
+        assert_eq!(opened["done"], false);
+        opened["id"].as_u64().unwrap()
     }
 
     #[test]
     fn search_runs_incrementally_to_completion() {
-        let lab = faultscope_labs::LABS[0];
-        let run = format!("{}:{}", lab.id, lab.variants[0].info().id);
-        assert!(send("run 10").is_err());
-        let opened = send(&format!("open {run} timers=2 crashes=0 states=500")).unwrap();
-        assert_eq!(opened["done"], false);
-        let mut response = opened;
-        for _ in 0..1_000 {
-            response = send("run 100").unwrap();
-            if response["done"] == true {
-                break;
-            }
-        }
-        assert_eq!(response["done"], true);
-        let response = send("result en").unwrap();
-        assert!(!response["properties"].as_array().unwrap().is_empty());
-        send("stop").unwrap();
+        assert!(run(0, 10).is_err());
+        let id = open_small_search();
+        assert!((0..1_000).any(|_| run(id, 100).unwrap()["done"] == true));
+        assert!(!result(id, Lang::En).unwrap()["properties"].as_array().unwrap().is_empty());
+        stop(id).unwrap();
+    }
+
+    #[test]
+    fn cancelled_search_cannot_stop_its_successor() {
+        let (cancelled, successor) = (open_small_search(), open_small_search());
+        assert!(stop(cancelled).is_err());
+        assert_eq!(run(successor, 1).unwrap()["done"], false);
     }
 
     #[test]
     fn errors_name_the_invalid_argument() {
-        for (request, expected) in [
-            ("open nothing:at-all", "nothing"),
-            ("open raft:basic crashes", "KEY=VALUE"),
-            ("open raft:basic crashes=few", "few"),
-            ("open raft:basic colour=red", "colour"),
-            ("open raft:basic disks=slow", "disks"),
-            ("fly", "expected"),
-        ] {
-            let request = request.replace("raft:basic", "x:y");
-            let error = send(&request).unwrap_err();
-            assert!(error.contains(expected), "{request}: {error}");
+        assert!(open_with("nothing:at-all", &[]).unwrap_err().contains("nothing"));
+        for (key, value) in [("crashes", "few"), ("colour", "red"), ("disks", "slow")] {
+            let error = open_with("x:y", &[(key, value)]).unwrap_err();
+            assert!(error.contains(key) && error.contains(value), "{error}");
         }
     }
 }

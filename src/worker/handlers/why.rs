@@ -1,9 +1,4 @@
 //! Worker requests that find the causes of a violated or unmet property.
-//!
-//! - `why open RUN PROPERTY UNTIL_US` starts analysing a property of a run simulated up to that time, and
-//!   discards analyses of other runs.
-//! - `why run PROPERTY REPLAYS LANG` performs that many more replays. Returns JSON with the replay count and,
-//!   once finished, each cause with its step.
 
 use std::cell::RefCell;
 
@@ -15,25 +10,15 @@ thread_local! {
     static ANALYSES: RefCell<Vec<CauseSearch>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Handles a causal analysis request, given the arguments after the first word.
-pub(super) fn handle_request(args: &[&str]) -> Result<String, String> {
-    match *args {
-        ["open", run, property, until_us] => open(run, property, super::parse_number("until", until_us)?),
-        ["run", property, replays, lang] => {
-            let replays = super::parse_number("replays", replays)?.min(u64::from(u32::MAX)) as u32;
-            let lang = Lang::ALL.into_iter().find(|known| known.code() == lang);
-            let lang = lang.ok_or_else(|| "run: expected a language".to_owned())?;
-            ANALYSES.with_borrow_mut(|analyses| {
-                let analysis = analyses.iter_mut().find(|analysis| analysis.property() == property);
-                let analysis = analysis.ok_or_else(|| format!("no analysis is open for `{property}`"))?;
-                Ok(advance(analysis, replays, lang).to_string())
-            })
-        }
-        _ => Err("why: expected open or run".to_owned()),
-    }
+pub(super) fn run(property: &str, replays: u32, lang: Lang) -> Result<Value, String> {
+    ANALYSES.with_borrow_mut(|analyses| {
+        let analysis = analyses.iter_mut().find(|analysis| analysis.property() == property);
+        let analysis = analysis.ok_or_else(|| format!("no analysis is open for `{property}`"))?;
+        Ok(advance(analysis, replays, lang))
+    })
 }
 
-fn open(run: &str, property: &str, until_us: u64) -> Result<String, String> {
+pub(super) fn open(run: &str, property: &str, until_us: u64) -> Result<Value, String> {
     let mut session = super::open(run)?;
     session.play_ahead(until_us, super::MAX_STEPS);
     let analysis = CauseSearch::new(&session, property);
@@ -44,7 +29,7 @@ fn open(run: &str, property: &str, until_us: u64) -> Result<String, String> {
             .retain(|known| known.property() != property && known.session().spec_without_cursor() == spec);
         analyses.push(analysis);
     });
-    Ok(json!({"replays": 0}).to_string())
+    Ok(json!({"replays": 0}))
 }
 
 fn advance(analysis: &mut CauseSearch, replays: u32, lang: Lang) -> Value {
@@ -79,15 +64,12 @@ mod tests {
         let mut properties = session.properties().iter();
         let violated =
             properties.find(|property| verdict::for_session(&session, property).is_violated()).unwrap();
-        handle_request(&["open", spec, violated.id, "10000000"]).unwrap();
-        let response = (0..400).find_map(|_| {
-            let response: Value =
-                serde_json::from_str(&handle_request(&["run", violated.id, "2", "en"]).unwrap()).unwrap();
-            response["causes"].as_array().cloned()
-        });
+        open(spec, violated.id, 10_000_000).unwrap();
+        let response =
+            (0..400).find_map(|_| run(violated.id, 2, Lang::En).unwrap()["causes"].as_array().cloned());
         let causes = response.expect("the analysis should finish");
         assert!(!causes.is_empty() && causes.iter().all(|cause| cause["step"].as_u64() > Some(0)));
-        assert!(handle_request(&["open", spec, "nonesuch", "0"]).unwrap_err().contains("nonesuch"));
-        assert!(handle_request(&["fly"]).is_err());
+        assert!(open(spec, "nonesuch", 0).unwrap_err().contains("nonesuch"));
+        assert!(run("nonesuch", 1, Lang::En).is_err());
     }
 }

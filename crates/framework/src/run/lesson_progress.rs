@@ -19,7 +19,7 @@ const LINK_TOKEN_PREFIX: &str = "story_";
 #[derive(Clone)]
 pub struct LessonProgress {
     player: Player,
-    /// Whether the transition to this step is still playing. The step's narration is withheld until it ends.
+    /// Whether the transition to this step is still playing. Questions and goals wait until it ends.
     is_in_transition: bool,
     choice: Option<usize>,
     is_revealed: bool,
@@ -32,12 +32,27 @@ pub struct LessonProgress {
     /// Whether the reader revealed a hidden diagram before reaching the goal.
     is_diagram_revealed: bool,
     has_ended: bool,
+    /// The questions not yet answered and the goals not yet solved, from the step at which the lesson opened.
+    open_tasks: Vec<Task>,
+}
+
+/// A question or goal, identified by its step's index.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Task {
+    Question(usize),
+    Goal(usize),
 }
 
 impl LessonProgress {
     fn new(player: Player) -> Self {
+        let mut open_tasks = Vec::new();
+        for (index, step) in player.lesson().steps.iter().enumerate().skip(player.position().unwrap_or(0)) {
+            open_tasks.extend(step.question.is_some().then_some(Task::Question(index)));
+            open_tasks.extend(step.goal.is_some().then_some(Task::Goal(index)));
+        }
         Self {
             player,
+            open_tasks,
             is_in_transition: true,
             choice: None,
             is_revealed: false,
@@ -47,6 +62,21 @@ impl LessonProgress {
             is_diagram_revealed: false,
             has_ended: false,
         }
+    }
+
+    /// Clears the state that belongs to a single step.
+    fn reset_step(&mut self) {
+        *self = Self { open_tasks: std::mem::take(&mut self.open_tasks), ..Self::new(self.player.clone()) };
+    }
+
+    fn complete_task(&mut self, task: Task) {
+        self.open_tasks.retain(|open| *open != task);
+    }
+
+    /// Returns whether the reader has answered every question and solved every goal. Skipping a task or
+    /// watching its solution does not count.
+    pub const fn is_solved(&self) -> bool {
+        self.open_tasks.is_empty()
     }
 
     /// Opens a lesson, returning its session and the transition to the first step.
@@ -98,8 +128,8 @@ impl LessonProgress {
     /// Returns [`LessonError`] if the step cannot be played.
     pub fn next(&mut self, session: &mut Session) -> Result<Transition, LessonError> {
         self.player.next(session)?;
-        *self = Self::new(self.player.clone());
-        Ok(self.player.transition(session))
+        self.reset_step();
+        Ok(self.player.transition(session).with_lead_in())
     }
 
     /// Restarts the current step and returns the transition to it.
@@ -144,7 +174,7 @@ impl LessonProgress {
     pub fn back(&mut self, session: &mut Session) -> Result<Transition, LessonError> {
         self.player.back(session)?;
         session.discard_future();
-        *self = Self::new(self.player.clone());
+        self.reset_step();
         Ok(Transition::new(session.run(), session.cursor_position(), &[], Pace::Instant))
     }
 
@@ -178,9 +208,11 @@ impl LessonProgress {
         if self.is_question_open() { self.player.masked_nodes() } else { Vec::new() }
     }
 
-    /// Selects an answer by index.
-    pub const fn choose(&mut self, choice: usize) {
+    /// Selects an answer by index and reveals whether it is correct.
+    pub fn choose(&mut self, choice: usize) {
         self.choice = Some(choice);
+        self.reveal();
+        self.complete_task(Task::Question(self.position()));
     }
 
     /// Reveals the correct answer.
@@ -213,10 +245,9 @@ impl LessonProgress {
         self.player.has_next()
     }
 
-    /// Returns the current step's narration or, during a transition, that of the previous step, if any.
+    /// Returns the current step's narration, which is shown from the start of its transition.
     pub fn narration(&self, lang: Lang) -> Option<String> {
-        let index = if self.is_in_transition { self.position().checked_sub(1)? } else { self.position() };
-        self.lesson().steps.get(index).map(|step| self.interpolate(&step.narration, lang))
+        self.lesson().steps.get(self.position()).map(|step| self.interpolate(&step.narration, lang))
     }
 
     /// Substitutes bound node names into lesson text.
@@ -264,10 +295,13 @@ impl LessonProgress {
                 step <= session.step() && session.run().state_after(step).world.fingerprint() == fingerprint;
             self.goal_status = self.player.evaluate_goal_from(session, if is_same_past { step } else { 0 });
             self.last_checked = (session.step(), session.world().fingerprint());
+            if !self.has_open_goal() && !self.is_solution_shown {
+                self.complete_task(Task::Goal(self.position()));
+            }
         }
     }
 
-    /// Returns the link token for this lesson and its most recently narrated step.
+    /// Returns the link token for this lesson and its most recently reached step.
     pub fn link_token(&self) -> String {
         let step = self.position() + usize::from(!self.is_in_transition);
         Self::format_link_token(&self.lesson().id, step.max(1))
@@ -317,9 +351,9 @@ mod tests {
         let (mut session, mut progress, transition) =
             LessonProgress::begin(&LAB, LAB.lessons[0].text).unwrap();
         assert_eq!(
-            (session.step(), progress.narration(Lang::En)),
-            (0, None),
-            "narration should wait for the transition"
+            (session.step(), progress.narration(Lang::En).is_some()),
+            (0, true),
+            "narration should precede the transition"
         );
         assert!(transition.real_us() >= 1_000_000);
         play(transition, &mut progress, &mut session);
@@ -333,7 +367,6 @@ mod tests {
         assert!(progress.is_question_open());
         assert_eq!(session.len(), session.step());
         progress.choose(0);
-        progress.reveal();
         assert!(!progress.is_question_open());
 
         let question_position = session.cursor_position();
@@ -367,6 +400,32 @@ mod tests {
         play(transition, &mut progress, &mut session);
         assert_eq!((session.cursor_position(), progress.position()), (question_position, 0));
         assert_eq!(session.branches().len(), 1, "the lesson's own run should not create branches");
+    }
+
+    #[test]
+    fn skipped_tasks_do_not_count_as_solved() {
+        for (answers, watches_solution) in [(true, false), (true, true), (false, false)] {
+            let (mut session, mut progress) = at_first_step();
+            if answers {
+                progress.choose(0);
+            } else {
+                progress.reveal();
+            }
+            let transition = progress.next(&mut session).unwrap();
+            play(transition, &mut progress, &mut session);
+            progress.update_goal_status(&session);
+            assert!(!progress.is_solved());
+            if watches_solution {
+                let transition = progress.solve(&mut session).unwrap();
+                play(transition, &mut progress, &mut session);
+            } else {
+                session.apply_action(Action::Crash { node: NodeId::server(2), keep: 0 }).unwrap();
+                session.advance(1_000_000, 1_000);
+            }
+            progress.update_goal_status(&session);
+            assert!(!progress.has_open_goal());
+            assert_eq!(progress.is_solved(), answers && !watches_solution);
+        }
     }
 
     #[test]

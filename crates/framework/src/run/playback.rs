@@ -1,11 +1,11 @@
 //! Playback: moves a session's cursor towards a target as real time passes.
 //!
-//! Every automatic cursor movement is a target here: continuous play, loading a link, scrubbing and an
-//! animated [`Transition`]. The caller supplies elapsed time, so this module never reads a clock.
+//! Every automatic cursor movement is a target here: continuous play, loading a link, scrubbing, running to a
+//! condition and an animated [`Transition`]. The caller supplies elapsed time, so no clock is read.
 
-use faultscope_sim::Run;
+use faultscope_sim::{Run, StepKind};
 
-use crate::run::session::{CursorPosition, Session};
+use crate::run::session::{CursorPosition, ForwardSearch, Session};
 
 /// The maximum number of new steps simulated per frame, to keep the page responsive.
 pub const MAX_STEPS_PER_FRAME: u64 = 4_000;
@@ -25,6 +25,8 @@ pub enum PlaybackTarget {
     LinkCursor,
     /// Fast-forwards to a virtual time in microseconds.
     Time(u64),
+    /// Searches for a matching step, one batch per frame, and jumps to it.
+    Search(ForwardSearch),
     /// Animates to a position at a watchable pace.
     Transition(Transition),
 }
@@ -38,6 +40,8 @@ pub enum TickOutcome {
     Advanced,
     /// The target was reached and playback paused.
     ReachedTarget,
+    /// A search found no match, so playback paused without moving the cursor.
+    NotFound,
     /// No events remain, so playback paused.
     RunEnded,
 }
@@ -46,6 +50,8 @@ pub enum TickOutcome {
 #[derive(Clone, Debug, Default)]
 pub struct Playback {
     target: PlaybackTarget,
+    /// Whether the current transition is paused part-way.
+    is_suspended: bool,
     /// The sub-microsecond remainder of virtual time, in millionths of a microsecond.
     carry: u64,
     idle_frames: u32,
@@ -60,13 +66,28 @@ impl Playback {
     }
 
     /// Returns whether playback is moving the cursor.
-    pub fn is_moving(&self) -> bool {
-        self.target != PlaybackTarget::Paused
+    pub const fn is_moving(&self) -> bool {
+        !self.is_suspended && !matches!(self.target, PlaybackTarget::Paused)
     }
 
     /// Returns whether playback is animating, as opposed to paused or fast-forwarding.
     pub const fn is_playing(&self) -> bool {
-        matches!(self.target, PlaybackTarget::Continuous | PlaybackTarget::Transition(_))
+        !self.is_suspended
+            && matches!(self.target, PlaybackTarget::Continuous | PlaybackTarget::Transition(_))
+    }
+
+    /// Returns whether a transition is skipping over time faster than messages can be followed.
+    pub fn is_fast_forwarding(&self) -> bool {
+        let PlaybackTarget::Transition(transition) = &self.target else { return false };
+        !self.is_suspended
+            && transition.segments.get(transition.current).is_some_and(|segment| segment.is_fast_forward)
+    }
+
+    /// Pauses or resumes the current transition. Returns whether there is one.
+    pub const fn toggle_transition(&mut self) -> bool {
+        let is_transition = matches!(self.target, PlaybackTarget::Transition(_));
+        self.is_suspended = is_transition && !self.is_suspended;
+        is_transition
     }
 
     /// Replaces the current target.
@@ -92,6 +113,14 @@ impl Playback {
                 session.seek_time(*at_us);
                 true
             }
+            PlaybackTarget::Search(search) => match search.advance(session, MAX_STEPS_PER_FRAME) {
+                Some(false) => {
+                    self.set_target(PlaybackTarget::Paused);
+                    return TickOutcome::NotFound;
+                }
+                outcome => outcome.is_some(),
+            },
+            PlaybackTarget::Transition(_) if self.is_suspended => return TickOutcome::Idle,
             PlaybackTarget::Transition(transition) => transition.advance_by(session, real_us),
         };
         if has_arrived {
@@ -137,12 +166,12 @@ impl Playback {
 /// The duration of a transition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Pace {
-    /// One to three seconds.
+    /// About a second per message hop, and one to ten seconds in total.
     #[default]
     Normal,
-    /// Twice the normal duration, for busy passages.
+    /// Two to fifteen seconds, for busy passages.
     Slow,
-    /// A third of the normal duration, for familiar passages.
+    /// At most a second, for familiar passages.
     Quick,
     /// No animation.
     Instant,
@@ -156,8 +185,8 @@ impl Pace {
     /// Returns the minimum and maximum duration, in microseconds of real time.
     const fn bounds_us(self) -> (u64, u64) {
         match self {
-            Self::Normal => (SECOND_US, 3 * SECOND_US),
-            Self::Slow => (2 * SECOND_US, 6 * SECOND_US),
+            Self::Normal => (SECOND_US, 10 * SECOND_US),
+            Self::Slow => (2 * SECOND_US, 15 * SECOND_US),
             Self::Quick => (SECOND_US / 3, SECOND_US),
             Self::Instant => (0, 0),
         }
@@ -165,11 +194,13 @@ impl Pace {
 }
 
 /// The real time that one message latency takes near a waypoint, in microseconds.
-const REAL_US_PER_LATENCY: u64 = 500_000;
-/// The number of message latencies before a waypoint that play in slow motion.
-const SLOW_MOTION_LATENCIES: u64 = 2;
+const REAL_US_PER_LATENCY: u64 = SECOND_US;
+/// The maximum number of message latencies before a waypoint that play in slow motion: two round trips.
+const SLOW_MOTION_LATENCIES: u64 = 4;
+/// The real time between showing a text and starting its animation, in microseconds.
+const LEAD_IN_US: u64 = SECOND_US;
 /// The real time added by each doubling of the distance from a waypoint, in microseconds.
-const REAL_US_PER_DOUBLING: u64 = 100_000;
+const REAL_US_PER_DOUBLING: u64 = 200_000;
 /// The real time per step when several steps share one instant, in microseconds.
 const REAL_US_PER_INSTANT_STEP: u64 = 250_000;
 
@@ -189,20 +220,22 @@ struct Segment {
     from: CursorPosition,
     to: CursorPosition,
     real_us: u64,
+    is_fast_forward: bool,
 }
 
 impl Transition {
     /// Creates a transition that starts at `from`, visits the waypoints in order and ends at the last.
+    /// The pace follows the messages in `run`, which should be simulated up to the last waypoint.
     pub fn new(run: &Run, from: CursorPosition, waypoints: &[CursorPosition], pace: Pace) -> Self {
         let latency_us = run.config().network.latency.range_us.end.max(1);
         let mut segments = Vec::new();
         let mut previous = from;
         for &waypoint in waypoints.iter().filter(|_| pace != Pace::Instant) {
             if waypoint.now_us > previous.now_us {
-                push_approach_segments(&mut segments, previous, waypoint, latency_us);
+                push_approach_segments(&mut segments, run, previous, waypoint, latency_us);
             } else if waypoint.step > previous.step {
                 let real_us = (waypoint.step - previous.step).saturating_mul(REAL_US_PER_INSTANT_STEP);
-                segments.push(Segment { from: previous, to: waypoint, real_us });
+                segments.push(Segment { from: previous, to: waypoint, real_us, is_fast_forward: false });
             } else {
                 continue;
             }
@@ -216,6 +249,15 @@ impl Transition {
                 (u128::from(segment.real_us) * u128::from(target_us) / u128::from(total_us.max(1))) as u64;
         }
         Self { segments, current: 0, elapsed_us: 0, end: waypoints.last().copied().unwrap_or(from) }
+    }
+
+    /// Delays the movement, if there is any, so that the reader can start on the accompanying text.
+    #[must_use]
+    pub fn with_lead_in(mut self) -> Self {
+        if let Some(&Segment { from, .. }) = self.segments.first() {
+            self.segments.insert(0, Segment { from, to: from, real_us: LEAD_IN_US, is_fast_forward: false });
+        }
+        self
     }
 
     /// Returns the total duration, in microseconds of real time.
@@ -238,27 +280,47 @@ impl Transition {
     }
 }
 
+/// Returns the virtual time before `to` that plays in slow motion: one latency, extended to cover the
+/// unbroken exchange of messages that leads up to it.
+fn slow_motion_us(run: &Run, to: CursorPosition, latency_us: u64) -> u64 {
+    let max_us = latency_us.saturating_mul(SLOW_MOTION_LATENCIES);
+    let (entries, mut span_us) = (run.index(), latency_us);
+    for index in (0..to.step.min(run.len()) as usize).rev() {
+        let entry = &entries[index];
+        let age_us = to.now_us.saturating_sub(entry.at_us);
+        if age_us > span_us || span_us == max_us {
+            break;
+        }
+        if matches!(entry.kind, StepKind::Deliver | StepKind::Lost) {
+            span_us = age_us.saturating_add(latency_us).min(max_us);
+        }
+    }
+    span_us
+}
+
 /// Appends segments that decelerate towards `to`: each halves the remaining distance in the same real time.
 fn push_approach_segments(
     segments: &mut Vec<Segment>,
+    run: &Run,
     from: CursorPosition,
     to: CursorPosition,
     latency_us: u64,
 ) {
     let distance_us = to.now_us - from.now_us;
-    let near_us = latency_us.saturating_mul(SLOW_MOTION_LATENCIES).min(distance_us);
+    let near_us = slow_motion_us(run, to, latency_us).min(distance_us);
     let first = segments.len();
     let mut segment = Segment {
         from,
         to,
         real_us: (near_us as u128 * u128::from(REAL_US_PER_LATENCY) / u128::from(latency_us)) as u64,
+        is_fast_forward: false,
     };
     let mut far_us = near_us;
     while far_us < distance_us {
         segment.from = CursorPosition { now_us: to.now_us - far_us, ..from };
         segments.push(segment);
         far_us = far_us.saturating_mul(2).min(distance_us);
-        segment = Segment { from, to: segment.from, real_us: REAL_US_PER_DOUBLING };
+        segment = Segment { from, to: segment.from, real_us: REAL_US_PER_DOUBLING, is_fast_forward: true };
     }
     segments.push(segment);
     segments[first..].reverse();
@@ -283,6 +345,7 @@ impl Segment {
 mod tests {
     use super::*;
     use crate::examples::{ball, open};
+    use crate::run::session::StopAt;
 
     const RATE: u64 = 50_000;
     const FRAME_US: u64 = 16_667;
@@ -332,7 +395,7 @@ mod tests {
         let (mut playback, end) = start_transition(&mut session, 90, Pace::Normal);
         let (real_us, positions) = play_until_paused(&mut playback, &mut session);
         assert_eq!(session.cursor_position(), end);
-        assert!((1_000_000..3_100_000).contains(&real_us), "{real_us} µs");
+        assert!((1_000_000..5_500_000).contains(&real_us), "{real_us} µs");
         assert!(positions.is_sorted_by_key(|position| position.now_us), "time should never move backwards");
         let moved = |at: usize| positions[at + 1].now_us - positions[at].now_us;
         assert!(
@@ -344,7 +407,7 @@ mod tests {
         // The last message must be visible in flight, so many frames must fall within one latency of the end.
         let latency_us = session.run().config().network.latency.range_us.end;
         let near = positions.iter().filter(|position| position.now_us + latency_us > end.now_us).count();
-        assert!(near > 20, "{near} frames");
+        assert!(near > 50, "{near} frames");
     }
 
     #[test]
@@ -376,6 +439,45 @@ mod tests {
         let mut steps: Vec<u64> = positions.iter().map(|position| position.step).collect();
         steps.dedup();
         assert_eq!(steps, (0..=len).collect::<Vec<_>>());
+    }
+
+    #[test]
+    fn transition_waits_then_fast_forwards_and_can_be_paused() {
+        let mut session = open_session();
+        let (mut playback, end) = start_transition(&mut session, 90, Pace::Normal);
+        let transition = Transition::new(session.run(), session.cursor_position(), &[end], Pace::Normal);
+        playback.set_target(PlaybackTarget::Transition(transition.with_lead_in()));
+        playback.advance_by(&mut session, LEAD_IN_US - 1, RATE);
+        assert_eq!((session.step(), playback.is_fast_forwarding()), (0, false));
+        playback.advance_by(&mut session, FRAME_US, RATE);
+        assert!(playback.is_fast_forwarding());
+        assert!(playback.toggle_transition() && !playback.is_playing());
+        assert_eq!(playback.advance_by(&mut session, SECOND_US, RATE), TickOutcome::Idle);
+        assert!(playback.toggle_transition());
+        play_until_paused(&mut playback, &mut session);
+        assert_eq!(session.cursor_position(), end);
+    }
+
+    #[test]
+    fn search_spans_frames_and_moves_only_on_a_match() {
+        let mut reference = open_session();
+        reference.play_ahead(u64::MAX, 3 * MAX_STEPS_PER_FRAME);
+        let at_ms = reference.end_us() / 1_000;
+        for (max_steps, is_found) in [(u64::MAX, true), (2 * MAX_STEPS_PER_FRAME, false)] {
+            let mut session = open_session();
+            let before = (session.cursor_position(), session.len());
+            let stop = StopAt::Predicate(session.parse_predicate(&format!("time >= {at_ms}ms")).unwrap());
+            let mut playback = Playback::default();
+            playback.set_target(PlaybackTarget::Search(ForwardSearch::new(&session, stop, max_steps)));
+            assert_eq!(playback.advance_by(&mut session, FRAME_US, RATE), TickOutcome::Advanced);
+            assert_eq!(session.cursor_position(), before.0);
+            play_until_paused(&mut playback, &mut session);
+            if is_found {
+                assert_eq!(session.now_us(), at_ms * 1_000);
+            } else {
+                assert_eq!((session.cursor_position(), session.len()), before);
+            }
+        }
     }
 
     #[test]

@@ -22,7 +22,7 @@ use faultscope_sim::{
 };
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 use serde_json::Value;
-pub use until::{Breakpoint, PredicateError};
+pub use until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
 
 use crate::lab::builder::{
     build_config, is_inapplicable_setting, parse_settings, validate_action, validate_actions,

@@ -358,9 +358,10 @@ fn rewind_for_transition(
     waypoints: &[CursorPosition],
     pace: Pace,
 ) -> Transition {
+    let transition = Transition::new(session.run(), from, waypoints, pace);
     session.go_to(from, MAX_UNTIL_STEPS);
     session.discard_future();
-    Transition::new(session.run(), from, waypoints, pace)
+    transition
 }
 
 /// Rejects predicates on properties that the variant does not check, since they could never match.

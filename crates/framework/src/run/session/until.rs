@@ -62,17 +62,120 @@ impl PredicateError {
 /// The number of steps replayed at a time.
 const CHUNK_STEPS: u64 = 512;
 
+/// The condition that ends a [`ForwardSearch`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StopAt {
+    /// The next step of this kind.
+    Breakpoint(Breakpoint),
+    /// The next step at which the predicate changes from false to true.
+    Predicate(Predicate),
+}
+
+/// An incremental search for the next matching step after the cursor. Changing the run's actions or cursor
+/// invalidates it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ForwardSearch {
+    stop: StopAt,
+    /// The last step examined.
+    examined: u64,
+    remaining_steps: u64,
+    /// The length of the run before the search.
+    initial_len: u64,
+    /// Whether the predicate has held ever since the cursor.
+    has_held: bool,
+}
+
+impl ForwardSearch {
+    /// Starts a search of at most `max_steps` steps.
+    pub fn new(session: &Session, stop: StopAt, max_steps: u64) -> Self {
+        let has_held = match &stop {
+            StopAt::Breakpoint(_) => false,
+            StopAt::Predicate(predicate) => PredicateMatcher::new(predicate, session.variant)
+                .holds(&session.active.cursor, None)
+                .is_some(),
+        };
+        Self {
+            stop,
+            examined: session.step(),
+            remaining_steps: max_steps,
+            initial_len: session.len(),
+            has_held,
+        }
+    }
+
+    /// Examines at most `batch_steps` more steps. Returns whether a step matched, or `None` if the search is
+    /// unfinished. Only a match moves the cursor. Steps simulated unnecessarily are discarded at the end.
+    pub fn advance(&mut self, session: &mut Session, batch_steps: u64) -> Option<bool> {
+        session.loading = None;
+        let steps = batch_steps.min(self.remaining_steps);
+        self.remaining_steps -= steps;
+        let outcome = if let StopAt::Predicate(predicate) = &self.stop
+            && let Some(at_us) = predicate.time_us()
+        {
+            Self::approach_time(session, at_us, steps)
+        } else {
+            self.scan(session, steps)
+        };
+        let is_found = outcome.or((self.remaining_steps == 0).then_some(false))?;
+        session.discard_after(self.initial_len.max(session.step()));
+        Some(is_found)
+    }
+
+    fn approach_time(session: &mut Session, at_us: u64, steps: u64) -> Option<bool> {
+        if at_us <= session.now_us() {
+            return Some(false);
+        }
+        (session.play_ahead(at_us, steps) < steps).then(|| session.advance(at_us, steps))
+    }
+
+    fn scan(&mut self, session: &mut Session, steps: u64) -> Option<bool> {
+        let end = self.examined.saturating_add(steps);
+        while self.examined < end {
+            let chunk_end = end.min(self.examined + CHUNK_STEPS);
+            if self.examined >= session.len() {
+                session.play_ahead(u64::MAX, chunk_end - session.len());
+            }
+            let last = chunk_end.min(session.len());
+            if last <= self.examined {
+                return Some(false);
+            }
+            if let Some(step) = self.first_match(session, last) {
+                session.seek_step(step);
+                return Some(true);
+            }
+            self.examined = last;
+        }
+        None
+    }
+
+    /// Returns the first match among the unexamined steps up to `last`.
+    fn first_match(&mut self, session: &Session, last: u64) -> Option<u64> {
+        let (first, mut found) = (self.examined + 1, None);
+        match &self.stop {
+            StopAt::Breakpoint(breakpoint) => session.for_each_match(*breakpoint, first, last, |step| {
+                found.get_or_insert(step);
+            }),
+            StopAt::Predicate(predicate) => {
+                let mut matcher = PredicateMatcher::new(predicate, session.variant);
+                session.run().replay(first, last, |sim_state, step| {
+                    if found.is_none() {
+                        let holds = matcher.holds(sim_state, Some(step)).is_some();
+                        found = (holds && !self.has_held).then_some(step.number);
+                        self.has_held &= holds;
+                    }
+                });
+            }
+        }
+        found
+    }
+}
+
 impl Session {
     /// Seeks to the next matching step within `max_steps` steps, simulating as needed. Returns `false` and
     /// leaves the cursor unchanged if there is none.
     pub fn run_to(&mut self, breakpoint: Breakpoint, max_steps: u64) -> bool {
-        self.search_forward(max_steps, |session, first, last| {
-            let mut found = None;
-            session.for_each_match(breakpoint, first, last, |step| {
-                found.get_or_insert(step);
-            });
-            found
-        })
+        ForwardSearch::new(self, StopAt::Breakpoint(breakpoint), max_steps).advance(self, u64::MAX)
+            == Some(true)
     }
 
     /// Seeks to the previous matching step. Returns whether there was one.
@@ -137,62 +240,8 @@ impl Session {
     /// A predicate that holds at the cursor must first become false. Returns `false` and leaves the cursor
     /// unchanged if there is no match.
     pub fn run_until(&mut self, predicate: &Predicate, max_steps: u64) -> bool {
-        if let Some(at_us) = predicate.time_us() {
-            return self.run_until_time(at_us, max_steps);
-        }
-        let mut matcher = PredicateMatcher::new(predicate, self.variant);
-        let mut held = matcher.holds(&self.active.cursor, None).is_some();
-        self.search_forward(max_steps, |session, first, last| {
-            let mut found = None;
-            session.run().replay(first, last, |sim_state, step| {
-                if found.is_none() {
-                    let holds = matcher.holds(sim_state, Some(step)).is_some();
-                    found = (holds && !held).then_some(step.number);
-                    held &= holds;
-                }
-            });
-            found
-        })
-    }
-
-    fn run_until_time(&mut self, at_us: u64, max_steps: u64) -> bool {
-        let (len, position) = (self.len(), self.active.position());
-        if at_us <= position.now_us {
-            return false;
-        }
-        let has_arrived = self.advance(at_us, max_steps);
-        if !has_arrived {
-            self.active.rewind(len);
-            self.active.set_position(position);
-        }
-        has_arrived
-    }
-
-    /// Passes chunks of steps after the cursor to `find` until it matches, then discards steps simulated
-    /// unnecessarily.
-    fn search_forward(
-        &mut self,
-        max_steps: u64,
-        mut find: impl FnMut(&Self, u64, u64) -> Option<u64>,
-    ) -> bool {
-        self.loading = None;
-        let (start, len) = (self.step(), self.len());
-        let end = start.saturating_add(max_steps);
-        let mut from = start;
-        while from < end {
-            if from >= self.len() && self.play_ahead(u64::MAX, CHUNK_STEPS.min(end - from)) == 0 {
-                break;
-            }
-            let last = self.len().min(from + CHUNK_STEPS).min(end);
-            if let Some(step) = find(self, from + 1, last) {
-                self.discard_after(len.max(step));
-                self.seek_step(step);
-                return true;
-            }
-            from = last;
-        }
-        self.discard_after(len);
-        false
+        let stop = StopAt::Predicate(predicate.clone());
+        ForwardSearch::new(self, stop, max_steps).advance(self, u64::MAX) == Some(true)
     }
 
     fn discard_after(&mut self, step: u64) {

@@ -1,0 +1,40 @@
+//! Controls that switch between the lab page's views.
+
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use yew::prelude::*;
+
+use crate::state::intent::Intent;
+use crate::state::view_mode::ViewMode;
+use crate::strings;
+
+const VIEWS: [(ViewMode, &str, LocalizedText); 3] = [
+    (ViewMode::Learn, "learn", strings::VIEW_LEARN),
+    (ViewMode::Play, "play", strings::VIEW_PLAY),
+    (ViewMode::Inspect, "inspect", strings::VIEW_INSPECT),
+];
+
+/// Renders the *Learn*, *Play* and *Inspect* buttons.
+pub(crate) fn view_switch(current: ViewMode, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    let button = |&(view, id, title): &(ViewMode, &'static str, LocalizedText)| {
+        let onclick = on_intent.reform(move |_: MouseEvent| Intent::SetViewMode(view));
+        html! { <button type="button" data-view={id} aria-pressed={(view == current).to_string()} {onclick}>{ title.get(lang) }</button> }
+    };
+    html! { <div class="view-switch" role="group" aria-label={strings::VIEW_SWITCH.get(lang)}>{ for VIEWS.iter().map(button) }</div> }
+}
+
+/// Renders a button that leaves the current view where the switch is out of sight: in a presentation, which
+/// returns to `previous`, and on a phone, which keeps the switch in a menu.
+pub(crate) fn exit_button(
+    current: ViewMode,
+    previous: ViewMode,
+    lang: Lang,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let (title, target) = match current {
+        ViewMode::Learn => (strings::SHOW_ALL_PANELS, ViewMode::Inspect),
+        ViewMode::Presentation => (strings::EXIT_PRESENTATION, previous),
+        ViewMode::Play | ViewMode::Inspect => return html! {},
+    };
+    let onclick = on_intent.reform(move |_: MouseEvent| Intent::SetViewMode(target));
+    html! { <button type="button" class="show-all" {onclick}>{ title.get(lang) }</button> }
+}

@@ -1,0 +1,81 @@
+//! Runs to the next event or condition. Playback searches one batch per frame, so the page stays responsive.
+
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::run::playback::{Pace, PlaybackTarget, Transition};
+use faultscope_framework::run::session::{Breakpoint, CursorPosition, ForwardSearch, StopAt};
+use yew::Context;
+
+use super::LabPage;
+use crate::components::notice::Notice;
+use crate::components::playback_controls;
+use crate::strings;
+
+/// The maximum number of steps examined.
+const MAX_STEPS: u64 = 100_000;
+
+/// The details needed to report the outcome of a search.
+pub(super) struct PendingSearch {
+    from: CursorPosition,
+    breakpoint: Option<Breakpoint>,
+    description: String,
+}
+
+impl LabPage {
+    /// Runs to the next event of a kind.
+    pub(super) fn run_to(&mut self, ctx: &Context<Self>, breakpoint: Breakpoint) {
+        let description = playback_controls::stop_label(breakpoint, ctx.props().lang);
+        self.start_search(ctx, StopAt::Breakpoint(breakpoint), description);
+    }
+
+    /// Runs until a condition given as text.
+    pub(super) fn run_until(&mut self, ctx: &Context<Self>, text: String) {
+        let predicate = self.handle.read().parse_predicate(&text);
+        match predicate {
+            Ok(predicate) => self.start_search(ctx, StopAt::Predicate(predicate), text),
+            Err(error) => {
+                self.on_cursor_moved(ctx, Some(error.message(ctx.props().lang).into()));
+            }
+        }
+    }
+
+    fn start_search(&mut self, ctx: &Context<Self>, stop: StopAt, description: String) {
+        let breakpoint = if let StopAt::Breakpoint(breakpoint) = stop { Some(breakpoint) } else { None };
+        let from = self.handle.read().cursor_position();
+        self.pending_search = Some(PendingSearch { from, breakpoint, description });
+        self.notice = None;
+        let search = ForwardSearch::new(&self.handle.read(), stop, MAX_STEPS);
+        self.playback.set_target(PlaybackTarget::Search(search));
+        self.advance_playback(ctx, 0);
+        self.request_frame(ctx);
+    }
+
+    pub(super) fn is_searching(&self) -> bool {
+        matches!(self.playback.target(), PlaybackTarget::Search(_))
+    }
+
+    /// Animates the run to the match, or reports that there is none.
+    pub(super) fn on_search_end(&mut self, ctx: &Context<Self>, is_found: bool) {
+        let Some(PendingSearch { from, breakpoint, description }) = self.pending_search.take() else {
+            return;
+        };
+        // Moving between the steps of one node is instant.
+        if is_found && !matches!(breakpoint, Some(Breakpoint::StepAt(_))) {
+            let animation = self.handle.write(|session| {
+                let end = session.cursor_position();
+                session.go_to(from, 0);
+                Transition::new(session.run(), from, &[end], Pace::Quick)
+            });
+            return self.play_animation(ctx, animation);
+        }
+        let notice = (!is_found).then(|| {
+            let (lang, steps) = (ctx.props().lang, format_thousands(MAX_STEPS));
+            let message = strings::NOT_FOUND.fill(lang, &[("what", &description), ("steps", &steps)]);
+            if breakpoint == Some(Breakpoint::Violation) {
+                Notice::no_violation(message, &self.handle.read())
+            } else {
+                Notice::not_found(message)
+            }
+        });
+        self.on_cursor_moved(ctx, notice);
+    }
+}
