@@ -4,22 +4,14 @@ use std::collections::hash_map::DefaultHasher;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 
+use faultscope_testing::proptest_config;
+use proptest::collection::vec;
+use proptest::proptest;
+
 use super::*;
 
 /// Enough updates to fill several branches of the persistent map.
-const ROUNDS: u32 = 30_000;
-
-/// A deterministic xorshift64 generator.
-struct XorShift(u64);
-
-impl XorShift {
-    fn below(&mut self, end: u32) -> u32 {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        u32::try_from(self.0 % u64::from(end)).expect("the remainder should fit in a u32")
-    }
-}
+const ROUNDS: usize = 30_000;
 
 fn hash_of(value: &impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
@@ -54,28 +46,36 @@ fn assert_matches_btree(
     assert_eq!(serde_json::json!(tree), serde_json::json!(persistent));
 }
 
+/// Applies `(key, value, roll)` updates to all three maps, and compares them on each `(start, width)` range in
+/// turn. Early updates mostly insert, and late ones mostly remove.
+fn check_updates(updates: &[(u32, u32, usize)], ranges: &[(u32, u32)]) {
+    let (mut tree, mut map, mut persistent) = (BTreeMap::new(), VecMap::new(), PersistentMap::new());
+    let interval = updates.len().div_ceil(ranges.len());
+    for (round, &(key, value, roll)) in updates.iter().enumerate() {
+        if roll % updates.len() >= round {
+            let old = tree.insert(key, value);
+            assert_eq!((old, old), (map.insert(key, value), persistent.insert(key, value)));
+            assert_eq!(persistent.get(&key), Some(&value));
+        } else {
+            let removed = tree.remove(&key);
+            assert_eq!((removed, removed), (map.remove(&key), persistent.remove(&key)));
+        }
+        if round % interval == 0 {
+            let (from, width) = ranges[round / interval];
+            assert_matches_btree(&tree, &map, &persistent, from, from + width);
+        }
+    }
+}
+
 #[test]
 fn maps_match_btree_map() {
-    let mut rng = XorShift(7);
-    for keys in [8, 60, 900, 30_000] {
-        let (mut tree, mut map, mut persistent) = (BTreeMap::new(), VecMap::new(), PersistentMap::new());
-        for round in 0..ROUNDS {
-            // Early rounds mostly insert, and late rounds mostly remove.
-            let (key, value) = (rng.below(keys), rng.below(100));
-            if rng.below(ROUNDS) >= round {
-                assert_eq!(tree.insert(key, value), map.insert(key, value));
-                assert_eq!(Some(&value), {
-                    persistent.insert(key, value);
-                    persistent.get(&key)
-                });
-            } else {
-                let removed = tree.remove(&key);
-                assert_eq!((removed, removed), (map.remove(&key), persistent.remove(&key)));
-            }
-            if round % (ROUNDS / 60) == 0 {
-                let (from, width) = (rng.below(keys), rng.below(keys));
-                assert_matches_btree(&tree, &map, &persistent, from, from + width);
-            }
+    // Short sequences come first, because they shrink to readable counterexamples.
+    for (cases, len) in [(16, 1..=200), (1, ROUNDS..=ROUNDS)] {
+        for keys in [8_u32, 60, 900, 30_000] {
+            let updates = vec((0..keys, 0..100_u32, 0..ROUNDS), len.clone());
+            proptest!(proptest_config(cases), |(updates in updates, ranges in vec((0..keys, 0..keys), 60))| {
+                check_updates(&updates, &ranges);
+            });
         }
     }
 }
@@ -118,10 +118,7 @@ fn equality_ignores_insertion_order() {
 
 #[test]
 fn sets_match_btree_set() {
-    let mut rng = XorShift(9);
-    let mut random_items = || (0..20).map(|_| rng.below(40)).collect::<Vec<_>>();
-    for _ in 0..50 {
-        let (left, right) = (random_items(), random_items());
+    proptest!(proptest_config(200), |(left in vec(0..40_u32, 0..30), right in vec(0..40_u32, 0..30))| {
         let trees: (BTreeSet<u32>, BTreeSet<u32>) =
             (left.iter().copied().collect(), right.iter().copied().collect());
         let sets: (VecSet<u32>, VecSet<u32>) = (left.into_iter().collect(), right.into_iter().collect());
@@ -131,23 +128,26 @@ fn sets_match_btree_set() {
         assert!(trees.0.intersection(&trees.1).eq(sets.0.intersection(&sets.1)));
         assert_eq!(trees.0.is_subset(&trees.1), sets.0.is_subset(&sets.1));
         assert_eq!(hash_of(&trees.0), hash_of(&sets.0));
-    }
+    });
 }
 
 #[test]
 fn sorts_match_std_stable_sort() {
-    let mut rng = XorShift(11);
     for len in (0..60).chain([1_000]) {
-        let mut items: Vec<(u32, u32)> = (0..len).map(|index| (rng.below(9), index)).collect();
-        let mut expected = items.clone();
-        expected.sort_by_key(|item| item.0);
-        sort_by_key(&mut items, |item| item.0);
-        assert_eq!(items, expected);
-        expected.sort_by(|left, right| right.cmp(left));
-        sort_by(&mut items, |left, right| right.cmp(left));
-        assert_eq!(items, expected);
-        expected.sort();
-        sort(&mut items);
-        assert_eq!(items, expected);
+        proptest!(proptest_config(4), |(keys in vec(0..9_u32, len))| check_sorts(keys));
     }
+}
+
+fn check_sorts(keys: Vec<u32>) {
+    let mut items: Vec<(u32, u32)> = keys.into_iter().zip(0..).collect();
+    let mut expected = items.clone();
+    expected.sort_by_key(|item| item.0);
+    sort_by_key(&mut items, |item| item.0);
+    assert_eq!(items, expected);
+    expected.sort_by(|left, right| right.cmp(left));
+    sort_by(&mut items, |left, right| right.cmp(left));
+    assert_eq!(items, expected);
+    expected.sort();
+    sort(&mut items);
+    assert_eq!(items, expected);
 }

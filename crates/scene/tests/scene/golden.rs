@@ -1,27 +1,17 @@
-//! Golden SVG tests. Regenerate the files with `UPDATE_GOLDEN=1 cargo test -p faultscope-scene` and review
-//! the diff.
-
-use std::fs;
-use std::path::Path;
+//! Golden SVG tests. Regenerate the files with `INSTA_UPDATE=always cargo test -p faultscope-scene` and
+//! review the diff.
 
 use faultscope_scene::{
     ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene, Style, SvgOptions, TextStyle, Theme, out_of_view,
     overlaps, svg,
 };
 
-use crate::xml;
-
 fn assert_golden(name: &str, scene: &Scene, theme: Theme, options: &SvgOptions<'_>) {
     let text = svg(scene, theme, options);
-    assert!(xml::check(&text).is_ok());
+    roxmltree::Document::parse(&text).expect("the SVG should be well-formed");
     assert_eq!(overlaps(scene), []);
     assert_eq!(out_of_view(scene), Vec::<String>::new());
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden").join(name);
-    if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        fs::write(&path, &text).expect("the golden file is written");
-    }
-    let golden = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
-    assert!(golden == text, "{name} differs from its golden file. Actual:\n{text}");
+    insta::assert_snapshot!(name, text);
 }
 
 /// Covers the diagram's elements: leader, candidate, crashed node, selection, messages, partition, strip and
@@ -42,8 +32,8 @@ fn diagram_matches_golden() {
     draw_candidate(&mut scene, candidate);
     draw_down(&mut scene, down);
     draw_strip(&mut scene);
-    assert_golden("stage-light.svg", &scene, Theme::Light, &SvgOptions::default());
-    assert_golden("stage-dark.svg", &scene, Theme::Dark, &SvgOptions::default());
+    assert_golden("diagram-light", &scene, Theme::Light, &SvgOptions::default());
+    assert_golden("diagram-dark", &scene, Theme::Dark, &SvgOptions::default());
 }
 
 fn draw_partition(scene: &mut Scene) {
@@ -224,5 +214,5 @@ fn legend_matches_golden() {
         );
     let options =
         SvgOptions { use_css_variables: true, language: "zh-CN", background: None, id_prefix: "legend-" };
-    assert_golden("legend-tokens.svg", &scene, Theme::Light, &options);
+    assert_golden("legend-tokens", &scene, Theme::Light, &options);
 }

@@ -1,7 +1,6 @@
 //! Integration tests: golden SVGs, properties of random scenes, and consistency with the CSS tokens.
 
-mod generator;
 mod golden;
 mod properties;
+mod strategies;
 mod tokens;
-mod xml;

@@ -1,35 +1,34 @@
 //! Property tests over random scenes.
 
+use std::cell::RefCell;
+
 use faultscope_scene::{
     ColorToken, HitTarget, Layer, Point, Rect, Scene, Shape, Style, SvgOptions, TextStyle, Theme, overlaps,
     svg,
 };
+use faultscope_testing::proptest_config;
+use proptest::prelude::{Just, Strategy, any};
+use proptest::proptest;
+use roxmltree::Document;
 
-use crate::generator::Generator;
-use crate::xml;
+use crate::strategies::{points, scenes, strings};
 
-const SEEDS: u64 = 300;
-
-fn for_each_scene(mut property: impl FnMut(u64, &mut Generator, &Scene)) {
-    for seed in 0..SEEDS {
-        let mut generator = Generator::seeded(seed);
-        let scene = generator.scene(40);
-        property(seed, &mut generator, &scene);
-    }
+/// Checks `property` on random scenes, each with a value from `inputs`. The property may count what it saw.
+fn for_each_scene<S: Strategy>(inputs: S, property: impl FnMut(&Scene, S::Value)) {
+    let property = RefCell::new(property);
+    proptest!(proptest_config(1_200), |(scene in scenes(), input in inputs)| property.borrow_mut()(&scene, input));
 }
 
 #[test]
 fn svg_is_well_formed_and_deterministic() {
     let mut hit_targets = 0;
-    for_each_scene(|seed, generator, scene| {
-        let id = generator.string();
-        let options =
-            SvgOptions { use_css_variables: seed % 2 == 0, id_prefix: &id, ..SvgOptions::default() };
+    for_each_scene((strings(), any::<bool>()), |scene, (id, use_css_variables)| {
+        let options = SvgOptions { use_css_variables, id_prefix: &id, ..SvgOptions::default() };
         let text = svg(scene, Theme::Dark, &options);
-        let counts = xml::check(&text).unwrap_or_else(|error| panic!("seed {seed}: {error}\n{text}"));
-        assert!(counts.elements <= 5 + 2 * scene.len(), "seed {seed}");
-        assert_eq!(text, svg(&scene.clone(), Theme::Dark, &options), "seed {seed}");
-        hit_targets += counts.hit_targets;
+        let document = Document::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
+        assert!(document.descendants().filter(roxmltree::Node::is_element).count() <= 5 + 2 * scene.len());
+        assert_eq!(text, svg(&scene.clone(), Theme::Dark, &options));
+        hit_targets += document.descendants().filter(|node| node.has_attribute("data-subject")).count();
     });
     assert!(hit_targets > 1000, "too few marks were drawn to prove anything: {hit_targets}");
 }
@@ -37,8 +36,7 @@ fn svg_is_well_formed_and_deterministic() {
 /// A mark is never closer to a point than its bounding box is.
 #[test]
 fn distance_and_bounds_agree() {
-    for_each_scene(|seed, generator, scene| {
-        let point = generator.point();
+    for_each_scene(points(), |scene, point| {
         for mark in scene.marks() {
             let bounds = mark.bounds();
             let nearest = Point::new(
@@ -47,7 +45,7 @@ fn distance_and_bounds_agree() {
             );
             let to_box = point.distance(nearest);
             let found = mark.distance(point);
-            assert!(found >= to_box - 1e-6, "seed {seed}: {mark:?} at {point:?}: {found} < {to_box}");
+            assert!(found >= to_box - 1e-6, "{mark:?} at {point:?}: {found} < {to_box}");
         }
     });
 }
@@ -55,8 +53,7 @@ fn distance_and_bounds_agree() {
 #[test]
 fn hit_test_respects_tolerance() {
     let (mut hits, mut misses) = (0, 0);
-    for_each_scene(|seed, generator, scene| {
-        let (point, tolerance) = (generator.point(), generator.between(0.0, 30.0));
+    for_each_scene((points(), 0.0..30.0), |scene, (point, tolerance)| {
         let near = |mark: &&faultscope_scene::Mark| {
             mark.hit_target != HitTarget::None && mark.distance(point) <= tolerance
         };
@@ -65,17 +62,14 @@ fn hit_test_respects_tolerance() {
                 hits += 1;
                 let beats_links =
                     |hit_target| !matches!(hit_target, HitTarget::Link(..) | HitTarget::Partition(_));
-                assert!(scene.marks().filter(near).any(|mark| mark.hit_target == hit_target), "seed {seed}");
+                assert!(scene.marks().filter(near).any(|mark| mark.hit_target == hit_target));
                 if matches!(hit_target, HitTarget::Link(..)) {
-                    assert!(
-                        !scene.marks().filter(near).any(|mark| beats_links(mark.hit_target)),
-                        "seed {seed}"
-                    );
+                    assert!(!scene.marks().filter(near).any(|mark| beats_links(mark.hit_target)));
                 }
             }
             None => {
                 misses += 1;
-                assert_eq!(scene.marks().find(near), None, "seed {seed}");
+                assert_eq!(scene.marks().find(near), None);
             }
         }
     });
@@ -85,7 +79,7 @@ fn hit_test_respects_tolerance() {
 #[test]
 fn overlap_sweep_matches_brute_force() {
     let mut pairs = 0;
-    for_each_scene(|seed, _, scene| {
+    for_each_scene(Just(()), |scene, ()| {
         let texts: Vec<_> = scene
             .marks()
             .filter(|mark| mark.style.is_visible())
@@ -100,7 +94,7 @@ fn overlap_sweep_matches_brute_force() {
                 }
             }
         }
-        assert_eq!(overlaps(scene), expected, "seed {seed}");
+        assert_eq!(overlaps(scene), expected);
         pairs += expected.len();
     });
     assert!(pairs > 20, "too few texts overlapped to prove anything: {pairs}");
@@ -125,7 +119,7 @@ fn invalid_numbers_produce_valid_svg() {
             .text(at, "x", TextStyle::sans(value as f32), style);
         let text = svg(&scene, Theme::Light, &SvgOptions::default());
         assert!(!text.contains("NaN") && !text.contains("inf"), "{text}");
-        xml::check(&text).unwrap_or_else(|error| panic!("{value}: {error}\n{text}"));
+        Document::parse(&text).unwrap_or_else(|error| panic!("{value}: {error}\n{text}"));
         let found = scene.hit_test(Point::default(), 22.0);
         assert!(found.is_none() || found == Some(HitTarget::Node(1)));
     }

@@ -1,14 +1,24 @@
 //! Checks that `static/tokens.css` matches the Rust palette and font stacks.
+//!
+//! `UPDATE_GOLDEN=1 cargo test -p faultscope-scene tokens` generates its colours from `theme.rs`.
 
 use std::collections::BTreeMap;
+use std::fs;
 
 use faultscope_scene::{FontFamily, Theme, theme};
 
-const TOKENS: &str = include_str!("../../../../static/tokens.css");
+const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../static/tokens.css");
+
+/// The opening of each block of colours, with its theme.
+const COLOR_BLOCKS: [(&str, Theme); 3] = [
+    (":root,\n[data-theme=\"light\"] {", Theme::Light),
+    (":root:not([data-theme=\"light\"]) {", Theme::Dark),
+    ("\n[data-theme=\"dark\"] {", Theme::Dark),
+];
 
 /// Returns the style sheet without comments.
-fn declarations() -> String {
-    let mut parts = TOKENS.split("/*");
+fn declarations(css: &str) -> String {
+    let mut parts = css.split("/*");
     let mut plain = parts.next().unwrap_or_default().to_owned();
     for part in parts {
         let (_, after) = part.split_once("*/").expect("unterminated comment in tokens.css");
@@ -29,9 +39,8 @@ fn block<'a>(sheet: &'a str, selector: &str) -> BTreeMap<&'a str, &'a str> {
         .collect()
 }
 
-fn check_theme(selector: &str, theme: Theme) {
-    let sheet = declarations();
-    let found = block(&sheet, selector);
+fn check_theme(sheet: &str, selector: &str, theme: Theme) {
+    let found = block(sheet, selector);
     let expected: BTreeMap<_, _> = theme::all_tokens()
         .map(|color_token| (theme::css_variable(color_token), theme::hex(color_token, theme)))
         .collect();
@@ -39,20 +48,36 @@ fn check_theme(selector: &str, theme: Theme) {
     assert_eq!(expected.len(), 48, "every colour token should have its own CSS variable");
 }
 
-#[test]
-fn light_colors_match_css() {
-    check_theme(":root,\n[data-theme=\"light\"] {", Theme::Light);
+/// Writes a theme's colours into the block for `selector`, keeping its comments and appending new tokens.
+fn write_colors(css: &mut String, selector: &str, theme: Theme) {
+    let start = css.find(selector).expect("the selector should occur in tokens.css");
+    for token in theme::all_tokens() {
+        let (body, _) = css[start..].split_once('}').expect("unterminated block in tokens.css");
+        let name = format!("{}:", theme::css_variable(token));
+        let declaration = format!("{name} {}", theme::hex(token, theme));
+        if let Some(offset) = body.find(&name) {
+            let len = body[offset..].find(';').expect("unterminated declaration in tokens.css");
+            css.replace_range(start + offset..start + offset + len, &declaration);
+        } else {
+            let end = start + body.trim_end().len();
+            css.insert_str(end, &format!("\n  {declaration};"));
+        }
+    }
 }
 
 #[test]
-fn dark_colors_match_css_under_both_selectors() {
-    check_theme(":root:not([data-theme=\"light\"]) {", Theme::Dark);
-    check_theme("\n[data-theme=\"dark\"] {", Theme::Dark);
-}
-
-#[test]
-fn font_stacks_match_css() {
-    let sheet = declarations();
+fn colors_and_font_stacks_match_css() {
+    let mut css = fs::read_to_string(PATH).unwrap().replace("\r\n", "\n");
+    if std::env::var_os("UPDATE_GOLDEN").is_some() {
+        for (selector, theme) in COLOR_BLOCKS {
+            write_colors(&mut css, selector, theme);
+        }
+        fs::write(PATH, &css).unwrap();
+    }
+    let sheet = declarations(&css);
+    for (selector, theme) in COLOR_BLOCKS {
+        check_theme(&sheet, selector, theme);
+    }
     let base = block(&sheet, "\n:root {");
     for family in [FontFamily::Sans, FontFamily::Serif, FontFamily::Mono] {
         assert_eq!(base.get(family.css_variable()), Some(&family.css_font_stack()), "{family:?}");
