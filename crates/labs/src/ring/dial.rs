@@ -308,13 +308,14 @@ impl Dial {
         let mut pen = diagram.scene.pen(Layer::Links, HitTarget::None);
         for (index, column) in columns.iter().enumerate() {
             let turn = (index as f64 + 0.5) / f64::from(self.columns);
+            let direction = Point::default().polar(1.0, turn);
             // Each dot shows the state of the middle key in its group.
             let dots = (column.len() + size / 2) / size;
             for dot in 0..dots {
                 let Some(&state) = column.get((dot * size + size / 2).min(column.len() - 1)) else {
                     continue;
                 };
-                let at = self.center.polar(self.key_radius - dot as f64 * self.row_spacing, turn);
+                let at = self.center + direction * (self.key_radius - dot as f64 * self.row_spacing);
                 pen.circle(at, self.dot_radius, dot_style(state));
             }
         }

@@ -86,7 +86,7 @@ impl<'a> KeyStates<'a> {
                 column.push(state);
             }
         }
-        for column in &mut grouped {
+        for column in grouped.iter_mut().filter(|column| !column.is_sorted()) {
             sort(column);
         }
         grouped

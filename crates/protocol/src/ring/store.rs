@@ -332,7 +332,7 @@ impl Store {
 
     /// Drops the keys that this node does not replicate.
     fn drop_unowned_keys(&mut self, own_id: NodeId) -> u32 {
-        let is_unowned = |key: &u32| !self.view.replicas_next(*key).contains(&own_id);
+        let is_unowned = |key: &u32| !self.view.new_replicas(*key).contains(&own_id);
         let unowned: Vec<u32> = self.items.keys().copied().filter(is_unowned).collect();
         for key in &unowned {
             self.items.remove(key);

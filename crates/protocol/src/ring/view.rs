@@ -266,19 +266,28 @@ impl View {
 
     /// Returns the replicas of `key` before the pending change, owner first.
     pub fn replicas(&self, key: u32) -> Vec<NodeId> {
-        self.cached_replicas(0, (self.members(), &self.tables.0.current), key).into_owned()
+        self.old_replicas(key).into_owned()
     }
 
     /// Returns whether `node` is among the [`View::replicas`] of `key`.
     pub(super) fn is_replica(&self, node: NodeId, key: u32) -> bool {
-        self.cached_replicas(0, (self.members(), &self.tables.0.current), key).contains(&node)
+        self.old_replicas(key).contains(&node)
     }
 
     /// Returns the replicas of `key` after the pending change, owner first.
     pub fn replicas_next(&self, key: u32) -> Vec<NodeId> {
+        self.new_replicas(key).into_owned()
+    }
+
+    fn old_replicas(&self, key: u32) -> Cow<'_, [NodeId]> {
+        self.cached_replicas(0, (self.members(), &self.tables.0.current), key)
+    }
+
+    /// Returns [`View::replicas_next`], without allocating if the key is preloaded.
+    pub(super) fn new_replicas(&self, key: u32) -> Cow<'_, [NodeId]> {
         match &self.tables.0.next {
-            Some((members, placement)) => self.cached_replicas(1, (members, placement), key).into_owned(),
-            None => self.replicas(key),
+            Some((members, placement)) => self.cached_replicas(1, (members, placement), key),
+            None => self.old_replicas(key),
         }
     }
 
@@ -317,7 +326,10 @@ impl View {
         if self.change().is_none() {
             return Vec::new();
         }
-        let (before, after) = (self.replicas(key), self.replicas_next(key));
+        let (before, after) = (self.old_replicas(key), self.new_replicas(key));
+        if before == after {
+            return Vec::new();
+        }
         let is_live = |node: &NodeId| !self.dead().contains(node);
         let survivor = before.iter().copied().find(is_live);
         let mut leaving = before.iter().copied().filter(|node| !after.contains(node));
