@@ -11,9 +11,11 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use faultscope_core::{Effect, Effects, Environment, Input, NodeConfig, NodeId, Protocol};
+use faultscope_core::{DisabledRules, Effect, Effects, Environment, Input, NodeConfig, NodeId, Protocol};
+use faultscope_testing::by_tier;
 
 pub(crate) fn n(number: u16) -> NodeId {
     NodeId::server(number)
@@ -21,6 +23,19 @@ pub(crate) fn n(number: u16) -> NodeId {
 
 pub(crate) fn c(number: u16) -> NodeId {
     NodeId::client(number)
+}
+
+/// Calls `run` with each of `rules` disabled in turn and `seeds` seeds, and names the case that panics.
+///
+/// Disabling a rule may violate properties, which the labs' tests cover, but must never crash a node.
+pub(crate) fn for_each_disabled_rule<T>(rules: &[&str], seeds: u64, run: impl Fn(DisabledRules, u64) -> T) {
+    assert!(!rules.is_empty());
+    for (index, rule) in rules.iter().enumerate() {
+        for seed in 0..by_tier(1, seeds, 10 * seeds) {
+            let result = catch_unwind(AssertUnwindSafe(|| run(DisabledRules(1 << index), seed)));
+            assert!(result.is_ok(), "panicked without {rule}, seed {seed}");
+        }
+    }
 }
 
 /// SplitMix64 (Steele, Lea and Flood 2014).

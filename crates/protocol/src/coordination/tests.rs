@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::*;
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
 
 type Cluster = test_cluster::TestCluster<Coordination, AgreementOracle>;
 type Envelope = test_cluster::Envelope<Message>;
@@ -452,12 +452,9 @@ fn oracle_detects_violations_after_disk_loss() {
     assert!(violations > 0);
 }
 
-/// Checks only for panics. The labs cover the resulting violations.
 #[test]
 fn disabling_a_rule_never_panics() {
-    for index in 0..Rule::SWITCHABLE.len() {
-        for seed in 0..3 {
-            random_run(seed, false, DisabledRules(1 << index));
-        }
-    }
+    for_each_disabled_rule(Rule::SWITCHABLE, 3, |without, seed| {
+        random_run(seed, false, without);
+    });
 }

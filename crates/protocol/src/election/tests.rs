@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use faultscope_core::{Message as _, Note as _};
 
 use super::*;
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
 
 type Cluster = test_cluster::TestCluster<Election, MessageCounts>;
 
@@ -230,7 +230,6 @@ fn restarted_nodes_exchange_epochs() {
     assert_eq!((cluster.leaders(), cluster.leader_view(5).epoch), (vec![5], 3));
 }
 
-/// Checks only for panics. The lab covers the properties that each disabled rule violates.
 #[test]
 fn disabling_a_rule_never_panics() {
     let step_weights = [
@@ -240,14 +239,14 @@ fn disabling_a_rule_never_panics() {
         (2, ChaosStep::Crash),
         (12, ChaosStep::Restart),
     ];
-    for rule_index in 0..Rule::SWITCHABLE.len() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 1, |without, seed| {
         for variant in
             [Variant::RandomMax, Variant::Bully, Variant::Ring, Variant::Znode, Variant::ZnodeSameWord]
         {
-            let params = Params { variant, without: DisabledRules(1 << rule_index), ..Params::default() };
+            let params = Params { variant, without, ..Params::default() };
             let service = if variant.uses_service() { params.service.count } else { 0 };
             let mut cluster = Cluster::new(params, &[(5, PARTICIPANT), (service, 0)], 0);
-            (cluster.rng, cluster.disk_us) = (TestRng(rule_index as u64), 1_000);
+            (cluster.rng, cluster.disk_us) = (TestRng(seed * 64 + u64::from(without.0.ilog2())), 1_000);
             cluster.network =
                 Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 5, duplicate_percent: 5 };
             for step in 0..2_000 {
@@ -256,5 +255,5 @@ fn disabling_a_rule_never_panics() {
                 }
             }
         }
-    }
+    });
 }

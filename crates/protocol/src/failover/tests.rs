@@ -6,7 +6,7 @@ use faultscope_core::Note as _;
 
 use super::*;
 use crate::replication::Write;
-use crate::test_cluster::{self, ChaosStep, Network, TestRng, c, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestRng, c, for_each_disabled_rule, n};
 
 /// A cluster of the sites n1 and n2, the witness n3 and one client.
 type Cluster = test_cluster::TestCluster<Failover, Oracle>;
@@ -243,11 +243,10 @@ fn random_runs_are_safe_unless_a_rule_is_disabled() {
     }
 }
 
-/// The resulting violations are covered by the lab's tests.
 #[test]
 fn disabling_a_rule_never_panics() {
-    for index in 0..Rule::SWITCHABLE.len() {
-        let params = Params { without: DisabledRules(1 << index), ..Params::default() };
-        (0..10).for_each(|seed| drop(random_run(params.clone(), seed)));
-    }
+    for_each_disabled_rule(Rule::SWITCHABLE, 10, |without, seed| {
+        let params = Params { without, ..Params::default() };
+        random_run(params, seed)
+    });
 }

@@ -3,7 +3,7 @@
 use faultscope_core::Note as _;
 
 use super::*;
-use crate::test_cluster::{ChaosStep, Envelope, Network, TestCluster, TestRng, c, n};
+use crate::test_cluster::{ChaosStep, Envelope, Network, TestCluster, TestRng, c, for_each_disabled_rule, n};
 
 /// A single node under test, whose outgoing messages stay queued for inspection.
 struct Fixture {
@@ -173,7 +173,6 @@ fn unsupported_commands_return_wrong_role() {
     assert!(replies.eq([Reply::WrongRole, Reply::WrongRole, Reply::Promoted { epoch: 0 }]));
 }
 
-/// Checks only for panics. The lab covers the resulting violations.
 #[test]
 fn disabling_a_rule_never_panics() {
     let weights = [
@@ -183,21 +182,16 @@ fn disabling_a_rule_never_panics() {
         (2, ChaosStep::Crash),
         (12, ChaosStep::Restart),
     ];
-    for index in 0..Rule::SWITCHABLE.len() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 1, |without, seed| {
         for (variant, servers) in [
             (Variant::Store, (2, STORE)),
             (Variant::Redlock, (3, STORE)),
             (Variant::Znode, (3, SERVICE)),
             (Variant::Chubby, (3, SERVICE)),
         ] {
-            let params = Params {
-                variant,
-                without: DisabledRules(1 << index),
-                stores: servers.0,
-                ..Params::default()
-            };
+            let params = Params { variant, without, stores: servers.0, ..Params::default() };
             let mut cluster: TestCluster<Lock> = TestCluster::new(params, &[(1, RESOURCE), servers], 3);
-            (cluster.rng, cluster.disk_us) = (TestRng(index as u64), 1_000);
+            (cluster.rng, cluster.disk_us) = (TestRng(seed * 64 + u64::from(without.0.ilog2())), 1_000);
             cluster.network =
                 Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 5, duplicate_percent: 5 };
             for step in 0..2_000 {
@@ -206,5 +200,5 @@ fn disabling_a_rule_never_panics() {
                 }
             }
         }
-    }
+    });
 }

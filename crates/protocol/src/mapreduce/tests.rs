@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::Note as _;
 
 use super::*;
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
 
 /// n1 is the master.
 type Table = test_cluster::TestCluster<MapReduce, Results>;
@@ -261,13 +261,12 @@ fn random_runs_terminate_with_correct_counts() {
     }
 }
 
-/// The lab's tests cover the violations that disabling each rule causes.
 #[test]
 fn disabling_a_rule_never_panics() {
-    for index in 0..Rule::SWITCHABLE.len() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
         for output in [Output::Files, Output::Memory] {
-            let params = Params { without: DisabledRules(1 << index), jobs: 1_000, output, ..params() };
-            (0..5).for_each(|seed| drop(random_run(params.clone(), seed)));
+            let params = Params { without, jobs: 1_000, output, ..params() };
+            random_run(params, seed);
         }
-    }
+    });
 }

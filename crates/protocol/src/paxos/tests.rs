@@ -6,7 +6,7 @@ use std::sync::Arc;
 use faultscope_core::{Message as _, Note as _};
 
 use super::*;
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
 
 const INSTANCE: u64 = 1;
 
@@ -324,10 +324,7 @@ fn random_faults_violate_safety_only_in_flawed_variants() {
     }
 }
 
-/// Checks only for panics. The lab covers the properties that each disabled rule violates.
 #[test]
 fn disabling_a_rule_never_panics() {
-    for rule_index in 0..Rule::SWITCHABLE.len() {
-        (0..20).for_each(|seed| drop(random_run(DisabledRules(1 << rule_index), seed)));
-    }
+    for_each_disabled_rule(Rule::SWITCHABLE, 20, random_run);
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::{Note as _, Outcome, Reply as _};
 
 use super::*;
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
 
 /// Five servers and two clients. The replicas of k1 are n1, n2 and n3.
 type Table = test_cluster::TestCluster<Quorum, History>;
@@ -300,13 +300,12 @@ fn overlapping_quorums_prevent_stale_reads() {
     }
 }
 
-/// The lab's tests cover the violations that disabling each rule causes.
 #[test]
 fn disabling_a_rule_never_panics() {
-    for index in 0..Rule::SWITCHABLE.len() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
         for versions in [Versioning::Number, Versioning::Clock, Versioning::Vector] {
-            let params = Params { without: DisabledRules(1 << index), versions, ..Params::default() };
-            (0..5).for_each(|seed| drop(random_run(params.clone(), seed)));
+            let params = Params { without, versions, ..Params::default() };
+            random_run(params, seed);
         }
-    }
+    });
 }

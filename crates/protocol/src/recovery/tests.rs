@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use faultscope_core::{NodeId, Note as _};
 
 use super::*;
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
 
 /// A cluster of three branches and two clients.
 type Cluster = test_cluster::TestCluster<Bank, CompletedOrders>;
@@ -291,13 +291,12 @@ fn money_is_conserved_under_random_faults() {
     }
 }
 
-/// The resulting violations are covered by the lab's tests.
 #[test]
 fn disabling_a_rule_never_panics() {
-    for index in 0..Rule::SWITCHABLE.len() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
         for method in [CheckpointMethod::TwoPhase, CheckpointMethod::Markers, CheckpointMethod::Log] {
-            let params = Params { without: DisabledRules(1 << index), method, ..Params::default() };
-            (0..5).for_each(|seed| drop(random_run(params.clone(), seed)));
+            let params = Params { without, method, ..Params::default() };
+            random_run(params, seed);
         }
-    }
+    });
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::Note as _;
 
 use super::*;
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
 
 /// Data servers n1 to n3, the manager n4 and one client.
 type Table = test_cluster::TestCluster<Replication, SafetyOracle>;
@@ -241,13 +241,12 @@ fn acked_writes_survive_only_with_overlapping_quorums() {
     }
 }
 
-/// The lab's tests cover the violations that disabling each rule causes.
 #[test]
 fn disabling_a_rule_never_panics() {
-    for index in 0..Rule::SWITCHABLE.len() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 10, |without, seed| {
         for mode in [ReplicationMode::Stream, ReplicationMode::Pull] {
-            let params = Params { without: DisabledRules(1 << index), mode, ..Params::default() };
-            (0..10).for_each(|seed| drop(random_run(params.clone(), seed)));
+            let params = Params { without, mode, ..Params::default() };
+            random_run(params, seed);
         }
-    }
+    });
 }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::{Note as _, Outcome, Reply as _};
 
 use super::*;
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
 
 type Cluster = test_cluster::TestCluster<Ring, ReadOracle>;
 
@@ -395,24 +395,20 @@ fn invalid_commands_are_rejected() {
     }
 }
 
-/// The lab's tests cover the violations that disabling each rule causes.
 #[test]
 fn disabling_a_rule_never_panics() {
-    for index in 0..Rule::SWITCHABLE.len() {
-        for seed in 0..6 {
-            let params =
-                Params { without: DisabledRules(1 << index), keys: 80, ..small_params(Algorithm::Ring) };
-            let mut cluster = Cluster::for_ring(params, seed, 5, 3);
-            cluster.network = FAULTY;
-            cluster.add_node(n(8), 0);
-            for (node, body) in [(n(8), Command::Join), (n(2), Command::Leave), (n(3), Command::Leave)] {
-                cluster.command(node, body);
-                cluster.run_workload(300_000, RANDOM_FAULTS);
-            }
-            cluster.command(n(1), Command::Remove { node: n(4) });
-            cluster.run_workload(1_000_000, RANDOM_FAULTS);
+    for_each_disabled_rule(Rule::SWITCHABLE, 6, |without, seed| {
+        let params = Params { without, keys: 80, ..small_params(Algorithm::Ring) };
+        let mut cluster = Cluster::for_ring(params, seed, 5, 3);
+        cluster.network = FAULTY;
+        cluster.add_node(n(8), 0);
+        for (node, body) in [(n(8), Command::Join), (n(2), Command::Leave), (n(3), Command::Leave)] {
+            cluster.command(node, body);
+            cluster.run_workload(300_000, RANDOM_FAULTS);
         }
-    }
+        cluster.command(n(1), Command::Remove { node: n(4) });
+        cluster.run_workload(1_000_000, RANDOM_FAULTS);
+    });
 }
 
 /// Runs a join, a leave and up to `replication_factor − 1` permanent failures under random faults.

@@ -5,7 +5,7 @@ use faultscope_core::DisabledRules;
 
 use super::world::{World, without};
 use crate::commit::{BeginsAt, Command, Params, Reply, Rule, TransferPart, Variant};
-use crate::test_cluster::{ChaosStep, Network, TestRng, c, n};
+use crate::test_cluster::{ChaosStep, Network, TestRng, c, for_each_disabled_rule, n};
 
 const PARTICIPANTS: u16 = 3;
 const CLIENTS: u16 = 2;
@@ -118,14 +118,11 @@ fn runs_are_deterministic() {
     assert_eq!(first.replies, second.replies);
 }
 
-/// Checks only for panics. The lab covers the resulting violations.
 #[test]
 fn disabling_a_rule_never_panics() {
-    for index in 0..Rule::SWITCHABLE.len() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
         for variant in [Variant::TwoPhase, Variant::Cooperative, Variant::ThreePhase, Variant::PaxosCommit] {
-            for seed in 0..5 {
-                run(variant, DisabledRules(1 << index), seed);
-            }
+            run(variant, without, seed);
         }
-    }
+    });
 }

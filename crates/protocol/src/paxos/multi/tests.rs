@@ -6,7 +6,7 @@ use faultscope_core::Note as _;
 
 use super::*;
 use crate::paxos::ACCEPTOR;
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
 
 const CLIENT: NodeId = NodeId::client(1);
 
@@ -136,12 +136,9 @@ fn random_run(without: DisabledRules, seed: u64) -> Cluster {
     cluster
 }
 
-/// Checks only for panics. The lab covers the properties that each disabled rule violates.
 #[test]
 fn disabling_a_rule_never_panics() {
-    for rule_index in 0..Rule::SWITCHABLE.len() {
-        (0..20).for_each(|seed| drop(random_run(DisabledRules(1 << rule_index), seed)));
-    }
+    for_each_disabled_rule(Rule::SWITCHABLE, 20, random_run);
 }
 
 #[test]

@@ -7,7 +7,7 @@ use faultscope_core::NodeId;
 
 use super::super::{Command, Entry, Note, Op, Params, Raft, Reply, Role, Server, Stable, Value};
 use super::{JOINT, MEMBERSHIP, PRE_VOTE, READ_INDEX, Rule, without, without_rule_at};
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
 
 type Cluster = test_cluster::TestCluster<Raft, SafetyOracle>;
 
@@ -269,16 +269,12 @@ fn oracle_detects_flawed_variants() {
     }
 }
 
-/// Checks only for panics. The lab covers the properties that each disabled rule violates.
 #[test]
 fn disabling_a_rule_never_panics() {
     let all_extensions = Params { check_quorum: true, reads: super::ReadMode::Lease, ..JOINT };
-    for rule_index in 0..Rule::SWITCHABLE.len() {
-        for (params, seed) in [all_extensions, MEMBERSHIP, READ_INDEX]
-            .into_iter()
-            .flat_map(|params| (0..5).map(move |seed| (params, seed)))
-        {
-            let _ = run_trial(without_rule_at(params, rule_index), 3, 5, seed);
+    for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
+        for params in [all_extensions, MEMBERSHIP, READ_INDEX] {
+            let _ = run_trial(without_rule_at(params, without.0.ilog2() as usize), 3, 5, seed);
         }
-    }
+    });
 }
