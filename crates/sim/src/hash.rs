@@ -200,6 +200,49 @@ mod tests {
         assert_eq!(bytes(&|hasher| hasher.write_word(7)), 0, "framing words should not be counted");
     }
 
+    #[track_caller]
+    fn assert_hashes_as(value: impl Hash, words: &[u64]) {
+        let mut expected = StableHasher::new(0);
+        words.iter().for_each(|&word| expected.write_word(word));
+        assert_eq!(stable_hash(&value), expected.finish(), "this Rust version changes fingerprints");
+    }
+
+    /// Rust does not guarantee this encoding, but every fingerprint depends on it.
+    #[test]
+    fn derived_hash_writes_discriminant_then_fields() {
+        #[derive(Hash)]
+        enum Message {
+            Ping,
+            Vote { term: u32, granted: bool },
+        }
+        #[derive(Hash)]
+        enum Single {
+            Only(u8),
+        }
+        #[derive(Hash)]
+        struct Fields(u8, u64, u16);
+
+        assert_hashes_as(Message::Ping, &[0]);
+        assert_hashes_as(Message::Vote { term: 7, granted: false }, &[1, 7, 0]);
+        assert_hashes_as(Single::Only(7), &[7]);
+        assert_hashes_as(Fields(7, 8, 9), &[7, 8, 9]);
+    }
+
+    /// Rust does not guarantee these encodings either.
+    #[test]
+    fn std_types_hash_as_assumed() {
+        use std::collections::{BTreeMap, VecDeque};
+
+        assert_hashes_as((None::<u8>, Some(7_u8), ()), &[0, 1, 7]);
+        assert_hashes_as([Ok(7_u8), Err(8_u8)], &[2, 0, 7, 1, 8]);
+        assert_hashes_as((Box::new('a'), std::sync::Arc::new(true), 3..5_u64), &[97, 1, 3, 5]);
+        assert_hashes_as(VecDeque::from([7_u16, 8]), &[2, 7, 8]);
+        assert_hashes_as(BTreeMap::from([(7_u8, 8_u8)]), &[1, 7, 8]);
+        // Strings and integer slices arrive as one block of bytes, to which `write` appends the size.
+        assert_hashes_as("ab", &[0x6261, 2, 0xff]);
+        assert_hashes_as(vec![7_u16, 8], &[2, 0x0008_0007, 4]);
+    }
+
     /// If these golden values change, so do all fingerprints and the behaviour of every link.
     #[test]
     fn matches_golden_values() {

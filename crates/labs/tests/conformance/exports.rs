@@ -206,6 +206,7 @@ fn diagram_frame(width: f64, lang: Lang) -> spacetime::SpacetimeOptions {
 fn spacetime_diagrams_have_no_overlap_or_clipping(lab: &'static Lab) {
     for seed in 3..=by_tier(3, 4, 4) {
         for session in sessions(lab, seed) {
+            let run = session.spec_without_cursor();
             for window in windows(&session) {
                 for (width, lang) in [(1104.0, Lang::En), (640.0, Lang::Zh), (340.0, Lang::En)] {
                     let step = session.run().steps_until(window.until_us).max(1);
@@ -216,7 +217,6 @@ fn spacetime_diagrams_have_no_overlap_or_clipping(lab: &'static Lab) {
                     };
                     let scene = spacetime::render(&session, window, &frame)
                         .expect("the window should be within the step limit");
-                    let run = session.spec_without_cursor();
                     assert_eq!(overlaps(&scene), [], "{run} {window:?} at {width}");
                     assert_eq!(out_of_view(&scene), [""; 0], "{run} {window:?} at {width}");
                 }
@@ -349,7 +349,7 @@ fn cones_are_the_closure_of_program_order_and_messages(lab: &'static Lab) {
         let window = Window { from_us, until_us: from_us + 100_000 };
         let span = Span::from_times(&session, window.from_us, window.until_us);
         let pasts = causal_pasts(&session, span);
-        for (step, past) in &pasts {
+        for (step, past) in pasts.iter().step_by(by_tier(10, 1, 1)) {
             let cone = spacetime::cone(&session, *step, window);
             assert_eq!(
                 cone.past.iter().copied().collect::<BTreeSet<u64>>(),
@@ -368,7 +368,10 @@ fn cones_are_the_closure_of_program_order_and_messages(lab: &'static Lab) {
             past_steps += past.len();
         }
     }
-    assert!(!is_reference(lab) || past_steps > 1_000, "only {past_steps} steps in all causal pasts");
+    assert!(
+        !is_reference(lab) || past_steps > by_tier(100, 1_000, 1_000),
+        "only {past_steps} steps in all causal pasts"
+    );
 }
 
 // Animation.

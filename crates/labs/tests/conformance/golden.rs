@@ -19,6 +19,7 @@ use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::export;
 use faultscope_framework::render::export::{format_fingerprint, states};
+use faultscope_framework::run::link;
 use faultscope_framework::run::session::Session;
 use faultscope_scene::Theme;
 use faultscope_sim::{RunSpec, StableHasher};
@@ -30,6 +31,7 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(runs_are_unchanged),
     once!(every_file_belongs_to_a_lab),
     once!(bad_lines_are_rejected),
+    once!(packed_links_are_unchanged),
     per_lab!(event_log_matches_snapshot),
 ];
 
@@ -204,6 +206,22 @@ fn bad_lines_are_rejected() {
         assert!(replay_stored(&stale, Update::Nothing).is_err());
         assert_eq!(replay_stored(&stale, Update::Presentation).is_err(), is_behavior);
         assert_eq!(replay_stored(&stale, Update::Behavior).as_ref(), Ok(&line));
+    }
+}
+
+/// Each line of `packed_links.txt` holds a `z1.` link and its run spec. The format is frozen, so the file must
+/// never be regenerated.
+fn packed_links_are_unchanged() {
+    let lines = include_str!("../packed_links.txt").lines();
+    let vectors: Vec<_> = lines.filter_map(|line| line.split_once(' ')).collect();
+    assert_eq!(vectors.len(), 3);
+    for (packed, spec) in vectors {
+        assert_eq!(link::decompress(packed), Ok(Some(spec.to_owned())));
+        assert_eq!(link::encode_link(&spec.parse().expect("the run spec should parse")), packed);
+        // After the prefix and the two-byte length, character 6 encodes checksum bits only.
+        let mut corrupt = packed.to_owned();
+        corrupt.replace_range(6..7, if &packed[6..7] == "A" { "B" } else { "A" });
+        assert!(link::decompress(&corrupt).is_err(), "a wrong checksum should be rejected");
     }
 }
 

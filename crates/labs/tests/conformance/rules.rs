@@ -8,7 +8,7 @@ use faultscope_framework::lab::{CodeLine, Correctness, Lab, Variant};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 
-use super::harness::{Check, per_lab};
+use super::harness::{Check, once, per_lab};
 use super::{is_reference, qualified_name, trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
@@ -16,6 +16,7 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(variant_with_disabled_rule_matches_reconfigured_base),
     per_lab!(code_listing_lines_are_executed),
     per_lab!(ablations_violate_only_without_their_rule),
+    once!(rules_without_counterexample_have_a_reason),
 ];
 
 const UNTIL_US: u64 = 4_000_000;
@@ -120,4 +121,20 @@ fn ablations_violate_only_without_their_rule(lab: &'static Lab) {
             "{with_rule} violates {property} even with {rule} enabled"
         );
     }
+}
+
+/// The ablation test skips a rule without a stored run, so each such rule must be listed in `rule_gaps.txt`.
+fn rules_without_counterexample_have_a_reason() {
+    let mut gaps = Vec::new();
+    for lab in faultscope_labs::LABS {
+        let missing = ablation::stored_results(lab).filter(|ablation| ablation.counterexample.is_none());
+        gaps.extend(missing.map(|ablation| format!("{} {} ", lab.id, ablation.rule)));
+    }
+    assert_eq!(gaps.len(), 62, "the number of rules without a counterexample changed");
+    let lines = include_str!("../rule_gaps.txt").lines();
+    for line in lines.filter(|line| !line.is_empty() && !line.starts_with('#')) {
+        let index = gaps.iter().position(|gap| line.trim_end().starts_with(gap));
+        gaps.remove(index.unwrap_or_else(|| panic!("stale, repeated or without a reason: {line}")));
+    }
+    assert!(gaps.is_empty(), "missing from rule_gaps.txt: {gaps:?}");
 }

@@ -23,10 +23,10 @@ fn play(spec: &RunSpec) -> Session {
     session
 }
 
-/// Returns the `--format events` records up to the cursor, without the header.
+/// Returns the `--format events` records of the whole run, without the header.
 fn exported_events(session: &Session) -> Vec<Value> {
     let mut bytes = Vec::new();
-    export::events(session, session.step(), &mut bytes).expect("writing to memory cannot fail");
+    export::events(session, session.len(), &mut bytes).expect("writing to memory cannot fail");
     let text = String::from_utf8(bytes).expect("the export should be UTF-8");
     text.lines().skip(1).map(|event| serde_json::from_str(event).expect("each line should be JSON")).collect()
 }
@@ -71,21 +71,20 @@ fn pending_intervals(events: &[Value]) -> Vec<PendingInterval> {
     intervals.collect()
 }
 
-fn check_statistics(session: &Session) -> Statistics {
-    let (statistics, events, spec) =
-        (session.statistics(), exported_events(session), session.spec_at_cursor());
+fn check_statistics(session: &Session, events: &[Value]) -> Statistics {
+    let (statistics, spec) = (session.statistics(), session.spec_at_cursor());
     let reported: BTreeMap<String, [u64; 3]> = (statistics.kinds.iter())
         .map(|kind| (kind.stats.name.to_owned(), [kind.stats.sent, kind.stats.delivered, kind.stats.lost]))
         .collect();
-    assert_eq!(reported, message_counts(&events), "{spec}");
+    assert_eq!(reported, message_counts(events), "{spec}");
     let in_flight: usize = session.world().messages_in_flight().count();
     assert_eq!(statistics.sum(|kind| kind.in_flight), in_flight as u64, "{spec}");
     let count = |kind: &str| events.iter().filter(|event| str_field(event, "kind") == kind).count() as u64;
     assert_eq!(statistics.timeouts, count("timer"), "{spec}");
     assert_eq!(statistics.commands, count("command"), "{spec}");
-    assert_eq!(statistics.latencies.count(), first_replies(&events).count() as u64, "{spec}");
+    assert_eq!(statistics.latencies.count(), first_replies(events).count() as u64, "{spec}");
 
-    let intervals = pending_intervals(&events);
+    let intervals = pending_intervals(events);
     let replies = || events.iter().filter(|event| str_field(event, "kind") == "reply");
     let reply_times: Vec<u64> = replies().filter_map(|event| event["at_us"].as_u64()).collect();
     let (mut windows, mut answered) = (0, 0);
@@ -103,7 +102,7 @@ fn check_statistics(session: &Session) -> Statistics {
         (windows, answered),
         "{spec}"
     );
-    check_latencies(&statistics, &events, &spec);
+    check_latencies(&statistics, events, &spec);
     statistics
 }
 
@@ -136,10 +135,10 @@ fn statistics_match_exported_events(lab: &'static Lab) {
     let (mut answers, mut losses, mut unavailable) = (0, 0, 0);
     for variant in variants(lab) {
         let mut session = play(&trial(lab, variant, 11, UNTIL_US).spec());
-        let last = session.len();
+        let (last, events) = (session.len(), exported_events(&session));
         for step in [last, last / 3, last * 2 / 3 + 1, 0] {
             session.seek_step(step);
-            let statistics = check_statistics(&session);
+            let statistics = check_statistics(&session, &events[..step as usize]);
             answers += statistics.latencies.count();
             losses += statistics.sum(|kind| kind.stats.lost);
             unavailable += statistics.availability.windows - statistics.availability.answered;

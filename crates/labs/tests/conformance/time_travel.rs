@@ -7,6 +7,7 @@ use faultscope_framework::run::link;
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::{BranchId, Breakpoint, Session, SessionEvent};
 use faultscope_sim::{Action, KeyedRandom, RunSpec, Status, StepKind};
+use faultscope_testing::by_tier;
 
 use super::harness::{Check, once, per_lab};
 use super::{reference_lab, trial, variants, variants_before};
@@ -232,10 +233,11 @@ fn comparison_finds_divergence_point(lab: &'static Lab) {
 fn run_until_stops_at_first_match(lab: &'static Lab) {
     const MAX_STEPS: u64 = 2_000;
     let (n1, n2) = (NodeId::server(1), NodeId::server(2));
-    for session in fault_free_sessions(lab, 8) {
+    for mut session in fault_free_sessions(lab, 8) {
         let mut full_run = session.clone();
         full_run.play_ahead(u64::MAX, 4_000);
         let start = session.len() - session.len() / 4;
+        session.seek_step(start);
         let predicates = ["event timer at n1", "any.status = down", "time >= 1900ms", "all.status = up"];
         let stops = [
             Breakpoint::Message,
@@ -246,11 +248,13 @@ fn run_until_stops_at_first_match(lab: &'static Lab) {
             Breakpoint::Decision,
         ];
         let rules = session.lab().rules.iter().map(|rule| Breakpoint::Rule(rule.id));
-        for stop in stops.into_iter().chain(rules.take(3)) {
-            let (mut first, mut before) = (None, None);
-            full_run.run().replay(1, start + MAX_STEPS, |_, step| {
+        // Each breakpoint with its first match after `start` and its last match before it.
+        let mut expected: Vec<_> =
+            stops.into_iter().chain(rules.take(3)).map(|stop| (stop, None, None)).collect();
+        full_run.run().replay(1, start + MAX_STEPS, |_, step| {
+            for (stop, first, before) in &mut expected {
                 let is_message = matches!(step.kind, StepKind::Deliver | StepKind::Lost);
-                let is_match = match stop {
+                let is_match = match *stop {
                     Breakpoint::Message => is_message,
                     Breakpoint::MessageTo(node) => is_message && step.node == Some(node),
                     Breakpoint::MessageFrom(node) => is_message && step.from == Some(node),
@@ -261,13 +265,14 @@ fn run_until_stops_at_first_match(lab: &'static Lab) {
                     Breakpoint::Rule(id) => step.notes.iter().any(|note| note.rules().contains(&id)),
                 };
                 if is_match && step.number < start {
-                    before = Some(step.number);
+                    *before = Some(step.number);
                 } else if is_match && step.number > start {
-                    first = first.or(Some(step.number));
+                    first.get_or_insert(step.number);
                 }
-            });
+            }
+        });
+        for (stop, first, before) in expected {
             let mut runner = session.clone();
-            runner.seek_step(start);
             assert_eq!(runner.run_to(stop, MAX_STEPS), first.is_some(), "{stop:?} in {}", session.spec());
             assert_eq!(runner.step(), first.unwrap_or(start), "{stop:?} in {}", session.spec());
             assert_eq!(
@@ -282,7 +287,6 @@ fn run_until_stops_at_first_match(lab: &'static Lab) {
         for text in predicates {
             let predicate = session.parse_predicate(text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
             let mut runner = session.clone();
-            runner.seek_step(start);
             let mut held =
                 predicate.holds(runner.variant(), &runner.run().state_after(start), None).is_some();
             let mut first = None;
@@ -324,7 +328,7 @@ fn invalid_predicate_is_rejected(lab: &'static Lab) {
 /// A run with random actions round-trips through its spec, including cursor, panels and fingerprint.
 fn run_spec_round_trips_with_random_actions(lab: &'static Lab) {
     for (number, variant) in (variants_before(lab)..).zip(variants(lab)) {
-        for round in 0..3_u64 {
+        for round in 0..by_tier(1, 3, 30_u64) {
             let seed = round * 1_000 + number;
             let draw = |purpose: &str, below: u32| KeyedRandom::new(seed, purpose, 0, 0).below(below);
             let mut session = faultscope_labs::open_spec(&trial(lab, variant, seed, 1_000_000).spec())
