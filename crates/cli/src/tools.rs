@@ -34,8 +34,8 @@ pub(crate) fn run(argv: &[String], out: &mut dyn Write) -> Result<CliOutcome, Cl
     }
     let mut read = |path: &str| match read_file(path) {
         Ok(text) => Ok(text),
-        Err(CliError::Input(line)) => Err(line),
-        Err(CliError::Output(error)) => Err(error.to_string()),
+        Err(CliError::Input(line)) => Err(ToolError::Input(line)),
+        Err(CliError::Output(error)) => Err(ToolError::Output(error)),
     };
     match (found.run)(arguments, &mut read, out) {
         Ok(()) => Ok(CliOutcome::Passed),

@@ -242,15 +242,6 @@ impl<'a, K: Ord, V> Entry<'a, K, V> {
     {
         self.or_insert_with(V::default)
     }
-
-    /// Modifies the value in place if the entry is occupied.
-    #[must_use]
-    pub fn and_modify(self, modify: impl FnOnce(&mut V)) -> Self {
-        if let Some(value) = self.map.get_mut(&self.key) {
-            modify(value);
-        }
-        self
-    }
 }
 
 impl<K, V> Default for VecMap<K, V> {

@@ -9,6 +9,18 @@ use serde::{Serialize, Serializer};
 /// The id of a node. Ids are assigned in increasing order and never reused within a run.
 ///
 /// Servers sort before clients, and each group sorts by number.
+///
+/// # Examples
+///
+/// ```
+/// use faultscope_core::NodeId;
+///
+/// let server: NodeId = "n2".parse()?;
+/// assert_eq!(server, NodeId::server(2));
+/// assert_eq!(NodeId::client(1).to_string(), "c1");
+/// assert!(server < NodeId::client(1));
+/// # Ok::<(), faultscope_core::ParseNodeIdError>(())
+/// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId(u16);
 
@@ -76,7 +88,8 @@ impl Serialize for NodeId {
 }
 
 /// The error returned when a string is not a valid node id.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("invalid node id: expected a server such as n1 or a client such as c1")]
 pub struct ParseNodeIdError;
 
 impl FromStr for NodeId {

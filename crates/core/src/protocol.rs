@@ -101,6 +101,70 @@ impl Note for Uninhabited {
 ///
 /// All nodes of a world share one implementing type. Roles (server, client, coordinator) are variants of that
 /// type, selected from the [`NodeConfig`].
+///
+/// # Examples
+///
+/// A server that sends a heartbeat to its peers every 100 ms and counts those it receives:
+///
+/// ```
+/// use faultscope_core::{Effects, Input, Message, Protocol, Timer, Uninhabited};
+/// use serde::Serialize;
+///
+/// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+/// pub struct Heartbeat;
+///
+/// impl Message for Heartbeat {
+///     fn name(&self) -> &'static str {
+///         "Heartbeat"
+///     }
+///
+///     fn is_reply(&self) -> bool {
+///         false
+///     }
+/// }
+///
+/// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+/// pub struct Tick;
+///
+/// impl Timer for Tick {
+///     fn name(&self) -> &'static str {
+///         "tick"
+///     }
+/// }
+///
+/// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+/// pub struct Server {
+///     pub received: u64,
+/// }
+///
+/// impl Protocol for Server {
+///     type Message = Heartbeat;
+///     type Timer = Tick;
+///     type Command = Uninhabited;
+///     type Reply = Uninhabited;
+///     type Note = Uninhabited;
+///     type Params = ();
+///     type Stable = ();
+///
+///     fn boot(_stable: (), fx: &mut Effects<'_, Self>) -> Self {
+///         fx.set_timer(Tick, 100_000);
+///         Self { received: 0 }
+///     }
+///
+///     fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
+///         match input {
+///             Input::Timer(Tick) => {
+///                 for peer in fx.node_config().peers() {
+///                     fx.send(peer, Heartbeat);
+///                 }
+///                 fx.set_timer(Tick, 100_000);
+///             }
+///             Input::Message { .. } => self.received += 1,
+///             Input::Command { body, .. } => match body {},
+///         }
+///     }
+/// }
+/// ```
 pub trait Protocol: PlainData {
     /// The messages exchanged between nodes.
     type Message: Message;

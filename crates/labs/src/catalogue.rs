@@ -68,7 +68,8 @@ impl LabSummary {
 }
 
 /// The error returned when a lab's chunk fails to load.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("failed to load the lab's WebAssembly chunk")]
 pub struct LoadError;
 
 impl From<wasm_split_helpers::SplitLoaderError> for LoadError {
@@ -182,6 +183,20 @@ pub fn unknown_lab_error(id: &str) -> OpenError {
 ///
 /// # Errors
 /// Returns an [`OpenError`] that describes and locates the problem in the spec.
+///
+/// # Examples
+///
+/// ```
+/// // Raft with seed 42, in which n2 crashes after 150 ms.
+/// let mut session = faultscope_labs::open("raft:basic;r1;s42;@150000crash.n2")?;
+/// session.advance(2_000_000, 100_000);
+/// assert!(session.properties().iter().all(|property| !property.is_violated()));
+///
+/// // The session's link reproduces the run exactly.
+/// let replay = faultscope_labs::open(&session.link())?;
+/// assert_eq!(replay.world().fingerprint(), session.world().fingerprint());
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 pub fn open(link: &str) -> Result<Session, OpenError> {
     open_with(link, Session::open)
 }

@@ -19,6 +19,17 @@ const TEXT_PRIORITY: [Layer; Layer::ALL.len()] = [
 /// A drawing with a size, an accessible label and marks in paint order.
 ///
 /// Marks are stored per layer in insertion order, so painting needs no sorting.
+///
+/// # Examples
+///
+/// ```
+/// use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Scene, Style};
+///
+/// let mut scene = Scene::new(200.0, 120.0, "One server");
+/// let center = Point::new(100.0, 60.0);
+/// scene.pen(Layer::Nodes, HitTarget::Node(1)).circle(center, 30.0, Style::fill(ColorToken::Epoch(1)));
+/// assert_eq!(scene.hit_test(center, 22.0), Some(HitTarget::Node(1)));
+/// ```
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scene {
     /// Width in pixels.

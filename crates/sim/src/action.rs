@@ -3,8 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 
-use crate::nemesis::FaultKind;
-use crate::network::{Latency, Links};
+use crate::network::{Latency, Links, MessageId};
 
 /// The point at which an action is applied: a virtual time and a position among the steps at that time.
 ///
@@ -17,15 +16,77 @@ pub struct ActionTime {
     pub after_steps: u32,
 }
 
-/// Identifies a message by link and sequence number: `n1-n3.7` is the seventh message from n1 to n3.
+/// A kind of fault that the nemesis can inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct MessageId {
-    /// The sender.
-    pub from: NodeId,
-    /// The receiver.
-    pub to: NodeId,
-    /// The 1-based sequence number on the link.
-    pub ordinal: u64,
+pub enum FaultKind {
+    /// Crashes a server and restarts it later. A random prefix of its pending writes survives.
+    Crash,
+    /// Crashes a client and restarts it later.
+    CrashClient,
+    /// Pauses a node and resumes it later.
+    Pause,
+    /// Partitions the nodes into two groups and heals the partition later.
+    Partition,
+    /// Blocks one direction between two groups and heals it later.
+    OneWayPartition,
+    /// Temporarily drops messages on all links.
+    Loss,
+    /// Temporarily duplicates messages on all links.
+    Duplication,
+    /// Temporarily raises latency and jitter, so that messages overtake each other.
+    Latency,
+    /// Temporarily slows down one disk.
+    SlowDisk,
+    /// Temporarily reorders messages on all links.
+    Reordering,
+    /// Temporarily adds processing time to each input of a server.
+    SlowProcessor,
+    /// Temporarily skews a node's clock.
+    Clock,
+    /// Crashes a server and restarts it later with an empty disk.
+    LostDisk,
+}
+
+impl FaultKind {
+    /// All fault kinds.
+    pub const ALL: [Self; 13] = [
+        Self::Crash,
+        Self::CrashClient,
+        Self::Pause,
+        Self::Partition,
+        Self::OneWayPartition,
+        Self::Loss,
+        Self::Duplication,
+        Self::Latency,
+        Self::SlowDisk,
+        Self::Reordering,
+        Self::SlowProcessor,
+        Self::Clock,
+        Self::LostDisk,
+    ];
+
+    /// The crash-recovery model in an asynchronous, lossy network: every kind but lost disks.
+    pub const CRASH_RECOVERY: [Self; 12] = [
+        Self::Crash,
+        Self::CrashClient,
+        Self::Pause,
+        Self::Partition,
+        Self::OneWayPartition,
+        Self::Loss,
+        Self::Duplication,
+        Self::Latency,
+        Self::SlowDisk,
+        Self::Reordering,
+        Self::SlowProcessor,
+        Self::Clock,
+    ];
+
+    /// The crash-recovery model without client crashes.
+    pub const WITHOUT_CLIENTS: [Self; 11] = {
+        let [crash, mut kinds @ ..] = Self::CRASH_RECOVERY;
+        kinds[0] = crash;
+        kinds
+    };
 }
 
 /// An intervention in the world by a user or a script.

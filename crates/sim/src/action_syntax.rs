@@ -8,8 +8,8 @@ use std::fmt::{self, Display, Write};
 
 use faultscope_core::NodeId;
 
-use crate::action::{Action, InboxOrder, MessageId, NodeAction};
-use crate::network::{Latency, LatencyDistribution, Links};
+use crate::action::{Action, InboxOrder, NodeAction};
+use crate::network::{Latency, LatencyDistribution, Links, MessageId};
 use crate::run_spec::{MAX_TIME_US, ParseErrorKind, abbreviate, is_word, parse_number, parse_time_us};
 
 /// The maximum number of nodes on one side of a partition.

@@ -17,7 +17,6 @@ use faultscope_core::{
 };
 use serde_json::Value;
 
-use crate::NodeSpec;
 use crate::hash::{StableHasher, stable_hash};
 
 /// A type-erased protocol value: a message, command, reply, note or stable state.
@@ -440,10 +439,22 @@ impl<P: Protocol> MachineCore for TypedMachine<P> {
     }
 }
 
-/// An error from parsing a command.
+/// The identity and placement of an initial node.
 #[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeSpec {
+    /// The node's id.
+    pub id: NodeId,
+    /// The lab-defined role.
+    pub role: u8,
+    /// The rack or site, from 0.
+    pub zone: u16,
+}
+
+/// An error from parsing a command.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ParseCommandError {
     /// The command name is not recognised.
+    #[error("unknown command “{word}”")]
     Unknown {
         /// The unrecognised name.
         word: String,
@@ -451,6 +462,7 @@ pub enum ParseCommandError {
         known: Vec<&'static str>,
     },
     /// An argument is missing, unexpected or invalid.
+    #[error("invalid argument “{word}”: expected {expected}")]
     Argument {
         /// The argument's name, or the offending token.
         word: String,

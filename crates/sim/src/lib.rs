@@ -7,10 +7,11 @@
 //!
 //! To stay deterministic, the crate never reads the system clock, stores floats in its state or iterates over
 //! a hash map. It is independent of any protocol, renderer or language: errors and evidence are plain values
-//! that higher layers format.
+//! that higher layers localise.
 
 mod action;
 mod action_syntax;
+mod config;
 mod erased;
 mod hash;
 mod index;
@@ -25,22 +26,24 @@ mod run_stats;
 mod search;
 mod world;
 
-pub use action::{Action, ActionTime, InboxOrder, MessageId, NodeAction, ScheduledAction, sort_by_time};
+pub use action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
+pub use config::SimConfig;
 pub use erased::{
-    ClientWorkload, Factory, Machine, MachineCore, MakeCommand, ParseCommandError, Payload, TypedFactory,
+    ClientWorkload, Factory, Machine, MachineCore, MakeCommand, NodeSpec, ParseCommandError, Payload,
+    TypedFactory,
 };
 pub use hash::{KeyedRandom, StableHasher, stable_hash};
 pub use index::{Entries, IndexEntry};
 pub use monitor::{
     Evidence, FnMonitor, Monitor, MonitorStatus, NodeDigestFn, Observation, Property, PropertyKind,
 };
-pub use nemesis::{FaultKind, Nemesis};
+pub use nemesis::Nemesis;
 pub use network::{
     DeliveryOutcome, DroppedMessage, InFlightMessage, Latency, LatencyDistribution, LinkConfig, Links,
-    NetworkConfig, NetworkPartition,
+    MessageId, NetworkConfig, NetworkPartition,
 };
 pub use node::{ArmedTimer, ClockSkew, DiskConfig, Node, PendingWrite, Status};
-pub use run::{NodeSpec, Run, SimConfig, SimState};
+pub use run::{Run, SimState};
 pub use run_spec::{
     MAX_ACTIONS, MAX_PANELS, MAX_POSITIONS, MAX_SETTINGS, MAX_SPEC_BYTES, MAX_TIME_US, NodePosition,
     ParseError, ParseErrorKind, REVISION, RunSpec, is_panel_id,

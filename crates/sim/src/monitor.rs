@@ -192,6 +192,31 @@ impl ChangeFilter {
 }
 
 /// A property of a run, with its monitor and current status.
+///
+/// # Examples
+///
+/// Check the (false) invariant that no server receives more than three heartbeats:
+///
+/// ```
+/// # mod heartbeat { include!(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/doc/heartbeat.rs")); }
+/// use std::sync::Arc;
+///
+/// use faultscope_sim::{FnMonitor, Observation, Property, PropertyKind, Run, SimConfig};
+/// use heartbeat::Server;
+///
+/// let monitor = FnMonitor::boxed((), |_state, world, _step| {
+///     let mut servers = world.servers();
+///     match servers.find(|node| node.machine::<Server>().is_some_and(|server| server.received > 3)) {
+///         Some(node) => Observation::Triggered(vec![("node", node.id.to_string())]),
+///         None => Observation::Held,
+///     }
+/// });
+/// let properties = vec![Property::new("at-most-three", PropertyKind::Always, monitor)];
+///
+/// let mut run = Run::new(Arc::new(SimConfig { properties, ..heartbeat::config() }), Vec::new());
+/// run.play_until(1_000_000, u64::MAX);
+/// assert!(run.head().properties[0].is_violated());
+/// ```
 pub struct Property {
     /// The id under which the lab defines the property's strings.
     pub id: &'static str,

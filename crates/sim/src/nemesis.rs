@@ -4,83 +4,10 @@ use std::ops::Range;
 
 use faultscope_core::NodeId;
 
-use crate::action::{Action, ActionTime, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
+use crate::action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
+use crate::config::SimConfig;
 use crate::hash::KeyedRandom;
 use crate::network::{Latency, LatencyDistribution, Links};
-use crate::run::SimConfig;
-
-/// A kind of fault that the nemesis can inject.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum FaultKind {
-    /// Crashes a server and restarts it later. A random prefix of its pending writes survives.
-    Crash,
-    /// Crashes a client and restarts it later.
-    CrashClient,
-    /// Pauses a node and resumes it later.
-    Pause,
-    /// Partitions the nodes into two groups and heals the partition later.
-    Partition,
-    /// Blocks one direction between two groups and heals it later.
-    OneWayPartition,
-    /// Temporarily drops messages on all links.
-    Loss,
-    /// Temporarily duplicates messages on all links.
-    Duplication,
-    /// Temporarily raises latency and jitter, so that messages overtake each other.
-    Latency,
-    /// Temporarily slows down one disk.
-    SlowDisk,
-    /// Temporarily reorders messages on all links.
-    Reordering,
-    /// Temporarily adds processing time to each input of a server.
-    SlowProcessor,
-    /// Temporarily skews a node's clock.
-    Clock,
-    /// Crashes a server and restarts it later with an empty disk.
-    LostDisk,
-}
-
-impl FaultKind {
-    /// All fault kinds.
-    pub const ALL: [Self; 13] = [
-        Self::Crash,
-        Self::CrashClient,
-        Self::Pause,
-        Self::Partition,
-        Self::OneWayPartition,
-        Self::Loss,
-        Self::Duplication,
-        Self::Latency,
-        Self::SlowDisk,
-        Self::Reordering,
-        Self::SlowProcessor,
-        Self::Clock,
-        Self::LostDisk,
-    ];
-
-    /// The crash-recovery model in an asynchronous, lossy network: every kind but lost disks.
-    pub const CRASH_RECOVERY: [Self; 12] = [
-        Self::Crash,
-        Self::CrashClient,
-        Self::Pause,
-        Self::Partition,
-        Self::OneWayPartition,
-        Self::Loss,
-        Self::Duplication,
-        Self::Latency,
-        Self::SlowDisk,
-        Self::Reordering,
-        Self::SlowProcessor,
-        Self::Clock,
-    ];
-
-    /// The crash-recovery model without client crashes.
-    pub const WITHOUT_CLIENTS: [Self; 11] = {
-        let [crash, mut kinds @ ..] = Self::CRASH_RECOVERY;
-        kinds[0] = crash;
-        kinds
-    };
-}
 
 /// The configuration of a random fault schedule.
 #[derive(Clone, Debug)]

@@ -5,9 +5,19 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 
-use crate::action::MessageId;
 use crate::erased::Payload;
 use crate::hash::{KeyedRandom, RandomStream};
+
+/// Identifies a message by link and sequence number: `n1-n3.7` is the seventh message from n1 to n3.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct MessageId {
+    /// The sender.
+    pub from: NodeId,
+    /// The receiver.
+    pub to: NodeId,
+    /// The 1-based sequence number on the link.
+    pub ordinal: u64,
+}
 
 /// The probability distribution of a link's latency.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -389,11 +389,6 @@ impl Node {
         self.inbox.remove(first.unwrap_or(0))
     }
 
-    /// Returns the number of sends, replies and notes waiting for a forced write.
-    pub fn waiting_outputs(&self) -> usize {
-        self.outbox.len()
-    }
-
     /// Estimates memory use in bytes, ignoring sharing.
     pub(crate) fn estimated_bytes(&self) -> u32 {
         let links = self.links.unshared_bytes(None);

@@ -6,54 +6,13 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-
 use crate::action::{Action, ActionTime, ScheduledAction, sort_by_time};
-use crate::erased::Factory;
+use crate::config::SimConfig;
 use crate::index::{Entries, Index, IndexEntry};
 use crate::monitor::{ChangeFilter, Property};
-use crate::network::NetworkConfig;
-use crate::node::{DiskConfig, EffectList};
+use crate::node::EffectList;
 use crate::run_stats::RunStats;
 use crate::world::{Step, World};
-
-/// The identity and placement of an initial node.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NodeSpec {
-    /// The node's id.
-    pub id: NodeId,
-    /// The lab-defined role.
-    pub role: u8,
-    /// The rack or site, from 0.
-    pub zone: u16,
-}
-
-/// The initial configuration of a run.
-pub struct SimConfig {
-    /// The seed of all randomness.
-    pub seed: u64,
-    /// The initial nodes: servers, then clients, each sorted by number.
-    pub nodes: Vec<NodeSpec>,
-    /// The servers that every node knows about at boot.
-    pub servers: Arc<[NodeId]>,
-    /// The ids of the client nodes.
-    pub clients: Arc<[NodeId]>,
-    /// The maximum number of servers, including those that join later with role 0.
-    pub max_servers: usize,
-    /// The factory that creates nodes and parses commands.
-    pub factory: Arc<dyn Factory>,
-    /// The default link behaviour.
-    pub network: NetworkConfig,
-    /// The default disk behaviour.
-    pub disk: DiskConfig,
-    /// Whether scheduling is manual after boot, so that every delivery, timer and write completion requires
-    /// an action.
-    pub manual: bool,
-    /// The properties to check.
-    pub properties: Vec<Property>,
-    /// Groups of interchangeable nodes: permuting a group's ids maps any execution to another valid one.
-    pub symmetry: Vec<Vec<NodeId>>,
-}
 
 /// The complete simulation state after a step.
 #[derive(Clone)]
@@ -82,6 +41,27 @@ const MIN_SNAPSHOT_INTERVAL: u64 = 512;
 const FREE_INTERVAL: u64 = 16;
 
 /// An execution that supports stepping, seeking and adding actions.
+///
+/// # Examples
+///
+/// Crash one of two servers that exchange heartbeats, then go back to the step before the crash:
+///
+/// ```
+/// # mod heartbeat { include!(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/doc/heartbeat.rs")); }
+/// use std::sync::Arc;
+///
+/// use faultscope_core::NodeId;
+/// use faultscope_sim::{Action, Run};
+///
+/// let mut run = Run::new(Arc::new(heartbeat::config()), Vec::new());
+/// run.play_until(500_000, u64::MAX);
+/// let (step, fingerprint) = (run.len(), run.head().world.fingerprint());
+///
+/// run.apply_action(500_000, Action::Crash { node: NodeId::server(2), keep: 0 });
+/// run.play_until(1_000_000, u64::MAX);
+/// assert!(run.len() > step);
+/// assert_eq!(run.state_after(step).world.fingerprint(), fingerprint);
+/// ```
 #[derive(Clone)]
 pub struct Run {
     config: Arc<SimConfig>,

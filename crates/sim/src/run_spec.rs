@@ -48,6 +48,20 @@ const MAX_VALUE_WORDS: usize = 512;
 const MAX_VALUE_WORD_LEN: usize = 256;
 
 /// A parsed run spec that has not been validated against a lab.
+///
+/// # Examples
+///
+/// ```
+/// use faultscope_core::NodeId;
+/// use faultscope_sim::{Action, RunSpec};
+///
+/// let text = "raft:basic;r1;s42;servers=5;@153200crash.n2";
+/// let spec: RunSpec = text.parse()?;
+/// assert_eq!(spec.seed, 42);
+/// assert_eq!(spec.actions[0].action, Action::Crash { node: NodeId::server(2), keep: 0 });
+/// assert_eq!(spec.to_string(), text);
+/// # Ok::<(), faultscope_sim::ParseError>(())
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunSpec {
     /// The lab's id.
@@ -76,7 +90,8 @@ pub struct RunSpec {
 pub type NodePosition = (NodeId, u16, u16);
 
 /// An error from parsing a run spec.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("character {}: {kind}", .offset + 1)]
 pub struct ParseError {
     /// The 0-based character offset of the offending field.
     pub offset: usize,
@@ -85,31 +100,43 @@ pub struct ParseError {
 }
 
 /// The cause of a [`ParseError`].
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ParseErrorKind {
     /// The spec exceeds this many bytes.
+    #[error("the run spec exceeds {0} bytes")]
     TooLong(usize),
     /// The spec has more than this many actions.
+    #[error("more than {0} actions")]
     TooManyActions(usize),
     /// The spec has more than this many panels.
+    #[error("more than {0} panels")]
     TooManyPanels(usize),
     /// The spec has more than this many settings.
+    #[error("more than {0} settings")]
     TooManySettings(usize),
     /// The spec does not start with `lab:variant`.
+    #[error("expected lab:variant")]
     MissingLab,
     /// The spec has this unsupported revision.
+    #[error("unsupported revision {0}")]
     UnsupportedRevision(u32),
     /// A field is not recognised.
+    #[error("unknown field “{0}”")]
     UnknownField(String),
     /// A field occurs twice.
+    #[error("duplicate field “{0}”")]
     DuplicateField(String),
     /// A number was expected.
+    #[error("invalid number “{0}”")]
     BadNumber(String),
     /// A time exceeds this limit, in microseconds.
+    #[error("the time exceeds {0} µs")]
     TimeOutOfRange(u64),
     /// A verb is not recognised. Includes the valid verbs.
+    #[error("unknown action “{0}”")]
     UnknownVerb(String, &'static [&'static str]),
     /// An action or field has invalid arguments. Includes the expected syntax.
+    #[error("invalid arguments: expected {0}")]
     BadArguments(&'static str),
 }
 

@@ -17,14 +17,14 @@ use faultscope_core::collections::VecMap;
 pub(crate) use search_support::MessageDigest;
 
 use crate::action::Action;
-use crate::erased::{ErasedEffect, ErasedInput, Payload, TimerSlot};
+use crate::config::SimConfig;
+use crate::erased::{ErasedEffect, ErasedInput, NodeSpec, Payload, TimerSlot};
 use crate::hash::{KeyedRandom, StableHasher};
 use crate::network::{
     DeliveryOutcome, DroppedMessage, InFlightMessage, InFlightMessages, NetworkConfig, NetworkPartition,
     link_stream_id,
 };
 use crate::node::{EffectList, Node, Outgoing, PendingWrite, QueuedInput, Status};
-use crate::run::{NodeSpec, SimConfig};
 
 /// The kind of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

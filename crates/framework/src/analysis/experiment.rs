@@ -8,8 +8,6 @@ mod chart;
 mod estimate;
 mod report;
 
-use std::fmt::{self, Display};
-
 pub use chart::chart;
 pub use estimate::Estimate;
 use faultscope_sim::KeyedRandom;
@@ -39,7 +37,8 @@ pub struct ExperimentRun {
 }
 
 /// An error from configuring an experiment.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message(Lang::En))]
 pub enum ExperimentError {
     /// No experiment has this name.
     Unknown {
@@ -71,12 +70,6 @@ impl ExperimentError {
                 text.fill(lang, &[("most", &MAX_TRIALS.to_string())])
             }
         }
-    }
-}
-
-impl Display for ExperimentError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message(Lang::En))
     }
 }
 

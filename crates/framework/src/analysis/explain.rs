@@ -86,6 +86,8 @@ enum Outcome {
 }
 
 /// The current batch has no replays left.
+#[derive(Debug, thiserror::Error)]
+#[error("the replay budget is exhausted")]
 struct OutOfBudget;
 
 /// An incremental search for the causes of one violation.

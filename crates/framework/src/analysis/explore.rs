@@ -163,21 +163,6 @@ impl Explorer {
         Some(self.lab.describe_evidence(explored.id, explored.evidence()?, lang))
     }
 
-    /// Summarises the progress counters.
-    pub fn describe_progress(&self, lang: Lang) -> String {
-        let Progress { generated, unique, depth, queued, .. } = self.progress();
-        let values = [generated, unique, u64::from(depth), queued].map(|value| value.to_string());
-        strings::SEARCH_PROGRESS.fill(
-            lang,
-            &[
-                ("generated", &values[0]),
-                ("unique", &values[1]),
-                ("depth", &values[2]),
-                ("waiting", &values[3]),
-            ],
-        )
-    }
-
     /// States whether the search was exhaustive and, if not, why.
     pub fn describe_completeness(&self, lang: Lang) -> String {
         let progress = self.progress();

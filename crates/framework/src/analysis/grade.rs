@@ -38,7 +38,8 @@ pub enum Grade {
 }
 
 /// The reason for rejecting a submission.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message(Lang::En))]
 pub enum Rejection {
     /// The run cannot be opened, or comes from another version.
     Run(OpenError),

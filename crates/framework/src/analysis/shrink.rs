@@ -81,6 +81,8 @@ fn ddmin_from<T: Clone>(
     (items, true)
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("the replay budget is exhausted")]
 struct OutOfBudget;
 
 /// Finds a chunk or complement that still fails, and returns it with the next granularity.

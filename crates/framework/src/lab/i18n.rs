@@ -115,7 +115,7 @@ pub fn unknown_name_message(text: LocalizedText, word: &str, known: &[&str], lan
 /// it as a segment, as `raft/leader-crash` has `leader-crash`.
 pub fn closest_match<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let max_distance = (word.chars().count() / 3).max(2);
-    let score = |candidate: &str| match edit_distance(word, candidate) {
+    let score = |candidate: &str| match strsim::levenshtein(word, candidate) {
         distance if distance > max_distance && is_segment(word, candidate) => max_distance,
         distance => distance,
     };
@@ -135,22 +135,6 @@ fn is_segment(word: &str, whole: &str) -> bool {
             is_boundary(whole[..at].chars().next_back())
                 && is_boundary(whole[at + word.len()..].chars().next())
         })
-}
-
-/// Computes the edit distance between two short strings (Levenshtein 1966).
-fn edit_distance(left: &str, right: &str) -> usize {
-    let right: Vec<char> = right.chars().collect();
-    let mut row: Vec<usize> = (0..=right.len()).collect();
-    for (line, ch) in left.chars().enumerate() {
-        let mut diagonal = row[0];
-        row[0] = line + 1;
-        for (column, &other) in right.iter().enumerate() {
-            let replaced = diagonal + usize::from(ch != other);
-            diagonal = row[column + 1];
-            row[column + 1] = replaced.min(diagonal + 1).min(row[column] + 1);
-        }
-    }
-    row[right.len()]
 }
 
 /// Returns the heading for properties of this mode.

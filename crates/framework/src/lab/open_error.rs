@@ -7,7 +7,8 @@ use crate::lab::i18n::{self, Lang, excerpt, unknown_name_message};
 use crate::strings;
 
 /// An error from opening a run or applying an action.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message(Lang::En))]
 pub enum OpenError {
     /// The run spec has a syntax error.
     Syntax(ParseError),
@@ -67,7 +68,8 @@ impl OpenError {
 }
 
 /// An error from decoding a compressed link.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message(Lang::En))]
 pub enum LinkError {
     /// The format version is not supported by this build.
     Version(String),

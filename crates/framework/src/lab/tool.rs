@@ -7,8 +7,8 @@ use std::io::{self, Write};
 
 use crate::lab::i18n::{LocalizedText, closest_match, excerpt};
 
-/// A callback that reads the file at a path, or returns a one-line error.
-pub type ReadFile<'a> = dyn FnMut(&str) -> Result<String, String> + 'a;
+/// A callback that reads the file at a path.
+pub type ReadFile<'a> = dyn FnMut(&str) -> Result<String, ToolError> + 'a;
 
 /// A command-line tool that a lab provides.
 #[derive(Clone, Copy, Debug)]
@@ -24,18 +24,14 @@ pub struct Tool {
 }
 
 /// An error from running a tool.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum ToolError {
     /// Invalid input, with a one-line message that states the problem and its location.
+    #[error("{0}")]
     Input(String),
     /// The output cannot be written.
-    Output(io::Error),
-}
-
-impl From<io::Error> for ToolError {
-    fn from(error: io::Error) -> Self {
-        Self::Output(error)
-    }
+    #[error("cannot write the output: {0}")]
+    Output(#[from] io::Error),
 }
 
 /// Parsed arguments: options (`--flag value` or `--flag=value`) and switches.
@@ -66,7 +62,7 @@ impl Arguments {
                 let value = inline_value.or_else(|| args.next().cloned());
                 let value = value.ok_or_else(|| ToolError::Input(format!("{flag} needs a value")))?;
                 if parsed.value(known).is_some() {
-                    return Err(ToolError::Input(format!("{flag} stands twice")));
+                    return Err(ToolError::Input(format!("{flag} was given more than once")));
                 }
                 parsed.values.push((known, value));
             } else if let Some(&known) = switches.iter().find(|known| **known == arg) {

@@ -125,7 +125,8 @@ pub struct SpacetimeOptions {
 }
 
 /// The error for a window with more than [`MAX_STEPS`] steps.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message(Lang::En))]
 pub struct TooManySteps {
     /// The number of steps in the window.
     pub steps: u64,

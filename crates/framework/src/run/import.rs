@@ -10,7 +10,8 @@ use crate::lab::open_error::OpenError;
 use crate::strings;
 
 /// An error from importing a run.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message(Lang::En))]
 pub enum ImportError {
     /// The input is empty.
     Empty,
@@ -178,27 +179,7 @@ pub fn spec_from_text(input: &str) -> Result<String, ImportError> {
 
 /// Decodes percent escapes. Invalid escapes are kept, so that the run spec parser can report their position.
 pub fn percent_decode(fragment: &str) -> String {
-    let bytes = fragment.as_bytes();
-    let mut out = Vec::with_capacity(bytes.len());
-    let mut at = 0;
-    while let Some(&byte) = bytes.get(at) {
-        match (byte, parse_hex_byte(bytes.get(at + 1..at + 3))) {
-            (b'%', Some(decoded)) => {
-                out.push(decoded);
-                at += 3;
-            }
-            _ => {
-                out.push(byte);
-                at += 1;
-            }
-        }
-    }
-    String::from_utf8_lossy(&out).into_owned()
-}
-
-fn parse_hex_byte(digits: Option<&[u8]>) -> Option<u8> {
-    let digits = digits.filter(|digits| digits.iter().all(u8::is_ascii_hexdigit))?;
-    u8::from_str_radix(std::str::from_utf8(digits).ok()?, 16).ok()
+    percent_encoding::percent_decode_str(fragment).decode_utf8_lossy().into_owned()
 }
 
 #[cfg(test)]

@@ -83,8 +83,6 @@ mod model;
 mod parser;
 mod player;
 
-use std::fmt;
-
 use faultscope_sim::ParseErrorKind;
 
 use crate::lab::i18n::{self, Lang, unknown_name_message};
@@ -109,7 +107,8 @@ pub(crate) fn is_free_action(verb: &str) -> bool {
 }
 
 /// An error from parsing or playing a lesson.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message(Lang::En))]
 pub struct LessonError {
     /// The one-based line number in the file.
     pub line: usize,
@@ -176,12 +175,6 @@ impl LessonError {
     pub fn message(&self, lang: Lang) -> String {
         let what = self.kind.message(lang);
         strings::LESSON_ERROR_AT.fill(lang, &[("line", &self.line.to_string()), ("what", &what)])
-    }
-}
-
-impl fmt::Display for LessonError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message(Lang::En))
     }
 }
 

@@ -12,6 +12,7 @@
 
 use std::hash::Hasher;
 
+use data_encoding::BASE64URL_NOPAD;
 use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, StableHasher};
 
 use crate::lab::open_error::{LinkError, OpenError};
@@ -82,7 +83,7 @@ fn compress(text: &str) -> String {
             bit
         });
     }
-    base64url_encode(&coder.finish(), COMPRESSED_PREFIX)
+    format!("{COMPRESSED_PREFIX}{}", BASE64URL_NOPAD.encode(&coder.finish()))
 }
 
 /// Recovers the complete leading fields of a truncated compressed link, if there are any.
@@ -291,37 +292,13 @@ impl<'a> Decoder<'a> {
     }
 }
 
-const BASE64URL_ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
-/// Encodes bytes as unpadded base64url (RFC 4648, section 5).
-fn base64url_encode(bytes: &[u8], prefix: &str) -> String {
-    let mut encoded = String::with_capacity(prefix.len() + bytes.len() * 4 / 3 + 2);
-    encoded.push_str(prefix);
-    for group in bytes.chunks(3) {
-        let word = group
-            .iter()
-            .enumerate()
-            .fold(0, |word, (index, &byte)| word | u32::from(byte) << (16 - 8 * index));
-        for index in 0..=group.len() {
-            encoded.push(char::from(BASE64URL_ALPHABET[(word >> (18 - 6 * index) & 63) as usize]));
-        }
-    }
-    encoded
-}
-
-/// Decodes base64url, or returns the index of the first invalid character.
+/// Decodes base64url that may be truncated anywhere, or returns the index of the first invalid character.
 fn base64url_decode(encoded: &str) -> Result<Vec<u8>, usize> {
-    let mut bytes = Vec::with_capacity(encoded.len() * 3 / 4);
-    let (mut word, mut bits) = (0_u32, 0);
-    for (at, ch) in encoded.chars().enumerate() {
-        let value = BASE64URL_ALPHABET.iter().position(|&known| char::from(known) == ch).ok_or(at)?;
-        word = word << 6 | value as u32;
-        bits += 6;
-        if bits >= 8 {
-            bits -= 8;
-            bytes.push((word >> bits) as u8);
-        }
-    }
+    // The decoder rejects a partial group, so complete it with zero bits and discard the extra bytes.
+    let mut symbols = encoded.as_bytes().to_vec();
+    symbols.resize(encoded.len().next_multiple_of(4), b'A');
+    let mut bytes = BASE64URL_NOPAD.decode(&symbols).map_err(|error| error.position)?;
+    bytes.truncate(encoded.len() * 3 / 4);
     Ok(bytes)
 }
 

@@ -35,7 +35,8 @@ use crate::lab::units::parse_duration_us;
 use crate::strings;
 
 /// A syntax error in a predicate.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message(Lang::En))]
 pub struct ParsePredicateError {
     /// The offending token. Empty if the input ended early.
     pub token: String,

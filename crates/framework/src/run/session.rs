@@ -46,6 +46,23 @@ const MAX_LOOKAHEAD_STEPS: u64 = 200_000;
 const FIRST_CHUNK_STEPS: u64 = 20_000;
 
 /// A run with its cursor, branches and undo history.
+///
+/// # Examples
+///
+/// ```
+/// use faultscope_framework::examples::ball;
+/// use faultscope_framework::run::session::Session;
+///
+/// let mut session = Session::open(&ball::LAB, &"ball:again;r1;s7".parse()?)?;
+/// session.advance(500_000, 10_000);
+/// let (step, fingerprint) = (session.step(), session.world().fingerprint());
+///
+/// // Seeking restores exactly the same state.
+/// session.seek_step(0);
+/// session.seek_step(step);
+/// assert_eq!(session.world().fingerprint(), fingerprint);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone)]
 pub struct Session {
     lab: &'static Lab,

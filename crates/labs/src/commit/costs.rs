@@ -11,7 +11,6 @@
 //! critical path to the last participant's decision; write delays count forced writes on the critical path to
 //! COMMIT.
 
-use std::fmt;
 use std::io::Write;
 use std::sync::Arc;
 
@@ -54,24 +53,17 @@ pub struct CostLine {
 }
 
 /// An error returned by [`costs`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CostError {
     /// The number of participants is out of range.
+    #[error("{0} participants: expected 2..{PARTICIPANTS_MAX}")]
     Participants(u64),
     /// The number of tolerated faults is out of range.
+    #[error("{0} faults: expected 0..{FAULTS_MAX}")]
     Faults(u64),
     /// The transaction did not commit, which should be impossible without failures.
+    #[error("{0}: the run did not commit")]
     NotCommitted(&'static str),
-}
-
-impl fmt::Display for CostError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Participants(count) => write!(f, "{count} participants: expected 2..{PARTICIPANTS_MAX}"),
-            Self::Faults(count) => write!(f, "{count} faults: expected 0..{FAULTS_MAX}"),
-            Self::NotCommitted(protocol) => write!(f, "{protocol}: the run did not commit"),
-        }
-    }
 }
 
 /// Measures every protocol under both cost models, with N participants and, for Paxos Commit, F tolerated

@@ -84,7 +84,7 @@ fn counts_are_correct_for_edge_case_texts() {
 
 fn run_tool(args: &[&str], file: Result<&str, &str>) -> Result<String, String> {
     let args: Vec<String> = args.iter().map(|word| (*word).to_owned()).collect();
-    let mut read = |_: &str| file.map(str::to_owned).map_err(str::to_owned);
+    let mut read = |_: &str| file.map(str::to_owned).map_err(|reason| ToolError::Input(reason.to_owned()));
     let mut out = Vec::new();
     match (super::tool::TOOL.run)(&args, &mut read, &mut out) {
         Ok(()) => Ok(String::from_utf8(out).expect("text")),

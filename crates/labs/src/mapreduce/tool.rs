@@ -37,7 +37,7 @@ fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<
     };
     let (faults, top) = (number("--faults")?, number("--top")?);
     let path = arguments.required("--text")?;
-    let text = read(path).map_err(ToolError::Input)?;
+    let text = read(path)?;
     if text.len() > MAX_FILE_BYTES {
         let bytes = text.len();
         return Err(ToolError::Input(format!(

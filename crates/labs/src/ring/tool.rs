@@ -147,7 +147,7 @@ fn input_lines<'a>(path: &str, text: &'a str) -> Result<Vec<InputLine<'a>>, Tool
 
 /// Reads one key per line. Lines that start with `# ` are comments.
 fn read_keys(path: &str, read: &mut ReadFile<'_>) -> Result<Vec<String>, ToolError> {
-    let text = read(path).map_err(ToolError::Input)?;
+    let text = read(path)?;
     let mut keys = Vec::new();
     for line in input_lines(path, &text)? {
         if line.text == "#" || line.text.starts_with("# ") {
@@ -167,7 +167,7 @@ fn read_keys(path: &str, read: &mut ReadFile<'_>) -> Result<Vec<String>, ToolErr
 
 /// Reads a node list in libketama's format: a name and an optional weight per line, with `#` comments.
 fn read_placement(scheme: Scheme, path: &str, read: &mut ReadFile<'_>) -> Result<Placement, ToolError> {
-    let text = read(path).map_err(ToolError::Input)?;
+    let text = read(path)?;
     let mut nodes: Vec<(String, Option<u32>)> = Vec::new();
     for line in input_lines(path, &text)? {
         if line.text.starts_with('#') {
@@ -201,7 +201,7 @@ fn read_placement(scheme: Scheme, path: &str, read: &mut ReadFile<'_>) -> Result
 
 /// Reads a node list in the format of nutcracker's `servers:` section.
 fn read_nutcracker_placement(path: &str, read: &mut ReadFile<'_>) -> Result<Placement, ToolError> {
-    let text = read(path).map_err(ToolError::Input)?;
+    let text = read(path)?;
     let mut servers: Vec<nutcracker::Server> = Vec::new();
     for line in input_lines(path, &text)?.into_iter().filter(|line| !line.text.starts_with('#')) {
         let invalid = || line.error("expected a server in nutcracker's format, such as “- 10.0.1.1:11211:1”");
@@ -306,7 +306,9 @@ mod tests {
         let args: Vec<String> = args.split_whitespace().map(str::to_owned).collect();
         let mut read = |path: &str| {
             let found = files.iter().find(|(name, _)| *name == path);
-            found.map(|(_, text)| (*text).to_owned()).ok_or_else(|| format!("{path}: not found"))
+            found
+                .map(|(_, text)| (*text).to_owned())
+                .ok_or_else(|| ToolError::Input(format!("{path}: not found")))
         };
         let mut out = Vec::new();
         match run(&args, &mut read, &mut out) {
@@ -459,7 +461,7 @@ mod tests {
                 "unknown argument “--jsn”; did you mean “--json”?",
             ),
             ("--algo ring --nodes nodes --keys", "--keys needs a value"),
-            ("--algo ring --algo ring", "--algo stands twice"),
+            ("--algo ring --algo ring", "--algo was given more than once"),
             (
                 "--algo ring --virtual-nodes 0 --nodes nodes --keys keys",
                 "--virtual-nodes 0: expected 1..4096",

@@ -2,6 +2,7 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 /// The HTTP-style status of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -30,7 +31,7 @@ impl Status {
 }
 
 /// A message between clients, balancers, servers and the registry.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// A request from a client to a balancer, or from a balancer to a server.
     Request {
@@ -82,17 +83,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Request { .. } => "Request",
-            Self::Response { .. } => "Response",
-            Self::Check { .. } => "Check",
-            Self::Healthy { .. } => "Healthy",
-            Self::Advertise => "Advertise",
-            Self::Renew => "Renew",
-            Self::Fetch { .. } => "Fetch",
-            Self::List { .. } => "List",
-            Self::Accepted { .. } => "Accepted",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {

@@ -5,6 +5,7 @@ use std::fmt;
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{NodeId, Outcome};
 use serde::{Serialize, Serializer};
+use strum::IntoStaticStr;
 
 use super::participant::State;
 
@@ -115,7 +116,7 @@ pub struct TransferPart {
 }
 
 /// A message between nodes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// Client to coordinator: run this transaction.
     Begin {
@@ -309,29 +310,7 @@ impl Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Begin { .. } => "Begin",
-            Self::Prepare { .. } => "Prepare",
-            Self::Yes { .. } => "Yes",
-            Self::No { .. } => "No",
-            Self::Commit { .. } => "Commit",
-            Self::Abort { .. } => "Abort",
-            Self::Ack { .. } => "Ack",
-            Self::Inquiry { .. } => "Inquiry",
-            Self::StateReport { .. } => "StateReport",
-            Self::CanCommit { .. } => "CanCommit",
-            Self::PreCommit { .. } => "PreCommit",
-            Self::DoCommit { .. } => "DoCommit",
-            Self::HaveCommitted { .. } => "HaveCommitted",
-            Self::Phase1a { .. } => "Phase1a",
-            Self::Phase1b { .. } => "Phase1b",
-            Self::Phase2a { .. } => "Phase2a",
-            Self::Phase2b { .. } => "Phase2b",
-            Self::Nack { .. } => "Nack",
-            Self::Aborted { .. } => "Aborted",
-            Self::Forget { .. } => "Forget",
-            Self::Outcome { .. } => "Outcome",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {
@@ -430,7 +409,8 @@ impl faultscope_core::Timer for Timer {
 }
 
 /// A command from the workload or the user.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// To a client: apply these changes atomically. They must sum to 0 and name each account at most once.
     Transfer {
@@ -443,10 +423,7 @@ pub enum Command {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Transfer { .. } => "transfer",
-            Self::RefuseNext => "refuse-next",
-        }
+        self.into()
     }
 }
 

@@ -143,11 +143,6 @@ impl Client {
         self.serial
     }
 
-    /// Cancels a watch locally so that it produces no event.
-    pub fn cancel_watch(&mut self, watch: u64) {
-        self.watches.remove(&watch);
-    }
-
     /// Returns the current session, which may already have expired at the servers.
     pub const fn session(&self) -> Option<SessionId> {
         match self.session_state {

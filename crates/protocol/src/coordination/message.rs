@@ -2,11 +2,12 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::tree::{Entry, FiredWatch, Op, OpResult, SessionId, State, Watch, Zxid};
 
 /// A message between servers, or between a client and a server.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// A candidate requests votes.
     Elect {
@@ -144,24 +145,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Elect { .. } => "Elect",
-            Self::Vote { .. } => "Vote",
-            Self::Refuse { .. } => "Refuse",
-            Self::NewLeader { .. } => "NewLeader",
-            Self::Proposal { .. } => "Proposal",
-            Self::Heartbeat { .. } => "Heartbeat",
-            Self::Ack { .. } => "Ack",
-            Self::OpenSession { .. } => "OpenSession",
-            Self::SessionOpened { .. } => "SessionOpened",
-            Self::Request { .. } => "Request",
-            Self::Response { .. } => "Response",
-            Self::Ping { .. } => "Ping",
-            Self::Pong { .. } => "Pong",
-            Self::WatchEvent { .. } => "WatchEvent",
-            Self::SessionExpired { .. } => "SessionExpired",
-            Self::NotLeader { .. } => "NotLeader",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {

@@ -2,6 +2,7 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 /// The status of a peer according to one member.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -34,7 +35,7 @@ pub struct MembershipUpdate {
 }
 
 /// A message between members.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(
     missing_docs,
     reason = "`life` is the sender's generation, and `number` matches a response to its request"
@@ -60,16 +61,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Heartbeat { .. } => "Heartbeat",
-            Self::Ping { .. } => "Ping",
-            Self::Ack { .. } => "Ack",
-            Self::PingReq { .. } => "PingReq",
-            Self::Nack { .. } => "Nack",
-            Self::Syn { .. } => "Syn",
-            Self::SynAck { .. } => "SynAck",
-            Self::Gossip { .. } => "Gossip",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {
@@ -111,8 +103,9 @@ impl faultscope_core::Timer for Timer {
 }
 
 /// A command that injects or clears a host-level fault.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Hangs the process. The kernel keeps running.
     Hang,
@@ -126,12 +119,7 @@ pub enum Command {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Hang => "hang",
-            Self::Wake => "wake",
-            Self::Unplug => "unplug",
-            Self::Plug => "plug",
-        }
+        self.into()
     }
 }
 

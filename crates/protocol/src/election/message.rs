@@ -2,19 +2,22 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use crate::coordination;
 
 /// A message of any of the election algorithms.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum Message {
     /// Announces the sender's random number.
+    #[strum(serialize = "NUMBER")]
     Number {
         /// The number, starting at 1.
         value: u32,
     },
     /// Bully: starts an election by probing a higher node. Ring: carries a candidate id around the ring.
+    #[strum(serialize = "ELECTION")]
     Election {
         /// The epoch of the election.
         epoch: u32,
@@ -22,16 +25,19 @@ pub enum Message {
         id: u32,
     },
     /// Bully: a live higher node takes the election over.
+    #[strum(serialize = "OK")]
     Ok {
         /// The epoch of the request.
         epoch: u32,
     },
     /// Bully: announces the sender as leader.
+    #[strum(serialize = "COORDINATOR")]
     Coordinator {
         /// The epoch that the sender won.
         epoch: u32,
     },
     /// Bully: exchanges epochs between a restarted node and its peers.
+    #[strum(serialize = "HELLO")]
     Hello {
         /// The latest epoch known to the sender.
         epoch: u32,
@@ -39,6 +45,7 @@ pub enum Message {
         is_reply: bool,
     },
     /// Ring: announces the result, travelling once around the ring.
+    #[strum(serialize = "ELECTED")]
     Elected {
         /// The epoch of the election.
         epoch: u32,
@@ -48,6 +55,7 @@ pub enum Message {
         leader: NodeId,
     },
     /// Signals that the leader is alive.
+    #[strum(serialize = "HEARTBEAT")]
     Heartbeat {
         /// The epoch that the leader won.
         epoch: u32,
@@ -62,14 +70,8 @@ pub enum Message {
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
-            Self::Number { .. } => "NUMBER",
-            Self::Election { .. } => "ELECTION",
-            Self::Ok { .. } => "OK",
-            Self::Coordinator { .. } => "COORDINATOR",
-            Self::Hello { .. } => "HELLO",
-            Self::Elected { .. } => "ELECTED",
-            Self::Heartbeat { .. } => "HEARTBEAT",
             Self::Service(message) => message.name(),
+            _ => self.into(),
         }
     }
 

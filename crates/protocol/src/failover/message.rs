@@ -2,12 +2,13 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::View;
 use crate::replication::{Position, Record, Write};
 
 /// A message between clients, sites and the witness.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// A query for the active site.
     Lookup,
@@ -82,20 +83,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Lookup => "Lookup",
-            Self::Address { .. } => "Address",
-            Self::Write { .. } => "Write",
-            Self::Written { .. } => "Written",
-            Self::NotActive => "NotActive",
-            Self::Replicate { .. } => "Replicate",
-            Self::Ack { .. } => "Ack",
-            Self::Missing { .. } => "Missing",
-            Self::Claim { .. } => "Claim",
-            Self::StillThere { .. } => "StillThere",
-            Self::Rejoin { .. } => "Rejoin",
-            Self::Active { .. } => "Active",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {
@@ -145,8 +133,9 @@ impl faultscope_core::Timer for Timer {
 }
 
 /// A command for a client or a site.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Makes a client issue a write, identified by the client and its next serial.
     Write,
@@ -156,10 +145,7 @@ pub enum Command {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Write => "write",
-            Self::Activate => "activate",
-        }
+        self.into()
     }
 }
 

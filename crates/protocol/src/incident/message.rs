@@ -2,6 +2,7 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use crate::detector::monitor::Trace;
 
@@ -114,7 +115,7 @@ pub struct Report {
 }
 
 /// A message between clients, the balancer, hosts and the monitor.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(missing_docs, reason = "`number` matches a response to its request")]
 pub enum Message {
     /// A customer's purchase request.
@@ -155,25 +156,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Buy { .. } => "Buy",
-            Self::Bought { .. } => "Bought",
-            Self::Serve { .. } => "Serve",
-            Self::Served { .. } => "Served",
-            Self::Reserve { .. } => "Reserve",
-            Self::Reserved { .. } => "Reserved",
-            Self::Probe { .. } => "Probe",
-            Self::Status { .. } => "Status",
-            Self::Traffic { .. } => "Traffic",
-            Self::Routes { .. } => "Routes",
-            Self::Run { .. } => "Run",
-            Self::Restart => "Restart",
-            Self::Order { .. } => "Order",
-            Self::Obeyed { .. } => "Obeyed",
-            Self::Report { .. } => "Report",
-            Self::Page { .. } => "Page",
-            Self::Log { .. } => "Log",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {

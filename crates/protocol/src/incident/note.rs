@@ -2,12 +2,14 @@
 
 use faultscope_core::NodeId;
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::message::{ConsoleEvent, Job, OperatorAction};
 
 /// An event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(missing_docs, reason = "the lab's strings describe each field")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Note {
     /// A customer's purchase succeeded.
     Sold { number: u64 },
@@ -41,22 +43,7 @@ pub enum Note {
 
 impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Sold { .. } => "sold",
-            Self::Failed { .. } => "failed",
-            Self::Retried { .. } => "retried",
-            Self::Ready { .. } => "ready",
-            Self::Crashed { .. } => "crashed",
-            Self::Alerted { .. } => "alerted",
-            Self::Located { .. } => "located",
-            Self::Restarted { .. } => "restarted",
-            Self::Placed { .. } => "placed",
-            Self::Stopped { .. } => "stopped",
-            Self::Recovered => "recovered",
-            Self::Whole => "whole",
-            Self::Passed => "passed",
-            Self::Obeyed { .. } => "obeyed",
-        }
+        self.into()
     }
 
     fn rules(&self) -> &'static [&'static str] {

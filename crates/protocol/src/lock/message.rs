@@ -4,6 +4,7 @@ use std::fmt;
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::store::LockKey;
 use crate::coordination;
@@ -48,7 +49,7 @@ pub enum StoreCommand {
 }
 
 /// A message between nodes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// Set the key if it does not exist: `SETNX`, or `SET NX PX` with an expiry.
     SetNx {
@@ -175,23 +176,8 @@ impl From<coordination::Message> for Message {
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
         match self {
-            Self::SetNx { .. } => "SetNx",
-            Self::SetEx { .. } => "SetEx",
-            Self::Del { .. } => "Del",
-            Self::DelIfMine { .. } => "DelIfMine",
-            Self::Answer { .. } => "Answer",
-            Self::Replicate { .. } => "Replicate",
-            Self::Primary { .. } => "Primary",
-            Self::Lock { .. } => "Lock",
-            Self::Locked { .. } => "Locked",
-            Self::Unlock { .. } => "Unlock",
-            Self::Unlocked { .. } => "Unlocked",
-            Self::Read { .. } => "Read",
-            Self::Value { .. } => "Value",
-            Self::Write { .. } => "Write",
-            Self::Written { .. } => "Written",
-            Self::Refused { .. } => "Refused",
             Self::Service(message) => message.name(),
+            _ => self.into(),
         }
     }
 
@@ -251,8 +237,9 @@ impl faultscope_core::Timer for Timer {
 }
 
 /// A command from the workload or the user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// To a client: increment the counter under the lock.
     Increment,
@@ -264,11 +251,7 @@ pub enum Command {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Increment => "increment",
-            Self::Promote => "promote",
-            Self::Release => "release",
-        }
+        self.into()
     }
 }
 

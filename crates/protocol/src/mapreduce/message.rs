@@ -3,11 +3,12 @@
 use faultscope_core::collections::VecSet;
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::data::{BlockId, Lines, Task};
 
 /// A message between the master and a worker, or between two workers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// A worker's periodic report of its blocks and tasks.
     Heartbeat {
@@ -123,20 +124,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Heartbeat { .. } => "Heartbeat",
-            Self::Drop { .. } => "Drop",
-            Self::Copy { .. } => "Copy",
-            Self::Block { .. } => "Block",
-            Self::Map { .. } => "Map",
-            Self::MapDone { .. } => "MapDone",
-            Self::Reduce { .. } => "Reduce",
-            Self::Append { .. } => "Append",
-            Self::ReduceDone { .. } => "ReduceDone",
-            Self::Fetch { .. } => "Fetch",
-            Self::Pairs { .. } => "Pairs",
-            Self::MapFailed { .. } => "MapFailed",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {

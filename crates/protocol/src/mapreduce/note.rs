@@ -2,15 +2,18 @@
 
 use faultscope_core::NodeId;
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::data::{BlockId, Task};
 
 /// A protocol event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Note {
     /// The input has been replicated to the workers.
     Placed,
     /// The restarted master is waiting for block reports.
+    #[strum(serialize = "safe mode")]
     SafeMode,
     /// A job started.
     Began {
@@ -23,6 +26,7 @@ pub enum Note {
         worker: NodeId,
     },
     /// A map task's output was lost with its worker.
+    #[strum(serialize = "lost map")]
     LostMap {
         /// The input block index.
         split: u16,
@@ -49,6 +53,7 @@ pub enum Note {
         worker: NodeId,
     },
     /// A backup attempt finished before the original.
+    #[strum(serialize = "backup won")]
     BackupWon {
         /// The completed task.
         task: Task,
@@ -83,6 +88,7 @@ pub enum Note {
         split: u16,
     },
     /// A job was aborted because a task reached the failure limit.
+    #[strum(serialize = "given up")]
     GivenUp {
         /// The job number.
         turn: u32,
@@ -93,23 +99,7 @@ pub enum Note {
 
 impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Placed => "placed",
-            Self::SafeMode => "safe mode",
-            Self::Began { .. } => "began",
-            Self::Dead { .. } => "dead",
-            Self::LostMap { .. } => "lost map",
-            Self::Copying { .. } => "copying",
-            Self::Missing { .. } => "missing",
-            Self::Backup { .. } => "backup",
-            Self::BackupWon { .. } => "backup won",
-            Self::Late { .. } => "late",
-            Self::Renamed { .. } => "renamed",
-            Self::Appended { .. } => "appended",
-            Self::Finished { .. } => "finished",
-            Self::Raised { .. } => "raised",
-            Self::GivenUp { .. } => "given up",
-        }
+        self.into()
     }
 
     fn rules(&self) -> &'static [&'static str] {

@@ -2,11 +2,12 @@
 
 use faultscope_core::Outcome;
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::ballot::{Ballot, Vote};
 
 /// A Paxos message, which belongs to exactly one instance.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// Phase 1a: requests a promise from an acceptor.
     Prepare {
@@ -91,16 +92,7 @@ impl Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Prepare { .. } => "Prepare",
-            Self::Promise { .. } => "Promise",
-            Self::Accept { .. } => "Accept",
-            Self::Accepted { .. } => "Accepted",
-            Self::Nack { .. } => "Nack",
-            Self::Query { .. } => "Query",
-            Self::Request { .. } => "Request",
-            Self::Answer { .. } => "Answer",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {

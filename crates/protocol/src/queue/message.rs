@@ -2,6 +2,7 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::controller::Partition;
 use super::log::{Record, RecordId};
@@ -29,7 +30,7 @@ pub enum ProduceResult {
 }
 
 /// A Kafka request or response.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(missing_docs, reason = "fields are named after Kafka's")]
 pub enum Message {
     /// Registers a newly started broker with the controller.
@@ -90,30 +91,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::BrokerRegistration { .. } => "BrokerRegistration",
-            Self::BrokerHeartbeat { .. } => "BrokerHeartbeat",
-            Self::AlterPartition { .. } => "AlterPartition",
-            Self::PartitionChange { .. } => "PartitionChange",
-            Self::Fetch { .. } => "Fetch",
-            Self::FetchResponse { .. } => "FetchResponse",
-            Self::Produce { .. } => "Produce",
-            Self::ProduceResponse { .. } => "ProduceResponse",
-            Self::Metadata => "Metadata",
-            Self::MetadataResponse { .. } => "MetadataResponse",
-            Self::InitProducerId => "InitProducerId",
-            Self::InitProducerIdResponse { .. } => "InitProducerIdResponse",
-            Self::AddPartitionsToTxn { .. } => "AddPartitionsToTxn",
-            Self::AddPartitionsToTxnResponse { .. } => "AddPartitionsToTxnResponse",
-            Self::EndTxn { .. } => "EndTxn",
-            Self::EndTxnResponse { .. } => "EndTxnResponse",
-            Self::WriteTxnMarkers { .. } => "WriteTxnMarkers",
-            Self::WriteTxnMarkersResponse { .. } => "WriteTxnMarkersResponse",
-            Self::ConsumerGroupHeartbeat { .. } => "ConsumerGroupHeartbeat",
-            Self::ConsumerGroupHeartbeatResponse { .. } => "ConsumerGroupHeartbeatResponse",
-            Self::OffsetCommit { .. } => "OffsetCommit",
-            Self::OffsetCommitResponse { .. } => "OffsetCommitResponse",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {
@@ -173,8 +151,9 @@ impl faultscope_core::Timer for Timer {
 }
 
 /// A user command to a producer or consumer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Produces records with consecutive values, in one transaction if transactions are enabled.
     Send {
@@ -201,12 +180,7 @@ pub enum Command {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Send { .. } => "send",
-            Self::Abort { .. } => "abort",
-            Self::Poll => "poll",
-            Self::Seek { .. } => "seek",
-        }
+        self.into()
     }
 }
 

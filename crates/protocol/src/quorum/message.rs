@@ -2,12 +2,13 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::replica::Subtree;
 use super::version::Records;
 
 /// A quorum message. `op` is the client's operation ID, and `records` holds the sender's versions of `key`.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(missing_docs, reason = "the fields are described on the enum or variant")]
 pub enum Message {
     /// Requests a server's versions of a key.
@@ -32,17 +33,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Get { .. } => "Get",
-            Self::Found { .. } => "Found",
-            Self::Put { .. } => "Put",
-            Self::Stored { .. } => "Stored",
-            Self::Repair { .. } => "Repair",
-            Self::Handoff { .. } => "Handoff",
-            Self::Taken { .. } => "Taken",
-            Self::Hash { .. } => "Hash",
-            Self::Sync { .. } => "Sync",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {
@@ -51,7 +42,8 @@ impl faultscope_core::Message for Message {
 }
 
 /// A timer of a client or replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Timer {
     /// Retries a client's request, contacting fallback servers if allowed.
     Patience,
@@ -65,19 +57,15 @@ pub enum Timer {
 
 impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Patience => "patience",
-            Self::Timeout => "timeout",
-            Self::Handoff => "handoff",
-            Self::AntiEntropy => "anti-entropy",
-        }
+        self.into()
     }
 }
 
 /// A user command to a client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
 #[expect(missing_docs, reason = "the fields are self-explanatory")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Reads a key.
     Read { key: u8 },
@@ -102,12 +90,7 @@ impl Command {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Read { .. } => "read",
-            Self::Write { .. } => "write",
-            Self::Add { .. } => "add",
-            Self::Delete { .. } => "delete",
-        }
+        self.into()
     }
 }
 

@@ -2,13 +2,14 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::log::{Entry, Op};
 use super::membership::Members;
 use super::snapshot::Snapshot;
 
 /// A Raft message: the requests and responses of the two RPCs in Figure 2, of clients, and of the extensions.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// Invoked by candidates to gather votes (§5.2).
     RequestVote {
@@ -151,23 +152,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::RequestVote { .. } => "RequestVote",
-            Self::RequestVoteReply { .. } => "RequestVoteReply",
-            Self::AppendEntries { .. } => "AppendEntries",
-            Self::AppendEntriesReply { .. } => "AppendEntriesReply",
-            Self::ClientRequest { .. } => "ClientRequest",
-            Self::ClientReply { .. } => "ClientReply",
-            Self::PreVote { .. } => "PreVote",
-            Self::PreVoteReply { .. } => "PreVoteReply",
-            Self::Heartbeat { .. } => "Heartbeat",
-            Self::HeartbeatReply { .. } => "HeartbeatReply",
-            Self::InstallSnapshot { .. } => "InstallSnapshot",
-            Self::InstallSnapshotReply { .. } => "InstallSnapshotReply",
-            Self::AddServer { .. } => "AddServer",
-            Self::RemoveServer { .. } => "RemoveServer",
-            Self::ReplaceServer { .. } => "ReplaceServer",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {
@@ -220,8 +205,9 @@ impl faultscope_core::Timer for Timer {
 }
 
 /// A command for a client, or directly for a server.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Sets a key.
     Write {
@@ -260,14 +246,7 @@ pub enum Command {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Write { .. } => "write",
-            Self::Read { .. } => "read",
-            Self::Add { .. } => "add",
-            Self::Remove { .. } => "remove",
-            Self::Replace { .. } => "replace",
-            Self::Enter => "enter",
-        }
+        self.into()
     }
 }
 

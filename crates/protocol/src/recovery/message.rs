@@ -3,14 +3,16 @@
 use faultscope_core::collections::VecMap;
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 /// A client's request to a branch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
 #[expect(
     missing_docs,
     reason = "`from` is the branch that executes the order; the variant docs cover the rest"
 )]
+#[strum(serialize_all = "kebab-case")]
 pub enum Order {
     /// Transfers money to another branch.
     Transfer { from: NodeId, to: NodeId, amount: u32 },
@@ -34,10 +36,7 @@ impl Order {
 
 impl faultscope_core::Command for Order {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Transfer { .. } => "transfer",
-            Self::Withdraw { .. } => "withdraw",
-        }
+        self.into()
     }
 }
 
@@ -57,7 +56,7 @@ pub struct CheckpointReport {
 
 /// A message between clients and branches. `life` is the sender's incarnation, and `total` the cumulative
 /// amount on the channel.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(missing_docs, reason = "the enum and variant docs cover the fields")]
 pub enum Message {
     /// A client's order and its order number.
@@ -84,18 +83,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Order { .. } => "Order",
-            Self::Answer { .. } => "Answer",
-            Self::Money { .. } => "Money",
-            Self::Received { .. } => "Received",
-            Self::TakeCheckpoint { .. } => "TakeCheckpoint",
-            Self::Marker { .. } => "Marker",
-            Self::Taken { .. } => "Taken",
-            Self::MakePermanent { .. } => "MakePermanent",
-            Self::Discard { .. } => "Discard",
-            Self::RolledBack { .. } => "RolledBack",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {

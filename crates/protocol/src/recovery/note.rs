@@ -2,10 +2,12 @@
 
 use faultscope_core::NodeId;
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 /// An event reported by a branch.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Note {
     /// The branch took an independent checkpoint.
     Saved { number: u32 },
@@ -22,6 +24,7 @@ pub enum Note {
     /// A response was released because no rollback can invalidate it.
     Released { client: NodeId },
     /// The branch rolled back to this checkpoint, discarding `gone` later ones.
+    #[strum(serialize = "went back")]
     WentBack { number: u32, gone: u32 },
     /// The branch holds money whose sending was rolled back.
     Orphan { from: NodeId, amount: u32 },
@@ -33,19 +36,7 @@ pub enum Note {
 
 impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Saved { .. } => "saved",
-            Self::Tentative { .. } => "tentative",
-            Self::Recorded { .. } => "recorded",
-            Self::Caught { .. } => "caught",
-            Self::Permanent { .. } => "permanent",
-            Self::Discarded { .. } => "discarded",
-            Self::Released { .. } => "released",
-            Self::WentBack { .. } => "went back",
-            Self::Orphan { .. } => "orphan",
-            Self::Ignored { .. } => "ignored",
-            Self::Replayed { .. } => "replayed",
-        }
+        self.into()
     }
 
     fn rules(&self) -> &'static [&'static str] {

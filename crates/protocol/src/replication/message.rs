@@ -2,11 +2,12 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::log::{Position, Record, Write};
 
 /// A message between servers, clients and the manager.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// Submits a client's write.
     Write {
@@ -111,24 +112,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Write { .. } => "Write",
-            Self::Written { .. } => "Written",
-            Self::Cancel { .. } => "Cancel",
-            Self::Read { .. } => "Read",
-            Self::Row { .. } => "Row",
-            Self::Replicate { .. } => "Replicate",
-            Self::Ack { .. } => "Ack",
-            Self::Missing { .. } => "Missing",
-            Self::Pull => "Pull",
-            Self::Copy { .. } => "Copy",
-            Self::Ping { .. } => "Ping",
-            Self::Pong { .. } => "Pong",
-            Self::Ask { .. } => "Ask",
-            Self::At { .. } => "At",
-            Self::Promote { .. } => "Promote",
-            Self::Follow { .. } => "Follow",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {
@@ -182,8 +166,9 @@ impl faultscope_core::Timer for Timer {
 }
 
 /// A user command to a client or the manager.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Issues the client's next write.
     Write,
@@ -200,12 +185,7 @@ pub enum Command {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Write => "write",
-            Self::Read { .. } => "read",
-            Self::Cancel => "cancel",
-            Self::Handover => "handover",
-        }
+        self.into()
     }
 }
 

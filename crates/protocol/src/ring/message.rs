@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::view::{ChangeKind, View};
 
@@ -37,7 +38,7 @@ impl Item {
 
 /// A message between ring nodes. `view` is the sender's view number. On a mismatch, the recipient ignores the
 /// request and makes sure that both sides get the newer view.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// Reads a key from one replica.
     Get {
@@ -139,23 +140,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Get { .. } => "Get",
-            Self::Put { .. } => "Put",
-            Self::Value { .. } => "Value",
-            Self::Missing { .. } => "Missing",
-            Self::Stored { .. } => "Stored",
-            Self::WrongOwner { .. } => "WrongOwner",
-            Self::Replicate { .. } => "Replicate",
-            Self::ReplicateAck { .. } => "ReplicateAck",
-            Self::Transfer { .. } => "Transfer",
-            Self::TransferAck { .. } => "TransferAck",
-            Self::JoinRequest => "JoinRequest",
-            Self::LeaveRequest => "LeaveRequest",
-            Self::RingViewRequest => "RingViewRequest",
-            Self::RingView { .. } => "RingView",
-            Self::RingViewAck { .. } => "RingViewAck",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {
@@ -203,7 +188,8 @@ impl faultscope_core::Timer for Timer {
 }
 
 /// A client operation or an operator's membership command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Makes a client read a key.
     Get {
@@ -231,13 +217,7 @@ pub enum Command {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Get { .. } => "get",
-            Self::Put { .. } => "put",
-            Self::Join => "join",
-            Self::Leave => "leave",
-            Self::Remove { .. } => "remove",
-        }
+        self.into()
     }
 }
 

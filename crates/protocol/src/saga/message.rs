@@ -2,6 +2,7 @@
 
 use faultscope_core::Outcome;
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::{Order, State};
 
@@ -69,7 +70,7 @@ pub enum StepResult {
 }
 
 /// A message between nodes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(missing_docs, reason = "the fields are self-explanatory")]
 pub enum Message {
     /// A client submits an order.
@@ -123,21 +124,7 @@ impl Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Begin { .. } => "Begin",
-            Self::Ended { .. } => "Ended",
-            Self::Execute { .. } => "Execute",
-            Self::Compensate { .. } => "Compensate",
-            Self::Try { .. } => "Try",
-            Self::Confirm { .. } => "Confirm",
-            Self::Cancel { .. } => "Cancel",
-            Self::Done { .. } => "Done",
-            Self::Refused { .. } => "Refused",
-            Self::Failed { .. } => "Failed",
-            Self::StepDone { .. } => "StepDone",
-            Self::StepUndone { .. } => "StepUndone",
-            Self::Ack { .. } => "Ack",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {
@@ -171,8 +158,9 @@ impl faultscope_core::Timer for Timer {
 }
 
 /// A command from the workload or the user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// A client books a trip.
     Book,
@@ -194,13 +182,7 @@ pub enum Command {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Book => "book",
-            Self::Return => "return",
-            Self::Read => "read",
-            Self::Places { .. } => "places",
-            Self::Fail { .. } => "fail",
-        }
+        self.into()
     }
 }
 

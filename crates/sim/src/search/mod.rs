@@ -46,10 +46,41 @@ pub use symmetry_check::{SymmetryCounts, count_symmetry_classes};
 use visited::VisitedSet;
 
 use crate::action::{Action, ScheduledAction};
+use crate::config::SimConfig;
 use crate::monitor::{Evidence, PropertyKind};
-use crate::run::{Run, SimConfig};
+use crate::run::Run;
 
 /// An incremental state-space search.
+///
+/// # Examples
+///
+/// Find the shortest execution in which a server receives a heartbeat:
+///
+/// ```
+/// # mod heartbeat { include!(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/doc/heartbeat.rs")); }
+/// use std::sync::Arc;
+///
+/// use faultscope_sim::{
+///     Bounds, FnMonitor, Observation, Property, PropertyKind, Run, Search, SearchVerdict, SimConfig,
+/// };
+/// use heartbeat::Server;
+///
+/// let monitor = FnMonitor::boxed((), |_state, world, _step| {
+///     let mut servers = world.servers().filter_map(|node| node.machine::<Server>());
+///     if servers.any(|server| server.received > 0) {
+///         Observation::Triggered(Vec::new())
+///     } else {
+///         Observation::NotApplicable
+///     }
+/// });
+/// let properties = vec![Property::new("received", PropertyKind::Sometimes, monitor)];
+/// let run = Run::new(Arc::new(SimConfig { properties, ..heartbeat::config() }), Vec::new());
+///
+/// let mut search = Search::new(&run, 0, Bounds { timers: Some(1), ..Bounds::default() });
+/// while !search.step(1_000).is_done {}
+/// // One timer expiry and one delivery.
+/// assert!(matches!(search.results()[0].verdict, SearchVerdict::Triggered { depth: 2, .. }));
+/// ```
 pub struct Search {
     config: Arc<SimConfig>,
     bounds: Arc<Bounds>,

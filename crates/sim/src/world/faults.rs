@@ -3,12 +3,11 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort;
 
-use super::{EventKind, Step, World};
-use crate::StepKind;
-use crate::action::{Action, MessageId, NodeAction};
-use crate::network::{DeliveryOutcome, InFlightMessage, LinkConfig, Links, NetworkPartition};
+use super::{EventKind, Step, StepKind, World};
+use crate::action::{Action, NodeAction};
+use crate::erased::NodeSpec;
+use crate::network::{DeliveryOutcome, InFlightMessage, LinkConfig, Links, MessageId, NetworkPartition};
 use crate::node::{ArmedTimer, ClockSkew, DiskConfig, EffectList, Node, PendingWrite, QueuedInput, Status};
-use crate::run::NodeSpec;
 
 /// A fault that is currently in effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

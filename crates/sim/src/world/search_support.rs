@@ -8,10 +8,10 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::sort;
 
 use super::{Step, World};
-use crate::action::{Action, MessageId};
+use crate::action::Action;
 use crate::erased::Payload;
 use crate::hash::{StableHasher, stable_hash};
-use crate::network::{DeliveryOutcome, InFlightMessage};
+use crate::network::{DeliveryOutcome, InFlightMessage, MessageId};
 use crate::node::{ChoiceLog, EffectList, Node, Outgoing, Status};
 
 /// The cached hash of the in-flight message in one slot.

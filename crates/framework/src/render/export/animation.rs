@@ -52,7 +52,8 @@ impl AnimationOptions {
 }
 
 /// The error for an animation that exceeds [`MAX_ANIMATION_BYTES`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message(Lang::En))]
 pub struct TooLarge;
 
 impl TooLarge {

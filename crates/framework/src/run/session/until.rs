@@ -30,7 +30,8 @@ pub enum Breakpoint {
 }
 
 /// An error from parsing a predicate or validating it against a run.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message(Lang::En))]
 pub enum PredicateError {
     /// The predicate has a syntax error.
     Syntax(ParsePredicateError),

@@ -2,6 +2,7 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 /// The condition that an alert reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -34,7 +35,7 @@ pub enum SpanStatus {
 pub type Trace = Vec<(NodeId, SpanStatus)>;
 
 /// A message between services, the monitor, the notifier and the on-call engineer.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(missing_docs, reason = "`number` matches a response to its request")]
 pub enum Message {
     /// A call to the next service on a route.
@@ -53,14 +54,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Request { .. } => "Request",
-            Self::Response { .. } => "Response",
-            Self::Scrape { .. } => "Scrape",
-            Self::Metrics { .. } => "Metrics",
-            Self::Alarms { .. } => "Alarms",
-            Self::Page { .. } => "Page",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {
@@ -114,8 +108,9 @@ impl faultscope_core::Timer for Timer {
 }
 
 /// A command for a service or the monitor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Makes a service slower than its callers' timeout.
     Slow,
@@ -129,12 +124,7 @@ pub enum Command {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Slow => "slow",
-            Self::Usual => "usual",
-            Self::Remove(_) => "remove",
-            Self::Delete => "delete",
-        }
+        self.into()
     }
 }
 

@@ -2,12 +2,14 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::{Serialize, Serializer};
+use strum::IntoStaticStr;
 
 use super::Ballot;
 
 /// A client operation on the replicated map.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Reads a key. Reads go through the log, like writes.
     Read {
@@ -39,10 +41,7 @@ fn by_name<S: Serializer>(key: &u8, serializer: S) -> Result<S::Ok, S::Error> {
 
 impl faultscope_core::Command for Command {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Read { .. } => "read",
-            Self::Write { .. } => "write",
-        }
+        self.into()
     }
 }
 
@@ -83,7 +82,7 @@ pub enum Value {
 }
 
 /// A Multi-Paxos message.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// Phase 1a: requests a promise for all slots from `from_slot` on.
     Prepare {
@@ -166,19 +165,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Prepare { .. } => "Prepare",
-            Self::Promise { .. } => "Promise",
-            Self::Accept { .. } => "Accept",
-            Self::Accepted { .. } => "Accepted",
-            Self::Nack { .. } => "Nack",
-            Self::Alive { .. } => "Alive",
-            Self::Fetch { .. } => "Fetch",
-            Self::Chosen { .. } => "Chosen",
-            Self::Request { .. } => "Request",
-            Self::Answer { .. } => "Answer",
-            Self::NotLeader { .. } => "NotLeader",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {

@@ -2,12 +2,13 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::super::log::RecordId;
 
 /// A message to or from the broker. `stamp` is a message ID, `place` a queue position and `times` a delivery
 /// count.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(missing_docs, reason = "the fields are described on the enum")]
 pub enum Message {
     /// Enqueues a persistent message.
@@ -26,14 +27,7 @@ pub enum Message {
 
 impl faultscope_core::Message for Message {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Publish { .. } => "Publish",
-            Self::Confirm { .. } => "Confirm",
-            Self::Consume { .. } => "Consume",
-            Self::Deliver { .. } => "Deliver",
-            Self::Ack { .. } => "Ack",
-            Self::Close { .. } => "Close",
-        }
+        self.into()
     }
 
     fn is_reply(&self) -> bool {
@@ -107,8 +101,9 @@ impl faultscope_core::Reply for Reply {
 }
 
 /// A protocol event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(missing_docs, reason = "the fields match those of the messages")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Note {
     /// The broker restarted and recovered `count` messages from disk.
     Restored { count: u64 },
@@ -128,15 +123,7 @@ pub enum Note {
 
 impl faultscope_core::Note for Note {
     fn name(&self) -> &'static str {
-        match self {
-            Self::Restored { .. } => "restored",
-            Self::Requeued { .. } => "requeued",
-            Self::Removed { .. } => "removed",
-            Self::Dropped { .. } => "dropped",
-            Self::Processed { .. } => "processed",
-            Self::Poisoned { .. } => "poisoned",
-            Self::Duplicate { .. } => "duplicate",
-        }
+        self.into()
     }
 
     fn rules(&self) -> &'static [&'static str] {

@@ -1,0 +1,37 @@
+//! The initial configuration of a run.
+
+use std::sync::Arc;
+
+use faultscope_core::NodeId;
+
+use crate::erased::{Factory, NodeSpec};
+use crate::monitor::Property;
+use crate::network::NetworkConfig;
+use crate::node::DiskConfig;
+
+/// The initial configuration of a run.
+pub struct SimConfig {
+    /// The seed of all randomness.
+    pub seed: u64,
+    /// The initial nodes: servers, then clients, each sorted by number.
+    pub nodes: Vec<NodeSpec>,
+    /// The servers that every node knows about at boot.
+    pub servers: Arc<[NodeId]>,
+    /// The ids of the client nodes.
+    pub clients: Arc<[NodeId]>,
+    /// The maximum number of servers, including those that join later with role 0.
+    pub max_servers: usize,
+    /// The factory that creates nodes and parses commands.
+    pub factory: Arc<dyn Factory>,
+    /// The default link behaviour.
+    pub network: NetworkConfig,
+    /// The default disk behaviour.
+    pub disk: DiskConfig,
+    /// Whether scheduling is manual after boot, so that every delivery, timer and write completion requires
+    /// an action.
+    pub manual: bool,
+    /// The properties to check.
+    pub properties: Vec<Property>,
+    /// Groups of interchangeable nodes: permuting a group's ids maps any execution to another valid one.
+    pub symmetry: Vec<Vec<NodeId>>,
+}
