@@ -17,7 +17,7 @@ use crate::{suggestions, unused_options};
 
 /// Simulate, test and model-check fault-tolerant distributed protocols.
 #[derive(Debug, Parser)]
-#[command(name = "faultscope", version, about, disable_help_subcommand = true)]
+#[command(name = "faultscope", version, disable_help_subcommand = true)]
 struct CommandLine {
     #[command(subcommand)]
     command: Command,
@@ -39,7 +39,8 @@ pub(crate) enum Command {
     /// Show what fails when each protocol rule is disabled.
     Rules(RulesArgs),
     /// Print a lesson and verify its claims.
-    Story(LessonArgs),
+    #[command(alias = "story")]
+    Lesson(LessonArgs),
     /// Grade a directory of submitted runs against a goal.
     Grade(GradeArgs),
     /// Benchmark simulation throughput and seek latency.
@@ -68,7 +69,7 @@ pub(crate) struct RulesArgs {
     #[arg(long)]
     pub(crate) search: bool,
     /// Number of seeds to search per variant.
-    #[arg(long, default_value_t = 300)]
+    #[arg(long, value_name = "N", default_value_t = 300)]
     pub(crate) seeds: u64,
     /// Output JSON.
     #[arg(long)]
@@ -95,7 +96,7 @@ pub(crate) struct NemesisArgs {
     #[arg(long, value_name = "PER_SECOND", value_parser = parse_rate)]
     pub(crate) fault_rate: Option<u32>,
     /// Maximum number of faults per run.
-    #[arg(long, value_name = "COUNT", value_parser = parse_u32)]
+    #[arg(long, value_name = "N", value_parser = parse_u32)]
     pub(crate) fault_budget: Option<u32>,
     /// Do not repair faults that outlast the fault window.
     #[arg(long)]
@@ -117,15 +118,15 @@ impl NemesisArgs {
 #[derive(Debug, Args)]
 pub(crate) struct RunArgs {
     #[command(flatten)]
-    pub(crate) choice: RunSelection,
+    pub(crate) selection: RunSelection,
     /// Random seed for the run.
     #[arg(long, value_parser = parse_u64)]
     pub(crate) seed: Option<u64>,
     /// Virtual time to stop at, e.g. 10s, 500ms, 20us (default: 10s, or 1s after the last action).
-    #[arg(long, value_parser = parse_duration)]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     pub(crate) until: Option<u64>,
     /// Virtual time to start the output at, e.g. 10s, 500ms, 20us (default: 0).
-    #[arg(long, value_parser = parse_duration)]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     pub(crate) from: Option<u64>,
     /// Read actions from FILE, one per line, e.g. `@153200 crash.n2` ('-' for stdin).
     #[arg(long, value_name = "FILE")]
@@ -134,21 +135,22 @@ pub(crate) struct RunArgs {
     #[arg(long, value_enum, default_value_t = FaultsArg::None)]
     pub(crate) faults: FaultsArg,
     /// Random seed for faults (default: the run's seed).
-    #[arg(long, value_parser = parse_u64)]
+    #[arg(long, value_name = "SEED", value_parser = parse_u64)]
     pub(crate) nemesis_seed: Option<u64>,
     #[command(flatten)]
-    pub(crate) drawing: NemesisArgs,
+    pub(crate) nemesis: NemesisArgs,
     /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Summary)]
     pub(crate) format: Format,
     /// Number of animation frames.
-    #[arg(long, value_parser = clap::value_parser!(u32).range(2..=i64::from(MAX_ANIMATION_FRAMES)), default_value_t = 96)]
+    #[arg(long, value_name = "N", default_value_t = 96)]
+    #[arg(value_parser = clap::value_parser!(u32).range(2..=i64::from(MAX_ANIMATION_FRAMES)))]
     pub(crate) frames: u32,
     /// Draw a cut across the space-time diagram, e.g. n1=30ms,n2=50ms.
     ///
     /// Unlisted nodes use the first time given. A description of the cut is printed to stderr.
-    #[arg(long, value_name = "NODE=TIME", value_delimiter = ',', value_parser = parse_node_time)]
-    pub(crate) across: Vec<(NodeId, u64)>,
+    #[arg(long, alias = "across", value_name = "NODE=TIME", value_delimiter = ',', value_parser = parse_node_time)]
+    pub(crate) cut: Vec<(NodeId, u64)>,
     /// Output the summary as JSON.
     #[arg(long)]
     pub(crate) json: bool,
@@ -166,17 +168,17 @@ pub(crate) struct RunArgs {
 #[derive(Debug, Args)]
 pub(crate) struct CheckArgs {
     #[command(flatten)]
-    pub(crate) choice: RunSelection,
+    pub(crate) selection: RunSelection,
     /// Seeds to check, one run each, as FIRST..END (END is exclusive).
-    #[arg(long, value_parser = parse_seed_range, default_value = "0..1000")]
+    #[arg(long, value_name = "RANGE", value_parser = parse_seed_range, default_value = "0..1000")]
     pub(crate) seeds: Range<u64>,
     /// Faults to inject, within the variant's fault model.
     #[arg(long, value_enum, default_value_t = FaultsArg::Random)]
     pub(crate) faults: FaultsArg,
     #[command(flatten)]
-    pub(crate) drawing: NemesisArgs,
+    pub(crate) nemesis: NemesisArgs,
     /// Virtual time to stop each run at, e.g. 20s, 500ms.
-    #[arg(long, value_parser = parse_duration, default_value = "20s")]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "20s")]
     pub(crate) until: u64,
     /// Output JSON.
     #[arg(long)]
@@ -186,43 +188,43 @@ pub(crate) struct CheckArgs {
 #[derive(Debug, Args)]
 pub(crate) struct ExploreArgs {
     #[command(flatten)]
-    pub(crate) choice: RunSelection,
+    pub(crate) selection: RunSelection,
     /// Step to search from (default: the run spec's cursor, or just after boot).
     #[arg(long, value_name = "STEP", value_parser = parse_u64)]
     pub(crate) at: Option<u64>,
     /// Maximum crashes per path, or 'any'.
-    #[arg(long, value_name = "K", default_value = "0", value_parser = parse_budget)]
+    #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
     pub(crate) crashes: Budget,
     /// Maximum number of nodes down at once.
-    #[arg(long, value_name = "K", default_value_t = 1, value_parser = parse_u32)]
-    pub(crate) down: u32,
+    #[arg(long, alias = "down", value_name = "N", default_value_t = 1, value_parser = parse_u32)]
+    pub(crate) max_down: u32,
     /// Maximum dropped messages per path, or 'any'.
-    #[arg(long, value_name = "K", default_value = "0", value_parser = parse_budget)]
+    #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
     pub(crate) drops: Budget,
     /// Maximum duplicated messages per path, or 'any'.
-    #[arg(long, value_name = "K", default_value = "0", value_parser = parse_budget)]
+    #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
     pub(crate) duplicates: Budget,
     /// Maximum node pauses per path, or 'any'.
-    #[arg(long, value_name = "K", default_value = "0", value_parser = parse_budget)]
+    #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
     pub(crate) pauses: Budget,
     /// Maximum timer firings per path, or 'any'.
-    #[arg(long, value_name = "K", default_value = "2", value_parser = parse_budget)]
+    #[arg(long, value_name = "N", default_value = "2", value_parser = parse_budget)]
     pub(crate) timers: Budget,
     /// Maximum client commands per path, or 'any'.
-    #[arg(long, value_name = "K", default_value = "1", value_parser = parse_budget)]
+    #[arg(long, value_name = "N", default_value = "1", value_parser = parse_budget)]
     pub(crate) commands: Budget,
     /// Maximum transitions per path.
-    #[arg(long, value_name = "N", value_parser = parse_u32)]
-    pub(crate) depth: Option<u32>,
+    #[arg(long, alias = "depth", value_name = "N", value_parser = parse_u32)]
+    pub(crate) max_depth: Option<u32>,
     /// Maximum number of messages in flight.
-    #[arg(long, value_name = "N", value_parser = parse_u32)]
-    pub(crate) messages: Option<u32>,
+    #[arg(long, alias = "messages", value_name = "N", value_parser = parse_u32)]
+    pub(crate) max_in_flight: Option<u32>,
     /// Maximum number of unique states.
-    #[arg(long, value_name = "N", default_value_t = 1_000_000, value_parser = parse_u64)]
-    pub(crate) states: u64,
+    #[arg(long, alias = "states", value_name = "N", default_value_t = 1_000_000, value_parser = parse_u64)]
+    pub(crate) max_states: u64,
     /// Approximate memory limit in MB.
-    #[arg(long, value_name = "MB", default_value_t = 1024, value_parser = parse_u64)]
-    pub(crate) memory: u64,
+    #[arg(long, alias = "memory", value_name = "MB", default_value_t = 1024, value_parser = parse_u64)]
+    pub(crate) max_memory: u64,
     /// Durability model for disk writes.
     #[arg(long, value_enum, default_value_t = DisksArg::Immediate)]
     pub(crate) disks: DisksArg,
@@ -258,14 +260,14 @@ pub(crate) enum DisksArg {
 #[derive(Debug, Args)]
 pub(crate) struct WhyArgs {
     #[command(flatten)]
-    pub(crate) choice: RunSelection,
+    pub(crate) selection: RunSelection,
     /// Property to explain (default: the failing property, if there is only one).
     pub(crate) property: Option<String>,
     /// Random seed for the run.
     #[arg(long)]
     pub(crate) seed: Option<u64>,
     /// Virtual time to stop at, e.g. 10s, 500ms, 20us (default: 10s, or 1s after the last action).
-    #[arg(long, value_parser = parse_duration)]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     pub(crate) until: Option<u64>,
     /// Output JSON.
     #[arg(long)]
@@ -278,7 +280,7 @@ pub(crate) struct WhyArgs {
 #[derive(Debug, Args)]
 pub(crate) struct LessonArgs {
     /// Lesson file, or LAB/ID for a built-in lesson.
-    pub(crate) story: String,
+    pub(crate) lesson: String,
     /// Output language.
     #[arg(long, value_enum, default_value_t = LangArg::En)]
     pub(crate) lang: LangArg,
@@ -287,7 +289,7 @@ pub(crate) struct LessonArgs {
 #[derive(Debug, Args)]
 pub(crate) struct GradeArgs {
     /// Directory of submissions, each a run spec or URL. If omitted, print the starting links.
-    pub(crate) folder: Option<String>,
+    pub(crate) directory: Option<String>,
     /// Lesson whose goal to reach (LAB/ID or a file), or naive variant to break (LAB:VARIANT).
     #[arg(long, value_name = "GOAL")]
     pub(crate) goal: String,
@@ -305,13 +307,15 @@ pub(crate) struct GradeArgs {
 #[derive(Debug, Args)]
 pub(crate) struct BenchArgs {
     /// Benchmarks to run (default: all).
-    #[arg(value_name = "WHAT", value_parser = ["speed", "large", "seek"])]
-    pub(crate) only: Vec<String>,
+    #[arg(value_name = "BENCHMARK", value_parser = ["speed", "large", "seek"])]
+    pub(crate) benchmarks: Vec<String>,
     /// Run length for the seek benchmark, in steps.
-    #[arg(long, default_value_t = 1_000_000, value_parser = clap::value_parser!(u64).range(1..=50_000_000))]
+    #[arg(long, value_name = "N", default_value_t = 1_000_000)]
+    #[arg(value_parser = clap::value_parser!(u64).range(1..=50_000_000))]
     pub(crate) steps: u64,
     /// Number of seeks to measure.
-    #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    #[arg(long, value_name = "N", default_value_t = 1_000)]
+    #[arg(value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     pub(crate) positions: u64,
     /// Output JSON.
     #[arg(long)]
@@ -323,7 +327,7 @@ pub(crate) struct ExperimentArgs {
     /// Experiment to run. If omitted, list all experiments and their settings.
     pub(crate) name: Option<String>,
     /// Number of trials per series.
-    #[arg(long, value_parser = parse_u64)]
+    #[arg(long, value_name = "N", value_parser = parse_u64)]
     pub(crate) trials: Option<u64>,
     /// Random seed for the trials.
     #[arg(long, default_value_t = 1, value_parser = parse_u64)]
@@ -436,10 +440,12 @@ pub(crate) fn parse_settings(set: &[String]) -> Result<Vec<(String, String)>, Cl
     for arg in set {
         let pair = arg.split_once('=').filter(|(_, value)| !value.contains('='));
         let (key, value) = pair.ok_or_else(|| {
-            CliError::Input(format!("--set {arg}: expected KEY=VALUE, and a --set before each"))
+            CliError::Input(format!("--set {arg}: expected KEY=VALUE; repeat --set for each setting"))
         })?;
         if pairs.iter().any(|(existing, _)| existing == key) {
-            return Err(CliError::Input(format!("--set {key} stands twice: the first has no effect")));
+            return Err(CliError::Input(format!(
+                "--set {key} was given more than once; keep only one value"
+            )));
         }
         pairs.push((key.to_owned(), value.to_owned()));
     }
@@ -480,7 +486,7 @@ fn tools_help() -> String {
     let lines =
         tools.map(|tool| format!("  {} {}\n      {}\n", tool.name, tool.usage, tool.about.get(Lang::En)));
     let lines: String = lines.collect();
-    if lines.is_empty() { lines } else { format!("Tools of the labs:\n{lines}") }
+    if lines.is_empty() { lines } else { format!("Lab tools:\n{lines}") }
 }
 
 /// Reduces a clap error to one line, without the usage text.
@@ -507,25 +513,24 @@ fn parse_duration(text: &str) -> Result<u64, String> {
                 1_000..100_000 => "ms",
                 _ => "us",
             };
-            Err(format!("a time has a unit; did you mean {number}{unit}?"))
+            Err(format!("missing time unit; did you mean {number}{unit}?"))
         }
         (_, Some(us)) => Ok(us),
-        _ => Err("expected a whole number and its unit, such as 10s, 500ms or 20us; ten days at the most"
-            .to_owned()),
+        _ => Err("expected an integer with a unit, such as 10s, 500ms or 20us (at most ten days)".to_owned()),
     }
 }
 
 fn parse_u64(text: &str) -> Result<u64, String> {
-    text.parse().map_err(|_| "expected a whole number, such as 7".to_owned())
+    text.parse().map_err(|_| "expected a non-negative integer, such as 7".to_owned())
 }
 
 fn parse_u32(text: &str) -> Result<u32, String> {
-    text.parse().map_err(|_| "expected a whole number, such as 7".to_owned())
+    text.parse().map_err(|_| "expected a non-negative integer, such as 7".to_owned())
 }
 
 /// Parses faults per second into faults per 1,000 seconds.
 fn parse_rate(text: &str) -> Result<u32, String> {
-    let invalid = || "expected faults a second, 0.001 to 1000, such as 5 or 0.2".to_owned();
+    let invalid = || "expected faults per second from 0.001 to 1000, such as 5 or 0.2".to_owned();
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let is_digits = |digits: &str, max_len: usize| {
         digits.len() <= max_len && digits.bytes().all(|digit| digit.is_ascii_digit())
@@ -540,7 +545,7 @@ fn parse_rate(text: &str) -> Result<u32, String> {
 fn parse_budget(text: &str) -> Result<Budget, String> {
     match text {
         "any" => Ok(Budget::Unlimited),
-        number => number.parse().map(Budget::AtMost).map_err(|_| "expected a number, or any".to_owned()),
+        number => number.parse().map(Budget::AtMost).map_err(|_| "expected a number or 'any'".to_owned()),
     }
 }
 
@@ -556,12 +561,16 @@ fn parse_seed_range(text: &str) -> Result<Range<u64>, String> {
         None => end.parse().ok(),
     };
     let seeds = first..end.ok_or_else(invalid)?;
-    if seeds.is_empty() { Err("there is no seed in it".to_owned()) } else { Ok(seeds) }
+    if seeds.is_empty() {
+        Err("the range is empty; END must be greater than FIRST".to_owned())
+    } else {
+        Ok(seeds)
+    }
 }
 
 fn parse_node_time(text: &str) -> Result<(NodeId, u64), String> {
     let (node, time) = text.split_once('=').ok_or("expected NODE=TIME, such as n1=30ms")?;
-    let node = node.parse().map_err(|_| format!("{node:?} is no node: n1, n2 …, c1, c2 …"))?;
+    let node = node.parse().map_err(|error| format!("“{node}”: {error}"))?;
     Ok((node, parse_duration(time)?))
 }
 

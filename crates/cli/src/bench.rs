@@ -33,7 +33,8 @@ const BATCH_STEPS: u64 = 1_000;
 /// Runs the selected benchmarks and prints the results.
 pub(crate) fn execute(args: &BenchArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let mut rows = Vec::new();
-    let is_selected = |name: &str| args.only.is_empty() || args.only.iter().any(|only| only == name);
+    let is_selected =
+        |name: &str| args.benchmarks.is_empty() || args.benchmarks.iter().any(|benchmark| benchmark == name);
     if is_selected("speed") {
         for workload in WORKLOADS {
             for with_properties in [false, true] {
@@ -181,7 +182,7 @@ fn write_row(row: &Value, out: &mut dyn Write) -> Result<(), CliError> {
     writeln!(out, "{}", fields["bench"].as_str().unwrap_or_default())?;
     for (name, value) in fields.iter().skip(1) {
         let value = match value {
-            Value::Null => "not counted: build with --features count-bytes".to_owned(),
+            Value::Null => "not measured; build with --features count-bytes".to_owned(),
             Value::String(text) => text.clone(),
             number => number.as_u64().map_or_else(|| number.to_string(), format_thousands),
         };

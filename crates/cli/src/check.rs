@@ -75,17 +75,22 @@ struct Summary {
 
 /// Runs the trials and prints the results.
 pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let spec = run::resolve_spec(&args.choice)?;
+    let spec = run::resolve_spec(&args.selection)?;
     if !spec.actions.is_empty() {
-        return Err(CliError::Input("check draws its own faults; this run's text has actions".to_owned()));
+        return Err(CliError::Input(
+            "check generates its own faults; remove the run spec's actions or use `faultscope run`"
+                .to_owned(),
+        ));
     }
     if spec.manual {
-        return Err(CliError::Input("check plays by itself; this run's schedule is by hand".to_owned()));
+        return Err(CliError::Input(
+            "check requires automatic scheduling; remove `manual` from the run spec".to_owned(),
+        ));
     }
     if spec.seed != RunSpec::new("", "").seed {
         let (seed, seeds) = (spec.seed, &args.seeds);
         eprintln!(
-            "faultscope: the run's seed {seed} has no effect: the seeds {}..{} are played",
+            "faultscope: ignoring the run spec's seed {seed} and checking seeds {}..{}; see --seeds",
             seeds.start, seeds.end
         );
     }
@@ -96,7 +101,7 @@ pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcom
         settings: session.settings().clone(),
         seed,
         faults: match args.faults {
-            FaultsArg::Random => Faults::Custom(args.drawing.with_seed(seed)),
+            FaultsArg::Random => Faults::Custom(args.nemesis.with_seed(seed)),
             FaultsArg::None => Faults::None,
         },
         until_us: args.until,
@@ -140,7 +145,7 @@ type Counterexamples = BTreeMap<&'static str, (u64, ShrunkRun)>;
 fn shrink_violations(totals: &Summary, trial: &(impl Fn(u64) -> Trial + Sync)) -> Counterexamples {
     let violation: Vec<&Violation> =
         totals.properties.values().flat_map(|property| &property.violations).collect();
-    let bar = progress::bar(violation.len() as u64, "shortening");
+    let bar = progress::bar(violation.len() as u64, "shrinking");
     let shrunk = violation.into_par_iter().map(|violation| {
         let shrunk = trial(violation.seed).shrink(&violation.trial_result, &violation.result);
         bar.inc(1);
@@ -222,20 +227,21 @@ impl Violation {
     }
 }
 
-fn verdict_name(property: &PropertySummary) -> &'static str {
+/// Returns the verdict's JSON value and its label in the text report.
+fn verdict_names(property: &PropertySummary) -> (&'static str, &'static str) {
     if property.violated_runs == 0 && property.limit_exceeded_runs > 0 {
-        return "gave_up";
+        return ("gave_up", "inconclusive");
     }
     if property.is_untested() {
-        return "open";
+        return ("open", "inconclusive");
     }
     match (property.kind, property.violated_runs, property.passed_runs) {
-        (PropertyKind::Eventually, 1.., _) => "unmet",
-        (_, 1.., _) => "broken",
-        (PropertyKind::Always, ..) => "held",
-        (PropertyKind::Eventually, ..) => "met",
-        (PropertyKind::Sometimes, _, 1..) => "seen",
-        (PropertyKind::Sometimes, ..) => "unseen",
+        (PropertyKind::Eventually, 1.., _) => ("unmet", "not satisfied"),
+        (_, 1.., _) => ("broken", "violated"),
+        (PropertyKind::Always, ..) => ("held", "held"),
+        (PropertyKind::Eventually, ..) => ("met", "satisfied"),
+        (PropertyKind::Sometimes, _, 1..) => ("seen", "observed"),
+        (PropertyKind::Sometimes, ..) => ("unseen", "not observed"),
     }
 }
 
@@ -255,7 +261,7 @@ fn report_json(
             fields.insert("property".into(), (*id).into());
             fields.insert("mode".into(), property_kind_name(property.kind).into());
             fields.insert("claimed".into(), property.is_claimed.into());
-            fields.insert("verdict".into(), verdict_name(property).into());
+            fields.insert("verdict".into(), verdict_names(property).0.into());
             fields.insert("premises".into(), property.premise_count.into());
             fields.insert("broken_runs".into(), property.violated_runs.into());
             fields.insert("good_runs".into(), property.passed_runs.into());
@@ -275,9 +281,9 @@ fn report_json(
         "variant": spec.variant,
         "seeds": [args.seeds.start, args.seeds.end],
         "faults": faults_name(args.faults),
-        "fault_rate_per_thousand_s": args.drawing.fault_rate,
-        "fault_budget": args.drawing.fault_budget,
-        "heals": !args.drawing.no_heal,
+        "fault_rate_per_thousand_s": args.nemesis.fault_rate,
+        "fault_budget": args.nemesis.fault_budget,
+        "heals": !args.nemesis.no_heal,
         "until_us": args.until,
         "runs": totals.runs,
         "steps": totals.steps,
@@ -331,13 +337,13 @@ fn write_report(
     let [ok, fail, info] = totals.outcome_counts;
     writeln!(
         out,
-        "{} steps, {} fault actions, commands answered: {ok} ok, {fail} fail, {info} info",
+        "{} steps, {} fault actions, command outcomes: {ok} ok, {fail} fail, {info} info",
         totals.steps, totals.actions
     )?;
     if totals.truncated_runs > 0 {
         writeln!(
             out,
-            "{} runs were cut short: they had too many steps, and what they say is not the whole",
+            "{} runs reached the step limit, so their results are incomplete; lower --until",
             totals.truncated_runs
         )?;
     }
@@ -348,7 +354,7 @@ fn write_report(
     }
     for ((_, id), property) in &totals.properties {
         let note = if property.is_claimed { "" } else { " [not claimed]" };
-        let verdict = verdict_name(property).replace('_', " ");
+        let verdict = verdict_names(property).1;
         match (property.first_seed, counterexamples.get(id)) {
             (Some(first), Some((seed, shrunk))) => {
                 writeln!(
@@ -358,19 +364,19 @@ fn write_report(
                 )?;
                 write_counterexample(lab, *seed, id, shrunk, out)?;
             }
-            _ => writeln!(out, "{id}: {verdict} (premise {} times){note}", property.premise_count)?,
+            _ => writeln!(out, "{id}: {verdict} (premise held {} times){note}", property.premise_count)?,
         }
         if property.limit_exceeded_runs > 0 {
             writeln!(
                 out,
-                "  given up in {} runs: nobody knows what became of them",
+                "  inconclusive in {} runs: the checker exceeded its work limit",
                 property.limit_exceeded_runs
             )?;
         }
         if property.kind == PropertyKind::Eventually && property.inconclusive_runs > 0 {
             writeln!(
                 out,
-                "  open in {} runs: not met, and not healed for long enough",
+                "  inconclusive in {} runs: still pending, with too little fault-free time to decide",
                 property.inconclusive_runs
             )?;
         }
@@ -379,7 +385,7 @@ fn write_report(
         totals.properties.iter().filter(|(_, property)| property.is_claimed && property.is_untested());
     let untested: Vec<&str> = claimed.map(|((_, id), _)| *id).collect();
     if !untested.is_empty() {
-        writeln!(out, "this check proves nothing of {}: no run put it to the test", untested.join(", "))?;
+        writeln!(out, "no run exercised {}; raise --until or check more --seeds", untested.join(", "))?;
     }
     Ok(())
 }
@@ -398,7 +404,7 @@ fn write_counterexample(
     if let Some(message) = message {
         writeln!(out, "  {message}")?;
     }
-    let minimal = if shrunk.is_minimal { "each of them needed" } else { "perhaps not all needed" };
+    let minimal = if shrunk.is_minimal { "all necessary" } else { "possibly not minimal" };
     let (actions, replays) = (shrunk.run.actions.len(), shrunk.replays);
     writeln!(out, "  seed {seed}, {actions} actions, {minimal} ({replays} replays):")?;
     writeln!(out, "  #{}", shrunk.run)

@@ -6,6 +6,8 @@ use std::process::ExitCode;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::open_error::OpenError;
 
+use crate::script::ScriptError;
+
 /// The outcome of a command that ran to completion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CliOutcome {
@@ -16,17 +18,19 @@ pub(crate) enum CliOutcome {
 }
 
 /// An error that prevented a command from completing.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub(crate) enum CliError {
     /// Invalid input, with a one-line description.
+    #[error("{0}")]
     Input(String),
     /// The output cannot be written.
-    Output(io::Error),
+    #[error("cannot write the output: {0}")]
+    Output(#[from] io::Error),
 }
 
-impl From<io::Error> for CliError {
-    fn from(error: io::Error) -> Self {
-        Self::Output(error)
+impl From<ScriptError> for CliError {
+    fn from(error: ScriptError) -> Self {
+        Self::Input(error.to_string())
     }
 }
 
@@ -49,8 +53,8 @@ pub(crate) fn exit_code(result: Result<CliOutcome, CliError>) -> ExitCode {
         }
         // A reader such as `head` may close the pipe early; that is not an error.
         Err(CliError::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => ExitCode::SUCCESS,
-        Err(CliError::Output(error)) => {
-            eprintln!("faultscope: cannot write the output: {error}");
+        Err(error) => {
+            eprintln!("faultscope: {error}");
             ExitCode::from(2)
         }
     }

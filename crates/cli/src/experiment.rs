@@ -38,7 +38,9 @@ pub(crate) fn execute(args: &ExperimentArgs, out: &mut dyn Write) -> Result<CliO
             }
         })?;
     if let Some(suggestion) = suggestion {
-        eprintln!("faultscope: a bare number is in microseconds; for milliseconds write --set {suggestion}");
+        eprintln!(
+            "faultscope: a time without a unit is in microseconds; for milliseconds, use --set {suggestion}"
+        );
     }
     let report = experiment_run.report(&run_trials(&experiment_run));
     match args.format {

@@ -22,7 +22,7 @@ const BATCH_SIZE: u64 = 20_000;
 
 /// Runs the search and prints the results.
 pub(crate) fn execute(args: &ExploreArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let mut spec = run::resolve_spec(&args.choice)?;
+    let mut spec = run::resolve_spec(&args.selection)?;
     if args.at.is_some() {
         (spec.cursor, spec.fingerprint) = (args.at, None);
     }
@@ -56,16 +56,16 @@ fn build_bounds(args: &ExploreArgs, session: &Session) -> Result<Bounds, CliErro
     };
     Ok(Bounds {
         crashes: budget(args.crashes),
-        max_down: args.down,
+        max_down: args.max_down,
         drops: budget(args.drops),
         duplicates: budget(args.duplicates),
         pauses: budget(args.pauses),
         timers: budget(args.timers),
         commands: budget(args.commands),
-        depth: args.depth,
-        messages: args.messages,
-        states: args.states,
-        bytes: args.memory.saturating_mul(1 << 20),
+        depth: args.max_depth,
+        messages: args.max_in_flight,
+        states: args.max_states,
+        bytes: args.max_memory.saturating_mul(1 << 20),
         disks: match args.disks {
             DisksArg::Immediate => DiskModel::Immediate,
             DisksArg::Pending => DiskModel::Pending,
@@ -114,7 +114,7 @@ fn write_report(
     let (variant, step) = (format!("{}:{}", spec.lab, spec.variant), session.step());
     writeln!(
         out,
-        "{variant} from step {step}: {generated} states, {unique} unique, depth {depth}, {per_second} states a second"
+        "{variant} from step {step}: {generated} states, {unique} unique, depth {depth}, {per_second} states per second"
     )?;
     writeln!(out, "{}", explorer.describe_completeness(Lang::En))?;
     writeln!(out, "{}", explorer.describe_symmetry(Lang::En))?;
@@ -134,7 +134,7 @@ fn write_report(
             let caveat = if counterexample.is_reproduced {
                 ""
             } else {
-                " (the run alone does not show it: it depends on times)"
+                " (timing-dependent: replaying this run does not reproduce it)"
             };
             writeln!(out, "  #{}{caveat}", counterexample.spec)?;
         }
@@ -145,7 +145,7 @@ fn write_report(
     if !vacuous.is_empty() {
         writeln!(
             out,
-            "this search proves nothing of {}: raise a bound, or name with --property what is to be judged",
+            "no state exercised {}; raise a bound or select other properties with --property",
             vacuous.join(", ")
         )?;
     }

@@ -47,11 +47,11 @@ pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcom
     let seeds = args.seeds.as_deref().map(read_seeds).transpose()?;
     let lang = Lang::from(args.lang);
     let mut tasks = TaskCache { lab, lesson, by_seed: BTreeMap::new(), lang };
-    let Some(folder) = &args.folder else { return print_starting_links(&mut tasks, seeds.as_ref(), out) };
+    let Some(folder) = &args.directory else { return print_starting_links(&mut tasks, seeds.as_ref(), out) };
     let submissions =
         find_submissions(Path::new(folder)).map_err(|error| CliError::Input(format!("{folder}: {error}")))?;
     if submissions.is_empty() {
-        return Err(CliError::Input(format!("{folder}: there is no file in it")));
+        return Err(CliError::Input(format!("{folder}: the directory contains no submissions")));
     }
     let mut rows: Vec<GradeRow> =
         submissions.iter().map(|submission| tasks.grade(submission, seeds.as_ref())).collect();
@@ -82,7 +82,9 @@ fn load_goal(name: &str) -> Result<(&'static Lab, Lesson), CliError> {
     });
     let text = match naive {
         Some((lab, variant)) => challenge::lesson_text(lab, variant, &challenge::CHALLENGE_LESSON)
-            .ok_or_else(|| input_error(&"this variant has no goal: it is right, or breaks by itself"))?,
+            .ok_or_else(|| {
+                input_error(&"this variant has no goal: it is correct or fails without any action")
+            })?,
         None => lesson::load_source(name)?,
     };
     let lesson = Lesson::parse(&text).map_err(|error| input_error(&error))?;
@@ -100,9 +102,9 @@ fn read_seeds(file: &str) -> Result<BTreeMap<String, u64>, CliError> {
         }
         let (name, seed) =
             line.split_once('\t').ok_or_else(|| invalid("expected a name, a tab and a seed"))?;
-        let seed = seed.trim().parse().map_err(|_| invalid("the seed is no whole number"))?;
+        let seed = seed.trim().parse().map_err(|_| invalid("the seed must be a non-negative integer"))?;
         if seeds.insert(name.trim().to_owned(), seed).is_some() {
-            return Err(invalid("this name stands there twice"));
+            return Err(invalid("duplicate name; list each student once"));
         }
     }
     Ok(seeds)
@@ -143,7 +145,7 @@ fn add_files(owner: &str, folder: PathBuf, submissions: &mut Vec<Submission>) ->
 
 /// Returns the result and reason for a missing submission.
 fn missing_result() -> (&'static str, String) {
-    ("missing", "nothing was handed in".to_owned())
+    ("missing", "no submission".to_owned())
 }
 
 /// Lists a directory's non-hidden entries, sorted by name.
@@ -171,8 +173,9 @@ impl TaskCache {
     fn get_or_create(&mut self, seed: u64) -> &Result<Assignment, String> {
         let (lab, lesson, lang) = (self.lab, &self.lesson, self.lang);
         self.by_seed.entry(seed).or_insert_with(|| {
-            Assignment::new(lab, lesson, Some(seed))
-                .map_err(|error| format!("the goal cannot be set with seed {seed}: {}", error.message(lang)))
+            Assignment::new(lab, lesson, Some(seed)).map_err(|error| {
+                format!("the lesson does not hold with seed {seed}: {}", error.message(lang))
+            })
         })
     }
 
@@ -180,7 +183,7 @@ impl TaskCache {
         let lang = self.lang;
         let (result, reason) = match seeds.map(|seeds| seeds.get(&submission.name)) {
             _ if submission.is_empty => missing_result(),
-            Some(None) => ("refused", "this name has no seed".to_owned()),
+            Some(None) => ("refused", "this name is not in the --seeds file".to_owned()),
             seed => match read_submission(&submission.path, lang) {
                 Err(error) => ("unreadable", error),
                 Ok(text) => match self.get_or_create(seed.flatten().copied().unwrap_or(self.lesson.run.seed))
@@ -241,7 +244,7 @@ fn print_starting_links(
                 let tries = if has_replacement { MAX_REPLACEMENT_SEEDS } else { 0 };
                 let replacement =
                     unused_seeds.by_ref().take(tries).find(|&seed| tasks.get_or_create(seed).is_ok());
-                let advice = replacement.map(|seed| format!("; seed {seed} fits")).unwrap_or_default();
+                let advice = replacement.map(|seed| format!("; use seed {seed} instead")).unwrap_or_default();
                 eprintln!("faultscope: {name}: {error}{advice}");
                 (failures, has_replacement) = (failures + 1, replacement.is_some());
             }
@@ -249,7 +252,7 @@ fn print_starting_links(
     }
     if failures > 0 {
         let all = seeds.len();
-        eprintln!("faultscope: {failures} of {all} got no link: give them other seeds, or leave --seeds out");
+        eprintln!("faultscope: no link for {failures} of {all} students; change their seeds or omit --seeds");
         return Ok(CliOutcome::Failed);
     }
     Ok(CliOutcome::Passed)

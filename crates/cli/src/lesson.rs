@@ -18,7 +18,7 @@ use crate::suggestions::{format_invocation, invocation_for};
 
 /// Plays a lesson and prints each step.
 pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let name = &args.story;
+    let name = &args.lesson;
     let lesson = Lesson::parse(&load_source(name)?).map_err(|error| input_error(name, &error))?;
     let (mut session, mut player) =
         faultscope_labs::catalogue::start_lesson(&lesson).map_err(|error| input_error(name, &error))?;
@@ -28,10 +28,10 @@ pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutco
         match player.next(&mut session) {
             Ok(true) => print_step(&player, &session, lang, out)?,
             Ok(false) => {
-                if let Some(beyond) =
+                if let Some(warning) =
                     assumptions::summarize(&assumptions::violations(&session, session.now_us()), lang)
                 {
-                    writeln!(out, "{beyond}")?;
+                    writeln!(out, "{warning}")?;
                 }
                 return Ok(CliOutcome::Passed);
             }
@@ -72,13 +72,13 @@ pub(crate) fn load_source(name: &str) -> Result<String, CliError> {
             let known: Vec<&str> = built_in.iter().map(|(known, _)| known.as_str()).collect();
             let suggestion = closest_match(name, known.iter().copied());
             let suggestion = suggestion
-                .map(|closest| vec!["story".to_owned(), closest.to_owned()])
+                .map(|closest| vec!["lesson".to_owned(), closest.to_owned()])
                 .or_else(|| invocation_for(name));
             Err(CliError::Input(match suggestion {
                 Some(suggestion) => {
-                    format!("unknown story “{name}”; did you mean {}?", format_invocation(&suggestion))
+                    format!("unknown lesson “{name}”; did you mean {}?", format_invocation(&suggestion))
                 }
-                None => tool::unknown_name_message("story", name, &known),
+                None => tool::unknown_name_message("lesson", name, &known),
             }))
         }
     }
@@ -99,7 +99,7 @@ fn print_step(player: &Player, session: &Session, lang: Lang, out: &mut dyn Writ
     if let Some(goal) = player.goal() {
         let allowed: Vec<String> =
             goal.allowed.iter().map(|(verb, times)| format!("{times} {verb}")).collect();
-        let allowed = if allowed.is_empty() { "nothing but to undo".to_owned() } else { allowed.join(", ") };
+        let allowed = if allowed.is_empty() { "undo only".to_owned() } else { allowed.join(", ") };
         writeln!(out, "   goal within {}; allowed: {allowed}", format_seconds(goal.within_us))?;
         if let Some(explanation) = &goal.explanation {
             writeln!(out, "     {}", player.interpolate(explanation, lang))?;

@@ -37,7 +37,7 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
     for variant in lab.variants {
         let info = variant.info();
         let (label, description) = match info.correctness {
-            Correctness::Correct => ("right", en(info.sentence)),
+            Correctness::Correct => ("correct", en(info.sentence)),
             Correctness::Naive { flaw, .. } => ("naive", en(flaw)),
         };
         writeln!(out, "  {} ({label}): {description}", info.id)?;
@@ -47,7 +47,7 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
         }
     }
     for lesson in lab.lessons {
-        writeln!(out, "  story {}/{}: {}", lab.id, lesson.id, en(lesson.title))?;
+        writeln!(out, "  lesson {}/{}: {}", lab.id, lesson.id, en(lesson.title))?;
     }
     for product in lab.products {
         writeln!(out, "  product {}: {}", product.name, product.run)?;

@@ -53,10 +53,10 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Explore(args) => explore::execute(args, out),
         Command::Rules(args) => rules::execute(args, out),
         Command::Why(args) => why::execute(args, out),
-        Command::Story(args) => lesson::execute(args, out),
+        Command::Lesson(args) => lesson::execute(args, out),
         Command::Grade(args) => grade::execute(args, out),
         Command::Bench(args) => bench::execute(args, out),
         Command::Experiment(args) => experiment::execute(args, out),
-        Command::Tool(words) => tools::run(words, out),
+        Command::Tool(args) => tools::run(args, out),
     }
 }

@@ -45,7 +45,8 @@ pub(crate) fn execute(args: &RulesArgs, out: &mut dyn Write) -> Result<CliOutcom
     }
     if !args.json && rows.iter().any(|(_, found)| found.is_none()) {
         eprintln!(
-            "faultscope: - means none within these bounds: default settings, and random faults that a variant assumes"
+            "faultscope: “-” means that no counterexample was found with default settings and random faults \
+             from the variant's fault model"
         );
     }
     Ok(CliOutcome::Passed)

@@ -51,7 +51,9 @@ pub(crate) fn execute(args: &RunArgs, out: &mut dyn Write) -> Result<CliOutcome,
     print_warnings(&mut session);
     let (last, is_complete) = play(&mut session, until_us);
     if args.from.is_some_and(|from_us| from_us > until_us) {
-        return Err(CliError::Input("--from is later than the end of the span".to_owned()));
+        return Err(CliError::Input(
+            "--from is after the end of the run; lower it or raise --until".to_owned(),
+        ));
     }
     let span = Span { last, ..Span::from_times(&session, args.from.unwrap_or(0), until_us) };
     let lang = args.lang.into();
@@ -84,7 +86,7 @@ pub(crate) fn end_time_us(spec: &RunSpec, requested_us: Option<u64>) -> Result<u
     if let Some(until_us) = requested_us {
         if last_us > until_us {
             let (last, until) = (format_seconds(last_us), format_seconds(until_us));
-            eprintln!("faultscope: the run ends at {until}, before its last action at {last}");
+            eprintln!("faultscope: the run ends at {until}, before its last action at {last}; raise --until");
         }
         return Ok(until_us);
     }
@@ -94,8 +96,8 @@ pub(crate) fn end_time_us(spec: &RunSpec, requested_us: Option<u64>) -> Result<u
     }
     let max = format_seconds(MAX_IMPLICIT_UNTIL_US);
     Err(CliError::Input(format!(
-        "the last action is at {}; is there a digit too many? By itself a run is played for {max} at the most, and \
-         with --until {}s so far",
+        "the last action is at {}, beyond the default limit of {max}; check its time for a typo, or pass \
+         --until {}s",
         format_seconds(last_us),
         default_us.div_ceil(1_000_000)
     )))
@@ -115,7 +117,7 @@ fn print_mermaid(session: &Session, span: Span, lang: Lang, out: &mut dyn Write)
     let written = export::mermaid(session, span, lang, out)?;
     if written < span.last {
         let ending = export::mermaid_ending(written, span.last, lang);
-        eprintln!("faultscope: {ending}; choose a shorter span with --from and --until");
+        eprintln!("faultscope: {ending}; select a shorter time range with --from and --until");
     }
     Ok(())
 }
@@ -139,9 +141,9 @@ fn render_spacetime(session: &Session, until_us: u64, args: &RunArgs) -> Result<
     let lang = args.lang.into();
     let width = f64::from(args.size.map_or(SPACETIME_WIDTH, |(width, _)| width));
     let options = spacetime::SpacetimeOptions { width, lang, playhead_us: None, cone_step: None };
-    if let Some(&(_, at_us)) = args.across.first() {
+    if let Some(&(_, at_us)) = args.cut.first() {
         let mut frontier = spacetime::Frontier::at_time(session, at_us);
-        args.across.iter().for_each(|&(node, at_us)| frontier.set_time(&[node], at_us));
+        args.cut.iter().for_each(|&(node, at_us)| frontier.set_time(&[node], at_us));
         eprintln!("{}", frontier.evaluate(session).describe(session, lang));
         return export::spacetime_with_cut(session, window, &options, &frontier, args.theme.into())
             .map_err(|too_many| CliError::Input(too_many.message(lang)));
@@ -179,13 +181,13 @@ fn print_summary(
 
 /// Builds the run spec, including scripted actions and random faults.
 fn build_spec(args: &RunArgs) -> Result<RunSpec, CliError> {
-    let mut spec = resolve_spec(&args.choice)?;
+    let mut spec = resolve_spec(&args.selection)?;
     spec.seed = args.seed.unwrap_or(spec.seed);
     if args.seed.is_some() || args.script.is_some() || args.faults == FaultsArg::Random {
         spec.fingerprint = None; // It belongs to the unmodified run.
     }
     if let Some(name) = &args.script {
-        spec.actions.extend(script::parse(name, &read_file(name)?).map_err(CliError::Input)?);
+        spec.actions.extend(script::parse(name, &read_file(name)?)?);
     }
     if args.faults == FaultsArg::Random {
         let session = open_without_actions(&spec)?;
@@ -194,7 +196,7 @@ fn build_spec(args: &RunArgs) -> Result<RunSpec, CliError> {
             variant: session.variant(),
             settings: session.settings().clone(),
             seed: spec.seed,
-            faults: Faults::Custom(args.drawing.with_seed(args.nemesis_seed.unwrap_or(spec.seed))),
+            faults: Faults::Custom(args.nemesis.with_seed(args.nemesis_seed.unwrap_or(spec.seed))),
             until_us: args.until.unwrap_or(DEFAULT_UNTIL_US),
         };
         spec.actions.extend(trial.actions());
@@ -242,7 +244,7 @@ fn check_setting(spec: &RunSpec, key: &str, value: &str) -> Result<(), CliError>
     if let Some(setting) = find_setting(variant) {
         if let (Some(_), Some(suggestion)) = (setting.parse(value), setting.suggestion(value)) {
             eprintln!(
-                "faultscope: {key}={value} is in microseconds; for milliseconds write {key}={suggestion}"
+                "faultscope: {key}={value} is in microseconds; for milliseconds, use {key}={suggestion}"
             );
         }
         return Ok(());
@@ -257,7 +259,7 @@ fn check_setting(spec: &RunSpec, key: &str, value: &str) -> Result<(), CliError>
         return Ok(());
     }
     let (id, others) = (&spec.variant, others.join(", "));
-    Err(CliError::Input(format!("--set {key} has no effect with the variant {id}; it belongs to {others}")))
+    Err(CliError::Input(format!("--set {key} has no effect with variant {id}; it applies only to {others}")))
 }
 
 /// Reads a run spec from a file, or from stdin for `-`. Returns `None` if `name` is a lab or not a file.
@@ -273,7 +275,7 @@ fn read_spec_file(name: &str) -> Result<Option<String>, CliError> {
 
 fn default_spec(id: &str) -> Result<RunSpec, CliError> {
     if LABS.is_empty() {
-        return Err(CliError::Input("this program was built without any lab".to_owned()));
+        return Err(CliError::Input("this build contains no labs".to_owned()));
     }
     let lab = faultscope_labs::lab(id).ok_or_else(|| unknown_lab_error(id))?;
     let first = lab.variants.first().map_or("", |variant| variant.info().id);
@@ -284,14 +286,14 @@ fn default_spec(id: &str) -> Result<RunSpec, CliError> {
 pub(crate) fn unknown_lab_error(id: &str) -> CliError {
     if let Some(suggestion) = suggestions::invocation_for(id) {
         return CliError::Input(format!(
-            "no lab is called “{}”; did you mean {}?",
+            "unknown lab “{}”; did you mean {}?",
             excerpt(id),
             suggestions::format_invocation(&suggestion)
         ));
     }
     let unknown = catalogue::unknown_lab_error(id).message(Lang::En);
     CliError::Input(if id.contains(['.', '/', '\\']) {
-        format!("there is no file {}, and {unknown}", excerpt(id))
+        format!("file not found: {}; {unknown}", excerpt(id))
     } else {
         unknown
     })
@@ -302,14 +304,11 @@ pub(crate) fn read_file(name: &str) -> Result<String, CliError> {
     let file_error = |reason: &dyn Display| CliError::Input(format!("{name}: {reason}"));
     let bytes = read_bytes(name, MAX_FILE_BYTES).map_err(|error| file_error(&error))?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
-        return Err(file_error(&format_args!(
-            "more than {} MB, the most that is read",
-            MAX_FILE_BYTES >> 20
-        )));
+        return Err(file_error(&format_args!("the file exceeds the limit of {} MB", MAX_FILE_BYTES >> 20)));
     }
     String::from_utf8(bytes).map_err(|error| {
         let line = error.as_bytes()[..error.utf8_error().valid_up_to()].split(|&byte| byte == b'\n').count();
-        CliError::Input(format!("{name}, line {line}: this is no text in UTF-8"))
+        CliError::Input(format!("{name}, line {line}: invalid UTF-8; save the file as UTF-8"))
     })
 }
 
@@ -328,7 +327,7 @@ fn read_bytes(name: &str, max_bytes: u64) -> io::Result<Vec<u8>> {
 pub(crate) fn play(session: &mut Session, until_us: u64) -> (u64, bool) {
     session.play_ahead(until_us, RATE_SAMPLE_STEPS);
     warn_if_too_long(session, until_us);
-    let bar = progress::bar(PROGRESS_TICKS, "playing");
+    let bar = progress::bar(PROGRESS_TICKS, "simulating");
     for tick in 1..=PROGRESS_TICKS {
         let at_us = (u128::from(until_us) * u128::from(tick) / u128::from(PROGRESS_TICKS)) as u64;
         let max_steps = MAX_STEPS.saturating_sub(session.len());
@@ -338,7 +337,7 @@ pub(crate) fn play(session: &mut Session, until_us: u64) -> (u64, bool) {
             bar.finish_and_clear();
             let (end, until) = (format_seconds(session.end_us()), format_seconds(until_us));
             eprintln!(
-                "faultscope: stopped at {end} after {MAX_STEPS} steps; what is said of the run ends there, not at {until}"
+                "faultscope: reached the limit of {MAX_STEPS} steps; the results end at {end} instead of {until}"
             );
             return (MAX_STEPS, false);
         }
@@ -354,7 +353,8 @@ fn warn_if_too_long(session: &Session, until_us: u64) {
     if played >= u128::from(RATE_SAMPLE_STEPS) && projected_us < u128::from(until_us) {
         let (until, reach_s) = (format_seconds(until_us), projected_us / 1_000_000);
         eprintln!(
-            "faultscope: {until} are too long: {MAX_STEPS} steps, the most of a run, will end at about {reach_s} s"
+            "faultscope: the run will reach the limit of {MAX_STEPS} steps at about {reach_s} s of {until}; \
+             lower --until"
         );
     }
 }

@@ -12,32 +12,46 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::parse_duration_us;
 use faultscope_sim::{Action, ActionTime, MAX_ACTIONS, ScheduledAction};
 
+/// An error in a script, with its 1-based line number.
+#[derive(Debug, thiserror::Error)]
+#[error("{file}:{line}: {reason}")]
+pub(crate) struct ScriptError {
+    file: String,
+    line: usize,
+    reason: String,
+}
+
 /// Parses a script. `name` identifies the file in error messages.
-pub(crate) fn parse(name: &str, text: &str) -> Result<Vec<ScheduledAction>, String> {
+pub(crate) fn parse(name: &str, text: &str) -> Result<Vec<ScheduledAction>, ScriptError> {
     let mut actions = Vec::new();
     for (index, line) in text.lines().enumerate() {
         let line = line.split('#').next().unwrap_or_default().trim();
         if line.is_empty() {
             continue;
         }
+        let error = |reason| ScriptError { file: name.to_owned(), line: index + 1, reason };
         if actions.len() == MAX_ACTIONS {
-            return Err(format!("{name}:{}: more than {MAX_ACTIONS} actions", index + 1));
+            return Err(error(format!("the script exceeds the limit of {MAX_ACTIONS} actions")));
         }
-        actions.push(parse_line(line).map_err(|error| format!("{name}:{}: {error}", index + 1))?);
+        actions.push(parse_line(line).map_err(error)?);
     }
     Ok(actions)
 }
 
 fn parse_line(line: &str) -> Result<ScheduledAction, String> {
-    let rest = line.strip_prefix('@').ok_or("a line begins with @ and a time, such as @153200 crash.n2")?;
+    let rest = line
+        .strip_prefix('@')
+        .ok_or("expected @ followed by a time and an action, such as @153200 crash.n2")?;
     let (time, rest) = rest.split_at(time_end(rest));
-    let at_us = parse_duration_us(time).ok_or_else(|| format!("“{time}” is not a time in microseconds"))?;
+    let at_us = parse_duration_us(time)
+        .ok_or_else(|| format!("invalid time “{time}”; expected a time such as 153200 or 500ms"))?;
     let (after_steps, rest) = match rest.strip_prefix('+') {
         None => (0, rest),
         Some(rest) => {
             let digits = rest.bytes().take_while(u8::is_ascii_digit).count();
             let (count, rest) = rest.split_at(digits);
-            let count = count.parse().map_err(|_| format!("“+{count}” is not a number of steps"))?;
+            let count =
+                count.parse().map_err(|_| format!("invalid step count “+{count}”; expected +1, +2, …"))?;
             (count, rest)
         }
     };
@@ -77,14 +91,14 @@ mod tests {
     #[test]
     fn errors_include_line_and_reason() {
         for (text, expected) in [
-            ("crash.n2", "s:1: a line begins with @"),
+            ("crash.n2", "s:1: expected @ followed by a time"),
             ("\n@5 crush.n2", "s:2: unknown action “crush”; did you mean “crash”?"),
             ("@5 crash.x", "s:1: expected crash.n1"),
-            ("@ crash.n1", "s:1: “” is not a time"),
-            ("@5+x crash.n1", "s:1: “+” is not a number"),
-            ("@99999999999999999 heal", "is not a time"),
+            ("@ crash.n1", "s:1: invalid time “”"),
+            ("@5+x crash.n1", "s:1: invalid step count “+”"),
+            ("@99999999999999999 heal", "invalid time"),
         ] {
-            let error = parse("s", text).expect_err(text);
+            let error = parse("s", text).expect_err(text).to_string();
             assert!(error.contains(expected), "{text}: {error}");
         }
     }

@@ -21,7 +21,7 @@ const SYNONYMS: [(&str, &[&str]); 6] = [
     ("check", &["test", "verify", "fuzz", "judge"]),
     ("explore", &["search", "find", "model-check"]),
     ("why", &["explain", "cause", "causes", "reason"]),
-    ("story", &["stories", "lesson", "tutorial"]),
+    ("lesson", &["lessons", "stories", "tutorial"]),
 ];
 
 /// Describes a parse error and suggests a correction. `args` excludes the program name.
@@ -39,25 +39,22 @@ pub(crate) fn explain(error: &clap::Error, program: &Command, args: &[String]) -
         let is_negative =
             arg.strip_prefix('-').is_some_and(|rest| rest.starts_with(|first: char| first.is_ascii_digit()));
         let problem = match arg.starts_with('-') {
-            _ if is_negative => return format!("“{arg}” is below 0, and no number or time may be"),
-            true => format!("{name} has no option {arg}"),
-            false => format!("“{arg}” is one word too many"),
+            _ if is_negative => return format!("“{arg}” is negative; numbers and times must be at least 0"),
+            true => format!("unknown option {arg} for `{name}`"),
+            false => format!("unexpected argument “{arg}”"),
         };
         return match suggestion {
             Some(suggestion) => format!("{problem}; did you mean {}?", format_invocation(&suggestion)),
-            None => format!("{problem}; `faultscope {name} --help` lists what there is"),
+            None => format!("{problem}; see `faultscope {name} --help`"),
         };
     }
     match error.kind() {
         ErrorKind::MissingRequiredArgument => {
-            format!(
-                "{message}; such as {}; `faultscope {name} --help` says more",
-                format_invocation(&example(name))
-            )
+            format!("{message}; try {} or see `faultscope {name} --help`", format_invocation(&example(name)))
         }
         ErrorKind::MissingSubcommand => {
             let example = format_invocation(&example("run"));
-            format!("a subcommand is missing, such as {example}; `faultscope --help` lists them")
+            format!("missing subcommand; try {example} or see `faultscope --help`")
         }
         _ => message,
     }
@@ -80,7 +77,11 @@ fn correct_unknown_arg(
     };
     let arg = context(ContextKind::InvalidArg)?;
     let command = program.find_subcommand(args.first()?)?;
-    let index = args.iter().position(|given| given.split('=').next() == Some(arg) || given == arg);
+    // The same text may also occur earlier as a valid argument, so find the occurrence that clap rejects.
+    let index = (1..args.len()).find(|&index| {
+        (args[index].split('=').next() == Some(arg) || args[index] == arg)
+            && parse(program, &args[..=index]).is_err_and(|error| error.kind() == ErrorKind::UnknownArgument)
+    });
     let suggestion = index.and_then(|index| {
         if arg.starts_with('-') {
             let closest = context(ContextKind::SuggestedArg).map(|closest| closest.trim_start_matches('-'));
@@ -116,7 +117,7 @@ pub(crate) fn invocation_for(arg: &str) -> Option<Vec<String>> {
         return args(&["run", lab.id, "--variant", name]);
     }
     if let Some(lab) = labs().find(|lab| lab.lessons.iter().any(|lesson| lesson.id == name)) {
-        return args(&["story", &format!("{}/{name}", lab.id)]);
+        return args(&["lesson", &format!("{}/{name}", lab.id)]);
     }
     experiment(arg).and_then(|_| args(&["experiment", arg]))
 }
@@ -140,7 +141,7 @@ fn example(command: &str) -> Vec<String> {
         LABS.iter().find_map(|lab| lab.lessons.first().map(|lesson| format!("{}/{}", lab.id, lesson.id)));
     let rest = match command {
         "run" | "check" | "explore" => Some(lab.to_owned()),
-        "story" => lesson,
+        "lesson" => lesson,
         _ => None,
     };
     [command.to_owned()].into_iter().chain(rest).collect()
@@ -191,7 +192,7 @@ fn correct_positional(index: usize, command: &Command, args: &[String]) -> Optio
     if arg == "help" {
         return Some(vec![name.to_owned(), "--help".to_owned()]);
     }
-    if args[index - 2..index].first().is_some_and(|option| option == "--set") && !previous.contains('=') {
+    if matches!(&args[..index], [.., option, _] if option == "--set") && !previous.contains('=') {
         return Some(replace_args(args, index - 1..index + 1, &[&format!("{previous}={arg}")]));
     }
     let time = format!("{previous}{arg}");
@@ -200,7 +201,7 @@ fn correct_positional(index: usize, command: &Command, args: &[String]) -> Optio
     }
     let joined = [format!("{previous}/{arg}"), format!("{previous}-{arg}")];
     if let Some(joined) = joined.iter().find(|joined| match name {
-        "story" => LABS
+        "lesson" => LABS
             .iter()
             .any(|lab| lab.lessons.iter().any(|lesson| format!("{}/{}", lab.id, lesson.id) == **joined)),
         "experiment" => experiment(joined).is_some(),

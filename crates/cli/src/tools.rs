@@ -15,7 +15,7 @@ use crate::suggestions;
 /// Runs the tool named by the first argument, passing it the rest.
 pub(crate) fn run(argv: &[String], out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let Some((name, arguments)) = argv.split_first() else {
-        return Err(CliError::Input("a command is missing".to_owned()));
+        return Err(CliError::Input("missing subcommand; see `faultscope --help`".to_owned()));
     };
     let mut tools = LABS.iter().flat_map(|lab| lab.tools);
     let Some(found) = tools.clone().find(|tool| tool.name == name) else {

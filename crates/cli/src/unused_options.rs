@@ -24,7 +24,7 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
         Command::Rules(args) => {
             vec![(&["seeds"] as &[_], args.search, "without --search".to_owned())]
         }
-        Command::Grade(_) | Command::Labs(_) | Command::Story(_) | Command::Tool(_) | Command::Why(_) => {
+        Command::Grade(_) | Command::Labs(_) | Command::Lesson(_) | Command::Tool(_) | Command::Why(_) => {
             Vec::new()
         }
     };
@@ -43,22 +43,26 @@ fn run_rules(args: &RunArgs) -> Vec<Rule> {
     let has_random_faults = args.faults == FaultsArg::Random;
     let is_spec = matches!(format, Link | Run);
     let is_localized = !is_spec && !matches!(format, Events | States | History) && !args.json;
-    let needs_image = "it needs --format svg, spacetime or animation";
+    let needs_image = "use --format svg, spacetime or animation";
     let without_faults = "without --faults random".to_owned();
     vec![
         (NEMESIS_OPTIONS, has_random_faults, without_faults.clone()),
         (&["nemesis_seed"], has_random_faults, without_faults),
-        (&["json"], format == Summary, with("it needs --format summary")),
-        (&["frames"], format == Animation, with("it needs --format animation")),
-        (&["across"], format == Spacetime, with("it needs --format spacetime")),
+        (&["json"], format == Summary, with("use --format summary")),
+        (&["frames"], format == Animation, with("use --format animation")),
+        (&["cut"], format == Spacetime, with("use --format spacetime")),
         (&["size", "theme"], matches!(format, Svg | Spacetime | Animation), with(needs_image)),
         (
             &["from"],
             matches!(format, Events | States | History | Shiviz | Mermaid | Spacetime | Animation),
-            with("it needs events, states, history, shiviz, mermaid, spacetime or animation"),
+            with("use events, states, history, shiviz, mermaid, spacetime or animation"),
         ),
-        (&["until"], !is_spec || has_random_faults, with("a run's text does not say how far it is played")),
-        (&["lang"], is_localized, if args.json { "with --json".to_owned() } else { with("it has no words") }),
+        (&["until"], !is_spec || has_random_faults, with("a run spec has no end time")),
+        (
+            &["lang"],
+            is_localized,
+            if args.json { "with --json".to_owned() } else { with("this format is not localised") },
+        ),
     ]
 }
 
@@ -67,12 +71,12 @@ fn check_rules(args: &CheckArgs) -> Vec<Rule> {
 }
 
 fn explore_rules(args: &ExploreArgs) -> Vec<Rule> {
-    vec![(&["down"], args.crashes != Budget::AtMost(0), "without crashes; add --crashes 1".to_owned())]
+    vec![(&["max_down"], args.crashes != Budget::AtMost(0), "without crashes; add --crashes 1".to_owned())]
 }
 
 fn bench_rules(args: &BenchArgs) -> Vec<Rule> {
-    let seeks = args.only.is_empty() || args.only.iter().any(|only| only == "seek");
-    vec![(&["steps", "positions"], seeks, "without seek".to_owned())]
+    let seeks = args.benchmarks.is_empty() || args.benchmarks.iter().any(|benchmark| benchmark == "seek");
+    vec![(&["steps", "positions"], seeks, "without the seek benchmark".to_owned())]
 }
 
 fn experiment_rules(args: &ExperimentArgs) -> Vec<Rule> {
@@ -82,13 +86,13 @@ fn experiment_rules(args: &ExperimentArgs) -> Vec<Rule> {
         (
             &["trials", "seed", "set", "format", "theme"],
             is_named,
-            "without the name of an experiment; `faultscope experiment` lists them".to_owned(),
+            "without an experiment name; `faultscope experiment` lists them".to_owned(),
         ),
         (&["theme"], format == Svg, "without --format svg".to_owned()),
         (
             &["lang"],
             matches!(format, Table | Svg),
-            "with --format json or csv: they have no words".to_owned(),
+            "with --format json or csv; these formats are not localised".to_owned(),
         ),
     ]
 }

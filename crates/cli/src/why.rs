@@ -20,7 +20,7 @@ const BATCH_SIZE: u32 = 4;
 
 /// Searches for causes and prints the explanation.
 pub(crate) fn execute(args: &WhyArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let mut spec = run::resolve_spec(&args.choice)?;
+    let mut spec = run::resolve_spec(&args.selection)?;
     spec.seed = args.seed.unwrap_or(spec.seed);
     let mut session = faultscope_labs::open_spec(&spec)?;
     run::print_warnings(&mut session);
@@ -30,7 +30,7 @@ pub(crate) fn execute(args: &WhyArgs, out: &mut dyn Write) -> Result<CliOutcome,
     let Some(mut search) = id.and_then(|id| CauseSearch::new(&session, id)) else {
         return report_no_violation(&session, id, args, out);
     };
-    let bar = progress::bar(u64::from(MAX_REPLAYS), "playing again");
+    let bar = progress::bar(u64::from(MAX_REPLAYS), "replaying");
     let explanation = loop {
         if let Some(found) = search.run(BATCH_SIZE) {
             break found.clone();
@@ -63,7 +63,7 @@ fn select_property(args: &WhyArgs, session: &Session) -> Result<Option<&'static 
         ref several => {
             let several = several.join(", ");
             Err(CliError::Input(format!(
-                "several properties are broken or unmet, name one behind the run: {several}"
+                "several properties are violated; pass one of them as the next argument: {several}"
             )))
         }
     }

@@ -89,7 +89,7 @@ fn vacuous_check_fails() {
     let stdout = utf8(&report.stdout);
     assert_eq!(report.status.code(), Some(1), "{stdout}");
     assert!(
-        stdout.contains(": open (premise 0 times)") && stdout.contains("this check proves nothing"),
+        stdout.contains(": inconclusive (premise held 0 times)") && stdout.contains("no run exercised"),
         "{stdout}"
     );
 }
@@ -206,10 +206,10 @@ fn time_window_limits_traces_and_diagrams() {
     let diagram = run(&["--from", "300ms", "--until", "500ms", "--format", "spacetime", "--lang", "zh"]);
     assert!(diagram.starts_with("<svg") && diagram.contains("300 ms 到 500 ms 的时空图"), "{diagram}");
     assert!(run(&["--format", "spacetime"]).contains("from 0 ms to 400 ms"));
-    let across = ["run", &lab, "--format", "spacetime", "--across", "n1=100ms,n2=120ms"];
-    let cut = invoke(&across);
+    let args = ["run", &lab, "--format", "spacetime", "--cut", "n1=100ms,n2=120ms"];
+    let cut = invoke(&args);
     assert!(utf8(&cut.stderr).to_lowercase().contains("consistent") && utf8(&cut.stdout).starts_with("<svg"));
-    assert_rejected(&["run", &lab, "--format", "spacetime", "--across", "n1"], &["NODE=TIME"]);
+    assert_rejected(&["run", &lab, "--format", "spacetime", "--cut", "n1"], &["NODE=TIME"]);
     let animation = run(&["--from", "300ms", "--until", "400ms", "--format", "animation", "--frames", "12"]);
     assert!(animation.contains("@keyframes") && animation.ends_with("</svg>\n"));
     assert_rejected(&["run", &lab, "--format", "animation", "--frames", "1000"], &["--frames", "240"]);
@@ -307,7 +307,7 @@ fn why_reports_verifiable_causes() {
     let fine = invoke(&["why", &lab, "--variant", &variant]);
     assert_eq!(fine.status.code(), Some(1));
     assert!(utf8(&fine.stdout).contains("nothing to explain"));
-    assert_rejected(&["why", run, "nonesuch"], &["no property is called “nonesuch”"]);
+    assert_rejected(&["why", run, "nonesuch"], &["unknown property “nonesuch”"]);
 }
 
 #[test]
@@ -327,7 +327,7 @@ fn nemesis_options_change_fault_count() {
     assert!(count(&["--no-heal"]) < baseline);
     let rejected = invoke(&["check", &lab, "--fault-rate", "many"]);
     assert_eq!(rejected.status.code(), Some(2));
-    assert!(utf8(&rejected.stderr).contains("faults a second"), "{}", utf8(&rejected.stderr));
+    assert!(utf8(&rejected.stderr).contains("faults per second"), "{}", utf8(&rejected.stderr));
 }
 
 #[test]
@@ -337,7 +337,7 @@ fn explore_finds_reproducible_counterexample() {
         let variants = lab["variants"].as_array().expect("variants").iter();
         variants.filter(|variant| variant["standing"] == "naive").map(|variant| (as_str(&lab["id"]), variant))
     });
-    let bounds = ["--crashes", "1", "--states", "4000"];
+    let bounds = ["--crashes", "1", "--max-states", "4000"];
     let explore = |lab: &str, variant: &Value, extra: &[&str]| {
         invoke(&[&["explore", lab, "--variant", as_str(&variant["id"])], &bounds[..], extra].concat())
     };
@@ -372,19 +372,21 @@ fn explore_reports_whether_it_was_exhaustive() {
         assert_eq!(output.status.code(), Some(1), "a vacuous search should not pass");
         utf8(&output.stdout)
     };
-    assert!(explore(&["--timers", "0", "--commands", "0"]).contains("this search proves nothing of "));
+    assert!(explore(&["--timers", "0", "--commands", "0"]).contains("no state exercised "));
     let trivial: Value =
         serde_json::from_str(&explore(&["--timers", "0", "--commands", "0", "--json"])).expect("JSON");
     assert_eq!((&trivial["exhausted"], &trivial["limits"]), (&Value::Bool(true), &Value::Array(Vec::new())));
     let mut properties = trivial["properties"].as_array().expect("properties").iter();
     assert!(properties.any(|property| property["verdict"] == "held"));
-    let cut: Value = serde_json::from_str(&explore(&["--states", "100", "--json"])).expect("JSON");
+    let cut: Value = serde_json::from_str(&explore(&["--max-states", "100", "--json"])).expect("JSON");
     assert_eq!((&cut["exhausted"], &cut["unique"]), (&Value::Bool(false), &Value::from(100)));
     let mut properties = cut["properties"].as_array().expect("properties").iter();
     assert!(properties.all(|property| property["verdict"] != "held"));
-    assert!(explore(&["--states", "100"]).contains("not exhausted: there are more states than the bound"));
+    assert!(
+        explore(&["--max-states", "100"]).contains("not exhausted: there are more states than the bound")
+    );
     let later: Value =
-        serde_json::from_str(&explore(&["--at", "40", "--depth", "1", "--json"])).expect("JSON");
+        serde_json::from_str(&explore(&["--at", "40", "--max-depth", "1", "--json"])).expect("JSON");
     assert_eq!((&later["from_step"], &later["depth"]), (&Value::from(40), &Value::from(1)));
 }
 
@@ -410,8 +412,8 @@ fn lessons_play_in_both_languages() {
         })
     });
     for (name, title) in lessons {
-        assert!(stdout_of(&["story", &name]).starts_with(as_str(&title["en"])));
-        assert!(stdout_of(&["story", &name, "--lang", "zh"]).starts_with(as_str(&title["zh"])));
+        assert!(stdout_of(&["lesson", &name]).starts_with(as_str(&title["en"])));
+        assert!(stdout_of(&["lesson", &name, "--lang", "zh"]).starts_with(as_str(&title["zh"])));
     }
 }
 
@@ -423,7 +425,7 @@ fn failed_claim_exits_1_and_malformed_lesson_exits_2() {
             "story x\ntitle\n  en: X\n  zh: 测试\nrun {lab}:{variant}\nstep\n  {predicate}\n  en: X\n  zh: 测试\n"
         )
     };
-    let folder = std::env::temp_dir().join(format!("faultscope-stories-{}", std::process::id()));
+    let folder = std::env::temp_dir().join(format!("faultscope-lessons-{}", std::process::id()));
     std::fs::create_dir_all(&folder).expect("a folder");
     let file = |name: &str, predicate: &str| {
         let path = folder.join(name);
@@ -435,11 +437,11 @@ fn failed_claim_exits_1_and_malformed_lesson_exits_2() {
         file("broken", "claim time >= 1ms"),
         file("bad", "unitl time >= 1ms"),
     );
-    assert!(stdout_of(&["story", &good]).contains("1. X"));
-    let output = invoke(&["story", &violated]);
+    assert!(stdout_of(&["lesson", &good]).contains("1. X"));
+    let output = invoke(&["lesson", &violated]);
     assert_eq!(output.status.code(), Some(1));
     assert!(utf8(&output.stderr).contains("line 7: “time >= 1ms” does not hold"), "{}", utf8(&output.stderr));
-    assert_rejected(&["story", &bad], &["line 7", "unitl", "did you mean “until”?"]);
+    assert_rejected(&["lesson", &bad], &["line 7", "unitl", "did you mean “until”?"]);
     std::fs::remove_dir_all(&folder).expect("the directory should be removable");
 }
 
@@ -448,7 +450,7 @@ fn failed_claim_exits_1_and_malformed_lesson_exits_2() {
 fn grades_submissions_by_replay() {
     let (lab, variant, run) = breakable_variant();
     let goal = format!("{lab}:{variant}");
-    let folder = std::env::temp_dir().join(format!("faultscope-hand-ins-{}", std::process::id()));
+    let folder = std::env::temp_dir().join(format!("faultscope-submissions-{}", std::process::id()));
     for inner in ["of a platform/deep/er", "zoe/deep/er"] {
         std::fs::create_dir_all(folder.join(inner)).expect("a folder");
     }
@@ -500,7 +502,7 @@ fn grades_submissions_by_replay() {
     assert!(stdout_of(&["grade", "--goal", &goal, "--seeds", &seeds]).starts_with(&format!("ada\t#{goal};")));
     std::fs::remove_dir_all(&folder).expect("the directory should be removable");
     assert_rejected(&["grade", &dir, "--goal", &goal], &[&dir]);
-    assert_rejected(&["grade", "--goal", &format!("{lab}/nowhere")], &["unknown story"]);
+    assert_rejected(&["grade", "--goal", &format!("{lab}/nowhere")], &["unknown lesson"]);
 }
 
 /// Returns a naive variant that needs actions to fail, together with its counterexample.
@@ -539,11 +541,11 @@ fn invalid_input_gives_one_line_error() {
     assert_rejected(&["run", &lab, "--script", "no-such-file"], &["no-such-file"]);
     assert_rejected(&["check", &lab, "--seeds", "5..1"], &["--seeds"]);
     assert_rejected(&["check", &bad_run.replace("crush", "crash")], &["actions"]);
-    assert_rejected(&["explore", &lab, "--crashes", "some"], &["--crashes", "expected a number, or any"]);
-    assert_rejected(&["explore", &lab, "--property", "nonesuch"], &["no property is called “nonesuch”"]);
+    assert_rejected(&["explore", &lab, "--crashes", "some"], &["--crashes", "expected a number or 'any'"]);
+    assert_rejected(&["explore", &lab, "--property", "nonesuch"], &["unknown property “nonesuch”"]);
     assert_rejected(&["explore", &lab, "--at", "999999999"], &["step"]);
     assert_rejected(&["explore", &bad_run], &["crush"]);
-    assert_rejected(&["story", "no-such/story"], &["no-such/story"]);
+    assert_rejected(&["lesson", "no-such/lesson"], &["no-such/lesson"]);
 }
 
 #[test]
@@ -554,7 +556,7 @@ fn common_mistakes_get_corrected_command() {
         let lesson = lab["stories"].as_array()?.first()?;
         Some((as_str(&lab["id"]).to_owned(), as_str(&lesson["id"]).to_owned()))
     });
-    let (lesson_lab, lesson) = lesson.expect("a story");
+    let (lesson_lab, lesson) = lesson.expect("a lesson");
     let spec = format!("{lab}:{variant};r1;s1");
     let assert_suggests =
         |args: &[&str], suggestion: &str| assert_rejected(args, &[&format!("`faultscope {suggestion}`")]);
@@ -571,19 +573,22 @@ fn common_mistakes_get_corrected_command() {
     assert_suggests(&["run", &lab, "help"], "run --help");
     assert_suggests(&["check", &lab, "0..50"], &format!("check {lab} --seeds 0..50"));
     assert_suggests(&["run", &format!("{lab}/{variant}")], &format!("run {lab} --variant {variant}"));
-    assert_suggests(&["run", &format!("{lesson_lab}/{lesson}")], &format!("story {lesson_lab}/{lesson}"));
-    assert_suggests(&["story", &lesson], &format!("story {lesson_lab}/{lesson}"));
-    assert_suggests(&["story", &lesson_lab, &lesson], &format!("story {lesson_lab}/{lesson}"));
+    assert_suggests(&["run", &format!("{lesson_lab}/{lesson}")], &format!("lesson {lesson_lab}/{lesson}"));
+    assert_suggests(&["lesson", &lesson], &format!("lesson {lesson_lab}/{lesson}"));
+    assert_suggests(&["lesson", &lesson_lab, &lesson], &format!("lesson {lesson_lab}/{lesson}"));
     assert_suggests(&[&lab], &format!("run {lab}"));
     assert_suggests(&[&spec], &format!("run '{spec}'"));
     assert_suggests(&["play", &lab], &format!("run {lab}"));
     assert_suggests(&["version"], "--version");
-    assert_rejected(&["run", "nofile.txt"], &["there is no file nofile.txt", &lab]);
-    assert_rejected(&["run", &lab, "--seed", "seven"], &["--seed", "seven", "a whole number, such as 7"]);
-    assert_rejected(&["run", &lab, "--until", "20"], &["--until", "a time has a unit; did you mean 20s?"]);
+    assert_rejected(&["run", "nofile.txt"], &["file not found: nofile.txt", &lab]);
+    assert_rejected(
+        &["run", &lab, "--seed", "seven"],
+        &["--seed", "seven", "a non-negative integer, such as 7"],
+    );
+    assert_rejected(&["run", &lab, "--until", "20"], &["--until", "missing time unit; did you mean 20s?"]);
     assert_rejected(&["check", &lab, "--until", "5000"], &["did you mean 5000ms?"]);
     assert_rejected(&["check", &lab, "--seeds", "100"], &["did you mean 0..100"]);
-    assert_rejected(&["run", &lab, "--seed", "-1"], &["“-1” is below 0"]);
+    assert_rejected(&["run", &lab, "--seed", "-1"], &["“-1” is negative"]);
     assert_suggests(&["run", &lab, "--until", "10", "s"], &format!("run {lab} --until 10s"));
     assert_suggests(&["run", &lab, "--set", "latency_us", "1-2"], &format!("run {lab} --set latency_us=1-2"));
     assert_suggests(
@@ -596,6 +601,30 @@ fn common_mistakes_get_corrected_command() {
 }
 
 #[test]
+fn repeated_argument_is_reported_where_it_is_unexpected() {
+    let (lab, _) = find_variant("right");
+    assert_rejected(&["run", &lab, &lab], &[&format!("unexpected argument “{lab}”")]);
+    assert_rejected(&["run", &lab, "run"], &["unexpected argument “run”"]);
+    assert_rejected(&["run", &lab, "--from", "2s", "2s"], &["--from 2s --until 2s`"]);
+}
+
+#[test]
+fn aliases_are_accepted() {
+    let (lab, _) = find_variant("right");
+    assert_eq!(stdout_of(&["story", "--help"]), stdout_of(&["lesson", "--help"]));
+    for (subcommand, alias, option) in [
+        ("run", "--across", "--cut"),
+        ("explore", "--down", "--max-down"),
+        ("explore", "--states", "--max-states"),
+        ("explore", "--messages", "--max-in-flight"),
+        ("explore", "--memory", "--max-memory"),
+        ("explore", "--depth", "--max-depth"),
+    ] {
+        assert_rejected(&[subcommand, &lab, alias, "x"], &[&format!("invalid value 'x' for '{option} ")]);
+    }
+}
+
+#[test]
 fn rejects_options_without_effect() {
     let (lab, _) = find_variant("right");
     for (args, option) in [
@@ -604,7 +633,7 @@ fn rejects_options_without_effect() {
         (&["run", &lab, "--nemesis-seed", "5"], "--nemesis-seed has no effect without --faults random"),
         (&["run", &lab, "--no-heal"], "--no-heal has no effect without --faults random"),
         (&["run", &lab, "--frames", "9"], "--frames has no effect with --format summary"),
-        (&["run", &lab, "--across", "n1=1ms"], "--across has no effect with --format summary"),
+        (&["run", &lab, "--cut", "n1=1ms"], "--cut has no effect with --format summary"),
         (&["run", &lab, "--theme", "dark"], "--theme has no effect with --format summary"),
         (&["run", &lab, "--from", "1s"], "--from has no effect with --format summary"),
         (&["run", &lab, "--format", "svg", "--from", "1s"], "--from has no effect with --format svg"),
@@ -613,11 +642,14 @@ fn rejects_options_without_effect() {
         (&["run", &lab, "--format", "events", "--lang", "zh"], "--lang has no effect with --format events"),
         (&["run", &lab, "--json", "--lang", "zh"], "--lang has no effect with --json"),
         (&["check", &lab, "--faults", "none", "--no-heal"], "--no-heal has no effect with --faults none"),
-        (&["run", &lab, "--set", "loss_ppm=1", "--set", "loss_ppm=2"], "--set loss_ppm stands twice"),
-        (&["experiment", "x", "--set", "a=1", "--set", "a=2"], "--set a stands twice"),
-        (&["explore", &lab, "--down", "2"], "--down has no effect without crashes"),
-        (&["bench", "speed", "--steps", "9"], "--steps has no effect without seek"),
-        (&["experiment", "--trials", "9"], "--trials has no effect without the name of an experiment"),
+        (
+            &["run", &lab, "--set", "loss_ppm=1", "--set", "loss_ppm=2"],
+            "--set loss_ppm was given more than once",
+        ),
+        (&["experiment", "x", "--set", "a=1", "--set", "a=2"], "--set a was given more than once"),
+        (&["explore", &lab, "--max-down", "2"], "--max-down has no effect without crashes"),
+        (&["bench", "speed", "--steps", "9"], "--steps has no effect without the seek benchmark"),
+        (&["experiment", "--trials", "9"], "--trials has no effect without an experiment name"),
     ] {
         assert_rejected(args, &[option]);
     }
@@ -649,7 +681,7 @@ fn reports_time_limits_up_front() {
     let far = format!("{lab}:{variant};r1;s1;@863999999999crash.n1");
     assert_rejected(
         &["run", &far],
-        &["the last action is at 863999.999999 s", "a digit too many?", "3600 s"],
+        &["the last action is at 863999.999999 s", "check its time for a typo", "3600 s"],
     );
     let early = invoke(&["run", &format!("{lab}:{variant};r1;s1;@5000000crash.n1"), "--until", "1s"]);
     assert!(utf8(&early.stderr).contains("before its last action at 5 s"), "{}", utf8(&early.stderr));
@@ -712,7 +744,7 @@ fn broken_pipe_exits_quietly() {
 fn help_and_version_succeed() {
     assert!(stdout_of(&["--help"]).contains("Usage: faultscope"));
     assert!(stdout_of(&["--version"]).starts_with("faultscope "));
-    for subcommand in ["labs", "run", "check", "explore", "why", "story"] {
+    for subcommand in ["labs", "run", "check", "explore", "why", "lesson"] {
         assert!(stdout_of(&[subcommand, "--help"]).contains("Usage:"));
     }
     for tool in labs().iter().flat_map(|lab| lab["tools"].as_array().expect("tools")) {
@@ -735,9 +767,9 @@ fn unusable_seed_gets_a_replacement() {
     let class: String = (100..110).map(|seed| format!("s{seed}\t{seed}\n")).collect();
     let (code, links, report) = starting_links(class.as_bytes());
     let replacements: Vec<&str> =
-        report.lines().filter_map(|line| line.strip_suffix(" fits")?.rsplit(' ').next()).collect();
+        report.lines().filter_map(|line| line.strip_suffix(" instead")?.rsplit(' ').next()).collect();
     assert_eq!((code, links + replacements.len()), (Some(1), 10), "{report}");
     assert_eq!(starting_links(format!("ada\t{}", replacements[0]).as_bytes()), (Some(0), 1, String::new()));
-    assert!(starting_links(b"ada\t1\nb\xff").2.contains("line 2: this is no text in UTF-8"));
+    assert!(starting_links(b"ada\t1\nb\xff").2.contains("line 2: invalid UTF-8"));
     std::fs::remove_file(file).expect("the file should be removable");
 }
