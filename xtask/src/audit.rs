@@ -3,19 +3,19 @@
 //!
 //! Accessibility, Best Practices and SEO must score 100. Performance depends on the machine, so it is
 //! measured several times and only printed. This is the only task that needs Node and npm.
-#![expect(clippy::disallowed_types, reason = "tinyjson represents objects as HashMap")]
 
-use std::collections::HashMap;
-use std::fs;
+use std::collections::BTreeMap;
+use std::io;
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode};
+use std::process::Command;
+use std::sync::{Mutex, PoisonError};
 
-use tinyjson::JsonValue;
+use anyhow::{Context, Result, bail, ensure};
+use faultscope_devserver::{Config, Encoding, Server, compress_brotli, find_program};
+use fs_err as fs;
+use serde_json::Value;
 
-use crate::console::{self, Result};
-use crate::json::{member, string_member};
-use crate::path_search::program;
-use crate::server::Server;
+use crate::console;
 use crate::{chromium, tools, workspace};
 
 /// Lighthouse runs per page. The median performance is reported.
@@ -36,16 +36,17 @@ const CHROMIUM_FLAGS: &str = "--headless=new --no-sandbox --disable-gpu --disabl
                      --disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,AiModeOmniboxEntryPoint";
 
 /// Audits the home page and a lab.
-pub(crate) fn run() -> Result<ExitCode> {
+pub(crate) fn run() -> Result<()> {
     let dist = workspace::dist();
     let index = dist.join("index.html");
     if !index.is_file() {
-        return Err("dist/index.html is missing: run `cargo xtask dist` first".into());
+        bail!("dist/index.html is missing: run `cargo xtask dist` first");
     }
-    let lab = first_lab_link(&workspace::read_text(&index)?)?;
+    let lab = first_lab_link(&fs::read_to_string(&index)?)?;
     let chromium = chromium::ensure_installed()?;
     let lighthouse = ensure_lighthouse()?;
-    let server = Server::production(dist).map_err(|error| format!("cannot serve the site: {error}"))?;
+    let encoding = Some(Encoding { name: "br", read: read_compressed });
+    let server = Server::start(dist, Config { cache_versioned: true, encoding, ..Config::default() })?;
     let mut failures = Vec::new();
     for fragment in ["".to_owned(), lab] {
         let url = format!("{}{fragment}", server.url());
@@ -61,10 +62,20 @@ pub(crate) fn run() -> Result<ExitCode> {
     }
     failures.sort();
     failures.dedup();
-    for failure in &failures {
-        println!("{failure}");
+    ensure!(failures.is_empty(), "the audit failed:\n{}", failures.join("\n"));
+    Ok(())
+}
+
+/// Compresses a file once, so that later runs measure only its transfer.
+fn read_compressed(file: &Path) -> io::Result<Vec<u8>> {
+    static CACHE: Mutex<BTreeMap<PathBuf, Vec<u8>>> = Mutex::new(BTreeMap::new());
+    let cache = || CACHE.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(content) = cache().get(file) {
+        return Ok(content.clone());
     }
-    Ok(if failures.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    let content = compress_brotli(&fs::read(file)?)?;
+    cache().insert(file.to_owned(), content.clone());
+    Ok(content)
 }
 
 fn page_label(fragment: &str) -> &str {
@@ -78,7 +89,7 @@ fn first_lab_link(page: &str) -> Result<String> {
     links
         .find(|link| link.contains(':'))
         .map(|lab| format!("#{lab}"))
-        .ok_or_else(|| "dist/index.html has no link to a lab".to_owned())
+        .context("dist/index.html has no link to a lab")
 }
 
 /// Installs the Lighthouse version pinned in `xtask/audit/package-lock.json` if needed, and returns its entry
@@ -92,17 +103,16 @@ fn ensure_lighthouse() -> Result<PathBuf> {
     if is_pinned && entry.is_file() {
         return Ok(entry);
     }
-    if program(Path::new("npm")).is_none() || program(Path::new("node")).is_none() {
-        return Err("Lighthouse needs Node and npm in PATH".into());
+    if find_program("npm").is_none() || find_program("node").is_none() {
+        bail!("Lighthouse needs Node and npm in PATH");
     }
-    let with_path = |error: std::io::Error| format!("{}: {error}", install_dir.display());
     console::with_progress(
         &format!("installing Lighthouse into {}", install_dir.display()),
         "1 min, once",
         || {
-            fs::create_dir_all(&install_dir).map_err(with_path)?;
+            fs::create_dir_all(&install_dir)?;
             for file in ["package.json", lock] {
-                fs::copy(manifest_dir.join(file), install_dir.join(file)).map_err(with_path)?;
+                fs::copy(manifest_dir.join(file), install_dir.join(file))?;
             }
             console::run(
                 Command::new("npm")
@@ -115,7 +125,7 @@ fn ensure_lighthouse() -> Result<PathBuf> {
 }
 
 /// Runs Lighthouse once and returns its JSON report.
-fn lighthouse_report(lighthouse: &Path, chromium: &Path, url: &str) -> Result<JsonValue> {
+fn lighthouse_report(lighthouse: &Path, chromium: &Path, url: &str) -> Result<Value> {
     let mut command = Command::new("node");
     command
         .arg(lighthouse)
@@ -125,26 +135,21 @@ fn lighthouse_report(lighthouse: &Path, chromium: &Path, url: &str) -> Result<Js
         .arg(format!("--chrome-flags={CHROMIUM_FLAGS}"))
         .env("CHROME_PATH", chromium);
     let output = console::read_stdout(&mut command)?;
-    let report: JsonValue =
-        output.parse().map_err(|error| format!("invalid JSON from Lighthouse: {error}"))?;
-    match string_member(&report, "runtimeError")
-        .or_else(|| string_member(member(&report, "runtimeError")?, "message"))
-    {
-        Some(error) => Err(format!("{url}: {error}")),
-        None => Ok(report),
-    }
+    let report: Value = output.parse().context("invalid JSON from Lighthouse")?;
+    ensure!(report["runtimeError"].is_null(), "{url}: {}", report["runtimeError"]);
+    Ok(report)
 }
 
 /// Returns a category's score, from 0 to 100.
-fn score(report: &JsonValue, category: &str) -> Result<f64> {
-    member(report, "categories")
-        .and_then(|categories| member(member(categories, category)?, "score")?.get::<f64>())
+fn score(report: &Value, category: &str) -> Result<f64> {
+    report["categories"][category]["score"]
+        .as_f64()
         .map(|score| (score * 100.0).round())
-        .ok_or_else(|| format!("the Lighthouse report has no score for {category}"))
+        .with_context(|| format!("the Lighthouse report has no score for {category}"))
 }
 
 /// Formats the scores and the metrics of the median run.
-fn format_summary(fragment: &str, reports: &[JsonValue]) -> Result<String> {
+fn format_summary(fragment: &str, reports: &[Value]) -> Result<String> {
     let mut by_performance = Vec::new();
     for report in reports {
         by_performance.push((score(report, "performance")?, report));
@@ -155,8 +160,8 @@ fn format_summary(fragment: &str, reports: &[JsonValue]) -> Result<String> {
     let mut lines =
         format!("\n{}\n  performance {median} (median of {})\n", page_label(fragment), all.join(", "));
     for (id, name) in METRICS {
-        let value = audits(median_report).get(id).and_then(|audit| string_member(audit, "displayValue"));
-        lines += &format!("    {name:<14} {}\n", value.as_deref().unwrap_or("-"));
+        let value = median_report["audits"][id]["displayValue"].as_str();
+        lines += &format!("    {name:<14} {}\n", value.unwrap_or("-"));
     }
     for category in REQUIRED_CATEGORIES {
         lines += &format!("  {category} {}\n", score(&reports[0], category)?);
@@ -164,28 +169,22 @@ fn format_summary(fragment: &str, reports: &[JsonValue]) -> Result<String> {
     Ok(lines)
 }
 
-fn audits(report: &JsonValue) -> HashMap<String, JsonValue> {
-    member(report, "audits").and_then(|audits| audits.get()).cloned().unwrap_or_default()
-}
-
 /// Lists the required categories that score below 100, and their failing audits.
-fn find_failures(report: &JsonValue, fragment: &str) -> Vec<String> {
+fn find_failures(report: &Value, fragment: &str) -> Vec<String> {
     let mut failures = Vec::new();
-    let audits = audits(report);
     for category in REQUIRED_CATEGORIES {
         match score(report, category) {
             Ok(100.0) => continue,
             Ok(score) => {
-                failures.push(format!("{}: {category} is {score} instead of 100", page_label(fragment)))
+                failures.push(format!("{}: {category} is {score} instead of 100", page_label(fragment)));
             }
-            Err(error) => failures.push(error),
+            Err(error) => failures.push(error.to_string()),
         }
-        let refs = member(report, "categories").and_then(|all| member(all, category));
-        let refs = refs.and_then(|category| member(category, "auditRefs")?.get::<Vec<JsonValue>>());
-        for id in refs.into_iter().flatten().filter_map(|audit| string_member(audit, "id")) {
-            let Some(audit) = audits.get(&id) else { continue };
-            if member(audit, "score").and_then(|score| score.get::<f64>()).is_some_and(|score| *score < 1.0) {
-                let title = string_member(audit, "title").unwrap_or_default();
+        let refs = report["categories"][category]["auditRefs"].as_array();
+        for id in refs.into_iter().flatten().filter_map(|audit| audit["id"].as_str()) {
+            let audit = &report["audits"][id];
+            if audit["score"].as_f64().is_some_and(|score| score < 1.0) {
+                let title = audit["title"].as_str().unwrap_or_default();
                 failures.push(format!("{}: {category}: {id}: {title}", page_label(fragment)));
             }
         }
@@ -197,7 +196,7 @@ fn find_failures(report: &JsonValue, fragment: &str) -> Vec<String> {
 mod tests {
     use super::*;
 
-    fn lighthouse_report(performance: f64, seo: f64) -> JsonValue {
+    fn lighthouse_report(performance: f64, seo: f64) -> Value {
         format!(
             r#"{{ "categories": {{
                 "performance": {{ "score": {performance}, "auditRefs": [] }},

@@ -1,28 +1,25 @@
 //! Locates or installs Chromium for the browser tests.
 
-use std::path::{Path, PathBuf};
+use std::io::ErrorKind;
+use std::path::PathBuf;
 use std::process::Command;
+use std::sync::{Mutex, PoisonError};
 
-use crate::console::{self, Result};
-use crate::path_search::{CHROMIUM_NAMES, chromium, program};
+use anyhow::Result;
+use faultscope_devserver::{find_chromium, find_program};
+
+use crate::console;
 
 /// Returns the path of Chromium. If it is missing, installs it with apt when running as root.
 pub(crate) fn ensure_installed() -> Result<PathBuf> {
-    if let Some(path) = chromium() {
-        return Ok(path);
-    }
-    if std::env::var_os("CHROME").is_some_and(|path| !path.is_empty()) {
-        return Err("CHROME does not point to an executable".into());
-    }
-    if program(Path::new("apt-get")).is_some() && is_root() {
+    // Parallel test steps must not use a half-installed browser.
+    static INSTALLING: Mutex<()> = Mutex::new(());
+    let _guard = INSTALLING.lock().unwrap_or_else(PoisonError::into_inner);
+    let is_missing = find_chromium().is_err_and(|error| error.kind() == ErrorKind::NotFound);
+    if is_missing && find_program("apt-get").is_some() && is_root() {
         console::with_progress("installing Chromium and a Chinese font", "1 min", install)?;
     }
-    chromium().ok_or_else(|| {
-        format!(
-            "no Chromium: install chromium, or set CHROME to its path; tests look for {} in PATH",
-            CHROMIUM_NAMES.join(", ")
-        )
-    })
+    Ok(find_chromium()?)
 }
 
 fn install() -> Result<()> {

@@ -1,24 +1,24 @@
 //! Splits the app into lazily loaded chunks, which `static/chunk-loader.js` fetches.
 //!
-//! `xtask/splitter` divides the linked module into a main module and many small *fragments*, one for each set
+//! `xtask/wasm-tool` divides the linked module into a main module and many small *fragments*, one for each set
 //! of chunks that share code. This module merges them into a few content-addressed files. Development and
 //! single-file builds are not split, and use `static/chunk-loader-stub.js` instead.
 
 mod sections;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use anyhow::{Context, Result, anyhow};
 use data_encoding::{BASE64, HEXLOWER};
+use fs_err as fs;
 use sha2::{Digest, Sha256};
-use tinyjson::JsonValue;
 
-use crate::console::{self, Result};
+use crate::console;
 use crate::postprocess::script;
 use crate::site::APP_NAME;
-use crate::{tools, workspace};
+use crate::workspace;
 
 /// Directory of the chunk files within the site.
 pub(crate) const CHUNK_DIR: &str = "chunks";
@@ -42,31 +42,28 @@ const MIN_SHARED_FILE_BYTES: u64 = 20_000;
 /// The fragments that each chunk needs.
 type ChunkFragments = BTreeMap<String, Vec<String>>;
 
-/// Returns a command that runs a subcommand of the splitter.
-fn splitter_command(subcommand: &str) -> Result<Command> {
-    let mut cargo = workspace::cargo();
-    cargo.args(["run", "--quiet", "--locked", "--manifest-path", "xtask/splitter/Cargo.toml"]);
-    cargo.arg("--target-dir").arg(tools::tools_dir()?.join("splitter")).args(["--", subcommand]);
-    Ok(cargo)
-}
-
 /// Splits a module into `main.wasm` and fragments in the directory `fragments`.
-pub(crate) fn split(wasm: &Path, fragments: &Path) -> Result<ChunkFragments> {
-    let output = console::read_stdout(splitter_command("split")?.arg(wasm).arg(fragments))?;
+pub(crate) fn split(wasm_tool: &Path, wasm: &Path, fragments: &Path) -> Result<ChunkFragments> {
+    let output = console::read_stdout(Command::new(wasm_tool).arg("split").arg(wasm).arg(fragments))?;
     let fields = output.lines().map(|line| line.split(' ').map(str::to_owned));
     Ok(fields.filter_map(|mut fields| Some((fields.next()?, fields.collect()))).collect())
 }
 
 /// Merges fragments into chunk files and adds the manifest and loader to the site's script. `site` must
 /// already contain the main module.
-pub(crate) fn bundle(chunk_fragments: &ChunkFragments, fragments: &Path, site: &Path) -> Result<()> {
+pub(crate) fn bundle(
+    wasm_tool: &Path,
+    chunk_fragments: &ChunkFragments,
+    fragments: &Path,
+    site: &Path,
+) -> Result<()> {
     let mut files: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     let mut file_of: BTreeMap<&str, String> = BTreeMap::new();
     let needed_by = chunks_by_fragment(chunk_fragments);
     let mut bytes: BTreeMap<&BTreeSet<&str>, u64> = BTreeMap::new();
     for (fragment, chunks) in &needed_by {
         let path = fragments.join(format!("{fragment}.wasm"));
-        let file = fs::metadata(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+        let file = fs::metadata(&path)?;
         *bytes.entry(chunks).or_default() += file.len();
     }
     for (fragment, chunks) in &needed_by {
@@ -75,29 +72,23 @@ pub(crate) fn bundle(chunk_fragments: &ChunkFragments, fragments: &Path, site: &
         file_of.insert(fragment, file);
     }
     let folder = site.join(CHUNK_DIR);
-    fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    fs::create_dir_all(&folder)?;
     let mut urls = BTreeMap::new();
     for (file, names) in &files {
-        let content = merge_fragments(fragments, names)?;
+        let content = merge_fragments(wasm_tool, fragments, names)?;
         let digest = Sha256::digest(&content);
         let url = format!("{CHUNK_DIR}/{file}-{}.wasm", &HEXLOWER.encode(&digest)[..8]);
-        fs::write(site.join(&url), content).map_err(|error| format!("{url}: {error}"))?;
+        fs::write(site.join(&url), content)?;
         urls.insert(file.as_str(), [url, format!("sha256-{}", BASE64.encode(&digest))]);
     }
-    let chunk_files = |fragments: &Vec<String>| -> JsonValue {
-        let files: BTreeSet<&str> =
-            fragments.iter().map(|fragment| file_of[fragment.as_str()].as_str()).collect();
-        let pair = |file: &str| JsonValue::from(urls[file].clone().map(JsonValue::from).to_vec());
-        files.into_iter().map(pair).collect::<Vec<_>>().into()
-    };
     let mut entries = Vec::new();
     for (chunk, fragments) in chunk_fragments {
-        entries.push(format!(
-            "{chunk}: {}",
-            chunk_files(fragments).stringify().map_err(|error| error.to_string())?
-        ));
+        let files: BTreeSet<&str> =
+            fragments.iter().map(|fragment| file_of[fragment.as_str()].as_str()).collect();
+        let pairs: Vec<_> = files.into_iter().map(|file| &urls[file]).collect();
+        entries.push(format!("{chunk}: {}", serde_json::to_string(&pairs)?));
     }
-    let loader = workspace::read_text(&workspace::root().join("static").join("chunk-loader.js"))?;
+    let loader = fs::read_to_string(workspace::root().join("static").join("chunk-loader.js"))?;
     let loader = format!("{MANIFEST_PREFIX}{} }};\n{}", entries.join(",\n"), script::minify(&loader));
     install_loader(site, LOADER_MODULE, &loader)
 }
@@ -110,19 +101,14 @@ pub(crate) fn is_ui_chunk(chunk: &str) -> bool {
 /// Parses the manifest in a release script into the `[URL, digest]` pairs of each chunk.
 pub(crate) fn parse_manifest(script: &str) -> Result<BTreeMap<String, Vec<[String; 2]>>> {
     let list = script.split_once(MANIFEST_PREFIX).and_then(|(_, rest)| rest.split_once(" };"));
-    let (list, _) = list.ok_or("the app script has no chunk manifest")?;
+    let (list, _) = list.context("the app script has no chunk manifest")?;
     let parse_line = |line: &str| {
         let (chunk, files) = line.split_once(": ")?;
-        let files: JsonValue = files.trim_end_matches(',').parse().ok()?;
-        let pair = |pair: &JsonValue| match &pair.get::<Vec<JsonValue>>()?[..] {
-            [url, digest] => Some([url.get::<String>()?.clone(), digest.get::<String>()?.clone()]),
-            _ => None,
-        };
-        let files = files.get::<Vec<JsonValue>>()?.iter().map(pair).collect::<Option<_>>()?;
+        let files = serde_json::from_str(files.trim_end_matches(',')).ok()?;
         Some((chunk.to_owned(), files))
     };
     list.lines()
-        .map(|line| parse_line(line).ok_or_else(|| format!("invalid chunk manifest line: {line}")))
+        .map(|line| parse_line(line).with_context(|| format!("invalid chunk manifest line: {line}")))
         .collect()
 }
 
@@ -149,7 +135,7 @@ pub(crate) fn preload_links(script: &str) -> Result<String> {
 
 /// Adds the stub loader to unsplit wasm-bindgen output.
 pub(crate) fn install_stub_loader(folder: &Path) -> Result<()> {
-    let code = workspace::read_text(&workspace::root().join("static").join("chunk-loader-stub.js"))?;
+    let code = fs::read_to_string(workspace::root().join("static").join("chunk-loader-stub.js"))?;
     install_loader(folder, PLACEHOLDER_MODULE, &script::minify(&code))
 }
 
@@ -157,11 +143,10 @@ pub(crate) fn install_stub_loader(folder: &Path) -> Result<()> {
 /// `code`.
 fn install_loader(folder: &Path, module: &str, code: &str) -> Result<()> {
     let (wasm, script) = (folder.join(format!("{APP_NAME}_bg.wasm")), folder.join(format!("{APP_NAME}.js")));
-    let with_path = |error: std::io::Error| format!("{}: {error}", folder.display());
-    let patched = sections::strip_and_export_table(&fs::read(&wasm).map_err(with_path)?)?;
-    fs::write(&wasm, patched).map_err(with_path)?;
-    let patched = replace_import(&workspace::read_text(&script)?, module, code)?;
-    fs::write(&script, patched).map_err(with_path)
+    let patched = sections::strip_and_export_table(&fs::read(&wasm)?)?;
+    fs::write(&wasm, patched)?;
+    let patched = replace_import(&fs::read_to_string(&script)?, module, code)?;
+    Ok(fs::write(&script, patched)?)
 }
 
 fn chunks_by_fragment(chunk_fragments: &ChunkFragments) -> BTreeMap<&str, BTreeSet<&str>> {
@@ -194,14 +179,14 @@ fn bundle_name(chunks: &BTreeSet<&str>, is_large: bool) -> String {
 }
 
 /// Merges the named fragments into one module.
-fn merge_fragments(folder: &Path, names: &[&str]) -> Result<Vec<u8>> {
+fn merge_fragments(wasm_tool: &Path, folder: &Path, names: &[&str]) -> Result<Vec<u8>> {
     let file = folder.join("joined");
-    console::run(splitter_command("join")?.arg(folder).arg(&file).args(names))?;
-    fs::read(&file).map_err(|error| format!("{}: {error}", file.display()))
+    console::run(Command::new(wasm_tool).arg("join").arg(folder).arg(&file).args(names))?;
+    Ok(fs::read(&file)?)
 }
 
 /// Replaces a wasm-bindgen script's import of `module` with `code`, which must define a JavaScript variable
-/// named "chunks".
+/// named `chunkImports`.
 fn replace_import(script: &str, module: &str, code: &str) -> Result<String> {
     let (import, member) = (format!(" from \"{module}\""), format!("\"{module}\": "));
     let mut out = format!("{code}\n");
@@ -220,7 +205,7 @@ fn replace_import(script: &str, module: &str, code: &str) -> Result<String> {
         out.push_str(line);
         out.push('\n');
     }
-    if is_replaced { Ok(out) } else { Err(format!("the app script does not import `{module}`")) }
+    if is_replaced { Ok(out) } else { Err(anyhow!("the app script does not import `{module}`")) }
 }
 
 #[cfg(test)]

@@ -3,42 +3,47 @@
 //! `dist/faultscope.html` is the single-file build. It is part of the site because iframes that cannot load
 //! modules fall back to it. `dist/posters/` holds a preview image of each lab for embedding.
 
-mod labs;
 pub(crate) mod single_file;
 
+use std::io;
 use std::path::Path;
-use std::process::ExitCode;
-use std::{fs, io};
 
-use crate::console::{self, Result};
-use crate::site::{self, BuildMode};
-use crate::{tools, workspace};
+use anyhow::Result;
+use fs_err as fs;
+
+use crate::console;
+use crate::labs::Catalog;
+use crate::site::{BuildMode, CompiledApp};
+use crate::{licenses, tools, workspace};
 
 /// Builds the site and prints its location, or that of the single-file build.
-pub(crate) fn run(arguments: &[String]) -> Result<ExitCode> {
-    let is_single_file = match arguments {
-        [] => false,
-        [flag] if flag == "--single-file" => true,
-        _ => return Err("dist: the only argument is `--single-file`".into()),
-    };
+pub(crate) fn run(is_single_file: bool) -> Result<()> {
     build()?;
     if is_single_file {
         println!("built dist/{}: a self-contained page that opens without a server", single_file::FILE_NAME);
     } else {
         println!("built dist/: all paths are relative, so it can be served from any directory");
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 /// Builds the release site, replacing `dist/` only once the build is complete.
 pub(crate) fn build() -> Result<()> {
-    tools::ensure_wasm_bindgen()?;
-    let labs_json =
-        console::with_progress("listing the labs with the CLI", "1 min after a change", labs::list_json)?;
-    console::with_progress("building dist/ with the page profile", "3 to 4 min after a change", || {
+    let app = console::with_progress("compiling the page", "3 to 4 min after a change", || {
+        CompiledApp::compile(BuildMode::Release)
+    })?;
+    let catalog =
+        console::with_progress("listing the labs with the CLI", "1 min after a change", Catalog::load)?;
+    console::with_progress("writing dist/", "1 min", || {
         build_and_replace(&workspace::dist(), |site| {
-            site::build(site, BuildMode::Release, Some(&labs_json))?;
-            labs::write_posters(site, &labs_json)
+            app.write_site(site, Some(&catalog))?;
+            for name in ["LICENSE-APACHE", "LICENSE-MIT"] {
+                fs::copy(workspace::root().join(name), site.join(name))?;
+            }
+            Ok(fs::write(
+                site.join(licenses::FILE_NAME),
+                licenses::notices("faultscope", tools::WASM_TARGET)?,
+            )?)
         })
     })
 }
@@ -46,11 +51,9 @@ pub(crate) fn build() -> Result<()> {
 /// Runs `build` in a temporary directory and moves the result to `destination` on success.
 pub(crate) fn build_and_replace(destination: &Path, build: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
     let temp_dir = workspace::root().join("target").join(format!("site-{}", std::process::id()));
-    let result = build(&temp_dir).and_then(|()| {
-        replace_dir(destination, &temp_dir).map_err(|error| format!("{}: {error}", destination.display()))
-    });
+    let result = build(&temp_dir).and_then(|()| Ok(replace_dir(destination, &temp_dir)?));
     if result.is_err() && temp_dir.exists() {
-        fs::remove_dir_all(&temp_dir).map_err(|error| format!("{}: {error}", temp_dir.display()))?;
+        fs::remove_dir_all(&temp_dir)?;
     }
     result
 }

@@ -1,20 +1,18 @@
 //! Development tasks, run as `cargo xtask COMMAND`.
 //!
-//! This crate contains no product code, and no product code depends on it. It only runs cargo, wasm-bindgen
-//! and Chromium, and reads the source tree.
+//! No product code depends on this crate. It only runs other programs and reads the source tree.
 
 mod audit;
 mod chromium;
 mod chunks;
 mod console;
 mod dist;
-mod json;
+mod labs;
+mod licenses;
 mod npm;
-mod path_search;
 mod postprocess;
 mod screenshots;
 mod serve;
-mod server;
 mod site;
 mod sizes;
 mod test;
@@ -24,51 +22,93 @@ mod workspace;
 
 use std::process::ExitCode;
 
-use console::Result;
+use clap::Parser;
 
-const USAGE: &str = "\
-Usage: cargo xtask COMMAND
-
-  serve [--open] [--port N] [--release]  serve the site locally and rebuild on changes
-  dist [--single-file]                   build the static site and single-file page into dist/
-  test [STEP]...                         run all checks, or only the named steps
-  sizes                                  print raw, gzip and Brotli sizes of dist/
-  screenshots [--only SUBSTRING]         save screenshots of every page to shots/
-  audit                                  run Lighthouse on dist/ (needs Node)
-  tidy                                   check project-specific source rules
-  postprocess                            finish a site built by Trunk (called by Trunk)
-
-Set FAULTSCOPE_TOOLS to choose where wasm-bindgen is installed.";
-
-fn main() -> ExitCode {
-    let arguments: Vec<String> = std::env::args().skip(1).collect();
-    match run(&arguments) {
-        Ok(code) => code,
-        Err(message) => {
-            eprintln!("error: {message}");
-            ExitCode::FAILURE
-        }
-    }
+/// Builds, serves and tests Faultscope.
+#[derive(Debug, Parser)]
+#[command(
+    bin_name = "cargo xtask",
+    after_help = "Set FAULTSCOPE_TOOLS to choose where build tools are cached."
+)]
+enum Task {
+    /// Serve the site locally and rebuild on changes
+    Serve(serve::Options),
+    /// Build the static site and the single-file page into dist/
+    Dist {
+        /// Print the location of the single-file page
+        #[arg(long)]
+        single_file: bool,
+    },
+    /// Run lints and tests
+    Test(test::Options),
+    /// Print the compressed sizes of dist/ and check the transfer budgets
+    Sizes,
+    /// Save screenshots of every page to shots/
+    Screenshots {
+        /// Take only screenshots whose file name contains this text
+        #[arg(long, value_name = "SUBSTRING")]
+        only: Option<String>,
+    },
+    /// Run Lighthouse on dist/ (needs Node)
+    Audit,
+    /// Check project-specific source rules
+    Tidy,
+    /// Print the licence notices of a package's dependencies
+    Licenses {
+        /// A workspace package, such as faultscope-cli
+        package: String,
+        /// A target triple, such as x86_64-unknown-linux-gnu
+        target: String,
+    },
+    /// Finish a site built by Trunk (called by Trunk)
+    Postprocess,
 }
 
-fn run(arguments: &[String]) -> Result<ExitCode> {
-    let (command, rest) = match arguments.split_first() {
-        Some((command, rest)) => (command.as_str(), rest),
-        None => ("help", arguments),
-    };
-    match command {
-        "serve" => serve::run(&serve::Options::parse(rest)?),
-        "dist" => dist::run(rest),
-        "test" => test::run(rest),
-        "sizes" => console::reject_arguments("sizes", rest).and_then(|()| sizes::run()),
-        "screenshots" => screenshots::run(&screenshots::Options::parse(rest)?),
-        "audit" => console::reject_arguments("audit", rest).and_then(|()| audit::run()),
-        "tidy" => console::reject_arguments("tidy", rest).and_then(|()| tidy::run()),
-        "postprocess" => console::reject_arguments("postprocess", rest).and_then(|()| postprocess::run()),
-        "help" | "--help" | "-h" => {
-            println!("{USAGE}");
-            Ok(ExitCode::SUCCESS)
+fn main() -> ExitCode {
+    let result = match Task::parse() {
+        Task::Serve(options) => serve::run(&options),
+        Task::Dist { single_file } => dist::run(single_file),
+        Task::Test(options) => test::run(&options),
+        Task::Sizes => sizes::run(),
+        Task::Screenshots { only } => screenshots::run(only.as_deref()),
+        Task::Audit => audit::run(),
+        Task::Tidy => tidy::run(&workspace::root()).map(|()| println!("tidy: no findings")),
+        Task::Licenses { package, target } => {
+            licenses::notices(&package, &target).map(|text| print!("{text}"))
         }
-        unknown => Err(format!("unknown command `{unknown}`; `cargo xtask help` lists the commands")),
+        Task::Postprocess => postprocess::run(),
+    };
+    if let Err(error) = result {
+        eprintln!("error: {error:#}");
+        return ExitCode::FAILURE;
+    }
+    ExitCode::SUCCESS
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn validates_arguments() {
+        let parse = |line: &str| Task::try_parse_from(["xtask"].into_iter().chain(line.split(' ')));
+        for valid in
+            ["serve", "serve --open --port 9000 --release", "screenshots --only raft", "test --quick tidy"]
+        {
+            parse(valid).unwrap();
+        }
+        for invalid in [
+            "serve --prot 1",
+            "serve --port",
+            "serve --port 0",
+            "serve --port 65536",
+            "serve --port x",
+            "screenshots --only",
+            "screenshots raft",
+            "test tydi",
+            "test --quick --exhaustive",
+        ] {
+            assert!(parse(invalid).is_err(), "{invalid}");
+        }
     }
 }

@@ -2,18 +2,20 @@
 //!
 //! Each archive is verified against a pinned hash, and no package scripts are run.
 
-use std::io::{self, Read};
+use std::env;
+use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::{env, fs};
 
+use anyhow::{Context, Result, anyhow, bail};
 use data_encoding::BASE64;
+use faultscope_devserver::find_program;
 use flate2::read::GzDecoder;
+use fs_err as fs;
 use sha2::{Digest, Sha512};
 use tar::Archive;
 
-use crate::console::{self, Result};
-use crate::path_search::program;
+use crate::console;
 use crate::tools;
 
 /// Domain of the default registry.
@@ -71,20 +73,19 @@ impl Package {
 
     /// Downloads, verifies and extracts into a temporary directory, then renames it into place.
     fn fetch(&self, install_dir: &Path) -> Result<()> {
-        let with_path = |error: io::Error| format!("{}: {error}", install_dir.display());
         let temp_dir = install_dir.with_file_name(format!("unfinished-{}-{}", self.name, self.version));
         if temp_dir.exists() {
-            fs::remove_dir_all(&temp_dir).map_err(with_path)?;
+            fs::remove_dir_all(&temp_dir)?;
         }
-        fs::create_dir_all(&temp_dir).map_err(with_path)?;
+        fs::create_dir_all(&temp_dir)?;
         let archive = download(&self.tarball_url(&registry()), &temp_dir.join("package.tgz"))?;
         self.verify(&archive)?;
-        self.unpack(&archive, &temp_dir)?;
-        fs::remove_file(temp_dir.join("package.tgz")).map_err(with_path)?;
+        self.unpack(&archive, &temp_dir).with_context(|| format!("cannot unpack {}", self.name))?;
+        fs::remove_file(temp_dir.join("package.tgz"))?;
         if install_dir.exists() {
-            fs::remove_dir_all(install_dir).map_err(with_path)?;
+            fs::remove_dir_all(install_dir)?;
         }
-        fs::rename(&temp_dir, install_dir).map_err(with_path)
+        Ok(fs::rename(&temp_dir, install_dir)?)
     }
 
     fn tarball_url(&self, registry: &str) -> String {
@@ -98,42 +99,41 @@ impl Package {
             return Ok(());
         }
         let Self { name, version, integrity, .. } = self;
-        Err(format!("{name} {version}: hash mismatch: got {actual}, expected {integrity}"))
+        Err(anyhow!("{name} {version}: hash mismatch: got {actual}, expected {integrity}"))
     }
 
     /// Extracts the required files into `folder`.
     fn unpack(&self, archive: &[u8], folder: &Path) -> Result<()> {
-        let with_package = |error: io::Error| format!("{} {}: {error}", self.name, self.version);
-        for entry in Archive::new(GzDecoder::new(archive)).entries().map_err(with_package)? {
-            let mut entry = entry.map_err(with_package)?;
-            let path = entry.path().map_err(with_package)?.to_string_lossy().into_owned();
+        for entry in Archive::new(GzDecoder::new(archive)).entries()? {
+            let mut entry = entry?;
+            let path = entry.path()?.to_string_lossy().into_owned();
             if let Some((_, name)) =
                 self.files.iter().find(|(required, _)| path.strip_prefix("package/") == Some(required))
             {
                 let mut content = Vec::new();
-                entry.read_to_end(&mut content).map_err(with_package)?;
-                fs::write(folder.join(name), content).map_err(with_package)?;
+                entry.read_to_end(&mut content)?;
+                fs::write(folder.join(name), content)?;
             }
         }
         if let Some(page) = self.index_html {
-            fs::write(folder.join("index.html"), page).map_err(with_package)?;
+            fs::write(folder.join("index.html"), page)?;
         }
         if self.is_installed(folder) {
             return Ok(());
         }
-        Err(format!("{} {}: a required file is missing from the package", self.name, self.version))
+        Err(anyhow!("{} {}: a required file is missing from the package", self.name, self.version))
     }
 }
 
 /// Downloads a URL to a file and returns its contents. Uses curl, which honours the system's proxy and
 /// certificate settings.
 fn download(url: &str, destination: &Path) -> Result<Vec<u8>> {
-    if program(Path::new("curl")).is_none() {
-        return Err(format!("cannot download {url}: curl is not in PATH"));
+    if find_program("curl").is_none() {
+        bail!("cannot download {url}: curl is not in PATH");
     }
     let options = ["--fail", "--location", "--silent", "--show-error", "--retry", "3", "--output"];
     console::run(Command::new("curl").args(options).arg(destination).arg(url))?;
-    fs::read(destination).map_err(|error| format!("{}: {error}", destination.display()))
+    Ok(fs::read(destination)?)
 }
 
 /// Returns the registry configured in the environment or the user's `.npmrc`, or else the default.
@@ -182,8 +182,8 @@ mod tests {
 
     #[test]
     fn rejects_hash_mismatch() {
-        assert_eq!(TEST_PACKAGE.verify(b""), Ok(()), "the pinned hash is that of empty input");
-        let error = TEST_PACKAGE.verify(b"x").unwrap_err();
+        assert!(TEST_PACKAGE.verify(b"").is_ok(), "the pinned hash is that of empty input");
+        let error = TEST_PACKAGE.verify(b"x").unwrap_err().to_string();
         assert!(error.starts_with("toy 1.2.3: hash mismatch"), "{error}");
     }
 
@@ -191,7 +191,8 @@ mod tests {
     fn extracts_only_required_files() {
         let folder = env::temp_dir().join(format!("faultscope-npm-{}", std::process::id()));
         fs::create_dir_all(&folder).unwrap();
-        let error = TEST_PACKAGE.unpack(&archive(&[("package/other.js", "x")]), &folder).unwrap_err();
+        let error =
+            TEST_PACKAGE.unpack(&archive(&[("package/other.js", "x")]), &folder).unwrap_err().to_string();
         assert_eq!(error, "toy 1.2.3: a required file is missing from the package");
         let complete = archive(&[("package/other.js", "x"), ("package/dist/toy.js", "toy()")]);
         TEST_PACKAGE.unpack(&complete, &folder).unwrap();

@@ -17,44 +17,46 @@ pub(crate) mod script;
 mod search_index;
 pub(crate) mod shell;
 mod static_page;
+mod text;
 mod tutorials;
 
 use std::collections::BTreeMap;
+use std::env;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
-use std::{env, fs};
 
+use anyhow::{Context, Result};
 use flate2::Crc;
+use fs_err as fs;
 
-use crate::console::Result;
+use crate::labs::Lab;
 use crate::site::{APP_NAME, BuildMode};
-use crate::{chunks, json, workspace};
+use crate::{chunks, workspace};
 
 /// Post-processes the site in Trunk's staging directory.
-pub(crate) fn run() -> Result<ExitCode> {
+pub(crate) fn run() -> Result<()> {
     let site = env::var_os("TRUNK_STAGING_DIR")
         .map(PathBuf::from)
-        .ok_or("postprocess: TRUNK_STAGING_DIR is not set; outside Trunk, use `cargo xtask dist`")?;
+        .context("postprocess: TRUNK_STAGING_DIR is not set; outside Trunk, use `cargo xtask dist`")?;
     let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
     let mode = if is_release { BuildMode::Release } else { BuildMode::Development };
     chunks::install_stub_loader(&site)?;
-    let page = workspace::read_text(&site.join("index.html"))?;
+    let page = fs::read_to_string(site.join("index.html"))?;
     finish_site(&site, &page, mode, None)?;
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
-/// Runs every post-processing step and writes `index.html`. `labs` is the output of `faultscope labs --json`.
+/// Runs every post-processing step and writes `index.html`.
 ///
 /// Development builds are not cached for offline use, since that would hide changes.
-pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, labs: Option<&str>) -> Result<()> {
+pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, labs: Option<&[Lab]>) -> Result<()> {
     write_lessons(&workspace::root(), site)?;
     let mut page = minify_inline_scripts(&css::bundle(site, page)?);
-    let links = chunks::preload_links(&workspace::read_text(&site.join(format!("{APP_NAME}.js")))?)?;
+    let links = chunks::preload_links(&fs::read_to_string(site.join(format!("{APP_NAME}.js")))?)?;
     page = page.replacen("</head>", &format!("{links}</head>"), 1);
     for name in ["worker.js", "fault-scope.js"] {
         let path = site.join(name);
-        let minified = script::minify(&workspace::read_text(&path)?);
-        fs::write(&path, minified).map_err(|error| format!("{}: {error}", path.display()))?;
+        let minified = script::minify(&fs::read_to_string(&path)?);
+        fs::write(&path, minified)?;
     }
     if let Some(labs) = labs {
         page = shell::with_labs(&page, labs)?;
@@ -80,7 +82,7 @@ pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, labs: Option
     };
     page = csp::with_policy(&page, deployment);
     let index = site.join("index.html");
-    fs::write(&index, &page).map_err(|error| format!("{}: {error}", index.display()))?;
+    fs::write(&index, &page)?;
     offline::write_manifest(site, |name, content| asset_url(&page, name, content))
 }
 
@@ -113,19 +115,19 @@ fn asset_url(page: &str, name: &str, content: &[u8]) -> String {
 /// separate files, and later lessons need no further request.
 fn write_lessons(root: &Path, site: &Path) -> Result<()> {
     let labs = root.join("crates").join("labs").join("src");
-    let mut bundles: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    let mut bundles: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
     for file in workspace::list_files(&labs)? {
         if let Some((lab, name)) = parse_lesson_path(&file) {
-            let text = workspace::read_text(&labs.join(&file))?;
-            bundles.entry(lab).or_default().push(format!("{}:{}", json::quote(name)?, json::quote(text)?));
+            let text = fs::read_to_string(labs.join(&file))?;
+            bundles.entry(lab).or_default().insert(name, text);
         }
     }
     let folder = site.join("lessons");
-    fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    fs::create_dir_all(&folder)?;
     for (lab, lessons) in bundles {
         let target = folder.join(format!("{lab}.json"));
-        let bundle = format!("{{{}}}", lessons.join(",\n"));
-        fs::write(&target, bundle).map_err(|error| format!("{}: {error}", target.display()))?;
+        let bundle = serde_json::to_string(&lessons)?;
+        fs::write(&target, bundle)?;
     }
     Ok(())
 }
@@ -145,7 +147,7 @@ fn version_asset_urls(site: &Path, mut page: String) -> Result<String> {
         let name = file.to_string_lossy().replace('\\', "/");
         let path = site.join(&file);
         if name != offline::FILE_NAME {
-            let content = fs::read(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+            let content = fs::read(&path)?;
             page = version_asset_url(&page, &name, &content);
         }
     }
@@ -183,16 +185,16 @@ mod tests {
 
     #[test]
     fn bundles_lessons_per_lab() {
-        let root = env::temp_dir().join(format!("faultscope-stories-{}", std::process::id()));
+        let root = env::temp_dir().join(format!("faultscope-lessons-{}", std::process::id()));
         let folder = root.join("crates").join("labs").join("src").join("a").join("lessons");
         fs::create_dir_all(&folder).unwrap();
         fs::write(folder.join("one.lesson"), "say \"one\"\n").unwrap();
         fs::write(folder.join("two.lesson"), "二").unwrap();
         write_lessons(&root, &root).unwrap();
         let bundle = fs::read_to_string(root.join("lessons").join("a.json")).unwrap();
-        let bundle: tinyjson::JsonValue = bundle.parse().unwrap();
-        assert_eq!(json::string_member(&bundle, "one").as_deref(), Some("say \"one\"\n"));
-        assert_eq!(json::string_member(&bundle, "two").as_deref(), Some("二"));
+        let bundle: serde_json::Value = bundle.parse().unwrap();
+        assert_eq!(bundle["one"].as_str(), Some("say \"one\"\n"));
+        assert_eq!(bundle["two"].as_str(), Some("二"));
         fs::remove_dir_all(&root).unwrap();
     }
 

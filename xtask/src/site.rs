@@ -3,17 +3,19 @@
 //! `index.html` uses Trunk's link syntax, so `trunk serve` also works, but Trunk is optional. Both builds
 //! finish with [`postprocess`].
 
-use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
+use std::thread;
 
-use tinyjson::JsonValue;
+use anyhow::{Context, Result, anyhow};
+use faultscope_devserver::RELOAD_PATH;
+use fs_err as fs;
 
-use crate::console::{self, Result};
+use crate::console;
 use crate::dist::single_file;
-use crate::json::{member, string_member};
+use crate::labs::Catalog;
 use crate::postprocess::{self, html};
-use crate::{chunks, server, tools, workspace};
+use crate::{chunks, tools, workspace};
 
 /// Name of the app's Cargo binary, and the stem of its output files.
 pub(crate) const APP_NAME: &str = "faultscope-page";
@@ -31,93 +33,73 @@ pub(crate) enum BuildMode {
     Development,
 }
 
-/// Builds the site into a directory. `labs` is the output of `faultscope labs --json`, used to fill in the
-/// shell.
-pub(crate) fn build(site: &Path, mode: BuildMode, labs: Option<&str>) -> Result<()> {
-    let wasm = compile(mode)?;
-    fs::create_dir_all(site).map_err(|error| format!("{}: {error}", site.display()))?;
-    match mode {
-        BuildMode::Development => bindgen_unsplit(&wasm, site)?,
-        BuildMode::Release => bindgen_chunked(&wasm, site)?,
+/// The app's linked WebAssembly module, and the tool that post-processes it.
+pub(crate) struct CompiledApp {
+    mode: BuildMode,
+    wasm: PathBuf,
+    wasm_tool: PathBuf,
+}
+
+impl CompiledApp {
+    /// Compiles the app and `xtask/wasm-tool` in parallel.
+    pub(crate) fn compile(mode: BuildMode) -> Result<Self> {
+        tools::ensure_wasm_target()?;
+        let wasm_tool = thread::spawn(tools::build_wasm_tool);
+        let mut cargo = workspace::cargo();
+        cargo.args(["rustc", "--package", "faultscope", "--bin", APP_NAME, "--target", tools::WASM_TARGET]);
+        let profile_args: &[&str] = match mode {
+            // This profile optimises for size. Splitting needs symbol names and relocations.
+            BuildMode::Release => &["--profile", "page", "--", "-Cstrip=none", "-Clink-arg=--emit-relocs"],
+            BuildMode::Development => &[],
+        };
+        let wasm = workspace::build_executable(&mut cargo, APP_NAME, profile_args);
+        let wasm_tool = wasm_tool.join().map_err(|_| anyhow!("building wasm-tool panicked"))??;
+        Ok(Self { mode, wasm: wasm?, wasm_tool })
     }
-    let root = workspace::root();
-    let mut page = expand_trunk_links(&root, site, &workspace::read_text(&root.join("index.html"))?)?;
-    if mode == BuildMode::Development {
-        let reload_script =
-            format!("new EventSource('./{}').onmessage = () => location.reload();", server::RELOAD_PATH);
-        page = page.replacen("</body>", &format!("<script>{reload_script}</script>\n</body>"), 1);
+
+    /// Writes the site into a directory. Without a catalogue it has no course, tutorials, search index or posters.
+    pub(crate) fn write_site(&self, site: &Path, catalog: Option<&Catalog>) -> Result<()> {
+        fs::create_dir_all(site)?;
+        let root = workspace::root();
+        let mut page = expand_trunk_links(&root, site, &fs::read_to_string(root.join("index.html"))?)?;
+        match self.mode {
+            BuildMode::Release => self.write_chunked(site)?,
+            BuildMode::Development => {
+                self.write_unsplit(site)?;
+                let reload =
+                    format!("new EventSource('./{RELOAD_PATH}').onmessage = () => location.reload();");
+                page = page.replacen("</body>", &format!("<script>{reload}</script>\n</body>"), 1);
+            }
+        }
+        postprocess::finish_site(site, &page, self.mode, catalog.map(|catalog| &catalog.labs[..]))?;
+        // The remaining files are written last so that the service worker does not cache them.
+        if self.mode == BuildMode::Release {
+            let unsplit_dir = site.with_extension("unsplit");
+            self.write_unsplit(&unsplit_dir)?;
+            single_file::write(site, &unsplit_dir)?;
+            fs::remove_dir_all(unsplit_dir)?;
+        }
+        catalog.map_or(Ok(()), |catalog| catalog.write_posters(site))
     }
-    postprocess::finish_site(site, &page, mode, labs)?;
-    if mode == BuildMode::Release {
-        let unsplit = unsplit_dir(site);
-        single_file::write(site, &unsplit)?;
-        fs::remove_dir_all(&unsplit).map_err(|error| format!("{}: {error}", unsplit.display()))?;
+
+    /// Writes the unsplit module and its script.
+    fn write_unsplit(&self, folder: &Path) -> Result<()> {
+        self.run_bindgen(&self.wasm, folder)?;
+        chunks::install_stub_loader(folder)
     }
-    Ok(())
-}
 
-/// Writes the unsplit module and its script.
-fn bindgen_unsplit(wasm: &Path, folder: &Path) -> Result<()> {
-    run_bindgen(wasm, folder)?;
-    chunks::install_stub_loader(folder)
-}
-
-/// Writes the chunked app into `site`, and an unsplit copy next to it.
-fn bindgen_chunked(wasm: &Path, site: &Path) -> Result<()> {
-    bindgen_unsplit(wasm, &unsplit_dir(site))?;
-    let fragment_dir = site.with_extension("pieces");
-    let chunk_fragments = chunks::split(wasm, &fragment_dir)?;
-    run_bindgen(&fragment_dir.join("main.wasm"), site)?;
-    chunks::bundle(&chunk_fragments, &fragment_dir, site)?;
-    fs::remove_dir_all(&fragment_dir).map_err(|error| format!("{}: {error}", fragment_dir.display()))
-}
-
-/// Returns the temporary directory of the unsplit module that the single-file build uses.
-fn unsplit_dir(site: &Path) -> PathBuf {
-    site.with_extension("whole")
-}
-
-fn run_bindgen(wasm: &Path, folder: &Path) -> Result<()> {
-    let mut command = Command::new(tools::ensure_wasm_bindgen()?);
-    command.arg(wasm).args([
-        "--target",
-        "web",
-        "--no-typescript",
-        "--keep-lld-exports",
-        "--out-name",
-        APP_NAME,
-    ]);
-    console::run(command.arg("--out-dir").arg(folder))
-}
-
-/// Compiles the app and returns the path of its `.wasm` file.
-fn compile(mode: BuildMode) -> Result<PathBuf> {
-    let mut cargo = workspace::cargo();
-    cargo.args(["rustc", "--package", "faultscope", "--bin", APP_NAME, "--target", tools::WASM_TARGET]);
-    cargo.args(["--message-format", "json-render-diagnostics"]).stderr(Stdio::inherit());
-    if mode == BuildMode::Release {
-        // This profile optimises for size. The splitter needs symbol names and relocations.
-        cargo.args(["--profile", "page", "--", "-Cstrip=none", "-Clink-arg=--emit-relocs"]);
+    /// Writes the main module, its script and the chunks.
+    fn write_chunked(&self, site: &Path) -> Result<()> {
+        let fragment_dir = site.with_extension("fragments");
+        let chunk_fragments = chunks::split(&self.wasm_tool, &self.wasm, &fragment_dir)?;
+        self.run_bindgen(&fragment_dir.join("main.wasm"), site)?;
+        chunks::bundle(&self.wasm_tool, &chunk_fragments, &fragment_dir, site)?;
+        Ok(fs::remove_dir_all(fragment_dir)?)
     }
-    let output = cargo.output().map_err(|error| format!("cargo: {error}"))?;
-    if !output.status.success() {
-        return Err(format!("failed to compile the app ({})", console::format_status(output.status)));
-    }
-    let messages = String::from_utf8_lossy(&output.stdout);
-    messages
-        .lines()
-        .rev()
-        .find_map(wasm_artifact)
-        .ok_or_else(|| "cargo produced no .wasm file for the app".to_owned())
-}
 
-/// Extracts the path of the app's `.wasm` file from a Cargo JSON message.
-fn wasm_artifact(message: &str) -> Option<PathBuf> {
-    let message: JsonValue = message.parse().ok()?;
-    let is_app = string_member(member(&message, "target")?, "name")? == APP_NAME;
-    let files = member(&message, "filenames").filter(|_| is_app)?.get::<Vec<JsonValue>>()?;
-    let mut names = files.iter().filter_map(|file| file.get::<String>());
-    names.find(|name| name.ends_with(".wasm")).map(PathBuf::from)
+    fn run_bindgen(&self, wasm: &Path, folder: &Path) -> Result<()> {
+        console::run(Command::new(&self.wasm_tool).arg("bindgen").args([wasm, folder]).arg(APP_NAME))
+    }
 }
 
 /// Replaces Trunk links with plain HTML and copies the linked files into the site.
@@ -146,36 +128,23 @@ fn expand_trunk_link(root: &Path, site: &Path, tag: &str) -> Result<String> {
         return Ok(BOOTSTRAP_HTML.replace("PROGRAM", APP_NAME));
     }
     let source =
-        root.join(html::attribute(tag, "href").ok_or_else(|| format!("index.html: `{tag}` has no href"))?);
+        root.join(html::attribute(tag, "href").with_context(|| format!("index.html: `{tag}` has no href"))?);
     if kind == "inline" {
-        return Ok(format!("<script>{}</script>", workspace::read_text(&source)?));
+        return Ok(format!("<script>{}</script>", fs::read_to_string(&source)?));
     }
     let name = source.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    fs::copy(&source, site.join(&name)).map_err(|error| format!("{}: {error}", source.display()))?;
+    fs::copy(&source, site.join(&name))?;
     match kind {
         "css" => Ok(format!("<link rel=\"stylesheet\" href=\"./{name}\">")),
         "icon" => Ok(format!("<link rel=\"icon\" href=\"./{name}\" type=\"image/svg+xml\">")),
         "copy-file" => Ok(String::new()),
-        _ => Err(format!("index.html: `{tag}` has an unsupported rel attribute")),
+        _ => Err(anyhow!("index.html: `{tag}` has an unsupported rel attribute")),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn finds_wasm_artifact_in_cargo_messages() {
-        let message = |name: &str| {
-            format!(
-                r#"{{"reason":"compiler-artifact","target":{{"name":"{name}"}},"filenames":["/t/a.d","/t/{name}.wasm"]}}"#
-            )
-        };
-        assert_eq!(wasm_artifact(&message(APP_NAME)), Some(PathBuf::from("/t/faultscope-page.wasm")));
-        assert_eq!(wasm_artifact(&message("serde")), None);
-        assert_eq!(wasm_artifact("{}"), None);
-        assert_eq!(wasm_artifact("Compiling"), None);
-    }
 
     #[test]
     fn expands_trunk_links() {

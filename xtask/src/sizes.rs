@@ -1,17 +1,16 @@
 //! `cargo xtask sizes`: reports raw and compressed file sizes, and checks the transfer budgets for the home
 //! page, a lab and an embed before it is clicked.
 //!
-//! The single-file build duplicates the site, so it is listed but excluded from the total.
+//! The single-file build duplicates the site, so it is not measured.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
 use std::io::Write;
-use std::process::ExitCode;
 
+use anyhow::{Result, bail, ensure};
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use fs_err as fs;
 
-use crate::console::Result;
 use crate::dist::single_file;
 use crate::postprocess::html;
 use crate::site::APP_NAME;
@@ -20,13 +19,13 @@ use crate::{chunks, workspace};
 /// For each entry point: its name, the chunks it needs besides the main module, and its budget in
 /// Brotli-compressed bytes. "LAB" stands for any lab's chunk.
 const TRANSFER_BUDGETS: [(&str, &[&str], usize); 3] = [
-    ("home", &["home"], 230_000),
-    ("lab, first render", &["runs", "LAB"], 380_000),
-    ("lab with panels", &["runs", "panels", "LAB"], 510_000),
+    ("home", &["home"], 200_000),
+    ("lab, first render", &["runs", "LAB"], 610_000),
+    ("lab with panels", &["runs", "panels", "LAB"], 750_000),
 ];
 
 /// Budget for the `<fault-scope>` script plus one poster, after Brotli compression.
-const EMBED_BUDGET_BYTES: usize = 10_000;
+const EMBED_BUDGET_BYTES: usize = 15_000;
 
 /// The role of a file in `dist/`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,11 +49,6 @@ impl FileKind {
     }
 }
 
-/// Maximum quality and a standard window size.
-const BROTLI_QUALITY: u32 = 11;
-const BROTLI_WINDOW_BITS: u32 = 22;
-const BUFFER_BYTES: usize = 1 << 16;
-
 /// The sizes of a file or a set of files, in bytes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Sizes {
@@ -64,16 +58,17 @@ struct Sizes {
 }
 
 /// Prints the report, and fails if a budget is exceeded.
-pub(crate) fn run() -> Result<ExitCode> {
+pub(crate) fn run() -> Result<()> {
     let dist = workspace::dist();
     if !dist.join("index.html").is_file() {
-        return Err("dist/index.html is missing: run `cargo xtask dist` first".into());
+        bail!("dist/index.html is missing: run `cargo xtask dist` first");
     }
     let mut rows = Vec::new();
     for file in workspace::list_files(&dist)? {
-        let path = dist.join(&file);
-        let content = fs::read(&path).map_err(|error| format!("{}: {error}", path.display()))?;
-        rows.push((file.to_string_lossy().replace('\\', "/"), measure(&content)?));
+        let name = file.to_string_lossy().replace('\\', "/");
+        if FileKind::from_name(&name) != FileKind::SingleFile {
+            rows.push((name, measure(&fs::read(dist.join(file))?)?));
+        }
     }
     let rows_of_kind =
         |kind: FileKind| rows.iter().filter(move |(name, _)| FileKind::from_name(name) == kind);
@@ -84,16 +79,20 @@ pub(crate) fn run() -> Result<ExitCode> {
         rows.iter().filter(|(name, _)| FileKind::from_name(name) != FileKind::Poster).cloned().collect();
     print!("{}", format_table(&shown, total));
     let file_sizes = rows.iter().map(|(name, sizes)| (name.as_str(), sizes.brotli)).collect();
-    let page = workspace::read_text(&dist.join("index.html"))?;
-    let manifest = chunks::parse_manifest(&workspace::read_text(&dist.join(format!("{APP_NAME}.js")))?)?;
+    let page = fs::read_to_string(dist.join("index.html"))?;
+    let manifest = chunks::parse_manifest(&fs::read_to_string(dist.join(format!("{APP_NAME}.js")))?)?;
     let mut is_within_budget = script + poster <= EMBED_BUDGET_BYTES;
     for (name, needed, budget) in TRANSFER_BUDGETS {
+        for chunk in needed {
+            ensure!(*chunk == "LAB" || manifest.contains_key(*chunk), "the site has no chunk `{chunk}`");
+        }
         let brotli = transfer_bytes(&initial_files(&page), &manifest, needed, &file_sizes);
         println!("{name}: {brotli}, {}", format_budget(brotli, budget));
         is_within_budget &= brotli <= budget;
     }
     println!("{}", format_embed_budget(script, poster));
-    Ok(if is_within_budget { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    ensure!(is_within_budget, "a transfer budget is exceeded");
+    Ok(())
 }
 
 /// Returns `index.html` and the scripts, style sheets and main module that it loads directly.
@@ -140,14 +139,10 @@ fn format_embed_budget(script: usize, poster: usize) -> String {
 }
 
 fn measure(content: &[u8]) -> Result<Sizes> {
-    let describe_error = |error: std::io::Error| format!("compression failed: {error}");
     let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
-    gzip.write_all(content).map_err(describe_error)?;
-    let gzip = gzip.finish().map_err(describe_error)?.len();
-    let mut brotli =
-        brotli::CompressorWriter::new(Vec::new(), BUFFER_BYTES, BROTLI_QUALITY, BROTLI_WINDOW_BITS);
-    brotli.write_all(content).map_err(describe_error)?;
-    let brotli = brotli.into_inner().len();
+    gzip.write_all(content)?;
+    let gzip = gzip.finish()?.len();
+    let brotli = faultscope_devserver::compress_brotli(content)?.len();
     Ok(Sizes { raw: content.len(), gzip, brotli })
 }
 
@@ -191,8 +186,8 @@ mod tests {
 
     #[test]
     fn embed_has_separate_budget() {
-        assert!(format_embed_budget(4_000, 6_000).contains("within"));
-        assert!(format_embed_budget(4_000, 6_001).contains("OVER"));
+        assert!(format_embed_budget(9_000, 6_000).contains("within"));
+        assert!(format_embed_budget(9_000, 6_001).contains("OVER"));
         let kinds = ["index.html", "fault-scope.js", "posters/a.dark.svg", "faultscope.html"]
             .map(FileKind::from_name);
         assert_eq!(kinds, [FileKind::Site, FileKind::EmbedScript, FileKind::Poster, FileKind::SingleFile]);

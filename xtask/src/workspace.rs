@@ -1,9 +1,13 @@
 //! Workspace paths, file utilities and the Cargo command.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 
-use crate::console::Result;
+use anyhow::{Context, Result};
+use fs_err as fs;
+use serde::Deserialize;
+
+use crate::console;
 
 /// Returns the workspace root.
 ///
@@ -27,20 +31,58 @@ pub(crate) fn cargo() -> Command {
     command
 }
 
-/// Returns a package's version from the contents of `Cargo.lock`.
-pub(crate) fn locked_version(lock: &str, package: &str) -> Result<String> {
-    let name = format!("name = \"{package}\"");
-    let mut lines = lock.lines().skip_while(|line| *line != name).skip(1);
-    lines
-        .next()
-        .and_then(|line| line.strip_prefix("version = \"")?.strip_suffix('"'))
-        .map(str::to_owned)
-        .ok_or_else(|| format!("Cargo.lock: package `{package}` not found"))
+/// Returns a Cargo command for the whole workspace. All such commands enable the same features, so that they
+/// share compiled dependencies.
+pub(crate) fn cargo_all(subcommand: &str) -> Command {
+    let mut command = cargo();
+    command.args([subcommand, "--workspace", "--features", "faultscope-browser-tests/browser"]);
+    command
 }
 
-/// Reads a text file. Errors include the path.
-pub(crate) fn read_text(path: &Path) -> Result<String> {
-    std::fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))
+/// A package in the output of `cargo metadata`.
+#[derive(Deserialize)]
+pub(crate) struct Package {
+    pub(crate) name: String,
+    pub(crate) version: String,
+    pub(crate) license: Option<String>,
+    pub(crate) authors: Vec<String>,
+    pub(crate) repository: Option<String>,
+    pub(crate) manifest_path: PathBuf,
+    pub(crate) targets: Vec<Target>,
+}
+
+/// A library, binary or test of a package.
+#[derive(Deserialize)]
+pub(crate) struct Target {
+    pub(crate) name: String,
+    pub(crate) kind: Vec<String>,
+}
+
+/// Returns the packages that `cargo metadata` lists with the given arguments.
+pub(crate) fn packages(args: &[&str]) -> Result<Vec<Package>> {
+    #[derive(Deserialize)]
+    struct Metadata {
+        packages: Vec<Package>,
+    }
+    let json = console::read_stdout(cargo().args(["metadata", "--format-version", "1"]).args(args))?;
+    Ok(serde_json::from_str::<Metadata>(&json)?.packages)
+}
+
+/// Runs a Cargo build command, with `trailing_args` last, and returns the path of the binary `name`.
+pub(crate) fn build_executable(cargo: &mut Command, name: &str, trailing_args: &[&str]) -> Result<PathBuf> {
+    cargo.arg("--message-format=json-render-diagnostics").args(trailing_args).stderr(Stdio::inherit());
+    let messages = console::read_stdout(cargo)?;
+    messages
+        .lines()
+        .rev()
+        .find_map(|message| executable_path(message, name))
+        .with_context(|| format!("Cargo did not build `{name}`"))
+}
+
+/// Extracts the path of the binary `name` from a Cargo JSON message.
+fn executable_path(message: &str, name: &str) -> Option<PathBuf> {
+    let message: serde_json::Value = serde_json::from_str(message).ok()?;
+    message["executable"].as_str().filter(|_| message["target"]["name"] == name).map(PathBuf::from)
 }
 
 /// Lists all files under `folder` recursively, as sorted relative paths.
@@ -48,9 +90,9 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     let mut folders = vec![folder.to_path_buf()];
     while let Some(next) = folders.pop() {
-        let entries = std::fs::read_dir(&next).map_err(|error| format!("{}: {error}", next.display()))?;
+        let entries = fs::read_dir(&next)?;
         for entry in entries {
-            let path = entry.map_err(|error| format!("{}: {error}", next.display()))?.path();
+            let path = entry?.path();
             if path.is_dir() {
                 folders.push(path);
             } else if let Ok(relative) = path.strip_prefix(folder) {
@@ -67,15 +109,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_versions_from_lock_file() {
-        let lock = "[[package]]\nname = \"a\"\nversion = \"1.2.3\"\n\n[[package]]\nname = \"ab\"\nversion = \"4.5.6\"\n";
-        assert_eq!(locked_version(lock, "ab").unwrap(), "4.5.6");
-        assert_eq!(locked_version(lock, "b").unwrap_err(), "Cargo.lock: package `b` not found");
+    fn finds_executable_in_cargo_messages() {
+        let message = r#"{"target":{"name":"page"},"executable":"/t/page.wasm"}"#;
+        assert_eq!(executable_path(message, "page"), Some(PathBuf::from("/t/page.wasm")));
+        for other in [message, "{}", "Compiling"] {
+            assert_eq!(executable_path(other, "serde"), None);
+        }
     }
 
     #[test]
     fn root_contains_workspace_manifest() {
-        assert!(read_text(&root().join("Cargo.toml")).unwrap().contains("[workspace]"));
+        assert!(fs::read_to_string(root().join("Cargo.toml")).unwrap().contains("[workspace]"));
         assert!(list_files(&root().join("xtask")).unwrap().contains(&PathBuf::from("src/main.rs")));
     }
 }

@@ -1,6 +1,6 @@
 //! Minimal editing of WebAssembly sections: removing custom sections and adding an export.
 
-use crate::console::Result;
+use anyhow::{Context, Result};
 
 const HEADER_BYTES: usize = 8;
 /// ID of custom sections, such as names, relocations and producers.
@@ -30,11 +30,11 @@ pub(super) fn strip_and_export_table(wasm: &[u8]) -> Result<Vec<u8>> {
 }
 
 fn rewrite_sections(wasm: &[u8], transform: impl Fn(u8, &[u8]) -> Result<Vec<u8>>) -> Result<Vec<u8>> {
-    let mut out = wasm.get(..HEADER_BYTES).ok_or(MALFORMED)?.to_vec();
+    let mut out = wasm.get(..HEADER_BYTES).context(MALFORMED)?.to_vec();
     let mut offset = HEADER_BYTES;
     while let Some(&section) = wasm.get(offset) {
         let (size, start) = decode_leb128(wasm, offset + 1)?;
-        let content = wasm.get(start..start + size).ok_or(MALFORMED)?;
+        let content = wasm.get(start..start + size).context(MALFORMED)?;
         if section != CUSTOM_SECTION {
             let content = transform(section, content)?;
             out.push(section);
@@ -52,7 +52,7 @@ const MALFORMED: &str = "truncated or malformed WebAssembly module";
 fn decode_leb128(bytes: &[u8], mut offset: usize) -> Result<(usize, usize)> {
     let (mut number, mut shift) = (0, 0);
     loop {
-        let byte = *bytes.get(offset).filter(|_| shift < 32).ok_or(MALFORMED)?;
+        let byte = *bytes.get(offset).filter(|_| shift < 32).context(MALFORMED)?;
         number |= usize::from(byte & 0x7f) << shift;
         (offset, shift) = (offset + 1, shift + 7);
         if byte & 0x80 == 0 {
@@ -79,7 +79,7 @@ mod tests {
     fn leb128_round_trips() {
         for number in [0, 1, 127, 128, 300, 1 << 20] {
             let bytes = encode_leb128(number);
-            assert_eq!(decode_leb128(&bytes, 0), Ok((number, bytes.len())));
+            assert_eq!(decode_leb128(&bytes, 0).unwrap(), (number, bytes.len()));
         }
         assert!(decode_leb128(&[0x80], 0).is_err() && decode_leb128(&[0x80; 9], 0).is_err());
     }

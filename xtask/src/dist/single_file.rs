@@ -3,17 +3,17 @@
 //! Browsers block modules, requests and worker scripts on `file://` URLs, so it uses a classic script and
 //! creates the worker from inline text (`static/single.js`, `static/host.js`).
 
-use std::fs;
 use std::io::Write;
 use std::path::Path;
 
+use anyhow::{Result, bail};
 use data_encoding::BASE64;
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use fs_err as fs;
 
-use crate::console::Result;
 use crate::postprocess::{csp, css, html, script};
-use crate::{json, workspace};
+use crate::workspace;
 
 /// The output file, written next to `index.html`.
 pub(crate) const FILE_NAME: &str = "faultscope.html";
@@ -22,16 +22,16 @@ pub(crate) const FILE_NAME: &str = "faultscope.html";
 pub(crate) fn write(site: &Path, unsplit_dir: &Path) -> Result<()> {
     let page = render(site, unsplit_dir)?;
     let path = site.join(FILE_NAME);
-    fs::write(&path, page).map_err(|error| format!("{}: {error}", path.display()))
+    Ok(fs::write(&path, page)?)
 }
 
 fn render(site: &Path, unsplit_dir: &Path) -> Result<String> {
-    let page = workspace::read_text(&site.join("index.html"))?;
+    let page = fs::read_to_string(site.join("index.html"))?;
     let page = strip_external_references(&page);
     let head = format!(
         "<link rel=\"icon\" href=\"data:image/svg+xml;base64,{}\">\n<style>{}</style>\n</head>",
-        BASE64.encode(&read_bytes(&site.join("icon.svg"))?),
-        check_inlinable("style", &workspace::read_text(&site.join(css::FILE_NAME))?)?,
+        BASE64.encode(&fs::read(site.join("icon.svg"))?),
+        check_inlinable("style", &fs::read_to_string(site.join(css::FILE_NAME))?)?,
     );
     let page = page.replacen("</head>", &head, 1).replacen(
         "</body>",
@@ -58,10 +58,10 @@ fn strip_external_references(page: &str) -> String {
 
 /// Returns script elements that hold the WebAssembly module, its glue code, the worker and the data files.
 fn inline_assets(site: &Path, unsplit_dir: &Path) -> Result<String> {
-    let glue = to_classic_script(&workspace::read_text(&unsplit_dir.join("faultscope-page.js"))?)?;
-    let worker = workspace::read_text(&site.join("worker.js"))?;
-    let wasm = read_bytes(&unsplit_dir.join("faultscope-page_bg.wasm"))?;
-    let bootstrap = workspace::read_text(&workspace::root().join("static").join("single.js"))?;
+    let glue = to_classic_script(&fs::read_to_string(unsplit_dir.join("faultscope-page.js"))?)?;
+    let worker = fs::read_to_string(site.join("worker.js"))?;
+    let wasm = fs::read(unsplit_dir.join("faultscope-page_bg.wasm"))?;
+    let bootstrap = fs::read_to_string(workspace::root().join("static").join("single.js"))?;
     Ok(format!(
         "<script type=\"text/plain\" id=\"worker\">{}</script>\n\
          <script type=\"application/json\" id=\"files\">{}</script>\n\
@@ -78,13 +78,13 @@ fn inline_assets(site: &Path, unsplit_dir: &Path) -> Result<String> {
 /// Returns the lesson files as a JSON object keyed by path. `<` is escaped so that the contents cannot close
 /// the element.
 fn lesson_files_json(site: &Path) -> Result<String> {
-    let mut files = Vec::new();
+    let mut files = serde_json::Map::new();
     for file in workspace::list_files(&site.join("lessons"))? {
         let name = format!("lessons/{}", file.to_string_lossy().replace('\\', "/"));
-        let text = workspace::read_text(&site.join("lessons").join(&file))?;
-        files.push(format!("{}:{}", json::quote(name)?, json::quote(text)?));
+        let text = fs::read_to_string(site.join("lessons").join(&file))?;
+        files.insert(name, text.into());
     }
-    Ok(format!("{{{}}}", files.join(",")).replace('<', "\\u003c"))
+    Ok(serde_json::to_string(&files)?.replace('<', "\\u003c"))
 }
 
 /// Converts wasm-bindgen's ES module to a classic script that exposes the same exports. Unexpected syntax is
@@ -100,14 +100,14 @@ fn to_classic_script(module: &str) -> Result<String> {
         } else if let Some(list) = line.strip_prefix("export { ").and_then(|rest| rest.strip_suffix(" };")) {
             exports.extend(list.split(", ").map(export_to_property));
         } else if line.starts_with("export ") || line.starts_with("import ") {
-            return Err(format!("cannot inline the wasm-bindgen script: unsupported statement `{line}`"));
+            bail!("cannot inline the wasm-bindgen script: unsupported statement `{line}`");
         } else {
             body.push_str(&line.replace("import.meta.url", "''"));
         }
         body.push('\n');
     }
     if !exports.iter().any(|export| export.starts_with("default:")) {
-        return Err("the wasm-bindgen script has no default export".into());
+        bail!("the wasm-bindgen script has no default export");
     }
     Ok(format!(
         "var faultscope = (() => {{\n'use strict';\n{body}return {{ {} }};\n}})();\n",
@@ -127,20 +127,15 @@ fn export_to_property(specifier: &str) -> String {
 fn check_inlinable(element: &str, text: &str) -> Result<String> {
     let lower = text.to_lowercase();
     if lower.contains(&format!("</{element}")) || lower.contains("<!--") {
-        return Err(format!("inline text would close its <{element}> element"));
+        bail!("inline text would close its <{element}> element");
     }
     Ok(text.to_owned())
 }
 
 fn gzip_compress(content: &[u8]) -> Result<Vec<u8>> {
-    let describe_error = |error: std::io::Error| format!("compression failed: {error}");
     let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
-    gzip.write_all(content).map_err(describe_error)?;
-    gzip.finish().map_err(describe_error)
-}
-
-fn read_bytes(path: &Path) -> Result<Vec<u8>> {
-    fs::read(path).map_err(|error| format!("{}: {error}", path.display()))
+    gzip.write_all(content)?;
+    Ok(gzip.finish()?)
 }
 
 #[cfg(test)]

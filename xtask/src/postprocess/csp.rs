@@ -68,7 +68,7 @@ fn build_policy(page: &str, deployment: Deployment) -> String {
     match deployment {
         Deployment::SingleFile => {}
         Deployment::StaticHost => {
-            directives.extend(["connect-src 'self'".to_owned(), "manifest-src 'self'".to_owned()])
+            directives.extend(["connect-src 'self'".to_owned(), "manifest-src 'self'".to_owned()]);
         }
         Deployment::Development => {
             directives.extend(["connect-src 'self' ws:".to_owned(), "manifest-src 'self'".to_owned()]);

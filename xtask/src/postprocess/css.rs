@@ -1,11 +1,11 @@
 //! Concatenates and minifies the style sheets that `index.html` links, preserving their order.
 
-use std::fs;
 use std::path::Path;
 
+use anyhow::{Context, Result};
+use fs_err as fs;
+
 use super::html;
-use crate::console::Result;
-use crate::workspace;
 
 pub(crate) const FILE_NAME: &str = "faultscope.css";
 
@@ -15,16 +15,16 @@ pub(crate) fn bundle(site: &Path, page: &str) -> Result<String> {
         .into_iter()
         .filter(|range| html::attribute(&page[range.clone()], "rel") == Some("stylesheet"))
         .collect();
-    let first = links.first().ok_or("index.html links no style sheet")?.start;
+    let first = links.first().context("index.html links no style sheet")?.start;
     let mut joined = String::new();
     for link in &links {
         let name = html::attribute(&page[link.clone()], "href").unwrap_or_default().trim_start_matches("./");
         let path = site.join(name);
-        joined.push_str(&minify(&workspace::read_text(&path)?));
-        fs::remove_file(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+        joined.push_str(&minify(&fs::read_to_string(&path)?));
+        fs::remove_file(&path)?;
     }
     let path = site.join(FILE_NAME);
-    fs::write(&path, joined).map_err(|error| format!("{}: {error}", path.display()))?;
+    fs::write(&path, joined)?;
     let mut page = html::remove_ranges(page, &links);
     page.insert_str(first, &format!("<link rel=\"stylesheet\" href=\"./{FILE_NAME}\">\n"));
     Ok(page)

@@ -1,15 +1,14 @@
 //! Generates the service worker's manifest: the URL and digest of every file needed offline, and an overall
 //! version.
 
-use std::fs;
 use std::path::Path;
 
+use anyhow::Result;
 use data_encoding::BASE64;
+use fs_err as fs;
 use sha2::{Digest, Sha256};
-use tinyjson::JsonValue;
 
 use super::script;
-use crate::console::Result;
 use crate::workspace;
 
 /// The service worker's file name. It must never change, or browsers would keep the old worker indefinitely.
@@ -27,20 +26,18 @@ pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> Strin
         let name = file.to_string_lossy().replace('\\', "/");
         if should_cache(&name) {
             let path = site.join(&file);
-            let content = fs::read(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+            let content = fs::read(&path)?;
             version.update(name.as_bytes());
             version.update(Sha256::digest(&content));
             let entry = [url_for(&name, &content), encode_digest(&Sha256::digest(&content))];
-            files.push(JsonValue::from(entry.map(JsonValue::from).to_vec()));
+            files.push(entry);
         }
     }
     let version = encode_digest(&version.finalize());
     let path = site.join(FILE_NAME);
-    let worker = script::minify(&workspace::read_text(&path)?);
-    let files = JsonValue::from(files).stringify().map_err(|error| error.to_string())?;
-    let manifest = format!("{{\"version\":\"{version}\",\"files\":{files}}}");
-    fs::write(&path, format!("const site = {manifest};\n{worker}"))
-        .map_err(|error| format!("{}: {error}", path.display()))
+    let worker = script::minify(&fs::read_to_string(&path)?);
+    let manifest = serde_json::json!({ "version": version, "files": files });
+    Ok(fs::write(&path, format!("const site = {manifest};\n{worker}"))?)
 }
 
 /// Returns whether to cache a file. Icons for the browser's own UI, the embed script and the service worker

@@ -1,146 +1,106 @@
 //! Generates the tutorials page: flawed code commonly found in tutorials, each sample linked to a
-//! counterexample, and common claims, each linked to a lesson or experiment that tests it. It is built from
+//! counterexample, and common myths, each linked to a lesson or experiment that refutes it. It is built from
 //! [`SOURCE`] and the output of `faultscope labs --json`.
 
 use std::path::Path;
 
-use faultscope_i18n::parse;
-use tinyjson::JsonValue;
+use anyhow::{Context, Result, bail};
+use faultscope_i18n::{Entry, parse};
+use fs_err as fs;
 
-use super::shell::{Bilingual, bilingual_html, escape_html, render_bilingual};
-use super::static_page::{self, bilingual_member, render_entry, render_field};
-use crate::console::Result;
-use crate::json::{member, string_member};
+use super::static_page;
+use super::text::{Labels, escape_html, field, render_bilingual, render_entry, render_heading};
+use crate::labs::{CodeLine, Item, Lab};
 use crate::workspace;
 
 pub(super) const FILE_NAME: &str = "tutorials.html";
 const SOURCE: &str = "static/tutorials.i18n";
 
-/// Writes the page. `labs` is the output of `faultscope labs --json`.
-pub(super) fn write(site: &Path, labs: &str) -> Result<()> {
-    let source = workspace::read_text(&workspace::root().join(SOURCE))?;
-    let labs: JsonValue = labs.parse().map_err(|error| format!("invalid lab list JSON: {error}"))?;
-    let labs = labs.get::<Vec<JsonValue>>().map_or(&[][..], Vec::as_slice);
-    let samples: String = labs.iter().filter_map(render_samples).collect();
-    let (head, claims) = render_claims(&source, labs).map_err(|error| format!("{SOURCE}, {error}"))?;
-    static_page::write(site, FILE_NAME, &format!("{head}{samples}{claims}"))
+pub(super) fn write(site: &Path, labs: &[Lab]) -> Result<()> {
+    let source = fs::read_to_string(workspace::root().join(SOURCE))?;
+    static_page::write(site, FILE_NAME, &render_body(&source, labs).context(SOURCE)?)
 }
 
-/// Renders a lab's code samples, if it has any.
-fn render_samples(lab: &JsonValue) -> Option<String> {
-    let (id, title) = (string_member(lab, "id")?, bilingual_member(lab, "title")?);
-    let variants = member(lab, "variants")?.get::<Vec<JsonValue>>()?;
-    let samples: String = variants.iter().filter_map(|variant| render_sample(&id, variant)).collect();
-    (!samples.is_empty())
-        .then(|| format!("<section>\n<h2>{}</h2>\n{samples}</section>\n", render_bilingual(&title)))
-}
-
-fn render_sample(lab: &str, variant: &JsonValue) -> Option<String> {
-    let lines = member(variant, "code")?.get::<Vec<JsonValue>>().filter(|lines| !lines.is_empty())?;
-    let (id, title, flaw) = (
-        string_member(variant, "id")?,
-        bilingual_member(variant, "title")?,
-        bilingual_member(variant, "flaw")?,
-    );
-    let code: Option<String> = lines.iter().map(render_code_line).collect();
-    let link = |lesson: &str, label: String| {
-        format!("<a class=\"btn\" href=\"./?lesson={lesson}#{lab}:{id}\">{label}</a>")
-    };
-    Some(format!(
-        "<article id=\"{lab}-{id}\">\n<h3>{}</h3>\n<figure class=\"code\"><ol>{}</ol></figure>\n<p>{}</p>\n<p class=\"bar\">{}</p>\n\
-         </article>\n",
-        render_bilingual(&title),
-        code?,
-        render_bilingual(&flaw),
-        link("watch-it", bilingual_html("Watch it break", "看它怎么出错")),
-    ))
-}
-
-fn render_code_line(line: &JsonValue) -> Option<String> {
-    let depth = *member(line, "depth")?.get::<f64>()?;
-    let flaw_class = if *member(line, "wrong")?.get::<bool>()? { " wrong" } else { "" };
-    Some(format!(
-        "<li class=\"indent-{depth}{flaw_class}\">{}</li>",
-        escape_html(&string_member(line, "text")?)
-    ))
-}
-
-/// Renders the page heading and the claims section. Errors include the source line number.
-fn render_claims(source: &str, labs: &[JsonValue]) -> std::result::Result<(String, String), String> {
-    let entries = parse(source).map_err(|error| error.to_string())?;
-    let (mut head, mut claims) = (String::new(), String::new());
-    for entry in &entries {
+fn render_body(source: &str, labs: &[Lab]) -> Result<String> {
+    let labels = Labels::load()?;
+    let (mut body, mut myths) = (String::new(), String::new());
+    for entry in &parse(source)? {
         match entry.keyword {
-            "page" => {
-                head = format!(
-                    "<h1>{}</h1>\n<p>{}</p>\n",
-                    render_field(entry, "title")?,
-                    render_field(entry, "lead")?
-                );
-            }
-            "claim" => {
-                let (title, link) = resolve_reference(entry.rest, labs).ok_or_else(|| {
-                    format!("line {}: unknown lesson or experiment “{}”", entry.line, entry.rest)
-                })?;
-                let label = render_entry(entry)
-                    .ok_or_else(|| format!("line {}: a claim needs en: and zh:", entry.line))?;
-                claims += &format!(
-                    "<li data-lesson=\"{}\"><a href=\"{link}\">{label}</a><small>{}</small></li>\n",
-                    entry.rest,
-                    render_bilingual(&title),
-                );
-            }
-            keyword => {
-                return Err(format!(
-                    "line {}: unknown keyword “{keyword}”; expected page or claim",
-                    entry.line
-                ));
-            }
+            "page" => body = render_heading(entry, "h1")?,
+            "myth" => myths += &render_myth(entry, labs, &labels)?,
+            keyword => bail!("line {}: unknown keyword “{keyword}”; expected page or myth", entry.line),
         }
     }
-    let title = bilingual_html("Claims, and the run that answers", "常见说法，以及给出答案的运行");
-    Ok((head, format!("<section>\n<h2>{title}</h2>\n<ol>\n{claims}</ol>\n</section>\n")))
+    let link_label = labels.get("counterexample")?;
+    for lab in labs {
+        let samples: String =
+            lab.variants.iter().filter_map(|variant| render_sample(&lab.id, variant, link_label)).collect();
+        if !samples.is_empty() {
+            body += &format!("<section>\n<h2>{}</h2>\n{samples}</section>\n", render_bilingual(&lab.title));
+        }
+    }
+    Ok(format!("{body}<section id=\"myths\">\n<h2>{}</h2>\n{myths}</section>\n", labels.get("myths")?))
 }
 
-/// Resolves "lab/lesson" or "lab/experiment" to its title and URL.
-fn resolve_reference(name: &str, labs: &[JsonValue]) -> Option<(Bilingual, String)> {
-    let (id, target_id) = name.split_once('/')?;
-    let lab = labs.iter().find(|candidate| string_member(candidate, "id").as_deref() == Some(id))?;
-    let find = |list: &str| {
-        let items = member(lab, list)?.get::<Vec<JsonValue>>()?;
-        let index = items
-            .iter()
-            .position(|candidate| string_member(candidate, "id").as_deref() == Some(target_id))?;
-        Some((bilingual_member(&items[index], "title")?, index))
-    };
-    if let Some((title, _)) = find("stories") {
-        return Some((title, format!("./?lesson={target_id}#{id}")));
+/// Renders a flawed variant's pseudocode, if it has any.
+fn render_sample(lab: &str, Item { id, title, flaw, code, .. }: &Item, link_label: &str) -> Option<String> {
+    let flaw = flaw.as_ref().filter(|_| !code.is_empty())?;
+    Some(format!(
+        "<article id=\"{lab}-{id}\">\n<h3>{}</h3>\n<figure class=\"code\"><ol>{}</ol></figure>\n<p>{}</p>\n\
+         <p class=\"bar\"><a class=\"btn\" href=\"./?lesson=watch-it#{lab}:{id}\">{link_label}</a></p>\n\
+         </article>\n",
+        render_bilingual(title),
+        code.iter().map(render_code_line).collect::<String>(),
+        render_bilingual(flaw)
+    ))
+}
+
+fn render_code_line(CodeLine { depth, text, wrong }: &CodeLine) -> String {
+    let flaw_class = if *wrong { " wrong" } else { "" };
+    format!("<li class=\"indent-{depth}{flaw_class}\">{}</li>", escape_html(text))
+}
+
+/// Renders a myth and its correction. It has no progress marker, because a tick would seem to confirm it.
+fn render_myth(entry: &Entry<'_>, labs: &[Lab], labels: &Labels) -> Result<String> {
+    let (target, url) = resolve_reference(entry.rest, labs)
+        .with_context(|| format!("line {}: unknown lesson or experiment “{}”", entry.line, entry.rest))?;
+    Ok(format!(
+        "<article class=\"myth\">\n<h3><b>{}</b> {}</h3>\n<p><b>{}</b> {}</p>\n\
+         <p><a href=\"{url}\">{}</a></p>\n</article>\n",
+        labels.get("myth")?,
+        render_entry(entry)?,
+        labels.get("correction")?,
+        render_entry(field(entry, "correction")?)?,
+        render_bilingual(&target.title)
+    ))
+}
+
+/// Resolves "lab/lesson" or "lab/experiment" to that item and its URL.
+fn resolve_reference<'a>(name: &str, labs: &'a [Lab]) -> Option<(&'a Item, String)> {
+    let (lab_id, id) = name.split_once('/')?;
+    let lab = labs.iter().find(|lab| lab.id == lab_id)?;
+    if let Some(lesson) = lab.lessons.iter().find(|lesson| lesson.id == id) {
+        return Some((lesson, format!("./?lesson={id}#{lab_id}")));
     }
-    let (title, index) = find("experiments")?;
-    let first = member(lab, "variants")?.get::<Vec<JsonValue>>()?.first()?;
+    let index = lab.experiments.iter().position(|experiment| experiment.id == id)?;
     // The URL selects which sheet the app opens.
     let sheet = if index == 0 { "experiments".to_owned() } else { format!("experiments_{index}") };
-    Some((title, format!("./#{id}:{};p{sheet}", string_member(first, "id")?)))
+    Some((&lab.experiments[index], format!("./#{lab_id}:{};p{sheet}", lab.variants.first()?.id)))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::labs::test_lab;
 
-    const LABS: &str = r#"[{"id":"a","title":{"en":"A","zh":"甲"},"variants":[
-        {"id":"x","title":{"en":"X","zh":"克"},"flaw":{"en":"Bad.","zh":"坏。"},
-         "code":[{"depth":0,"text":"if a < b:","wrong":false},{"depth":1,"text":"lead()","wrong":true}]},
-        {"id":"y","title":{"en":"Y","zh":"歪"},"flaw":null,"code":[]}],
-        "stories":[{"id":"one","title":{"en":"One","zh":"一"}}],
-        "experiments":[{"id":"e","title":{"en":"E","zh":"戊"}},{"id":"f","title":{"en":"F","zh":"己"}}]}]"#;
-
-    fn labs() -> Vec<JsonValue> {
-        LABS.parse::<JsonValue>().unwrap().get::<Vec<JsonValue>>().unwrap().clone()
+    fn page_with_myth(reference: &str) -> Result<String> {
+        let source = format!("myth {reference}\n en: So.\n zh: 是。\n correction\n  en: No.\n  zh: 不。\n");
+        render_body(&source, &[test_lab()])
     }
 
     #[test]
     fn sample_shows_code_and_links_counterexample() {
-        let page = render_samples(&labs()[0]).unwrap();
+        let page = render_body("", &[test_lab()]).unwrap();
         for snippet in
             ["if a &lt; b:", "<li class=\"indent-1 wrong\">lead()</li>", "?lesson=watch-it#a:x", "坏。"]
         {
@@ -150,11 +110,23 @@ mod tests {
     }
 
     #[test]
-    fn claim_must_reference_existing_lesson_or_experiment() {
-        let claim =
-            |lesson: &str| render_claims(&format!("claim {lesson}\n  en: So.\n  zh: 这样。\n"), &labs());
-        assert!(claim("a/one").unwrap().1.contains("?lesson=one#a"));
-        assert!(claim("a/f").unwrap().1.contains("\"./#a:x;pexperiments_1\""));
-        assert_eq!(claim("a/two").unwrap_err(), "line 1: unknown lesson or experiment “a/two”");
+    fn myth_must_reference_existing_lesson_or_experiment() {
+        assert!(page_with_myth("a/one").unwrap().contains("?lesson=one#a"));
+        assert!(page_with_myth("a/f").unwrap().contains("\"./#a:x;pexperiments_1\""));
+        assert_eq!(
+            page_with_myth("a/z").unwrap_err().to_string(),
+            "line 1: unknown lesson or experiment “a/z”"
+        );
+    }
+
+    #[test]
+    fn myth_is_labeled_and_corrected_but_never_ticked() {
+        let page = page_with_myth("a/one").unwrap();
+        assert!(
+            page.contains(">Myth:<") && page.contains(">No.<") && !page.contains("data-lesson"),
+            "{page}"
+        );
+        let error = render_body("myth a/one\n en: So.\n zh: 是。\n", &[test_lab()]).unwrap_err().to_string();
+        assert_eq!(error, "line 1: `myth` lacks `correction`");
     }
 }

@@ -7,45 +7,48 @@ use super::tree::SourceTree;
 struct CrateRule {
     /// The crate's directory, or `""` for the root package.
     folder: &'static str,
-    /// Directories that contain the crate's Rust files.
-    sources: &'static [&'static str],
     /// Allowed dependencies, without the `faultscope-` prefix.
     allowed: &'static [&'static str],
 }
 
-const RULES: [CrateRule; 9] = [
-    CrateRule { folder: "crates/i18n/", sources: &["crates/i18n/"], allowed: &[] },
-    CrateRule { folder: "crates/scene/", sources: &["crates/scene/"], allowed: &[] },
-    CrateRule { folder: "crates/protocol/", sources: &["crates/protocol/"], allowed: &[] },
-    CrateRule { folder: "crates/sim/", sources: &["crates/sim/"], allowed: &["protocol"] },
+const RULES: &[CrateRule] = &[
+    CrateRule { folder: "crates/testing/", allowed: &[] },
+    CrateRule { folder: "crates/i18n/", allowed: &[] },
+    CrateRule { folder: "crates/core/", allowed: &[] },
+    CrateRule { folder: "crates/scene/", allowed: &[] },
+    CrateRule { folder: "crates/protocol/", allowed: &["core"] },
+    CrateRule { folder: "crates/sim/", allowed: &["core"] },
+    CrateRule { folder: "crates/framework/", allowed: &["core", "i18n", "scene", "sim"] },
+    CrateRule { folder: "crates/labs/", allowed: &["core", "framework", "i18n", "protocol", "scene", "sim"] },
+    CrateRule { folder: "crates/cli/", allowed: &["core", "framework", "i18n", "labs", "scene", "sim"] },
+    CrateRule { folder: "", allowed: &["core", "framework", "i18n", "labs", "scene", "sim"] },
     CrateRule {
-        folder: "crates/framework/",
-        sources: &["crates/framework/"],
-        allowed: &["protocol", "scene", "sim", "words"],
+        folder: "tests/browser/",
+        allowed: &["core", "devserver", "framework", "labs", "scene", "sim"],
     },
-    CrateRule {
-        folder: "crates/labs/",
-        sources: &["crates/labs/"],
-        allowed: &["instrument", "protocol", "scene", "sim", "words"],
-    },
-    CrateRule { folder: "crates/cli/", sources: &["crates/cli/"], allowed: &["labs"] },
-    CrateRule { folder: "xtask/", sources: &["xtask/"], allowed: &["labs", "words"] },
-    CrateRule { folder: "", sources: &["src/", "tests/"], allowed: &["labs"] },
+    CrateRule { folder: "xtask/devserver/", allowed: &[] },
+    CrateRule { folder: "xtask/wasm-tool/", allowed: &[] },
+    CrateRule { folder: "xtask/", allowed: &["devserver", "i18n"] },
 ];
 
-/// All workspace crates that could be dependencies.
-const CRATES: [&str; 7] = ["words", "protocol", "scene", "sim", "instrument", "labs", "cli"];
+/// Returns the paths that this check is configured with.
+pub(super) fn configured_paths() -> Vec<String> {
+    RULES.iter().map(CrateRule::manifest).collect()
+}
 
-/// Finds forbidden dependencies in manifests and source paths.
+/// Finds forbidden dependencies in manifests and source paths, and crates that have no rule.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
-    RULES
-        .iter()
-        .flat_map(|rule| check_manifest(tree, rule).into_iter().chain(check_sources(tree, rule)))
+    let manifests = tree.files().map(|(path, _)| path).filter(|path| path.ends_with("Cargo.toml"));
+    manifests
+        .filter(|path| RULES.iter().all(|rule| rule.manifest() != *path))
+        .map(|path| Finding::new(path, 1, "unknown crate: add it to tidy's dependency rules"))
+        .chain(RULES.iter().flat_map(|rule| check_manifest(tree, rule)))
+        .chain(check_sources(tree))
         .collect()
 }
 
 fn check_manifest(tree: &SourceTree, rule: &CrateRule) -> Vec<Finding> {
-    let path = format!("{}Cargo.toml", rule.folder);
+    let path = rule.manifest();
     let mut findings = Vec::new();
     let mut in_dependencies = false;
     for (index, line) in tree.text(&path).unwrap_or_default().lines().enumerate() {
@@ -53,35 +56,40 @@ fn check_manifest(tree: &SourceTree, rule: &CrateRule) -> Vec<Finding> {
         if line.starts_with('[') {
             in_dependencies = is_dependency_section(line);
         }
-        for name in
-            CRATES.iter().filter(|name| in_dependencies && !rule.allows(name) && mentions_package(line, name))
-        {
+        let line = line.replace('_', "-");
+        for name in workspace_packages(&line).filter(|name| in_dependencies && !rule.allows(name)) {
             findings.push(Finding::new(&path, index + 1, rule.violation_message(name)));
         }
     }
     findings
 }
 
-fn check_sources(tree: &SourceTree, rule: &CrateRule) -> Vec<Finding> {
-    let files = rule.sources.iter().flat_map(|folder| tree.rust_files_in(folder));
-    files
-        .flat_map(|file| {
-            file.tokens()
-                .into_iter()
-                .filter_map(|token| {
-                    let name = token.as_ident()?.strip_prefix("faultscope_")?.to_owned();
-                    let is_forbidden = CRATES.contains(&name.as_str()) && !rule.allows(&name);
-                    is_forbidden.then(|| Finding::new(file.path, token.line, rule.violation_message(&name)))
-                })
-                .collect::<Vec<_>>()
-        })
-        .collect()
+fn check_sources(tree: &SourceTree) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for file in tree.rust_files_in("") {
+        let enclosing = RULES.iter().filter(|rule| file.path.starts_with(rule.folder));
+        let Some(rule) = enclosing.max_by_key(|rule| rule.folder.len()) else { continue };
+        for pair in file.tokens().windows(2) {
+            if let Some(name) = pair[0].as_ident().and_then(|name| name.strip_prefix("faultscope_"))
+                && pair[1].is(":")
+                && !rule.allows(&name.replace('_', "-"))
+            {
+                findings.push(Finding::new(file.path, pair[0].line, rule.violation_message(name)));
+            }
+        }
+    }
+    findings
 }
 
 impl CrateRule {
-    /// Returns whether a dependency is allowed. A crate may name itself, as its tests and examples do.
+    fn manifest(&self) -> String {
+        format!("{}Cargo.toml", self.folder)
+    }
+
+    /// Returns whether a dependency is allowed. A crate may name itself, as its tests and examples do,
+    /// and any crate may use the test utilities.
     fn allows(&self, name: &str) -> bool {
-        self.allowed.contains(&name) || self.folder == format!("crates/{name}/")
+        self.allowed.contains(&name) || name == "testing" || self.folder == format!("crates/{name}/")
     }
 
     fn violation_message(&self, name: &str) -> String {
@@ -97,13 +105,10 @@ fn is_dependency_section(line: &str) -> bool {
     line.contains("dependencies") && !line.starts_with("[workspace.")
 }
 
-/// Returns whether the line mentions the given workspace package, as a key or as a renamed dependency.
-fn mentions_package(line: &str, name: &str) -> bool {
-    let is_name_char =
-        |character: char| character.is_ascii_alphanumeric() || character == '-' || character == '_';
-    line.replace('_', "-")
-        .split(|character| !is_name_char(character))
-        .any(|word| word == format!("faultscope-{name}"))
+/// Returns the workspace packages that a line mentions, as keys or as renamed dependencies.
+fn workspace_packages(line: &str) -> impl Iterator<Item = &str> {
+    line.split(|ch: char| !ch.is_ascii_alphanumeric() && ch != '-')
+        .filter_map(|word| word.strip_prefix("faultscope-"))
 }
 
 #[cfg(test)]
@@ -131,30 +136,36 @@ mod tests {
             found
         );
         assert_eq!(sim("[dependencies.faultscope-cli]\n")[0].1, 1);
-        assert_eq!(sim("[dependencies]\nfaultscope-protocol.workspace = true # not faultscope-labs\n"), []);
+        assert_eq!(sim("[dependencies]\nfaultscope-core.workspace = true # not faultscope-labs\n"), []);
         assert_eq!(sim("[package]\nname = \"faultscope-labs\"\n"), []);
     }
 
     #[test]
-    fn root_package_may_depend_only_on_labs() {
+    fn root_package_may_not_depend_on_protocols() {
         let root = |name| {
             locations(&[("Cargo.toml", &format!("[dependencies]\nfaultscope-{name}.workspace = true"))])
         };
         assert_eq!(root("labs"), []);
-        assert_eq!(root("sim"), [("Cargo.toml".to_owned(), 2)]);
-        let workspace = "[workspace.dependencies]\nfaultscope-sim = { path = \"crates/sim\" }\n";
+        assert_eq!(root("protocol"), [("Cargo.toml".to_owned(), 2)]);
+        let workspace = "[workspace.dependencies]\nfaultscope-protocol = { path = \"crates/protocol\" }\n";
         assert_eq!(locations(&[("Cargo.toml", workspace)]), []);
     }
 
     #[test]
     fn detects_forbidden_crate_in_source() {
-        let text = "//! x\nuse faultscope_protocol::Seat;\n// faultscope_sim\nuse faultscope_scene::Mark;\n";
+        let text = "//! x\nuse faultscope_protocol::raft;\n// faultscope_sim\nuse faultscope_scene::Mark;\n";
         assert_eq!(locations(&[("crates/scene/src/a.rs", text)]), [("crates/scene/src/a.rs".to_owned(), 2)]);
         assert_eq!(locations(&[("crates/labs/src/a.rs", text)]), []);
+        assert_eq!(locations(&[("src/a.rs", text)]), [("src/a.rs".to_owned(), 2)]);
+        assert_eq!(locations(&[("tests/browser/a.rs", "faultscope_protocol::x")]).len(), 1);
+    }
+
+    #[test]
+    fn detects_unknown_crates() {
+        assert_eq!(locations(&[("crates/new/Cargo.toml", "")]).len(), 1);
         assert_eq!(
-            locations(&[("src/a.rs", text)]),
-            [("src/a.rs".to_owned(), 2), ("src/a.rs".to_owned(), 4)]
+            locations(&[("crates/sim/Cargo.toml", "[dependencies]\nfaultscope-new = \"1\"")]).len(),
+            1
         );
-        assert_eq!(locations(&[("tests/browser/a.rs", "faultscope_sim::x")]).len(), 1);
     }
 }

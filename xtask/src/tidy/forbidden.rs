@@ -55,12 +55,18 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     }
     for (path, text) in tree.files() {
         for (index, line) in text.lines().enumerate() {
-            for (needle, reason) in FORBIDDEN_TEXT.iter().filter(|(needle, _)| line.contains(needle)) {
+            for (needle, reason) in FORBIDDEN_TEXT.iter().filter(|(needle, _)| starts_word(line, needle)) {
                 findings.push(Finding::new(path, index + 1, format!("`{needle}`: {reason}")));
             }
         }
     }
     findings
+}
+
+/// Returns whether `needle` occurs other than in the middle of a word or relative path.
+fn starts_word(line: &str, needle: &str) -> bool {
+    line.match_indices(needle)
+        .any(|(index, _)| !line[..index].ends_with(|ch: char| ch.is_ascii_alphanumeric() || ch == '.'))
 }
 
 #[cfg(test)]
@@ -74,21 +80,25 @@ mod tests {
     #[test]
     fn detects_forbidden_code() {
         for (pattern, _) in FORBIDDEN_CODE {
-            let code = pattern.replace(' ', "");
+            let code = pattern.replace(' ', "").replace('=', "=1]");
             assert_eq!(flagged_lines("a.rs", &format!("\n{code}")), [2], "{code}");
-            assert_eq!(flagged_lines("a.rs", &format!("// {code}\n\"{code}\"")), [], "{code}");
+            assert_eq!(flagged_lines("a.rs", &format!("// {code}\n\"{code}\"")), [0; 0], "{code}");
         }
-        assert_eq!(flagged_lines("a.rs", "fn todo() {} let ignore = sleep;"), []);
+        assert_eq!(flagged_lines("a.rs", "fn todo() {} let ignore = sleep;"), [0; 0]);
     }
 
     #[test]
     fn detects_target_specific_code() {
         for pattern in TARGET_CFGS {
-            let code = format!("{} = \"wasm\")]", pattern.replace(' ', ""));
+            let code = format!(
+                "{} = \"wasm\"{}]",
+                pattern.replace(' ', ""),
+                ")".repeat(pattern.matches('(').count())
+            );
             assert_eq!(flagged_lines("src/a.rs", &code), [1], "{code}");
-            assert_eq!(flagged_lines("crates/labs/src/a.rs", &code), [], "{code}");
+            assert_eq!(flagged_lines("crates/labs/src/a.rs", &code), [0; 0], "{code}");
         }
-        assert_eq!(flagged_lines("a.rs", "if cfg!(target_family = \"wasm\") {}"), []);
+        assert_eq!(flagged_lines("a.rs", "if cfg!(target_family = \"wasm\") {}"), [0; 0]);
     }
 
     #[test]
@@ -96,5 +106,10 @@ mod tests {
         for (needle, _) in FORBIDDEN_TEXT {
             assert_eq!(flagged_lines("README.md", &format!("a\n{needle}b")), [2], "{needle}");
         }
+    }
+
+    #[test]
+    fn allows_relative_paths() {
+        assert_eq!(flagged_lines("README.md", "src/pages/home/a.rs ../home/b.rs"), [0; 0]);
     }
 }

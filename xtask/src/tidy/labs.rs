@@ -18,6 +18,11 @@ pub(crate) fn lab_names(tree: &SourceTree) -> Vec<&str> {
     tree.folders_in(LABS_DIR).into_iter().filter(|name| !is_shared(name)).collect()
 }
 
+/// Returns the paths that this check is configured with.
+pub(super) fn configured_paths() -> Vec<String> {
+    vec![CATALOGUE.to_owned(), PROTOCOLS_DIR.to_owned()]
+}
+
 /// Finds unregistered labs and unused protocols.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = unregistered_labs(tree);
@@ -67,12 +72,12 @@ fn protocol_modules(tree: &SourceTree) -> Vec<ProtocolModule> {
     let mut protocols: Vec<ProtocolModule> = Vec::new();
     for file in tree.rust_files_in(PROTOCOLS_DIR) {
         let tokens = file.non_test_tokens();
-        if !implements_protocol(&tokens) {
+        if !implements_protocol(tokens) {
             continue;
         }
         let relative = file.path.trim_start_matches(PROTOCOLS_DIR);
         let name = relative.split('/').next().unwrap_or(relative).trim_end_matches(".rs").to_owned();
-        let uses = identifiers(tokens.into_iter());
+        let uses = identifiers(tokens.iter());
         match protocols.iter_mut().find(|protocol| protocol.name == name) {
             Some(protocol) => protocol.uses.extend(uses),
             None => protocols.push(ProtocolModule { name, path: file.path.to_owned(), uses }),
@@ -90,7 +95,7 @@ fn implements_protocol(tokens: &[Token]) -> bool {
     })
 }
 
-fn identifiers(tokens: impl Iterator<Item = Token>) -> BTreeSet<String> {
+fn identifiers<'tree>(tokens: impl Iterator<Item = &'tree Token>) -> BTreeSet<String> {
     tokens.filter_map(|token| token.as_ident().map(str::to_owned)).collect()
 }
 
@@ -105,7 +110,7 @@ mod tests {
     const RAFT_LAB: (&str, &str) = ("crates/labs/src/raft/mod.rs", "use faultscope_protocol::raft;");
     const LOCK_LAB: (&str, &str) = ("crates/labs/src/lock/view.rs", "use faultscope_protocol::{lock::Lock};");
     const SHARED_MODULE: [(&str, &str); 2] =
-        [("crates/labs/src/stage.rs", ""), ("crates/labs/src/stage/nodes.rs", "")];
+        [("crates/labs/src/diagram.rs", ""), ("crates/labs/src/diagram/nodes.rs", "")];
 
     fn messages(catalogue: &str, files: &[(&str, &str)]) -> Vec<String> {
         let mut files = files.to_vec();

@@ -4,22 +4,37 @@
 use std::collections::BTreeMap;
 
 use super::Finding;
+use super::cycles::{Graph, cycles_larger_than};
 use super::tokens::starts_with_pattern;
 use super::tree::SourceTree;
 
 const FRAMEWORK_DIR: &str = "crates/framework/src/";
 /// The layers, lowest first. Each may use those before it.
-const LAYERS: [&str; 4] = ["lab", "run", "judge", "show"];
+const LAYERS: [&str; 4] = ["lab", "run", "analysis", "render"];
 /// Maximum number of modules in an import cycle.
 const MAX_CYCLE_LEN: usize = 2;
 
 /// The file and line of the first import for each (importer, imported) pair of modules.
 type Imports<'tree> = BTreeMap<(String, String), (&'tree str, usize)>;
 
+/// Returns the paths that this check is configured with.
+pub(super) fn configured_paths() -> Vec<String> {
+    LAYERS.map(|layer| format!("{FRAMEWORK_DIR}{layer}/")).into()
+}
+
 /// Finds imports from higher layers and oversized import cycles.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut imports = Imports::new();
     let mut findings = Vec::new();
+    for folder in tree.folders_in(FRAMEWORK_DIR) {
+        if !LAYERS.contains(&folder) && folder != "examples" {
+            findings.push(Finding::new(
+                &format!("{FRAMEWORK_DIR}{folder}"),
+                1,
+                "unknown layer: add it to tidy's LAYERS",
+            ));
+        }
+    }
     for file in tree.rust_files_in(FRAMEWORK_DIR) {
         let Some((layer, module)) = layer_and_module(file.path) else { continue };
         let tokens = file.non_test_tokens();
@@ -59,26 +74,16 @@ fn is_module(tree: &SourceTree, layer: &str, name: &str) -> bool {
 }
 
 fn find_cycles(imports: &Imports<'_>) -> Vec<Finding> {
-    let reachable = |from: &str| {
-        let mut reachable = vec![from.to_owned()];
-        let mut next = 0;
-        while let Some(module) = reachable.get(next).cloned() {
-            let found = imports
-                .keys()
-                .filter(|(importer, imported)| *importer == module && !reachable.contains(imported));
-            let found: Vec<String> = found.map(|(_, imported)| imported.clone()).collect();
-            reachable.extend(found);
-            next += 1;
-        }
-        reachable
-    };
+    let mut graph = Graph::new();
+    for (importer, imported) in imports.keys() {
+        graph.entry(importer.as_str()).or_default().insert(imported.as_str());
+    }
     let mut findings = Vec::new();
-    for ((importer, imported), (path, line)) in imports {
-        let cycle: Vec<String> =
-            reachable(imported).into_iter().filter(|module| reachable(module).contains(importer)).collect();
-        if cycle.len() > MAX_CYCLE_LEN {
-            let message = format!("import cycle: {}", cycle.join(", "));
-            findings.push(Finding::new(path, *line, message));
+    for cycle in cycles_larger_than(MAX_CYCLE_LEN, &graph) {
+        for ((importer, imported), (path, line)) in imports {
+            if cycle.contains(importer.as_str()) && cycle.contains(imported.as_str()) {
+                findings.push(Finding::new(path, *line, format!("import cycle: {cycle:?}")));
+            }
         }
     }
     findings
@@ -100,12 +105,12 @@ mod tests {
 
     #[test]
     fn detects_import_from_higher_layer() {
-        let upper_module = ("show/stage.rs", "//! x\nuse crate::run::session::Session;\n");
+        let upper_module = ("render/diagram.rs", "//! x\nuse crate::run::session::Session;\n");
         assert_eq!(locations(&[upper_module, ("run/session.rs", "use crate::lab::Lab;")]), []);
-        let found = locations(&[upper_module, ("run/session.rs", "\nuse crate::show::stage;")]);
+        let found = locations(&[upper_module, ("run/session.rs", "\nuse crate::render::diagram;")]);
         assert_eq!(found, [("run/session.rs".to_owned(), 2)]);
         assert_eq!(
-            locations(&[("run/session.rs", "#[cfg(test)] mod tests { use crate::show::stage; }")]),
+            locations(&[("run/session.rs", "#[cfg(test)] mod tests { use crate::render::diagram; }")]),
             []
         );
     }
@@ -116,5 +121,10 @@ mod tests {
         assert_eq!(locations(&two), []);
         let three = [two[0], ("run/b.rs", "use crate::run::c::C;"), ("run/c.rs", "use crate::run::a::A;")];
         assert_eq!(locations(&three).len(), 3);
+    }
+
+    #[test]
+    fn detects_unknown_layer() {
+        assert_eq!(locations(&[("extra/a.rs", "")]), [("extra".to_owned(), 1)]);
     }
 }

@@ -4,6 +4,7 @@
 //! evasion.
 
 mod crate_deps;
+mod cycles;
 mod forbidden;
 mod labs;
 mod layers;
@@ -13,15 +14,13 @@ mod purity;
 mod tokens;
 mod translations;
 mod tree;
+mod vocabulary;
 
 use std::fmt;
 use std::path::Path;
-use std::process::ExitCode;
 
+use anyhow::{Result, ensure};
 use tree::SourceTree;
-
-use crate::console::Result;
-use crate::workspace;
 
 /// A rule violation and its location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,19 +45,34 @@ impl Finding {
     }
 }
 
-/// Prints all findings, and fails if there are any.
-pub(crate) fn run() -> Result<ExitCode> {
-    let findings = check_all(&workspace::root())?;
-    for finding in &findings {
-        println!("{finding}");
-    }
-    println!("tidy: {} findings", findings.len());
-    Ok(if findings.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+/// Checks the source tree below `root`. The error lists all findings.
+pub(crate) fn run(root: &Path) -> Result<()> {
+    let tree = SourceTree::read(root)?;
+    let lines: Vec<String> =
+        stale_paths(&tree).iter().chain(&check_all(&tree)).map(ToString::to_string).collect();
+    ensure!(lines.is_empty(), "{} findings\n{}", lines.len(), lines.join("\n"));
+    Ok(())
 }
 
-/// Runs every check below `root` and returns the findings, sorted by file and line.
-pub(crate) fn check_all(root: &Path) -> Result<Vec<Finding>> {
-    let tree = SourceTree::read(root)?;
+/// Finds configured paths that do not exist, since a rename would otherwise disable a check silently.
+fn stale_paths(tree: &SourceTree) -> Vec<Finding> {
+    let paths = [
+        crate_deps::configured_paths(),
+        labs::configured_paths(),
+        layers::configured_paths(),
+        protocol_names::configured_paths(),
+        purity::configured_paths(),
+    ];
+    paths
+        .iter()
+        .flatten()
+        .filter(|prefix| !tree.files().any(|(path, _)| path.starts_with(*prefix)))
+        .map(|path| Finding::new(path, 1, "this path does not exist: update xtask/src/tidy"))
+        .collect()
+}
+
+/// Runs every check and returns the findings, sorted by file and line.
+fn check_all(tree: &SourceTree) -> Vec<Finding> {
     let rules = [
         crate_deps::check,
         forbidden::check,
@@ -68,11 +82,13 @@ pub(crate) fn check_all(root: &Path) -> Result<Vec<Finding>> {
         purity::check,
         layers::check,
         translations::check,
+        cycles::check,
+        vocabulary::check,
     ];
-    let mut findings: Vec<Finding> = rules.iter().flat_map(|rule| rule(&tree)).collect();
+    let mut findings: Vec<Finding> = rules.iter().flat_map(|rule| rule(tree)).collect();
     findings.sort();
     findings.dedup();
-    Ok(findings)
+    findings
 }
 
 #[cfg(test)]
@@ -82,36 +98,33 @@ mod tests {
     /// Checks the real workspace, so that `cargo test` also catches an unregistered lab.
     #[test]
     fn workspace_is_tidy() {
-        let findings = check_all(&workspace::root()).unwrap();
-        let lines: Vec<String> = findings.iter().map(ToString::to_string).collect();
-        assert!(findings.is_empty(), "\n{}\n", lines.join("\n"));
+        run(&crate::workspace::root()).unwrap();
     }
 
-    /// Runs end to end on a temporary directory that violates every rule.
+    /// Runs end to end on a temporary directory with violations.
     #[test]
-    fn every_rule_detects_violations_on_disk() {
+    fn detects_violations_on_disk() {
         let root = std::env::temp_dir().join(format!("faultscope-tidy-{}", std::process::id()));
         let fixtures = [
+            ("dist/generated.rs", ""),
+            ("xtask/src/dist/a.rs", "//! A.\nstruct Door;"),
             ("crates/scene/Cargo.toml", "[dependencies]\nfaultscope-sim.workspace = true\n"),
             ("crates/scene/src/lib.rs", "fn no_opening() {}\n"),
             (
                 "crates/protocol/src/raft.rs",
                 "//! Raft.\nuse std::time::Duration;\nimpl Protocol for Raft {}\n",
             ),
-            ("crates/framework/src/lab/mod.rs", "//! Labs.\nuse crate::show::stage;\n"),
+            ("crates/framework/src/lab/mod.rs", "//! Labs.\nuse crate::render::diagram;\n"),
             ("crates/labs/src/catalogue.rs", "//! The list.\n"),
             ("crates/labs/src/paxos/mod.rs", "//! Paxos.\nconst NAME: Text = Text::new(\"one\", \"\");\n"),
-            (
-                "crates/sim/src/lib.rs",
-                concat!("//! Sim.\nuse faultscope_protocol::paxos;\nfn f() { to", "do!() }\n"),
-            ),
+            ("crates/sim/src/lib.rs", concat!("//! Sim.\nuse crate::paxos;\nfn f() { to", "do!() }\n")),
         ];
         for (path, text) in fixtures {
             let file = root.join(path);
             std::fs::create_dir_all(file.parent().unwrap()).unwrap();
             std::fs::write(file, text).unwrap();
         }
-        let found = check_all(&root).unwrap();
+        let found = check_all(&SourceTree::read(&root).unwrap());
         std::fs::remove_dir_all(&root).unwrap();
 
         let locations: Vec<(&str, usize)> =
@@ -126,7 +139,16 @@ mod tests {
             ("crates/scene/src/lib.rs", 1),         // missing module comment
             ("crates/sim/src/lib.rs", 2),           // protocol named in the simulator
             ("crates/sim/src/lib.rs", 3),           // unfinished code
+            ("xtask/src/dist/a.rs", 2),             // retired name
         ];
         assert_eq!(locations, expected, "{found:#?}");
+    }
+
+    #[test]
+    fn detects_stale_configuration() {
+        let found = stale_paths(&SourceTree::from_files(&[("crates/framework/src/run/a.rs", "")]));
+        let is_stale = |path: &str| found.iter().any(|finding| finding.path == path);
+        assert!(is_stale("crates/framework/src/render/") && is_stale("crates/core/Cargo.toml"));
+        assert!(!is_stale("crates/framework/src/run/"));
     }
 }

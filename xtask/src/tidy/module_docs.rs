@@ -6,7 +6,7 @@ use super::tree::SourceTree;
 /// Finds files whose first line is not a non-empty `//!` comment.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     tree.rust_files_in("")
-        .filter(|file| !has_module_doc(file.text))
+        .filter(|file| !has_module_doc(file.text()))
         .map(|file| Finding::new(file.path, 1, "missing `//!` module comment on the first line"))
         .collect()
 }

@@ -1,8 +1,8 @@
 //! Checks that the simulator, the web app and the CLI do not refer to any specific protocol.
 
 use super::Finding;
-use super::labs::lab_names;
-use super::tokens::{Token, starts_with_pattern};
+use super::labs::{LABS_DIR, lab_names};
+use super::tokens::{Token, split_words, starts_with_pattern};
 use super::tree::SourceTree;
 
 /// Directories whose code must work with any lab.
@@ -26,6 +26,12 @@ const AMBIGUOUS_NAMES: [&str; 12] = [
     "ring",
 ];
 
+/// Returns the paths that this check is configured with.
+pub(super) fn configured_paths() -> Vec<String> {
+    let labs = AMBIGUOUS_NAMES.map(|lab| format!("{LABS_DIR}{lab}/"));
+    GENERIC_DIRS.map(str::to_owned).into_iter().chain(labs).collect()
+}
+
 /// Finds lab names in generic code.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let labs = lab_names(tree);
@@ -33,7 +39,7 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     for file in GENERIC_DIRS.iter().flat_map(|dir| tree.rust_files_in(dir)) {
         let tokens = file.non_test_tokens();
         for (index, token) in tokens.iter().enumerate() {
-            if let Some(lab) = labs.iter().find(|lab| refers_to_lab(&tokens, index, lab)) {
+            if let Some(lab) = labs.iter().find(|lab| refers_to_lab(tokens, index, lab)) {
                 let message =
                     format!("reference to the lab `{lab}`; lab-specific code belongs in crates/labs");
                 findings.push(Finding::new(file.path, token.line, message));
@@ -48,7 +54,7 @@ fn refers_to_lab(tokens: &[Token], index: usize, lab: &str) -> bool {
     if AMBIGUOUS_NAMES.contains(&lab) {
         name == lab && is_in_path(tokens, index)
     } else {
-        contains_word(name, lab)
+        name.to_ascii_lowercase().contains(lab) && split_words(name).iter().any(|word| word == lab)
     }
 }
 
@@ -66,22 +72,6 @@ fn is_in_path(tokens: &[Token], index: usize) -> bool {
 /// Returns whether the tokens end inside a `use` declaration.
 fn is_inside_use(before: &[Token]) -> bool {
     before.iter().rev().find(|token| token.is("use") || token.is(";")).is_some_and(|token| token.is("use"))
-}
-
-/// Returns whether `lab` is a word of a snake-case or camel-case identifier.
-fn contains_word(name: &str, lab: &str) -> bool {
-    let mut parts = vec![String::new()];
-    for ch in name.chars() {
-        if ch == '_' || ch.is_uppercase() {
-            parts.push(String::new());
-        }
-        if let Some(part) = parts.last_mut().filter(|_| ch != '_') {
-            part.extend(ch.to_lowercase());
-        }
-    }
-    // An all-caps name splits into single letters above, so also check its lowercase form.
-    let lowercase = name.to_lowercase();
-    parts.iter().any(|part| part == lab) || lowercase.split('_').any(|part| part == lab)
 }
 
 #[cfg(test)]
@@ -106,7 +96,7 @@ mod tests {
             assert_eq!(flagged_lines("src/page.rs", &format!("\nfn f() {{ {name} }}")), [2], "{name}");
         }
         for name in ["draft", "aircraft", "rafters"] {
-            assert_eq!(flagged_lines("src/page.rs", name), [], "{name}");
+            assert_eq!(flagged_lines("src/page.rs", name), [0; 0], "{name}");
         }
     }
 
@@ -125,7 +115,7 @@ mod tests {
             "use a::ring_of;",
             "f(a, ring)",
         ] {
-            assert_eq!(flagged_lines("crates/cli/src/main.rs", text), [], "{text}");
+            assert_eq!(flagged_lines("crates/cli/src/main.rs", text), [0; 0], "{text}");
         }
     }
 
@@ -133,9 +123,9 @@ mod tests {
     fn ignores_comments_strings_tests_and_labs() {
         assert_eq!(
             flagged_lines("crates/sim/src/a.rs", "// raft\n\"raft\" #[cfg(test)] mod tests { use raft::A; }"),
-            []
+            [0; 0]
         );
-        assert_eq!(flagged_lines("crates/labs/src/catalogue.rs", "raft::LAB"), []);
+        assert_eq!(flagged_lines("crates/labs/src/catalogue.rs", "raft::LAB"), [0; 0]);
         assert_eq!(flagged_lines("crates/sim/src/a.rs", "raft::A"), [1]);
     }
 }

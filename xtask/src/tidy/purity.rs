@@ -5,7 +5,7 @@ use super::Finding;
 use super::tokens::{Token, TokenKind, starts_with_pattern};
 use super::tree::SourceTree;
 
-const PROTOCOLS_DIR: &str = "crates/protocol/src/";
+const PURE_DIRS: [&str; 2] = ["crates/core/src/", "crates/protocol/src/"];
 
 /// Identifiers that are forbidden in protocol code, each with a hint.
 const FORBIDDEN_NAMES: [(&str, &str); 11] = [
@@ -22,13 +22,18 @@ const FORBIDDEN_NAMES: [(&str, &str); 11] = [
     ("SystemRng", "get randomness from `Effects`"),
 ];
 
+/// Returns the paths that this check is configured with.
+pub(super) fn configured_paths() -> Vec<String> {
+    PURE_DIRS.map(str::to_owned).into()
+}
+
 /// Finds clocks, random number generators, floats, hash maps, threads and pointer-sized fields.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for file in tree.rust_files_in(PROTOCOLS_DIR) {
+    for file in PURE_DIRS.iter().flat_map(|dir| tree.rust_files_in(dir)) {
         let tokens = file.non_test_tokens();
-        findings.extend(forbidden_names(file.path, &tokens));
-        findings.extend(pointer_width_fields(file.path, &tokens));
+        findings.extend(forbidden_names(file.path, tokens));
+        findings.extend(pointer_width_fields(file.path, tokens));
     }
     findings
 }
@@ -104,8 +109,8 @@ mod tests {
 
     #[test]
     fn ignores_comments_tests_and_other_crates() {
-        assert_eq!(flagged_lines("/// Like an Instant, but virtual.\nfn f() { \"thread\" }"), []);
-        assert_eq!(flagged_lines("#[cfg(test)]\nmod tests { use std::collections::HashSet; }"), []);
+        assert_eq!(flagged_lines("/// Like an Instant, but virtual.\nfn f() { \"thread\" }"), [0; 0]);
+        assert_eq!(flagged_lines("#[cfg(test)]\nmod tests { use std::collections::HashSet; }"), [0; 0]);
         assert!(
             check(&SourceTree::from_files(&[("crates/cli/src/main.rs", "std::time::Instant")])).is_empty()
         );
@@ -116,8 +121,8 @@ mod tests {
         assert_eq!(flagged_lines("struct A {\n a: u64,\n b: Vec<usize>,\n}"), [3]);
         assert_eq!(flagged_lines("enum A { B, C {\n d: isize },\n E(usize) }"), [2, 3]);
         assert_eq!(flagged_lines("struct A(u8,\n usize);"), [2]);
-        assert_eq!(flagged_lines("struct A; fn f(n: usize) -> usize { n }"), []);
-        assert_eq!(flagged_lines("struct A<T>(T) where T: B; fn f(n: usize) {}"), []);
-        assert_eq!(flagged_lines("struct A { b: u8 } fn f(n: usize) {}"), []);
+        assert_eq!(flagged_lines("struct A; fn f(n: usize) -> usize { n }"), [0; 0]);
+        assert_eq!(flagged_lines("struct A<T>(T) where T: B; fn f(n: usize) {}"), [0; 0]);
+        assert_eq!(flagged_lines("struct A { b: u8 } fn f(n: usize) {}"), [0; 0]);
     }
 }

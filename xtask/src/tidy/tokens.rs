@@ -1,7 +1,6 @@
-//! A minimal Rust lexer that distinguishes code from comments, strings and tests.
+//! Flattens Rust source into tokens, omitting comments and marking test code.
 
-use std::iter::Peekable;
-use std::str::Chars;
+use proc_macro2::{Delimiter, LexError, Span, TokenStream, TokenTree};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Token {
@@ -57,179 +56,64 @@ pub(crate) fn starts_with_pattern(tokens: &[Token], pattern: &str) -> bool {
 }
 
 /// Splits Rust source into tokens and marks those in test code.
-pub(crate) fn tokenize(text: &str) -> Vec<Token> {
-    let mut lexer = Lexer { rest: text.chars().peekable(), line: 1 };
+pub(crate) fn tokenize(text: &str) -> Result<Vec<Token>, LexError> {
     let mut tokens = Vec::new();
-    loop {
-        let line = lexer.line;
-        match lexer.next_lexeme() {
-            Lexeme::Token(kind) => tokens.push(Token { line, kind, in_test: false }),
-            Lexeme::Trivia => {}
-            Lexeme::End => break,
-        }
-    }
+    flatten(text.parse()?, &mut tokens);
     mark_tests(&mut tokens);
-    tokens
+    Ok(tokens)
 }
 
-struct Lexer<'text> {
-    rest: Peekable<Chars<'text>>,
-    line: usize,
+fn flatten(stream: TokenStream, tokens: &mut Vec<Token>) {
+    let token = |span: Span, kind| Token { line: span.start().line, kind, in_test: false };
+    let mut trees = stream.into_iter();
+    while let Some(tree) = trees.next() {
+        let span = tree.span();
+        match tree {
+            TokenTree::Group(group) => {
+                let (open, close) = match group.delimiter() {
+                    Delimiter::Brace => ('{', '}'),
+                    Delimiter::Bracket => ('[', ']'),
+                    Delimiter::Parenthesis | Delimiter::None => ('(', ')'),
+                };
+                tokens.push(token(span, TokenKind::Punct(open)));
+                flatten(group.stream(), tokens);
+                tokens.push(token(group.span_close(), TokenKind::Punct(close)));
+            }
+            TokenTree::Ident(name) => {
+                tokens.push(token(span, TokenKind::Ident(name.to_string().replace("r#", ""))));
+            }
+            // A doc comment becomes a `#[doc = "…"]` attribute whose `#` spans the whole comment.
+            TokenTree::Punct(punct) if punct.as_char() == '#' && span.byte_range().len() > 1 => {
+                trees.find(|tree| matches!(tree, TokenTree::Group(_)));
+            }
+            TokenTree::Punct(punct) if punct.as_char() == '\'' => {
+                trees.next();
+                tokens.push(token(span, TokenKind::Other));
+            }
+            TokenTree::Punct(punct) => tokens.push(token(span, TokenKind::Punct(punct.as_char()))),
+            TokenTree::Literal(literal) => {
+                let source = literal.to_string();
+                let quoted = source.split_once('"').and_then(|(_, rest)| rest.rsplit_once('"'));
+                tokens.push(token(
+                    span,
+                    quoted.map_or(TokenKind::Other, |(text, _)| TokenKind::Str(text.to_owned())),
+                ));
+            }
+        }
+    }
 }
 
-enum Lexeme {
-    Token(TokenKind),
-    Trivia,
-    End,
-}
-
-impl Lexer<'_> {
-    fn next_lexeme(&mut self) -> Lexeme {
-        let Some(first) = self.bump() else { return Lexeme::End };
-        match first {
-            '/' if self.rest.peek() == Some(&'/') => self.line_comment(),
-            '/' if self.rest.peek() == Some(&'*') => self.block_comment(),
-            '"' => Lexeme::Token(TokenKind::Str(self.string())),
-            '\'' => self.char_or_lifetime(),
-            first if first.is_alphabetic() || first == '_' => self.ident_or_prefixed_literal(first),
-            first if first.is_ascii_digit() => {
-                self.take_ident_chars(String::new());
-                Lexeme::Token(TokenKind::Other)
-            }
-            first if first.is_whitespace() => Lexeme::Trivia,
-            punct => Lexeme::Token(TokenKind::Punct(punct)),
+/// Splits a snake-case or camel-case identifier into lowercase words.
+pub(crate) fn split_words(name: &str) -> Vec<String> {
+    let is_camel_case = name.contains(char::is_lowercase);
+    let mut snake_case = String::new();
+    for ch in name.chars() {
+        if is_camel_case && ch.is_uppercase() {
+            snake_case.push('_');
         }
+        snake_case.push(ch.to_ascii_lowercase());
     }
-
-    fn bump(&mut self) -> Option<char> {
-        let next = self.rest.next();
-        self.line += usize::from(next == Some('\n'));
-        next
-    }
-
-    fn bump_if(&mut self, expected: char) -> bool {
-        self.rest.peek() == Some(&expected) && self.bump().is_some()
-    }
-
-    fn line_comment(&mut self) -> Lexeme {
-        while self.rest.peek().is_some_and(|next| *next != '\n') {
-            self.bump();
-        }
-        Lexeme::Trivia
-    }
-
-    fn block_comment(&mut self) -> Lexeme {
-        let mut depth = 0;
-        let mut previous = '/';
-        while let Some(next) = self.bump() {
-            match (previous, next) {
-                ('/', '*') => depth += 1,
-                ('*', '/') => depth -= 1,
-                _ => {
-                    previous = next;
-                    continue;
-                }
-            }
-            if depth == 0 {
-                break;
-            }
-            // Use each character once: `/*/` opens a comment without closing it.
-            previous = ' ';
-        }
-        Lexeme::Trivia
-    }
-
-    /// Consumes a string literal after its opening quote.
-    fn string(&mut self) -> String {
-        let mut text = String::new();
-        while let Some(next) = self.bump() {
-            match next {
-                '"' => break,
-                '\\' => {
-                    text.push(next);
-                    text.extend(self.bump());
-                }
-                _ => text.push(next),
-            }
-        }
-        text
-    }
-
-    /// Consumes a raw string, including its hashes, after the `r` or `br` prefix.
-    fn raw_string(&mut self) -> String {
-        let mut hashes = 0;
-        while self.bump_if('#') {
-            hashes += 1;
-        }
-        self.bump_if('"');
-        let end = format!("\"{}", "#".repeat(hashes));
-        let mut text = String::new();
-        while !text.ends_with(&end) {
-            match self.bump() {
-                Some(next) => text.push(next),
-                None => return text,
-            }
-        }
-        text.truncate(text.len() - end.len());
-        text
-    }
-
-    /// Consumes a character literal or lifetime after its opening quote: `'a'`, `'a`.
-    fn char_or_lifetime(&mut self) -> Lexeme {
-        match self.bump() {
-            Some('\\') => {
-                self.bump();
-                while self.bump().is_some_and(|next| next != '\'') {}
-            }
-            Some(first) if !self.bump_if('\'') && (first.is_alphanumeric() || first == '_') => {
-                self.take_ident_chars(String::new());
-            }
-            _ => {}
-        }
-        Lexeme::Token(TokenKind::Other)
-    }
-
-    fn ident_or_prefixed_literal(&mut self, first: char) -> Lexeme {
-        let name = self.take_ident_chars(first.to_string());
-        let next = self.rest.peek().copied();
-        let kind = match (name.as_str(), next) {
-            ("r" | "br" | "cr", Some('"')) => TokenKind::Str(self.raw_string()),
-            ("br" | "cr", Some('#')) => TokenKind::Str(self.raw_string()),
-            ("r", Some('#')) => self.raw_string_or_ident(),
-            ("b" | "c", Some('"')) => {
-                self.bump();
-                TokenKind::Str(self.string())
-            }
-            ("b", Some('\'')) => {
-                self.bump();
-                return self.char_or_lifetime();
-            }
-            _ => TokenKind::Ident(name),
-        };
-        Lexeme::Token(kind)
-    }
-
-    /// Consumes a raw string, or a raw identifier such as `r#type`, when `r` is followed by `#`.
-    fn raw_string_or_ident(&mut self) -> TokenKind {
-        let mut ahead = self.rest.clone();
-        ahead.next();
-        match ahead.next() {
-            Some('"' | '#') => TokenKind::Str(self.raw_string()),
-            _ => {
-                self.bump();
-                TokenKind::Ident(self.take_ident_chars(String::new()))
-            }
-        }
-    }
-
-    fn take_ident_chars(&mut self, mut word: String) -> String {
-        while let Some(next) = self.rest.peek().copied().filter(|next| next.is_alphanumeric() || *next == '_')
-        {
-            word.push(next);
-            self.bump();
-        }
-        word
-    }
+    snake_case.split('_').map(str::to_owned).collect()
 }
 
 /// Marks the tokens of every item that has a test attribute.
@@ -293,11 +177,15 @@ mod tests {
     use super::*;
 
     fn identifiers(text: &str) -> Vec<String> {
-        tokenize(text).iter().filter_map(|token| token.as_ident().map(str::to_owned)).collect()
+        tokenize(text).unwrap().iter().filter_map(|token| token.as_ident().map(str::to_owned)).collect()
     }
 
     fn string_literals(text: &str) -> Vec<String> {
-        tokenize(text).iter().filter_map(|token| token.as_string_literal().map(str::to_owned)).collect()
+        tokenize(text)
+            .unwrap()
+            .iter()
+            .filter_map(|token| token.as_string_literal().map(str::to_owned))
+            .collect()
     }
 
     #[test]
@@ -328,6 +216,7 @@ mod tests {
     fn lines_are_counted() {
         let text = "a\n/* \n */ b \"\n\n\" c\n'\\n' d";
         let lines: Vec<_> = tokenize(text)
+            .unwrap()
             .iter()
             .filter(|token| token.as_ident().is_some())
             .map(|token| token.line)
@@ -341,6 +230,7 @@ mod tests {
             #[test] fn e(x: [u8; 2]) { f } #[cfg(not(test))] fn g() {} #[derive(Debug)] struct H;
             #[cfg(test)] use i; #[cfg(all(test, unix))] #[expect(x)] fn j() {} fn k() {}";
         let non_test: Vec<String> = tokenize(text)
+            .unwrap()
             .iter()
             .filter(|token| !token.in_test)
             .filter_map(|token| token.as_ident().map(str::to_owned))
@@ -350,16 +240,16 @@ mod tests {
 
     #[test]
     fn matches_token_patterns() {
-        let list = tokenize("thread::sleep(x)");
+        let list = tokenize("thread::sleep(x)").unwrap();
         assert!(starts_with_pattern(&list, "thread : : sleep"));
         assert!(!starts_with_pattern(&list, "thread : sleep"));
         assert!(!starts_with_pattern(&list[3..], "sleep ( x ) )"));
     }
 
     #[test]
-    fn terminates_on_malformed_input() {
-        for text in ["\"", "r#\"", "/*", "'", "'\\", "#[", "#[cfg(test)]", "#[test] fn a(", "r#"] {
-            tokenize(text);
+    fn rejects_malformed_input() {
+        for text in ["\"", "r#\"", "/*", "'", "'\\", "#[", "#[test] fn a(", "r#"] {
+            assert!(tokenize(text).is_err(), "{text}");
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Checks that all user-visible text exists in both English and Chinese.
+//! Checks that all user-visible text exists in both English and Chinese, and that translations stay out
+//! of Rust code.
 
 use super::Finding;
 use super::tokens::{Token, starts_with_pattern};
@@ -8,7 +9,8 @@ use super::tree::SourceTree;
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
     for file in tree.rust_files_in("") {
-        findings.extend(check_code(file.path, &file.non_test_tokens()));
+        findings.extend(check_code(file.path, file.non_test_tokens()));
+        findings.extend(chinese_literals(file.path, file.non_test_tokens()));
     }
     for (path, text) in tree.files().filter(|(path, _)| path.ends_with(".lesson")) {
         findings.extend(check_lesson(path, text));
@@ -16,7 +18,19 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     findings
 }
 
-/// Checks each `Text::new("English", "中文")` call whose first argument is a literal.
+/// Finds string literals with Han characters. Punctuation is allowed, since layout code must recognise it.
+fn chinese_literals(path: &str, tokens: &[Token]) -> impl Iterator<Item = Finding> {
+    let literals =
+        tokens.iter().filter(|token| token.as_string_literal().is_some_and(|text| text.contains(is_han)));
+    literals
+        .map(|token| Finding::new(path, token.line, "Chinese text in Rust code: move it to an .i18n file"))
+}
+
+fn is_han(ch: char) -> bool {
+    matches!(ch, '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}')
+}
+
+/// Checks each `Text::new` call whose first argument is a literal.
 fn check_code(path: &str, tokens: &[Token]) -> Vec<Finding> {
     let pattern = "Text : : new (";
     let calls = (0..tokens.len()).filter(|index| starts_with_pattern(&tokens[*index..], pattern));
@@ -47,8 +61,7 @@ fn translation_error(english: &str, chinese: Option<&str>) -> Option<&'static st
 
 /// Returns whether the text has a Chinese character or Chinese punctuation, such as a full-width colon.
 fn has_chinese(text: &str) -> bool {
-    let is_chinese = |ch: char| matches!(ch, '\u{3000}'..='\u{303f}' | '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}' | '\u{ff00}'..='\u{ffef}');
-    text.chars().any(is_chinese)
+    text.contains(|ch| is_han(ch) || matches!(ch, '\u{3000}'..='\u{303f}' | '\u{ff00}'..='\u{ffef}'))
 }
 
 /// Checks that each `en:` block is followed by a `zh:` block and that neither is empty.
@@ -104,6 +117,11 @@ mod tests {
 
     #[test]
     fn code_needs_both_languages() {
+        let flagged_lines = |path: &str, text: &str| -> Vec<usize> {
+            let tree = SourceTree::from_files(&[(path, text)]);
+            let findings = tree.rust_files_in("").flat_map(|file| check_code(path, file.non_test_tokens()));
+            findings.map(|finding| finding.line).collect()
+        };
         for good in [
             r#"Text::new("crash", "崩溃")"#,
             r#"Text::new("Raft", "Raft")"#,
@@ -113,7 +131,7 @@ mod tests {
             "Text::new(english, chinese)",
             "// Text::new(\"a\", \"b\")",
         ] {
-            assert_eq!(flagged_lines("a.rs", good), [], "{good}");
+            assert_eq!(flagged_lines("a.rs", good), [0; 0], "{good}");
         }
         for bad in [
             r#"Text::new("crash", "")"#,
@@ -130,13 +148,20 @@ mod tests {
     #[test]
     fn lessons_need_both_languages() {
         let lesson = |text| flagged_lines("crates/labs/src/raft/lessons/a.lesson", text);
-        assert_eq!(lesson("run #raft\n  en: One\n   more\n  zh: 一\n\nen: Two\nzh: 二\n"), []);
+        assert_eq!(lesson("run #raft\n  en: One\n   more\n  zh: 一\n\nen: Two\nzh: 二\n"), [0; 0]);
         assert_eq!(lesson("en: One\n\nen: Two\nzh: 二"), [1]);
         assert_eq!(lesson("en: One"), [1]);
         assert_eq!(lesson("zh: 一"), [1]);
         assert_eq!(lesson("en:\nzh: 一"), [1]);
-        assert_eq!(lesson("en: 2\nzh: 2"), []);
+        assert_eq!(lesson("en: 2\nzh: 2"), [0; 0]);
         assert_eq!(lesson("en: One\nzh: one"), [2]);
-        assert_eq!(lesson("en:\n One\nzh:\n 一"), []);
+        assert_eq!(lesson("en:\n One\nzh:\n 一"), [0; 0]);
+    }
+
+    #[test]
+    fn detects_chinese_outside_tests() {
+        assert_eq!(flagged_lines("src/a.rs", "/// 崩溃\nconst A: &str = \"崩溃\";"), [2]);
+        assert_eq!(flagged_lines("src/a.rs", "#[test] fn a() { \"崩溃\"; }"), [0; 0]);
+        assert_eq!(flagged_lines("tests/a.rs", "\"崩溃\""), [0; 0]);
     }
 }

@@ -1,73 +1,112 @@
 //! An in-memory copy of the project's text files, read from disk or built by a test.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::Path;
 
+use anyhow::{Result, anyhow};
+use fs_err as fs;
+
 use super::tokens::{Token, tokenize};
-use crate::console::Result;
 
-/// Build output and third-party files. Names also match files, because `.git` is one in a linked worktree.
-const SKIPPED: [&str; 6] = [".git", "target", "dist", "shots", "node_modules", ".stage"];
+/// Names of build output and third-party files at any depth. `.git` is a file in a linked worktree.
+const SKIPPED_NAMES: [&str; 3] = [".git", "target", "node_modules"];
+/// Generated directories in the root.
+const SKIPPED_PATHS: [&str; 2] = ["dist", "shots"];
 
-/// File contents, keyed by `/`-separated path from the root.
-pub(crate) struct SourceTree(BTreeMap<String, String>);
+/// Files keyed by `/`-separated path from the root.
+#[derive(Default)]
+pub(crate) struct SourceTree(BTreeMap<String, Source>);
+
+/// A file's text and, for Rust, its tokens.
+struct Source {
+    text: String,
+    tokens: Vec<Token>,
+    non_test_tokens: Vec<Token>,
+}
 
 pub(crate) struct RustFile<'tree> {
     /// Path relative to the root.
     pub(crate) path: &'tree str,
-    pub(crate) text: &'tree str,
+    source: &'tree Source,
 }
 
-impl RustFile<'_> {
+impl<'tree> RustFile<'tree> {
+    pub(crate) fn text(&self) -> &'tree str {
+        &self.source.text
+    }
+
     /// Returns all tokens, including those of tests.
-    pub(crate) fn tokens(&self) -> Vec<Token> {
-        tokenize(self.text)
+    pub(crate) fn tokens(&self) -> &'tree [Token] {
+        &self.source.tokens
     }
 
-    pub(crate) fn non_test_tokens(&self) -> Vec<Token> {
-        if self.is_test() {
-            return Vec::new();
-        }
-        self.tokens().into_iter().filter(|token| !token.in_test).collect()
-    }
-
-    /// Returns whether the whole file is test or benchmark code.
-    fn is_test(&self) -> bool {
-        let in_folder = self.path.split('/').any(|folder| folder == "tests" || folder == "benches");
-        in_folder || self.path.ends_with("/tests.rs")
+    pub(crate) fn non_test_tokens(&self) -> &'tree [Token] {
+        &self.source.non_test_tokens
     }
 }
 
 impl SourceTree {
     /// Reads every text file below `root`.
     pub(crate) fn read(root: &Path) -> Result<Self> {
-        let mut files = BTreeMap::new();
-        read_folder(root, "", &mut files)?;
-        Ok(Self(files))
+        let mut tree = Self::default();
+        tree.read_folder(root, "")?;
+        Ok(tree)
     }
 
     /// Builds a tree from (path, contents) pairs.
     #[cfg(test)]
     pub(crate) fn from_files(files: &[(&str, &str)]) -> Self {
-        Self(files.iter().map(|(path, text)| ((*path).to_owned(), (*text).to_owned())).collect())
+        let mut tree = Self::default();
+        for &(path, text) in files {
+            tree.insert(path.to_owned(), text.to_owned()).unwrap();
+        }
+        tree
+    }
+
+    fn read_folder(&mut self, folder: &Path, prefix: &str) -> Result<()> {
+        for entry in fs::read_dir(folder)? {
+            let entry = entry?;
+            let name = entry.file_name().to_string_lossy().into_owned();
+            let path = format!("{prefix}{name}");
+            if SKIPPED_NAMES.contains(&name.as_str()) || SKIPPED_PATHS.contains(&path.as_str()) {
+                continue;
+            }
+            if entry.file_type()?.is_dir() {
+                self.read_folder(&entry.path(), &format!("{path}/"))?;
+            } else if let Ok(text) = String::from_utf8(fs::read(entry.path())?) {
+                self.insert(path, text)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn insert(&mut self, path: String, text: String) -> Result<()> {
+        let code = if path.ends_with(".rs") { &text } else { "" };
+        let tokens =
+            tokenize(code).map_err(|error| anyhow!("{path}:{}: {error}", error.span().start().line))?;
+        let is_test_file = path.split('/').any(|name| matches!(name, "tests" | "benches" | "tests.rs"));
+        let non_test_tokens =
+            tokens.iter().filter(|token| !is_test_file && !token.in_test).cloned().collect();
+        self.0.insert(path, Source { text, tokens, non_test_tokens });
+        Ok(())
     }
 
     /// Iterates over (path, contents) pairs.
     pub(crate) fn files(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.0.iter().map(|(path, text)| (path.as_str(), text.as_str()))
+        self.0.iter().map(|(path, source)| (path.as_str(), source.text.as_str()))
     }
 
     /// Returns the contents of a file.
     pub(crate) fn text(&self, path: &str) -> Option<&str> {
-        self.0.get(path).map(String::as_str)
+        self.0.get(path).map(|source| source.text.as_str())
     }
 
     /// Iterates over the Rust files under `folder`. Pass `""` for all.
     pub(crate) fn rust_files_in(&self, folder: &str) -> impl Iterator<Item = RustFile<'_>> {
-        self.files()
+        self.0
+            .iter()
             .filter(move |(path, _)| path.starts_with(folder) && path.ends_with(".rs"))
-            .map(|(path, text)| RustFile { path, text })
+            .map(|(path, source)| RustFile { path, source })
     }
 
     /// Returns the names of the direct subdirectories of `folder`, which must end with `/`.
@@ -80,24 +119,6 @@ impl SourceTree {
         names.dedup();
         names
     }
-}
-
-fn read_folder(folder: &Path, prefix: &str, files: &mut BTreeMap<String, String>) -> Result<()> {
-    let with_path = |error: std::io::Error| format!("{}: {error}", folder.display());
-    for entry in fs::read_dir(folder).map_err(with_path)? {
-        let entry = entry.map_err(with_path)?;
-        let name = entry.file_name().to_string_lossy().into_owned();
-        let path = format!("{prefix}{name}");
-        if SKIPPED.contains(&name.as_str()) {
-            continue;
-        }
-        if entry.file_type().map_err(with_path)?.is_dir() {
-            read_folder(&entry.path(), &format!("{path}/"), files)?;
-        } else if let Ok(text) = String::from_utf8(fs::read(entry.path()).map_err(with_path)?) {
-            files.insert(path, text);
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]
@@ -120,7 +141,8 @@ mod tests {
 
     #[test]
     fn non_test_tokens_exclude_tests() {
-        let token_count = |path: &str, text: &str| RustFile { path, text }.non_test_tokens().len();
+        let token_count =
+            |path: &str, text: &str| SourceTree::from_files(&[(path, text)]).0[path].non_test_tokens.len();
         assert_eq!(token_count("src/a.rs", "fn a"), 2);
         assert_eq!(token_count("src/a.rs", "fn a() {} #[cfg(test)] mod tests { fn b() {} }"), 6);
         assert_eq!(token_count("tests/a.rs", "fn a"), 0);

@@ -9,6 +9,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 
+use anyhow::{Context, Result, bail};
 use wasm_encoder::reencode::{self, Reencode, RoundtripReencoder};
 use wasm_encoder::{
     CodeSection, ConstExpr, DataSection, ElementSection, Elements, FunctionSection, ImportSection, Module,
@@ -19,13 +20,11 @@ use wasmparser::{
     TypeSectionReader,
 };
 
-use crate::Result;
-
 /// Number of function indices that encode in one byte. They go to the functions with the most call sites.
 const ONE_BYTE_INDICES: usize = 128;
 
 /// The concatenated contents of all fragments.
-#[derive(ResetSetting)]
+#[derive(Default)]
 struct Fragments<'a> {
     types: Option<TypeSectionReader<'a>>,
     imports: Vec<Import<'a>>,
@@ -61,7 +60,7 @@ impl<'a> Fragments<'a> {
             match payload? {
                 Payload::TypeSection(types) => {
                     if self.types.get_or_insert(types.clone()).count() != types.count() {
-                        return Err("fragments have different type sections".into());
+                        bail!("fragments have different type sections");
                     }
                 }
                 Payload::ImportSection(imports) => {
@@ -70,7 +69,7 @@ impl<'a> Fragments<'a> {
                     }
                 }
                 Payload::FunctionSection(section) => {
-                    signatures = section.into_iter().collect::<wasmparser::Result<_>>()?
+                    signatures = section.into_iter().collect::<wasmparser::Result<_>>()?;
                 }
                 Payload::CodeSectionEntry(body) => {
                     let signature = signatures[self.functions.len() - first];
@@ -82,10 +81,10 @@ impl<'a> Fragments<'a> {
                         let (ElementKind::Active { offset_expr, .. }, ElementItems::Functions(indices)) =
                             (element.kind, element.items)
                         else {
-                            return Err("unsupported element segment in a fragment".into());
+                            bail!("unsupported element segment in a fragment");
                         };
                         let Operator::I32Const { value } = offset_expr.get_operators_reader().read()? else {
-                            return Err("non-constant table offset in a fragment".into());
+                            bail!("non-constant table offset in a fragment");
                         };
                         for (slot, number) in (value..).zip(indices) {
                             self.table.insert(slot, first + number? as usize);
@@ -96,7 +95,7 @@ impl<'a> Fragments<'a> {
                     for segment in segments {
                         let segment = segment?;
                         if matches!(segment.kind, DataKind::Passive) {
-                            return Err("unsupported passive data segment in a fragment".into());
+                            bail!("unsupported passive data segment in a fragment");
                         } else if !segment.data.is_empty() {
                             RoundtripReencoder.parse_data(&mut self.data, segment)?;
                         }
@@ -108,7 +107,7 @@ impl<'a> Fragments<'a> {
                 | Payload::CodeSectionStart { .. }
                 | Payload::CustomSection(_)
                 | Payload::End(_) => {}
-                other => return Err(format!("unexpected section in a fragment: {other:?}").into()),
+                other => bail!("unexpected section in a fragment: {other:?}"),
             }
         }
         self.fragments.push((first, globals));
@@ -118,7 +117,7 @@ impl<'a> Fragments<'a> {
     /// Adds an import unless it is a duplicate. Returns its new index if it is a global.
     fn import(&mut self, import: Import<'a>) -> Result<Option<u32>> {
         if !matches!(import.ty, TypeRef::Global(_) | TypeRef::Memory(_) | TypeRef::Table(_)) {
-            return Err(format!("unsupported import in a fragment: {}", import.name).into());
+            bail!("unsupported import in a fragment: {}", import.name);
         }
         if self.imports.iter().all(|existing| existing.name != import.name) {
             self.imports.push(import);
@@ -162,11 +161,12 @@ impl<'a> Fragments<'a> {
     fn write(&self) -> Result<Vec<u8>> {
         let call_targets = self.call_targets()?;
         let order = self.order(&call_targets)?;
-        let sequence_number: BTreeMap<usize, u32> = order.iter().copied().zip(0..).collect();
-        let indices: Vec<u32> = call_targets.iter().map(|index| sequence_number[index]).collect();
+        let new_index: BTreeMap<usize, u32> = order.iter().copied().zip(0..).collect();
+        let indices: Vec<u32> = call_targets.iter().map(|index| new_index[index]).collect();
 
         let (mut types, mut imports) = (TypeSection::new(), ImportSection::new());
-        RoundtripReencoder.parse_type_section(&mut types, self.types.clone().ok_or("no fragments to merge")?)?;
+        RoundtripReencoder
+            .parse_type_section(&mut types, self.types.clone().context("no fragments to merge")?)?;
         for import in &self.imports {
             imports.import(import.module, import.name, RoundtripReencoder.entity_type(import.ty)?);
         }
@@ -222,11 +222,82 @@ struct IndexMap<'a> {
 impl Reencode for IndexMap<'_> {
     type Error = Infallible;
 
-    fn function_index(&mut self, function: u32) -> std::result::Result<u32, reencode::Error> {
+    fn function_index(&mut self, function: u32) -> Result<u32, reencode::Error> {
         Ok(self.functions[function as usize])
     }
 
-    fn global_index(&mut self, global: u32) -> std::result::Result<u32, reencode::Error> {
+    fn global_index(&mut self, global: u32) -> Result<u32, reencode::Error> {
         Ok(self.globals[global as usize])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use wasm_encoder::{GlobalType, MemoryType, RefType, TableType, ValType};
+
+    use super::*;
+
+    /// Builds a fragment with one byte of data and two functions: a shim for `callee_slot`, and a function in
+    /// `slot` that reads an imported global and calls the shim.
+    fn fragment(global: &str, slot: i32, callee_slot: i32) -> Vec<u8> {
+        let mut types = TypeSection::new();
+        types.ty().function([], []);
+        let table = TableType {
+            element_type: RefType::FUNCREF,
+            table64: false,
+            minimum: 10,
+            maximum: None,
+            shared: false,
+        };
+        let memory =
+            MemoryType { minimum: 1, maximum: None, memory64: false, shared: false, page_size_log2: None };
+        let mut imports = ImportSection::new();
+        imports.import("main", "table", table).import("main", "memory", memory);
+        imports.import("main", global, GlobalType { val_type: ValType::I32, mutable: true, shared: false });
+        let (mut shim, mut caller) = (wasm_encoder::Function::new([]), wasm_encoder::Function::new([]));
+        shim.instructions().i32_const(callee_slot).call_indirect(0, 0).end();
+        caller.instructions().global_get(0).drop().call(0).end();
+        let offset = ConstExpr::i32_const(slot);
+        let mut module = Module::new();
+        module
+            .section(&types)
+            .section(&imports)
+            .section(FunctionSection::new().function(0).function(0))
+            .section(ElementSection::new().active(None, &offset, Elements::Functions(vec![1].into())))
+            .section(CodeSection::new().function(&shim).function(&caller))
+            .section(DataSection::new().active(0, &offset, [42]));
+        module.finish()
+    }
+
+    #[test]
+    fn merged_module_is_valid_and_keeps_calls_globals_and_data() {
+        let module = join(&[fragment("a", 1, 2), fragment("b", 2, 9), fragment("a", 5, 9)]).unwrap();
+        wasmparser::validate(&module).unwrap();
+        let mut merged = Fragments::default();
+        merged.read(&module).unwrap();
+        let global_and_callee = |slot: i32| {
+            let operators = merged.functions[merged.table[&slot]].body.get_operators_reader().unwrap();
+            match operators.into_iter().map(Result::unwrap).collect::<Vec<_>>()[..] {
+                [Operator::GlobalGet { global_index }, _, Operator::Call { function_index }, _] => {
+                    (global_index, function_index as usize)
+                }
+                _ => panic!("slot {slot} holds the wrong function"),
+            }
+        };
+        let shim =
+            merged.functions.iter().position(|function| function.shim_slot().unwrap() == Some(9)).unwrap();
+        assert_eq!(global_and_callee(1), (0, merged.table[&2]), "internal calls should be direct");
+        assert_eq!(
+            [2, 5].map(global_and_callee),
+            [(1, shim), (0, shim)],
+            "external calls should share a shim"
+        );
+        assert_eq!((merged.functions.len(), merged.imports.len(), merged.data.len()), (4, 4, 3));
+    }
+
+    #[test]
+    fn rejects_missing_and_truncated_fragments() {
+        assert!(join(&[]).is_err());
+        assert!(join(&[fragment("a", 1, 2)[..20].to_vec()]).is_err());
     }
 }

@@ -1,0 +1,53 @@
+//! Reads `static/*.i18n` files and renders bilingual text as HTML.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context, Result};
+use faultscope_i18n::{Entry, parse};
+
+use crate::labs::Bilingual;
+use crate::workspace;
+
+const LABELS_SOURCE: &str = "static/labels.i18n";
+
+/// The rendered interface labels of the generated pages, by id.
+pub(super) struct Labels(BTreeMap<String, String>);
+
+impl Labels {
+    pub(super) fn load() -> Result<Self> {
+        let source = fs_err::read_to_string(workspace::root().join(LABELS_SOURCE))?;
+        let entries = parse(&source).context(LABELS_SOURCE)?;
+        let labels = entries.iter().map(|entry| Ok((entry.rest.to_owned(), render_entry(entry)?)));
+        labels.collect::<Result<_>>().map(Self).context(LABELS_SOURCE)
+    }
+
+    pub(super) fn get(&self, id: &str) -> Result<&str> {
+        self.0.get(id).map(String::as_str).with_context(|| format!("{LABELS_SOURCE} lacks `text {id}`"))
+    }
+}
+
+/// Returns a required child of an entry.
+pub(super) fn field<'a>(entry: &'a Entry<'a>, keyword: &str) -> Result<&'a Entry<'a>> {
+    let child = entry.children.iter().find(|child| child.keyword == keyword);
+    child.with_context(|| format!("line {}: `{}` lacks `{keyword}`", entry.line, entry.keyword))
+}
+
+/// Renders an entry's `title` in the element `tag`, followed by its `lead` paragraph.
+pub(super) fn render_heading(entry: &Entry<'_>, tag: &str) -> Result<String> {
+    let (title, lead) = (render_entry(field(entry, "title")?)?, render_entry(field(entry, "lead")?)?);
+    Ok(format!("<{tag}>{title}</{tag}>\n<p>{lead}</p>\n"))
+}
+
+/// Renders an entry's `en:` and `zh:` children.
+pub(super) fn render_entry(entry: &Entry<'_>) -> Result<String> {
+    Ok(render_bilingual(&Bilingual { en: field(entry, "en:")?.text(), zh: field(entry, "zh:")?.text() }))
+}
+
+/// Renders both languages. The style sheet shows only one.
+pub(super) fn render_bilingual(Bilingual { en, zh }: &Bilingual) -> String {
+    format!("<i lang=\"en\">{}</i><i lang=\"zh-CN\">{}</i>", escape_html(en), escape_html(zh))
+}
+
+pub(super) fn escape_html(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
+}

@@ -1,0 +1,103 @@
+//! Runs a step's commands with their output redirected to a log file.
+
+use std::io::Write;
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::thread;
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use fs_err as fs;
+
+use super::report::Tally;
+use crate::console::{self, Stopwatch};
+
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
+
+/// The thoroughness of a test run. Tests read it from `FAULTSCOPE_TIER`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Tier {
+    Quick,
+    Full,
+    Exhaustive,
+}
+
+/// The log file and environment of one step.
+pub(super) struct Runner {
+    log: PathBuf,
+    tier: Tier,
+}
+
+impl Runner {
+    /// Creates or truncates the log.
+    pub(super) fn new(log: PathBuf, tier: Tier) -> Result<Self> {
+        fs::write(&log, "")?;
+        Ok(Self { log, tier })
+    }
+
+    /// Returns everything logged so far.
+    pub(super) fn output(&self) -> Result<String> {
+        Ok(String::from_utf8_lossy(&fs::read(&self.log)?).into_owned())
+    }
+
+    /// Sets a command's tier and redirects its output.
+    pub(super) fn configure(&self, command: &mut Command) -> Result<()> {
+        let mut log = fs::OpenOptions::new().append(true).open(&self.log)?.into_file();
+        writeln!(log, "$ {}", console::format_command(command))?;
+        let tier = match self.tier {
+            Tier::Quick => "quick",
+            Tier::Full => "full",
+            Tier::Exhaustive => "exhaustive",
+        };
+        command.env("FAULTSCOPE_TIER", tier).stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
+        Ok(())
+    }
+
+    /// Runs a command, printing a progress message every [`PROGRESS_INTERVAL`].
+    pub(super) fn run(&self, command: &mut Command) -> Result<()> {
+        self.configure(command)?;
+        let stopwatch = Stopwatch::start();
+        let step = self.log.file_stem().unwrap_or_default().display();
+        thread::scope(|scope| {
+            // Dropping the sender ends the progress thread.
+            let (_running, finished) = channel::<()>();
+            scope.spawn(move || {
+                while finished.recv_timeout(PROGRESS_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                    eprintln!("    {step}: running for {}", stopwatch.format_elapsed());
+                }
+            });
+            console::run(command)
+        })
+    }
+
+    /// Like [`Self::run`], but also fails if the command runs no tests.
+    pub(super) fn run_tests(&self, command: &mut Command) -> Result<()> {
+        let before = Tally::parse(&self.output()?);
+        self.run(command)?;
+        ensure!(
+            Tally::parse(&self.output()?) != before,
+            "`{}` ran no tests",
+            console::format_command(command)
+        );
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn logs_output_and_reports_failures() {
+        let log = std::env::temp_dir().join(format!("faultscope-runner-{}.log", std::process::id()));
+        let runner = Runner::new(log.clone(), Tier::Quick).unwrap();
+        runner.run(Command::new("rustc").arg("--version")).unwrap();
+        assert!(runner.run(Command::new("rustc").arg("--no-such-flag")).is_err());
+        let error = runner.run_tests(Command::new("rustc").arg("--version")).unwrap_err();
+        assert_eq!(error.to_string(), "`rustc --version` ran no tests");
+        let output = runner.output().unwrap();
+        assert!(output.starts_with("$ rustc --version\nrustc 1.") && output.contains("\nerror"), "{output}");
+        fs::remove_file(log).unwrap();
+    }
+}

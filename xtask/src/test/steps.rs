@@ -1,0 +1,189 @@
+//! The steps of `cargo xtask test` and their commands.
+
+use std::net::{Ipv4Addr, TcpListener, TcpStream};
+use std::process::{Child, Command};
+use std::time::Duration;
+use std::{env, thread};
+
+use anyhow::{Context, Result, ensure};
+use clap::ValueEnum;
+use faultscope_devserver::find_program;
+
+use super::runner::{Runner, Tier};
+use crate::console::Stopwatch;
+use crate::tools::{WASM_TARGET, ensure_wasm_target, wasm_tool_cargo};
+use crate::workspace::{self, cargo, cargo_all};
+use crate::{chromium, npm};
+
+const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
+/// Maximum start-up time of `trunk serve` once the page is compiled.
+const TRUNK_TIMEOUT: Duration = Duration::from_secs(900);
+
+/// A check or test suite. Steps run in declaration order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(super) enum Step {
+    /// Check formatting
+    Format,
+    /// Check project-specific source rules
+    Tidy,
+    /// Run Clippy for the host
+    Lint,
+    /// Run unit, conformance and CLI tests
+    Native,
+    /// Run Clippy for WebAssembly
+    LintWasm,
+    /// Build the API documentation and test its examples
+    Docs,
+    /// Lint and test xtask/wasm-tool
+    WasmTool,
+    /// Build the static site
+    Dist,
+    /// Run end-to-end tests of dist/ in Chromium
+    Browser,
+    /// Check the transfer budgets of dist/
+    Sizes,
+    /// Open the pages of `trunk build` and `trunk serve` (exhaustive)
+    Trunk,
+    /// Check dependency licences and sources with cargo-deny (exhaustive)
+    Deny,
+    /// Check security advisories with cargo-deny (exhaustive)
+    Advisories,
+    /// Lint the GitHub workflows (exhaustive)
+    Actionlint,
+}
+
+impl Step {
+    /// Returns the name that selects this step on the command line.
+    pub(super) fn name(self) -> String {
+        self.to_possible_value().unwrap_or_default().get_name().to_owned()
+    }
+
+    /// Returns the lowest tier that includes this step.
+    pub(super) fn tier(self) -> Tier {
+        match self {
+            Self::Format | Self::Tidy | Self::Lint | Self::Native => Tier::Quick,
+            Self::LintWasm | Self::Docs | Self::WasmTool | Self::Dist | Self::Browser | Self::Sizes => {
+                Tier::Full
+            }
+            Self::Trunk | Self::Deny | Self::Advisories | Self::Actionlint => Tier::Exhaustive,
+        }
+    }
+
+    /// Returns whether this step writes or reads `dist/`.
+    pub(super) fn uses_site(self) -> bool {
+        matches!(self, Self::Dist | Self::Browser | Self::Sizes)
+    }
+
+    /// Installs the WebAssembly target if this step needs it, and fails if an external tool is missing.
+    pub(super) fn install_prerequisites(self) -> Result<()> {
+        match self {
+            Self::LintWasm | Self::Dist => ensure_wasm_target(),
+            Self::Trunk => external_tool("trunk").and_then(|_| ensure_wasm_target()),
+            Self::Deny | Self::Advisories => external_tool("cargo-deny").map(drop),
+            Self::Actionlint => external_tool("actionlint").map(drop),
+            _ => Ok(()),
+        }
+    }
+
+    pub(super) fn run(self, runner: &Runner) -> Result<()> {
+        match self {
+            Self::Format => {
+                runner.run(cargo().args(["fmt", "--all", "--check"]))?;
+                runner.run(wasm_tool_cargo("fmt")?.arg("--check"))
+            }
+            // A subprocess, so that the output reaches the log.
+            Self::Tidy | Self::Dist | Self::Sizes => {
+                let xtask = env::args_os().next().context("cannot locate the xtask executable")?;
+                runner.run(Command::new(xtask).arg(self.name()))
+            }
+            Self::Lint => runner.run(cargo_all("clippy").arg("--all-targets").args(DENY_WARNINGS)),
+            Self::Native => runner.run_tests(&mut native_test_command()?),
+            Self::LintWasm => runner.run(
+                cargo()
+                    .args(["clippy", "--package", "faultscope", "--target", WASM_TARGET])
+                    .args(DENY_WARNINGS),
+            ),
+            Self::Docs => {
+                let examples = runner.run_tests(cargo_all("test").args(["--doc", "--no-fail-fast"]));
+                let mut rustdoc = cargo_all("doc");
+                rustdoc.args(["--no-deps", "--document-private-items"]).env("RUSTDOCFLAGS", "-D warnings");
+                runner.run(&mut rustdoc).and(examples)
+            }
+            Self::WasmTool => {
+                // Unlike `cargo clippy`, this reuses the compiled dependencies.
+                let mut clippy = wasm_tool_cargo("rustc")?;
+                clippy.env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
+                runner.run(clippy.args(["--locked", "--tests"]).args(DENY_WARNINGS))?;
+                runner.run_tests(wasm_tool_cargo("test")?.arg("--locked"))
+            }
+            Self::Browser => runner.run_tests(
+                browser_test_command()?
+                    .env("FAULTSCOPE_MERMAID", npm::MERMAID.ensure_installed()?)
+                    .env("FAULTSCOPE_AXE", npm::AXE.ensure_installed()?),
+            ),
+            Self::Trunk => test_trunk(runner),
+            Self::Deny => {
+                runner.run(external_tool("cargo-deny")?.args(["check", "bans", "licenses", "sources"]))
+            }
+            Self::Advisories => runner.run(external_tool("cargo-deny")?.args(["check", "advisories"])),
+            Self::Actionlint => runner.run(&mut external_tool("actionlint")?),
+        }
+    }
+}
+
+/// Returns the browser test command, installing Chromium if necessary.
+pub(crate) fn browser_test_command() -> Result<Command> {
+    let mut command = cargo_all("test");
+    command.args(["--test", "browser"]).env("CHROME", chromium::ensure_installed()?);
+    Ok(command)
+}
+
+/// Returns a command that runs every test target except the browser's. Cargo cannot exclude a target, and
+/// disabling the browser feature would rebuild shared dependencies.
+fn native_test_command() -> Result<Command> {
+    let mut command = cargo_all("test");
+    command.args(["--no-fail-fast", "--lib", "--bins"]);
+    for target in workspace::packages(&["--no-deps"])?.iter().flat_map(|package| &package.targets) {
+        if target.kind == ["test"] && target.name != "browser" {
+            command.args(["--test", &target.name]);
+        }
+    }
+    Ok(command)
+}
+
+/// Returns a command for a tool that the user must install.
+fn external_tool(name: &str) -> Result<Command> {
+    let path = find_program(name)
+        .with_context(|| format!("the exhaustive checks need `{name}`: install it and add it to PATH"))?;
+    let mut command = Command::new(path);
+    command.current_dir(workspace::root());
+    Ok(command)
+}
+
+fn test_trunk(runner: &Runner) -> Result<()> {
+    let mut smoke_test = browser_test_command()?;
+    smoke_test.args(["--", "--exact", "smoke::site_opens_and_plays"]);
+    runner.run(external_tool("trunk")?.arg("build"))?;
+    runner.run_tests(smoke_test.env("FAULTSCOPE_DIST", workspace::root().join("target/trunk")))?;
+
+    let port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port();
+    let mut serve = external_tool("trunk")?;
+    runner.configure(serve.args(["serve", "--port", &port.to_string()]))?;
+    let mut server = serve.spawn()?;
+    smoke_test.env("FAULTSCOPE_ORIGIN", format!("http://127.0.0.1:{port}"));
+    let result = wait_for_trunk(&mut server, port).and_then(|()| runner.run_tests(&mut smoke_test));
+    server.kill()?;
+    server.wait()?;
+    result
+}
+
+/// Polls until `trunk serve` accepts connections, which it does after its first build.
+fn wait_for_trunk(server: &mut Child, port: u16) -> Result<()> {
+    let stopwatch = Stopwatch::start();
+    while TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_err() {
+        ensure!(server.try_wait()?.is_none(), "`trunk serve` exited");
+        ensure!(stopwatch.elapsed() < TRUNK_TIMEOUT, "`trunk serve` did not open port {port}");
+        thread::park_timeout(Duration::from_millis(200));
+    }
+    Ok(())
+}
