@@ -1,0 +1,17 @@
+name: Set up
+description: Installs the minimum supported Rust version and a Chinese font, and restores build caches.
+
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      run: |
+        version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+        rustup toolchain install "$version" --profile minimal --component clippy,rustfmt --no-self-update
+        rustup default "$version"
+    - if: runner.os == 'Linux'
+      shell: bash
+      run: sudo apt-get update && sudo apt-get install -y --no-install-recommends fonts-noto-cjk
+    - uses: Swatinem/rust-cache@v2
+      with:
+        cache-directories: ~/.cache/faultscope/tools

@@ -1,0 +1,29 @@
+name: Exhaustive tests
+
+on:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  exhaustive:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: trunk@0.21.14,cargo-deny@0.19.0
+      - name: Install actionlint
+        run: GOBIN="$HOME/.cargo/bin" go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.7
+      - run: cargo xtask test --exhaustive
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: test-logs-exhaustive
+          path: target/test-logs

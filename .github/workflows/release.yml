@@ -1,0 +1,56 @@
+# Drafts a release with CLI binaries when a version tag is pushed.
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    uses: ./.github/workflows/exhaustive.yml
+
+  build:
+    strategy:
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - run: cargo build --locked --release --package faultscope-cli
+      - name: Package
+        shell: bash
+        env:
+          EXE: ${{ runner.os == 'Windows' && '.exe' || '' }}
+        run: |
+          target=$(rustc --print host-tuple)
+          name="faultscope-$GITHUB_REF_NAME-$target"
+          mkdir "$name"
+          cp "target/release/faultscope$EXE" README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT "$name"
+          cargo xtask licenses faultscope-cli "$target" > "$name/third-party-licenses.txt"
+          tar -czf "$name.tar.gz" "$name"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: cli-${{ matrix.os }}
+          path: faultscope-*.tar.gz
+
+  draft:
+    needs: [test, build]
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: cli-*
+          merge-multiple: true
+      - env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          sha256sum faultscope-*.tar.gz > SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --draft --generate-notes faultscope-*.tar.gz SHA256SUMS
