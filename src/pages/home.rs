@@ -125,7 +125,7 @@ fn start_link(lang: Lang) -> Html {
     let Some((lab, lesson)) = LAB_SUMMARIES.first().and_then(|lab| Some((lab, lab.first_lesson?))) else {
         return html! {};
     };
-    let label = strings::START.fill(lang, &[("story", lesson.get(lang))]);
+    let label = strings::START.fill(lang, &[("lesson", lesson.get(lang))]);
     html! { <a class="btn primary" href={format!("#{}", lab.id)}>{ label }</a> }
 }
 

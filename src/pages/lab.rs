@@ -389,7 +389,7 @@ impl LabPage {
             }
             Err(error) => {
                 self.handle.write(|session| session.set_comparison(None));
-                let message = strings::COMPARISON_FAILED.fill(lang, &[("why", &error.message(lang))]);
+                let message = strings::COMPARISON_FAILED.fill(lang, &[("reason", &error.message(lang))]);
                 self.notice = Some(message.into());
             }
         }

@@ -67,11 +67,7 @@ fn variant_comparison_matches_native_and_survives_reload() {
         page.wait_for("document.querySelectorAll('.side-by-side .diagram-canvas').length === 2");
         wait_for_url(&mut page, &format!("&vs={other}"), true);
         let title = text_content(&mut page, ".comparison .title");
-        assert!(
-            title.contains(" against ") && title.ends_with("same seed, same faults"),
-            "{}: {title}",
-            lab.id
-        );
+        assert!(title.contains(" vs ") && title.ends_with("same seed, same faults"), "{}: {title}", lab.id);
         let mut first = native_session(&mut page);
         first.seek_step(current_step(&mut page));
         let second = native_comparison_run(&mut page, &first);

@@ -31,7 +31,7 @@ fn explanation_links_each_cause_to_its_step() {
     page.wait_for("document.querySelectorAll('.causes ol li').length > 1");
     let count = page.eval("document.querySelectorAll('.causes ol li').length").as_u64().unwrap();
     assert!(count <= 7, "{count}");
-    assert!(text_content(&mut page, ".causes [role=status]").contains("proved"));
+    assert!(text_content(&mut page, ".causes [role=status]").contains("verified"));
     for number in 1..=count {
         page.click(&format!(".causes ol li:nth-child({number}) button"));
         page.wait_for(&format!("{CAUSE_NUMBERS_JS}.includes({number})"));

@@ -86,7 +86,7 @@ fn lesson_is_announced_in_order() {
         page.wait_for(&format!("document.title.startsWith({title:?})"));
         page.wait_for("document.activeElement.matches('.lesson h2')");
         let (mut session, mut player) = faultscope_labs::catalogue::start_lesson(&lesson).unwrap();
-        let region = if lang == Lang::En { "Story" } else { "故事" };
+        let region = if lang == Lang::En { "Lesson" } else { "课程" };
         while player.next(&mut session).unwrap() {
             let sentence = player.narration(lang);
             page.wait_for(&format!("document.querySelector('.narration').textContent === {sentence:?}"));
@@ -173,7 +173,7 @@ fn fast_playback_is_summarized_on_pause() {
     let announced = announcement(&mut page);
     assert!(
         announced.starts_with("Played ")
-            && announced.contains(" messages arrived")
+            && announced.contains(" messages delivered")
             && announced.contains("Step "),
         "{announced}"
     );
@@ -209,7 +209,7 @@ fn violation_is_announced_at_its_step() {
     wait_for_step(&mut page, step);
     let title = lab.property(id).unwrap().title.get(Lang::En);
     let announced = announcement(&mut page);
-    assert!(announced.contains(&format!("Broken: {title}")), "{announced}");
+    assert!(announced.contains(&format!("Violated: {title}")), "{announced}");
     page.finish();
 }
 

@@ -127,7 +127,11 @@ fn hover_and_focus_show_causal_cone() {
         let expected = cone(&session, step, window);
         assert_eq!(state["past"], expected.past.len(), "{}: step {step}", lab.id);
         let caption = text_content(&mut page, ".spacetime-caption");
-        assert!(caption.contains(&step.to_string()) && caption.contains("caused"), "{}: {caption}", lab.id);
+        assert!(
+            caption.contains(&step.to_string()) && caption.contains("Causal past"),
+            "{}: {caption}",
+            lab.id
+        );
         page.move_to(x, 300.0);
         page.wait_for("JSON.parse(faultscope_spacetime()).cone_of === null");
         assert!(!text_content(&mut page, ".spacetime-caption").contains(&format!("step {step},")));
@@ -205,7 +209,7 @@ fn dragged_cut_reports_consistency() {
     page.drag(from, to);
     let caption = read_caption(&mut page);
     assert!(
-        caption.contains("= 320. Not consistent") && caption.contains("n1, which has not sent it yet"),
+        caption.contains("= 320. Not consistent") && caption.contains("which n1 has not sent yet"),
         "{caption}"
     );
     page.click(".spacetime-tools [data-key=across]");

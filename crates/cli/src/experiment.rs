@@ -63,7 +63,7 @@ fn list(lang: Lang, out: &mut dyn Write) -> Result<(), CliError> {
     for (lab, experiment) in experiments() {
         writeln!(out, "{}  [{}]  {}", experiment.id, lab.id, experiment.question.get(lang))?;
         for setting in (experiment.settings)() {
-            let (value, expected) = (setting.default_value(), setting.expected());
+            let (value, expected) = (setting.default_value(), setting.expected(lang));
             writeln!(out, "  --set {}={value}  ({expected})  {}", setting.key, setting.title.get(lang))?;
         }
     }

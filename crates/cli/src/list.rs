@@ -42,7 +42,7 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
         };
         writeln!(out, "  {} ({label}): {description}", info.id)?;
         for setting in variant.settings().iter().filter(|_| with_settings) {
-            let (value, expected) = (setting.default_value(), setting.expected());
+            let (value, expected) = (setting.default_value(), setting.expected(Lang::En));
             writeln!(out, "    --set {}={value}  ({expected})  {}", setting.key, en(setting.title))?;
         }
     }
@@ -167,7 +167,7 @@ fn setting_json(setting: &Setting) -> Value {
         "help": localized_json(setting.help),
         "unit": unit,
         "default": setting.default_value().to_string(),
-        "expected": setting.expected(),
+        "expected": setting.expected(Lang::En),
     })
 }
 

@@ -382,9 +382,7 @@ fn explore_reports_whether_it_was_exhaustive() {
     assert_eq!((&cut["exhausted"], &cut["unique"]), (&Value::Bool(false), &Value::from(100)));
     let mut properties = cut["properties"].as_array().expect("properties").iter();
     assert!(properties.all(|property| property["verdict"] != "held"));
-    assert!(
-        explore(&["--max-states", "100"]).contains("not exhausted: there are more states than the bound")
-    );
+    assert!(explore(&["--max-states", "100"]).contains("not exhausted: the state limit was reached"));
     let later: Value =
         serde_json::from_str(&explore(&["--at", "40", "--max-depth", "1", "--json"])).expect("JSON");
     assert_eq!((&later["from_step"], &later["depth"]), (&Value::from(40), &Value::from(1)));
@@ -694,7 +692,7 @@ fn warns_on_fingerprint_mismatch() {
     let spec_with = |extra: &str| format!("{lab}:{variant};r1;s3;t0{extra}");
     let stderr_of = |args: &[&str]| utf8(&invoke(args).stderr);
     let other = spec_with(";f0123456789abcdef");
-    assert!(stderr_of(&["run", &other, "--until", "1s"]).contains("the rules have changed since"));
+    assert!(stderr_of(&["run", &other, "--until", "1s"]).contains("the simulation has changed since"));
     assert_eq!(
         stderr_of(&["run", &other, "--until", "1s", "--seed", "4"]),
         "",
@@ -707,13 +705,13 @@ fn warns_on_fingerprint_mismatch() {
 #[test]
 fn reports_detected_format_of_invalid_file() {
     for (name, bytes, detected) in [
-        ("page.html", &b"<!doctype html><title>\x1b[31mx</title>"[..], "a page in HTML"),
+        ("page.html", &b"<!doctype html><title>\x1b[31mx</title>"[..], "an HTML page"),
         ("data.json", b"{\"a\": 1}", "JSON"),
-        ("a.png", b"\x89PNG\r\n\x1a\n", "a picture"),
+        ("a.png", b"\x89PNG\r\n\x1a\n", "an image"),
         ("a.story", b"story x\ntitle\n", "faultscope story"),
         ("a.log", b"12:00 INFO started\n12:01 WARN slow\n", "a log"),
     ] {
-        assert_rejected(&["run", &temp_file(name, bytes)], &[name, detected, "a run is a text"]);
+        assert_rejected(&["run", &temp_file(name, bytes)], &[name, detected, "provide a UTF-8 run spec"]);
     }
 }
 

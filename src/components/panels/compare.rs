@@ -257,7 +257,7 @@ fn SettingField(props: &SettingFieldProps) -> Html {
                 <button type="submit" class="btn" disabled={draft.trim().is_empty()}>{ strings::START_COMPARISON.get(lang) }</button>
             </div>
             <p class="help" role={is_invalid.then_some("alert")}>
-                { (*error_text).clone().unwrap_or_else(|| format!("{} ({})", setting.help.get(lang), setting.expected())) }
+                { (*error_text).clone().unwrap_or_else(|| format!("{} ({})", setting.help.get(lang), setting.expected(lang))) }
             </p>
         </form>
     }

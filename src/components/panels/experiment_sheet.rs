@@ -309,7 +309,7 @@ fn render_status(status: &Status, lang: Lang) -> Html {
 
 fn progress_label(completed: u64, total: u64, lang: Lang) -> String {
     strings::MEASURED
-        .fill(lang, &[("played", &format_thousands(completed)), ("of", &format_thousands(total))])
+        .fill(lang, &[("played", &format_thousands(completed)), ("total", &format_thousands(total))])
 }
 
 fn table(rows: &[Vec<String>]) -> Html {

@@ -160,7 +160,7 @@ fn step_view(lesson: &LessonProgress, panel: &PanelProps, cx: &RenderContext) ->
     let lang = cx.lang;
     let (position, count) = (lesson.position(), lesson.lesson().steps.len());
     let step_label = strings::LESSON_PROGRESS
-        .fill(lang, &[("place", &(position + 1).to_string()), ("count", &count.to_string())]);
+        .fill(lang, &[("position", &(position + 1).to_string()), ("count", &count.to_string())]);
     let is_at_step = !lesson.is_in_transition();
     html! {
         <>

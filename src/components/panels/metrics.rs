@@ -27,7 +27,7 @@ pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
                 <dt>{ spec.name }</dt>
                 <dd>
                     if let Some(was) = was {
-                        <span class="visually-hidden">{ strings::METRICS_PREVIOUS.fill(lang, &[("was", &was)]) }</span>
+                        <span class="visually-hidden">{ strings::METRICS_PREVIOUS.fill(lang, &[("previous", &was)]) }</span>
                         <span aria-hidden="true">{ was }{ " → " }</span>
                     }
                     { format_thousands(*current) }

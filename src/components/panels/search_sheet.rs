@@ -130,7 +130,7 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
     let position = &start_labels[usize::from(*near_violation)];
     html! {
         <Sheet title={strings::SEARCH.get(lang)} class="search" {lang} on_intent={props.on_intent.clone()}>
-            <p class="note">{ strings::SEARCH_NOTE.fill(lang, &[("place", position)]) }</p>
+            <p class="note">{ strings::SEARCH_NOTE.fill(lang, &[("position", position)]) }</p>
             <div class="bounds">{ for BOUNDS.iter().enumerate().map(|(position, bound)| bound_field(position, bound, &inputs, lang)) }</div>
             { binary_select("disks", strings::SEARCH_DISKS, [strings::DISKS_IMMEDIATE.get(lang), strings::DISKS_PENDING.get(lang)], &pending_writes, lang) }
             if has_counterexample {

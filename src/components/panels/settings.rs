@@ -158,9 +158,9 @@ fn describe_valid_values(setting: &Setting, lang: Lang) -> String {
     match setting.kind {
         SettingKind::Number { min, max, .. } => format_bounds(strings::EXPECTED_NUMBER, bounds(min, max)),
         SettingKind::Range { min, max, .. } => format_bounds(strings::EXPECTED_RANGE, bounds(min, max)),
-        SettingKind::Choice { .. } | SettingKind::Rules { .. } => setting.expected(),
+        SettingKind::Choice { .. } | SettingKind::Rules { .. } => setting.expected(lang),
         SettingKind::FreeText { max_words, .. } => {
-            let args = [("most", &*max_words.to_string()), ("letters", &*MAX_WORD_LEN.to_string())];
+            let args = [("max", &*max_words.to_string()), ("letters", &*MAX_WORD_LEN.to_string())];
             strings::EXPECTED_PASSAGE.fill(lang, &args)
         }
     }

@@ -110,7 +110,7 @@ fn bar(kind: &MessageCounts, max_count: u64, lang: Lang) -> Html {
             ("sent", &format_thousands(tally.sent)),
             ("arrived", &format_thousands(tally.delivered)),
             ("lost", &format_thousands(tally.lost)),
-            ("flying", &format_thousands(kind.in_flight)),
+            ("in_flight", &format_thousands(kind.in_flight)),
         ],
     );
     let segment = |class: &'static str, from: f64, width: f64| {

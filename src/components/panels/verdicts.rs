@@ -219,10 +219,10 @@ mod tests {
         let label = |outcome: &PropertyVerdict, cursor| {
             verdict_label(outcome, PropertyKind::Always, cursor, Lang::En)
         };
-        assert_eq!(label(&violated, 213), "breaks at step 302");
-        assert_eq!(label(&violated, 302), "broken at step 302");
+        assert_eq!(label(&violated, 213), "will fail at step 302");
+        assert_eq!(label(&violated, 302), "violated at step 302");
         assert_eq!(label(&PropertyVerdict::Held, 0), "held");
-        assert_eq!(label(&PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous), 0), "open");
-        assert_eq!(label(&PropertyVerdict::GaveUp { step: 7, at_us: 0, states: 1 }, 9), "given up at step 7");
+        assert_eq!(label(&PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous), 0), "inconclusive");
+        assert_eq!(label(&PropertyVerdict::GaveUp { step: 7, at_us: 0, states: 1 }, 9), "gave up at step 7");
     }
 }

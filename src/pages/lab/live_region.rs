@@ -87,7 +87,7 @@ pub(super) fn describe_step(session: &Session, lang: Lang) -> String {
     };
     let actor = row.node.map(|node| format!("{node} ")).unwrap_or_default();
     let (number, time) = (step.to_string(), format_time(row.at_us));
-    let parts = [("step", number.as_str()), ("time", &time), ("who", &actor), ("words", &row.description)];
+    let parts = [("step", number.as_str()), ("time", &time), ("node", &actor), ("text", &row.description)];
     let description = strings::ANNOUNCE_STEP.fill(lang, &parts);
     let violations = format_violations(session, step, step, lang);
     if violations.is_empty() {

@@ -38,7 +38,7 @@ impl AssumptionViolation {
             Self::DisabledRule(rule) => strings::ASSUMPTION_RULE_DISABLED.fill(lang, &[("rule", rule)]),
             Self::Fault(kind) => fault_kind_label(kind).get(lang).to_owned(),
             Self::TooManyDown { down, max } => strings::ASSUMPTION_TOO_MANY_DOWN
-                .fill(lang, &[("down", &down.to_string()), ("most", &max.to_string())]),
+                .fill(lang, &[("down", &down.to_string()), ("max", &max.to_string())]),
         }
     }
 }

@@ -67,7 +67,7 @@ impl ExperimentError {
             Self::IncompatibleSettings(text) => text.get(lang).to_owned(),
             Self::TrialCount => {
                 let text = strings::EXPERIMENT_TRIAL_RANGE;
-                text.fill(lang, &[("most", &MAX_TRIALS.to_string())])
+                text.fill(lang, &[("max", &MAX_TRIALS.to_string())])
             }
         }
     }

@@ -120,7 +120,7 @@ impl Explorer {
             Symmetry::Off(reason) => {
                 let (reason, property) = asymmetry_text(reason);
                 let reason = reason.fill(lang, &[("property", property)]);
-                strings::SYMMETRY_OFF.fill(lang, &[("why", &reason)])
+                strings::SYMMETRY_OFF.fill(lang, &[("reason", &reason)])
             }
         }
     }
@@ -177,7 +177,7 @@ impl Explorer {
             reasons.push(strings::SEARCH_RUNNING.get(lang));
         }
         let reason = reasons.join(strings::CLAUSE_SEPARATOR.get(lang));
-        strings::SEARCH_NOT_EXHAUSTED.fill(lang, &[("why", &reason)])
+        strings::SEARCH_NOT_EXHAUSTED.fill(lang, &[("reason", &reason)])
     }
 }
 

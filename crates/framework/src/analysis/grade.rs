@@ -154,10 +154,10 @@ impl Rejection {
         match self {
             Self::Run(error) => error.message(lang),
             Self::Variant(expected, actual) => {
-                strings::GRADE_WRONG_VARIANT.fill(lang, &[("wanted", expected), ("given", actual)])
+                strings::GRADE_WRONG_VARIANT.fill(lang, &[("expected", expected), ("given", actual)])
             }
             Self::Seed(expected, actual) => strings::GRADE_WRONG_SEED
-                .fill(lang, &[("wanted", &expected.to_string()), ("given", &actual.to_string())]),
+                .fill(lang, &[("expected", &expected.to_string()), ("given", &actual.to_string())]),
             Self::Setting(key) => strings::GRADE_SETTING_CHANGED.fill(lang, &[("key", key)]),
             Self::AlteredStart => strings::GRADE_START_CHANGED.get(lang).to_owned(),
             Self::MissingFingerprint => strings::GRADE_NO_FINGERPRINT.get(lang).to_owned(),

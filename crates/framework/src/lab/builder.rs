@@ -35,9 +35,13 @@ pub fn parse_settings<'a>(
         let setting = schema.iter().find(|setting| setting.key == key).ok_or_else(|| {
             OpenError::UnknownSetting(key.to_owned(), schema.iter().map(|setting| setting.key).collect())
         })?;
-        let value = setting
-            .parse(text)
-            .ok_or_else(|| OpenError::BadSetting(setting.key, text.to_owned(), setting.expected_for(text)))?;
+        let value = setting.parse(text).ok_or_else(|| {
+            OpenError::BadSetting(
+                setting.key,
+                text.to_owned(),
+                Lang::ALL.map(|lang| setting.expected_for(text, lang)),
+            )
+        })?;
         settings.set(setting.key, value);
         explicit_keys.push(setting.key);
     }
@@ -45,7 +49,11 @@ pub fn parse_settings<'a>(
         let Some(limit) = setting.limit else { continue };
         let (value, max) = (settings.number(setting.key), settings.number(limit));
         if value > max && explicit_keys.contains(&setting.key) {
-            return Err(OpenError::BadSetting(setting.key, value.to_string(), format!("≤ {limit}={max}")));
+            return Err(OpenError::BadSetting(
+                setting.key,
+                value.to_string(),
+                Lang::ALL.map(|_| format!("≤ {limit}={max}")),
+            ));
         }
         settings.set(setting.key, SettingValue::Number(value.min(max)));
     }

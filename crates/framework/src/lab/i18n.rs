@@ -106,7 +106,9 @@ pub fn excerpt(text: &str) -> String {
 pub fn unknown_name_message(text: LocalizedText, word: &str, known: &[&str], lang: Lang) -> String {
     let message = text.fill(lang, &[("word", &excerpt(word))]);
     match closest_match(word, known.iter().copied()) {
-        Some(suggestion) => strings::WITH_SUGGESTION.fill(lang, &[("what", &message), ("near", suggestion)]),
+        Some(suggestion) => {
+            strings::WITH_SUGGESTION.fill(lang, &[("what", &message), ("suggestion", suggestion)])
+        }
         None => strings::WITH_KNOWN_NAMES.fill(lang, &[("what", &message), ("known", &known.join(" "))]),
     }
 }
@@ -221,19 +223,19 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
         Action::HealPartition(cut) => strings::ACTION_HEAL_PARTITION.fill(lang, &[("cut", &cut.to_string())]),
         Action::Latency { links, latency } => strings::ACTION_LATENCY.fill(
             lang,
-            &[("where", &links_label(*links, lang)), ("latency", &describe_latency(latency, lang))],
+            &[("links", &links_label(*links, lang)), ("latency", &describe_latency(latency, lang))],
         ),
         Action::Loss { links, probability_ppm } => strings::ACTION_LOSS.fill(
             lang,
-            &[("where", &links_label(*links, lang)), ("parts", &format_percent(*probability_ppm))],
+            &[("links", &links_label(*links, lang)), ("percent", &format_percent(*probability_ppm))],
         ),
         Action::Duplication { links, probability_ppm } => strings::ACTION_DUPLICATION.fill(
             lang,
-            &[("where", &links_label(*links, lang)), ("parts", &format_percent(*probability_ppm))],
+            &[("links", &links_label(*links, lang)), ("percent", &format_percent(*probability_ppm))],
         ),
         Action::Reordering { links, probability_ppm } => strings::ACTION_REORDERING.fill(
             lang,
-            &[("where", &links_label(*links, lang)), ("parts", &format_percent(*probability_ppm))],
+            &[("links", &links_label(*links, lang)), ("percent", &format_percent(*probability_ppm))],
         ),
         Action::Zone { zone, node_action } => describe_zone_action(*zone, *node_action, lang),
         Action::Restore => strings::ACTION_RESTORE.get(lang).to_owned(),
@@ -271,7 +273,7 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
         Action::Fire { .. } => strings::ACTION_FIRE.get(lang).to_owned(),
         Action::FinishWrite(_) => strings::ACTION_FINISH_WRITE.get(lang).to_owned(),
         Action::Pick { value, .. } => strings::ACTION_PICK.fill(lang, &[("value", &value.to_string())]),
-        Action::Command { tokens, .. } => strings::ACTION_COMMAND.fill(lang, &[("words", &tokens.join(" "))]),
+        Action::Command { tokens, .. } => strings::ACTION_COMMAND.fill(lang, &[("text", &tokens.join(" "))]),
     }
 }
 
@@ -291,7 +293,7 @@ fn format_percent(parts_ppm: u32) -> String {
     format!("{}{dot}{decimals} %", parts_ppm / 10_000)
 }
 
-/// Describes a latency distribution, such as `exponential, from 1000 µs, mean 4000 µs`.
+/// Describes a latency distribution, such as `exponential, min 1000 µs, mean 4000 µs`.
 fn describe_latency(latency: &Latency, lang: Lang) -> String {
     let (low_us, high_us) = (latency.range_us.start, latency.range_us.end);
     let text = match (latency.distribution, low_us == high_us) {
@@ -342,7 +344,7 @@ pub fn describe_active_fault(fault: &ActiveFault, lang: Lang) -> String {
 pub fn describe_syntax_error(error: &ParseError, lang: Lang) -> String {
     let position = (error.offset + 1).to_string();
     let message = describe_syntax_error_kind(&error.kind, lang);
-    strings::SYNTAX_ERROR_AT.fill(lang, &[("place", &position), ("what", &message)])
+    strings::SYNTAX_ERROR_AT.fill(lang, &[("position", &position), ("what", &message)])
 }
 
 /// Describes a syntax error in a run spec, without its position.
@@ -371,7 +373,7 @@ pub fn describe_syntax_error_kind(kind: &ParseErrorKind, lang: Lang) -> String {
         }
         ParseErrorKind::UnknownVerb(word, known) => match closest_match(word, known.iter().copied()) {
             Some(suggestion) => {
-                strings::SYNTAX_ACTION_SUGGESTION.fill(lang, &[("word", word), ("near", suggestion)])
+                strings::SYNTAX_ACTION_SUGGESTION.fill(lang, &[("word", word), ("suggestion", suggestion)])
             }
             None => strings::SYNTAX_UNKNOWN_ACTION.fill(lang, &[("word", word), ("known", &known.join(" "))]),
         },

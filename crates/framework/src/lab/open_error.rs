@@ -20,8 +20,8 @@ pub enum OpenError {
     UnknownVariant(String, Vec<&'static str>),
     /// An unknown setting key, and the variant's keys.
     UnknownSetting(String, Vec<&'static str>),
-    /// An invalid setting: its key, the given value and the expected form.
-    BadSetting(&'static str, String, String),
+    /// An invalid setting: its key, the given value and the expected form in each of [`Lang::ALL`].
+    BadSetting(&'static str, String, [String; Lang::ALL.len()]),
     /// An action names a node that the run does not have.
     UnknownNode(String, NodeId),
     /// An action names a zone (from 0) that the run does not have.
@@ -45,8 +45,10 @@ impl OpenError {
             Self::UnknownSetting(word, known) => {
                 unknown_name_message(strings::UNKNOWN_SETTING, word, known, lang)
             }
-            Self::BadSetting(key, value, expected) => strings::INVALID_SETTING
-                .fill(lang, &[("key", key), ("value", &excerpt(value)), ("expected", expected)]),
+            Self::BadSetting(key, value, expected) => strings::INVALID_SETTING.fill(
+                lang,
+                &[("key", key), ("value", &excerpt(value)), ("expected", &expected[lang as usize])],
+            ),
             Self::UnknownNode(action, node) => {
                 strings::ACTION_UNKNOWN_NODE.fill(lang, &[("action", action), ("node", &node.to_string())])
             }
@@ -86,7 +88,9 @@ impl LinkError {
     pub fn message(&self, lang: Lang) -> String {
         match self {
             Self::Version(word) => strings::LINK_FORMAT.fill(lang, &[("word", word)]),
-            Self::InvalidChar(at) => strings::LINK_CHARACTER.fill(lang, &[("place", &(at + 1).to_string())]),
+            Self::InvalidChar(at) => {
+                strings::LINK_CHARACTER.fill(lang, &[("position", &(at + 1).to_string())])
+            }
             Self::TooLong(limit) => strings::LINK_TOO_LONG.fill(lang, &[("limit", &limit.to_string())]),
             Self::Corrupt => strings::LINK_CORRUPT.get(lang).to_owned(),
         }

@@ -8,7 +8,7 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{DisabledRules, NodeId, Protocol};
 use faultscope_sim::{ClientWorkload, MakeCommand, ParseCommandError};
 
-use crate::lab::i18n::LocalizedText;
+use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::text_setting;
 use crate::lab::units::parse_duration_us;
 use crate::strings;
@@ -342,25 +342,30 @@ impl Setting {
     }
 
     /// Describes the input expected instead of the invalid `text`, with a suggestion if possible.
-    pub fn expected_for(&self, text: &str) -> String {
-        let expected = self.expected();
+    pub fn expected_for(&self, text: &str, lang: Lang) -> String {
+        let expected = self.expected(lang);
         if let SettingKind::FreeText { max_words, .. } = self.kind {
             let normalized = text_setting::parse(text);
             let (words, longest) =
                 (text_setting::word_count(&normalized), text_setting::longest_word_len(&normalized));
-            return match words as u64 <= max_words {
-                true => format!("words of 1..{} letters, not {longest}", text_setting::MAX_WORD_LEN),
-                false => format!("{expected}, not {words}"),
+            let (expected, actual) = if words as u64 <= max_words {
+                let max = text_setting::MAX_WORD_LEN.to_string();
+                (strings::EXPECTED_WORD_LENGTH.fill(lang, &[("max", &max)]), longest)
+            } else {
+                (expected, words)
             };
+            return strings::EXPECTED_AND_ACTUAL
+                .fill(lang, &[("expected", &expected), ("actual", &actual.to_string())]);
         }
         match self.suggestion(text) {
-            Some(suggestion) => format!("{expected}, {}={suggestion}?", self.key),
+            Some(suggestion) => strings::WITH_SUGGESTION
+                .fill(lang, &[("what", &expected), ("suggestion", &format!("{}={suggestion}", self.key))]),
             None => expected,
         }
     }
 
     /// Describes the valid values in a compact form, such as `1..9`.
-    pub fn expected(&self) -> String {
+    pub fn expected(&self, lang: Lang) -> String {
         let unit = match self.unit {
             Unit::Count => "",
             Unit::Micros => " µs",
@@ -368,12 +373,16 @@ impl Setting {
         };
         match self.kind {
             SettingKind::Number { min, max, .. } => format!("{min}..{max}{unit}"),
-            SettingKind::Range { min, max, .. } => format!("LOW-HIGH ({min}..{max}{unit})"),
+            SettingKind::Range { min, max, .. } => {
+                strings::EXPECTED_RANGE.fill(lang, &[("range", &format!("{min}..{max}{unit}"))])
+            }
             SettingKind::Choice { options } => {
                 options.iter().map(|(word, _)| *word).collect::<Vec<_>>().join(" | ")
             }
             SettingKind::Rules { ids } => format!("{NO_RULE} | {}", ids.join(" + ")),
-            SettingKind::FreeText { max_words, .. } => format!("0..{max_words} words"),
+            SettingKind::FreeText { max_words, .. } => {
+                strings::EXPECTED_WORDS.fill(lang, &[("max", &max_words.to_string())])
+            }
         }
     }
 }
@@ -835,7 +844,12 @@ mod tests {
             "a valid but implausibly small value should get a suggestion"
         );
         assert_eq!((latency.suggestion("0-0"), latency.suggestion("500-500")), (None, None));
-        assert!(timeout.expected_for("150-300").ends_with(" µs), timeout_us=150ms-300ms?"));
+        assert!(
+            timeout
+                .expected_for("150-300", Lang::En)
+                .ends_with(" µs); did you mean “timeout_us=150ms-300ms”?")
+        );
+        assert!(timeout.expected_for("150-300", Lang::Zh).starts_with("下限-上限"));
     }
 
     #[test]
@@ -849,7 +863,10 @@ mod tests {
         for (invalid, expected) in
             [(long.as_str(), "words of 1..60 letters, not 61"), ("a b c", "0..2 words, not 3")]
         {
-            assert_eq!((text.parse(invalid), text.expected_for(invalid).as_str()), (None, expected));
+            assert_eq!(
+                (text.parse(invalid), text.expected_for(invalid, Lang::En).as_str()),
+                (None, expected)
+            );
         }
     }
 }

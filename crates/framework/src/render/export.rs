@@ -163,7 +163,8 @@ pub fn diagram_svg(session: &Session, options: &RenderOptions, theme: Theme) -> 
 /// Appends violated assumptions to the title, because an exported image has no verdict panel.
 fn with_assumption_note(mut scene: Scene, session: &Session, until_us: u64, lang: Lang) -> Scene {
     if let Some(violated) = assumptions::summarize(&assumptions::violations(session, until_us), lang) {
-        scene.label = strings::SUMMARY_LABEL.fill(lang, &[("label", &scene.label), ("beyond", &violated)]);
+        scene.label =
+            strings::SUMMARY_LABEL.fill(lang, &[("label", &scene.label), ("assumptions", &violated)]);
     }
     scene
 }
@@ -552,7 +553,7 @@ impl Summary {
             .reportable_evidence()
             .map(|evidence| self.lab.describe_evidence(result.id, evidence, lang));
         if let Some(detail) = found.or_else(|| result.reason(lang)) {
-            line.push_str(&strings::SUMMARY_REASON.fill(lang, &[("why", &detail)]));
+            line.push_str(&strings::SUMMARY_REASON.fill(lang, &[("reason", &detail)]));
         }
         if !result.is_claimed {
             line.push_str(strings::SUMMARY_NOT_CLAIMED.get(lang));

@@ -198,11 +198,10 @@ impl LessonErrorKind {
             Self::Action(kind) => i18n::describe_syntax_error_kind(kind, lang),
             Self::ActsInThePast => strings::LESSON_ACTION_ORDER.get(lang).to_owned(),
             Self::Run(error) => error.message(lang),
-            Self::NotReached(predicate, step) => {
-                strings::LESSON_NOT_REACHED.fill(lang, &[("place", predicate), ("step", &step.to_string())])
-            }
+            Self::NotReached(predicate, step) => strings::LESSON_NOT_REACHED
+                .fill(lang, &[("condition", predicate), ("step", &step.to_string())]),
             Self::ClaimFails(predicate, step) => strings::LESSON_ASSERTION_FAILED
-                .fill(lang, &[("place", predicate), ("step", &step.to_string())]),
+                .fill(lang, &[("condition", predicate), ("step", &step.to_string())]),
             Self::SolutionFails => strings::LESSON_SOLUTION_FAILED.get(lang).to_owned(),
             Self::TrivialGoal => strings::LESSON_TRIVIAL_GOAL.get(lang).to_owned(),
         }

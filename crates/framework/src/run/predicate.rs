@@ -166,7 +166,7 @@ impl Predicate {
             && keyword == "as"
         {
             if !binding_token.text.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
-                return Err(ParsePredicateError::new(&binding_token.text, "a name of letters"));
+                return Err(ParsePredicateError::new(&binding_token.text, "as NAME (A-Z, a-z)"));
             }
             binding = Some(binding_token.text.clone());
             tokens = before;
@@ -587,7 +587,7 @@ fn parse_field(path: &str, tokens: &[Token]) -> Result<FieldTest, ParsePredicate
 fn field_test(path: &str, op: &Token, value: &Token) -> Result<FieldTest, ParsePredicateError> {
     let path: Vec<String> = path.split('.').map(str::to_owned).collect();
     if path.iter().any(String::is_empty) {
-        return Err(ParsePredicateError::new(&path.join("."), "FIELD or FIELD.KEY"));
+        return Err(ParsePredicateError::new(&path.join("."), "FIELD | FIELD.KEY"));
     }
     let parsed = match value.text.as_str() {
         text if value.is_quoted => Value::from(text),

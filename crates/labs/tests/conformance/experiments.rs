@@ -112,8 +112,8 @@ fn invalid_input_is_named_in_error() {
             .map(|error| error.message(Lang::En))
             .unwrap_or_default()
     };
-    assert!(error_for("nowhere", &[], None).contains("no experiment is called “nowhere”"));
-    assert!(error_for(id, &[("nothing", "1")], None).contains("no setting is called “nothing”"));
+    assert!(error_for("nowhere", &[], None).contains("unknown experiment “nowhere”"));
+    assert!(error_for(id, &[("nothing", "1")], None).contains("unknown setting “nothing”"));
     assert!(error_for(id, &[], Some(0)).contains("trials"));
     let setting = &(experiment(id).expect("the experiment should exist").settings)()[0];
     assert!(error_for(id, &[(setting.key, "?")], None).contains("=?: expected"));
@@ -121,6 +121,6 @@ fn invalid_input_is_named_in_error() {
     let milliseconds = [("election_timeout_us", "150-300")];
     for id in ["raft-downtime", "raft-wan"] {
         let message = error_for(id, &milliseconds, None);
-        assert!(message.contains("election_timeout_us=150ms-300ms?"), "{message}");
+        assert!(message.contains("did you mean “election_timeout_us=150ms-300ms”?"), "{message}");
     }
 }

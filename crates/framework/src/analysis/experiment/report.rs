@@ -229,7 +229,7 @@ impl SeriesReport {
             return total;
         }
         let text = strings::REPORT_TRIAL_COUNT;
-        text.fill(lang, &[("all", &total), ("unended", &self.censored.to_string())])
+        text.fill(lang, &[("all", &total), ("unfinished", &self.censored.to_string())])
     }
 
     fn json(&self) -> Value {
@@ -295,7 +295,7 @@ fn describe_comparison(
         ReferencePosition::Below => strings::REPORT_ABOVE_INTERVAL,
         ReferencePosition::Above => strings::REPORT_BELOW_INTERVAL,
     };
-    text.fill(lang, &[("apart", difference)])
+    text.fill(lang, &[("difference", difference)])
 }
 
 fn format_settings(experiment_run: &ExperimentRun) -> Vec<(&'static str, String)> {
@@ -368,8 +368,8 @@ mod tests {
             };
             series.row(&reported, Some(&estimate), Lang::En)[5].clone()
         };
-        assert_eq!(reference(5_200.0), "outside: measured 25.0 % more");
-        assert_eq!(reference(0.0), "outside: measured 6.5 ms more");
+        assert_eq!(reference(5_200.0), "outside: 25.0 % higher");
+        assert_eq!(reference(0.0), "outside: 6.5 ms higher");
     }
 
     #[test]

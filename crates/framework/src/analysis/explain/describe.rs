@@ -52,7 +52,7 @@ impl CauseSearch {
         } else {
             strings::EXPLAIN_ALL_ONLY_DELAY
         };
-        let later = text.fill(lang, &[("said", &description), ("time", &format_millis(later_us))]);
+        let later = text.fill(lang, &[("cause", &description), ("time", &format_millis(later_us))]);
         to_sentence(&later, lang)
     }
 
@@ -121,7 +121,7 @@ impl CauseSearch {
         }
         let notes: Vec<String> = step.notes.iter().map(|note| variant.describe_note(note, lang)).collect();
         let notes = notes.join(strings::CLAUSE_SEPARATOR.get(lang));
-        strings::EXPLAIN_WITH_NOTES.fill(lang, &[("said", &description), ("notes", &notes)])
+        strings::EXPLAIN_WITH_NOTES.fill(lang, &[("cause", &description), ("notes", &notes)])
     }
 
     fn describe_setting(&self, key: &str, lang: Lang) -> String {

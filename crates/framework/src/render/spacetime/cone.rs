@@ -73,7 +73,7 @@ pub fn describe_cone(session: &Session, step: u64, cone: &CausalCone, lang: Lang
         lang,
         &[
             ("step", &format_thousands(step)),
-            ("who", &node_label),
+            ("node", &node_label),
             ("what", &description),
             ("past", &format_thousands(cone.past.len() as u64)),
             ("future", &format_thousands(cone.future.len() as u64)),

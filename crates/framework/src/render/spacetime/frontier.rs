@@ -162,7 +162,7 @@ impl CutState {
         let sum = self.totals.map(|(held, in_flight)| {
             let values = [held, in_flight, held + in_flight].map(|number| number.to_string());
             strings::CUT_TOTAL
-                .fill(lang, &[("held", &values[0]), ("moving", &values[1]), ("sum", &values[2])])
+                .fill(lang, &[("held", &values[0]), ("in_flight", &values[1]), ("sum", &values[2])])
         });
         let consistency = match self.orphans.first() {
             None => strings::CUT_CONSISTENT.get(lang).to_owned(),
