@@ -21,27 +21,9 @@ pub mod recovery;
 pub mod replication;
 pub mod ring;
 pub mod saga;
+#[cfg(test)]
+mod testing;
 
 #[cfg(not(target_family = "wasm"))]
 pub use catalogue::LABS;
 pub use catalogue::{LAB_SUMMARIES, LabSummary, LoadError, bench, lab, open, open_spec};
-
-/// Returns the seeds for an oracle test: `default_count` of them, unless `FAULTSCOPE_ORACLE_SEEDS` sets the
-/// count.
-#[cfg(test)]
-pub(crate) fn oracle_seeds(default_count: u64) -> std::ops::Range<u64> {
-    let count = std::env::var("FAULTSCOPE_ORACLE_SEEDS").ok().and_then(|seeds| seeds.parse().ok());
-    1_000..1_000 + count.unwrap_or(default_count)
-}
-
-/// Returns the safety and liveness properties that a run violates within `seconds`.
-#[cfg(test)]
-pub(crate) fn violated_properties(spec: &str, seconds: u64) -> Vec<&'static str> {
-    let mut session = open(spec).expect("the stored run should open");
-    session.play_ahead(seconds * 1_000_000, 500_000);
-    let properties = session.properties().iter();
-    let violated = properties.filter(|property| {
-        faultscope_framework::analysis::verdict::for_session(&session, property).is_violated()
-    });
-    violated.map(|property| property.id).collect()
-}

@@ -9,17 +9,10 @@ use faultscope_protocol::balance::{Balance, Message, Note, Rule};
 use faultscope_sim::{MonitorStatus, Status, StepKind};
 
 use super::LAB;
-use crate::oracle_seeds;
+use crate::testing::{observe, oracle_seeds, violated_invariants};
 
 fn violated_properties(spec: &str) -> BTreeSet<&'static str> {
-    let mut session = crate::open(spec).expect("the run spec should open");
-    session.play_ahead(20_000_000, 200_000);
-    session
-        .properties()
-        .iter()
-        .filter(|property| property.is_violated())
-        .map(|property| property.id)
-        .collect()
+    violated_invariants(spec, 20).into_iter().collect()
 }
 
 #[test]
@@ -76,10 +69,8 @@ struct Oracle {
 
 impl Oracle {
     fn from_run_spec(spec: &str) -> Self {
-        let mut session = crate::open(spec).expect("the run spec should open");
-        session.play_ahead(8_000_000, u64::MAX);
         let mut oracle = Self::default();
-        session.run().replay(1, session.len(), |state, step| {
+        observe(spec, 8_000_000, |state, step| {
             let Some(id) = step.node else { return };
             if matches!(step.kind, StepKind::Crash | StepKind::Restart) {
                 oracle.outstanding.retain(|(client, _)| *client != id);

@@ -10,18 +10,17 @@ use faultscope_protocol::commit::{
     Decision, Message, Note, ParticipantRecord, Reply, Rule, Stable, TransactionId,
 };
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
+use faultscope_testing::by_tier;
 use serde_json::Value;
 
 use super::LAB;
 use super::node_view::{epoch_to_transaction, transaction_to_epoch};
-use crate::oracle_seeds;
+use crate::testing::{observe, oracle_seeds, random_trial};
 
 /// Checks one run with default settings and faults generated from `seed`.
 fn check_seed(variant: &str, seed: u64) -> TrialResult {
     let variant = LAB.variant(variant).expect("the variant should exist");
-    let settings = Settings::defaults(&variant.settings());
-    Trial { lab: &LAB, variant, settings, seed, faults: Faults::Random(seed), until_us: 12_000_000 }
-        .evaluate()
+    random_trial(&LAB, variant, seed, 12_000_000).evaluate()
 }
 
 /// Runs to `until_us` and returns the IDs of violated *always*, unmet *eventually* and observed *sometimes*
@@ -57,7 +56,7 @@ fn two_phase_commit_holds_under_every_fault() {
 #[test]
 fn other_correct_variants_hold_under_their_assumptions() {
     for name in ["2pc-cooperative", "3pc", "paxos-commit"] {
-        for seed in 100..130 {
+        for seed in 100..100 + by_tier(4, 30, 30) {
             for result in check_seed(name, seed).properties {
                 assert!(!result.is_violated(), "{name}, seed {seed}: {result:?}");
             }
@@ -168,7 +167,7 @@ fn trace_states_suffice_to_check_agreement() {
             .map(|(transaction, _)| transaction)
             .collect()
     };
-    for seed in 0..20 {
+    for seed in 0..by_tier(4, 20, 20) {
         let spec = check_seed("2pc", seed).run.to_string();
         assert_eq!(conflicts(&spec), BTreeSet::new(), "{spec}");
     }
@@ -190,10 +189,8 @@ struct DiskOracle {
 
 impl DiskOracle {
     fn from_run(spec: &str, until_us: u64) -> Self {
-        let mut session = crate::open(spec).expect("the run spec should parse");
-        session.play_ahead(until_us, u64::MAX);
         let mut oracle = Self::default();
-        session.run().replay(1, session.len(), |moment, step| {
+        let run = observe(spec, until_us, |moment, step| {
             let Some(node) = step.node.and_then(|id| moment.world.node(id)) else { return };
             oracle.scan_disk(node);
             for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
@@ -214,8 +211,7 @@ impl DiskOracle {
                 _ => {}
             }
         });
-        session.seek_step(session.len());
-        for node in session.world().servers() {
+        for node in run.head().world.servers() {
             if let Some(Stable::Participant(disk)) = node.durable() {
                 oracle.change += disk.balances.values().map(|balance| balance - 100).sum::<i64>();
             }

@@ -9,17 +9,10 @@ use faultscope_protocol::detector::{Message, Note, Rule, monitor};
 use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction, Status, Step, StepKind, World};
 
 use super::LAB;
-use crate::oracle_seeds;
+use crate::testing::{oracle_seeds, violated_invariants};
 
 fn violated_properties(spec: &str) -> BTreeSet<&'static str> {
-    let mut session = crate::open(spec).expect("the run spec should open");
-    session.play_ahead(12_000_000, 200_000);
-    session
-        .properties()
-        .iter()
-        .filter(|property| property.is_violated())
-        .map(|property| property.id)
-        .collect()
+    violated_invariants(spec, 12).into_iter().collect()
 }
 
 #[test]

@@ -10,6 +10,7 @@ use super::LAB;
 use super::state::{leader_view, tie_ppm};
 use super::variants::{HERD_RUN, PAIRWISE_RUN, PARTITION_RUN, SINGLE_ZNODE_RUN, TIE_RUN};
 use crate::lock::coordination::committed_by_disks;
+use crate::testing::violated_invariants;
 
 fn play(spec: &str, until_us: u64) -> Session {
     let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
@@ -18,13 +19,7 @@ fn play(spec: &str, until_us: u64) -> Session {
 }
 
 fn violations(spec: &str) -> Vec<&'static str> {
-    let session = play(spec, 4_000_000);
-    session
-        .properties()
-        .iter()
-        .filter(|property| property.is_violated())
-        .map(|property| property.id)
-        .collect()
+    violated_invariants(spec, 4)
 }
 
 /// Returns the number of messages sent, by message name.

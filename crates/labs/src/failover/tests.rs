@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, Trial};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::failover::{Message, Reply, Rule, Stable, View};
 use faultscope_protocol::replication::Write;
@@ -12,17 +11,18 @@ use faultscope_sim::{MonitorStatus, Step, StepKind, World};
 use super::LAB;
 use super::state::{outage_phases, site_of};
 use super::variants::{LOST_WRITE_RUN, SPLIT_BRAIN_RUN};
-use crate::{oracle_seeds, violated_properties};
+use crate::testing::{assert_only_flawed_variants_fail, observe, oracle_trials};
 
 #[test]
 fn counterexamples_violate_only_naive_variants() {
-    for (spec, variant, property) in [
-        (LOST_WRITE_RUN, "active-passive-async", "acknowledged-survive"),
-        (SPLIT_BRAIN_RUN, "two-sites", "one-active"),
-    ] {
-        assert!(violated_properties(spec, 10).contains(&property), "{variant}");
-        assert_eq!(violated_properties(&spec.replace(variant, "witness"), 10), Vec::<&str>::new(), "{spec}");
-    }
+    assert_only_flawed_variants_fail(
+        "witness",
+        10,
+        &[
+            (LOST_WRITE_RUN, "active-passive-async", "acknowledged-survive"),
+            (SPLIT_BRAIN_RUN, "two-sites", "one-active"),
+        ],
+    );
 }
 
 /// The phases that the new active site records on its own clock match those that the monitor observes.
@@ -121,31 +121,24 @@ fn contains_write(disk: &Stable, write: Write) -> bool {
 #[test]
 fn monitors_agree_with_oracle() {
     let mut seen = BTreeSet::new();
-    for variant in LAB.variants {
-        for seed in oracle_seeds(8) {
-            let settings = Settings::defaults(&variant.settings());
-            let faults = Faults::Random(seed);
-            let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 8_000_000 };
-            let result = trial.evaluate();
-            let spec = result.run.to_string();
-            let mut session = crate::open(&spec).expect("the run spec should open");
-            session.play_ahead(8_000_000, u64::MAX);
-            let mut oracle = Oracle::default();
-            session.run().replay(1, session.len(), |state, step| oracle.observe(&state.world, step));
-            assert!(oracle.acknowledged.len() > 10, "{spec}");
-            for id in ["acknowledged-survive", "one-active"] {
-                let is_violated =
-                    result.properties.iter().any(|property| property.id == id && property.is_violated());
-                // A second active site that acknowledges nothing is invisible to clients, and so to the
-                // oracle.
-                let oracle_may_miss = id == "one-active" && is_violated;
-                assert!(
-                    oracle.violated.contains(id) == is_violated || oracle_may_miss,
-                    "{id} {is_violated}: {spec}"
-                );
-            }
-            seen.extend(oracle.violated);
+    for trial in oracle_trials(&LAB, 8, 8_000_000) {
+        let result = trial.evaluate();
+        let spec = result.run.to_string();
+        let mut oracle = Oracle::default();
+        observe(&spec, 8_000_000, |state, step| oracle.observe(&state.world, step));
+        assert!(oracle.acknowledged.len() > 10, "{spec}");
+        for id in ["acknowledged-survive", "one-active"] {
+            let is_violated =
+                result.properties.iter().any(|property| property.id == id && property.is_violated());
+            // A second active site that acknowledges nothing is invisible to clients, and so to the
+            // oracle.
+            let oracle_may_miss = id == "one-active" && is_violated;
+            assert!(
+                oracle.violated.contains(id) == is_violated || oracle_may_miss,
+                "{id} {is_violated}: {spec}"
+            );
         }
+        seen.extend(oracle.violated);
     }
     assert_eq!(seen, BTreeSet::from(["acknowledged-survive", "one-active"]));
 }

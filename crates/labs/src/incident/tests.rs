@@ -17,16 +17,18 @@ use faultscope_sim::{Action, ActiveFault, KeyedRandom, StepKind};
 use super::LAB;
 use super::state::monitor;
 use super::variants::{NO_REDUNDANCY_RUN, WRONG_BLAME_RUN};
-use crate::{oracle_seeds, violated_properties};
+use crate::testing::{assert_only_flawed_variants_fail, oracle_seeds, violated_properties};
 
 #[test]
 fn counterexamples_violate_only_naive_variants() {
-    for (spec, variant, property) in
-        [(NO_REDUNDANCY_RUN, "no-redundancy", "masked"), (WRONG_BLAME_RUN, "blames-the-victim", "right-one")]
-    {
-        assert!(violated_properties(spec, 10).contains(&property), "{variant}");
-        assert_eq!(violated_properties(&spec.replace(variant, "whole"), 10), Vec::<&str>::new(), "{spec}");
-    }
+    assert_only_flawed_variants_fail(
+        "whole",
+        10,
+        &[
+            (NO_REDUNDANCY_RUN, "no-redundancy", "masked"),
+            (WRONG_BLAME_RUN, "blames-the-victim", "right-one"),
+        ],
+    );
 }
 
 #[test]
@@ -87,7 +89,7 @@ fn monitors_agree_with_oracle() {
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: TRIAL_US };
             let single_crash =
                 format!("incident:{};r1;s{seed};@{}crash.n3", variant.info().id, 1_000_000 + seed * 997);
-            for spec in [trial.evaluate().run.to_string(), single_crash] {
+            for spec in [trial.spec().to_string(), single_crash] {
                 let is_violated = violated_properties(&spec, TRIAL_US / 1_000_000).contains(&"masked");
                 let oracle = Oracle::from_run_spec(&spec, needed_us);
                 assert!(!oracle.must_be_violated || is_violated, "the monitor missed a violation: {spec}");

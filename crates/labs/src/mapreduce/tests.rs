@@ -3,8 +3,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_framework::analysis::check::{Faults, Trial};
-use faultscope_framework::analysis::verdict;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::tool::ToolError;
 use faultscope_protocol::mapreduce::{BlockId, Message, Params, Rule, Stable};
@@ -12,14 +10,11 @@ use faultscope_sim::{Step, World};
 
 use super::LAB;
 use super::variants::{LINES_NOT_WORDS, LOST_MAP_OUTPUT, ONE_RACK, TWO_WRITERS};
-use crate::oracle_seeds;
+use crate::testing::{observe, oracle_seeds, random_trial, violated_properties};
 
 /// Returns the properties that a run violates within `seconds`.
 fn violations(spec: &str, seconds: u64) -> BTreeSet<&'static str> {
-    let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-    session.play_ahead(seconds * 1_000_000, 500_000);
-    let properties = session.properties().iter();
-    properties.filter(|it| verdict::for_session(&session, it).is_violated()).map(|it| it.id).collect()
+    violated_properties(spec, seconds).into_iter().collect()
 }
 
 #[test]
@@ -176,21 +171,11 @@ fn verdicts_match_disk_oracle() {
         let variant = LAB.variant(id).expect("the variant should exist");
         let mut jobs = 0;
         for seed in oracle_seeds(8) {
-            let settings = Settings::defaults(&variant.settings());
-            let trial = Trial {
-                lab: &LAB,
-                variant,
-                settings,
-                seed,
-                faults: Faults::Random(seed),
-                until_us: 8_000_000,
-            };
+            let trial = random_trial(&LAB, variant, seed, 8_000_000);
             let report = trial.evaluate();
             let text = report.run.to_string();
-            let mut session = crate::open(&text).expect("the run spec should parse");
-            session.play_ahead(8_000_000, u64::MAX);
             let mut oracle = DiskOracle::default();
-            session.run().replay(1, session.len(), |moment, step| oracle.observe(&moment.world, step));
+            observe(&text, 8_000_000, |moment, step| oracle.observe(&moment.world, step));
             let checked = report
                 .properties
                 .iter()

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, Trial};
 use faultscope_framework::lab::builder::build_config;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::paxos::{self, Ballot, Message, Reply, Stable, Vote, multi};
@@ -15,17 +14,10 @@ use super::LAB;
 use super::properties::{ValidityState, validity};
 use super::state::{ballot_epoch, epoch_label};
 use super::variants::{CROSS_BALLOT_COUNT_RUN, FORGETFUL_ACCEPTOR_RUN};
-use crate::oracle_seeds;
+use crate::testing::{observe, oracle_trials, violated_invariants};
 
 fn violations(spec: &str) -> Vec<&'static str> {
-    let mut session = crate::open(spec).expect("the run spec should parse");
-    session.play_ahead(3_000_000, 100_000);
-    session
-        .properties()
-        .iter()
-        .filter(|property| property.is_violated())
-        .map(|property| property.id)
-        .collect()
+    violated_invariants(spec, 3)
 }
 
 #[test]
@@ -63,10 +55,8 @@ struct DiskOracle {
 
 impl DiskOracle {
     fn from_run(spec: &str) -> Self {
-        let mut session = crate::open(spec).expect("the run spec should parse");
-        session.play_ahead(8_000_000, u64::MAX);
         let mut oracle = Self::default();
-        session.run().replay(1, session.len(), |state, step| {
+        observe(spec, 8_000_000, |state, step| {
             let Some(node) = step.node.and_then(|id| state.world.node(id)) else { return };
             if spec.starts_with("paxos:multi") {
                 oracle.observe_multi(node, step);
@@ -161,28 +151,23 @@ impl DiskOracle {
 #[test]
 fn monitors_agree_with_disk_oracle() {
     let mut seen = BTreeSet::new();
-    for variant in LAB.variants {
-        for seed in oracle_seeds(10) {
-            let settings = Settings::defaults(&variant.settings());
-            let faults = Faults::Random(seed);
-            let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 8_000_000 };
-            let result = trial.evaluate();
-            let spec = result.run.to_string();
-            let oracle = DiskOracle::from_run(&spec);
-            assert!(oracle.chosen.len() > 5, "{spec}");
-            for id in ["agreement", "promise-kept", "learned-is-chosen"] {
-                let is_violated =
-                    result.properties.iter().any(|property| property.id == id && property.is_violated());
-                // A proposer can learn an unchosen value without persisting or reporting it, which the oracle
-                // cannot see.
-                let may_be_unobservable = id == "learned-is-chosen" && is_violated;
-                assert!(
-                    oracle.violated.contains(id) == is_violated || may_be_unobservable,
-                    "{id} {is_violated}: {spec}"
-                );
-            }
-            seen.extend(oracle.violated);
+    for trial in oracle_trials(&LAB, 10, 8_000_000) {
+        let result = trial.evaluate();
+        let spec = result.run.to_string();
+        let oracle = DiskOracle::from_run(&spec);
+        assert!(oracle.chosen.len() > 5, "{spec}");
+        for id in ["agreement", "promise-kept", "learned-is-chosen"] {
+            let is_violated =
+                result.properties.iter().any(|property| property.id == id && property.is_violated());
+            // A proposer can learn an unchosen value without persisting or reporting it, which the oracle
+            // cannot see.
+            let may_be_unobservable = id == "learned-is-chosen" && is_violated;
+            assert!(
+                oracle.violated.contains(id) == is_violated || may_be_unobservable,
+                "{id} {is_violated}: {spec}"
+            );
         }
+        seen.extend(oracle.violated);
     }
     assert!(seen.contains("agreement"));
     for (spec, expected) in

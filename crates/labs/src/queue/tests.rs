@@ -15,7 +15,7 @@ use faultscope_sim::{Payload, StepKind};
 use serde_json::Value;
 
 use super::LAB;
-use crate::oracle_seeds;
+use crate::testing::oracle_seeds;
 
 const UNTIL_US: u64 = 14_000_000;
 

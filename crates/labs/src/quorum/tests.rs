@@ -4,14 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::{NodeId, Outcome, Reply as _};
-use faultscope_framework::analysis::check::{Faults, Trial};
-use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::quorum::{Command, Message, Quorum, Reply, Rule, Stable};
 use faultscope_sim::{MonitorStatus, SimState, Step, StepKind};
 
 use super::LAB;
 use super::variants::{DISJOINT_QUORUMS, MISSED_WRITE, SKEWED_CLOCK, SLOPPY_WRITE};
-use crate::oracle_seeds;
+use crate::testing::{observe, oracle_trials};
 
 fn triggered_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
     let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
@@ -61,10 +59,8 @@ struct History {
 
 impl History {
     fn from_spec(spec: &str) -> Self {
-        let mut session = crate::open(spec).expect("the run spec should parse");
-        session.play_ahead(8_000_000, u64::MAX);
         let mut history = Self::default();
-        session.run().replay(1, session.len(), |state, step| history.observe(state, step));
+        observe(spec, 8_000_000, |state, step| history.observe(state, step));
         history
     }
 
@@ -146,23 +142,17 @@ impl History {
 #[test]
 fn verdicts_match_history_oracle() {
     let mut seen = BTreeSet::new();
-    for variant in LAB.variants {
-        for seed in oracle_seeds(8) {
-            let settings = Settings::defaults(&variant.settings());
-            let faults = Faults::Random(seed);
-            let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 8_000_000 };
-            let result = trial.evaluate();
-            let spec = result.run.to_string();
-            let history = History::from_spec(&spec);
-            assert!(history.calls.len() > 50, "{spec}");
-            for (id, expected) in [("fresh", history.has_stale_read()), ("no-update-lost", history.has_lost)]
-            {
-                let Some(checked) = result.properties.iter().find(|checked| checked.id == id) else {
-                    continue;
-                };
-                assert_eq!(checked.is_violated(), expected, "{id}: {spec}");
-                seen.extend(expected.then_some((id, variant.info().id)));
-            }
+    for trial in oracle_trials(&LAB, 8, 8_000_000) {
+        let result = trial.evaluate();
+        let spec = result.run.to_string();
+        let history = History::from_spec(&spec);
+        assert!(history.calls.len() > 50, "{spec}");
+        for (id, expected) in [("fresh", history.has_stale_read()), ("no-update-lost", history.has_lost)] {
+            let Some(checked) = result.properties.iter().find(|checked| checked.id == id) else {
+                continue;
+            };
+            assert_eq!(checked.is_violated(), expected, "{id}: {spec}");
+            seen.extend(expected.then_some((id, trial.variant.info().id)));
         }
     }
     for violated in [("fresh", "weak"), ("fresh", "no-versions"), ("no-update-lost", "lww")] {

@@ -10,6 +10,7 @@ use faultscope_protocol::raft::{Op, Raft};
 use faultscope_sim::{MonitorStatus, Run};
 
 use super::{LAB, elections};
+use crate::testing::violated_invariants;
 
 fn violations_under_nemesis(variant: &str, seed: u64, until_us: u64) -> Vec<(&'static str, u64)> {
     let variant = LAB.variant(variant).expect("the variant should exist");
@@ -58,14 +59,7 @@ fn no_log_check_violates_linearizability() {
 }
 
 fn violations(spec: &str) -> Vec<&'static str> {
-    let mut session = crate::open(spec).expect("the run spec should parse");
-    session.play_ahead(3_000_000, 100_000);
-    session
-        .properties()
-        .iter()
-        .filter(|property| property.is_violated())
-        .map(|property| property.id)
-        .collect()
+    violated_invariants(spec, 3)
 }
 
 #[test]

@@ -3,15 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, Trial};
-use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::recovery::{Message, Note, Order, Reply, Rule};
 use faultscope_sim::{Action, MonitorStatus, Payload, Step, StepKind};
 
 use super::LAB;
 use super::state::branch;
 use super::variants::{DOMINO_RUN, ORPHAN_RUN};
-use crate::oracle_seeds;
+use crate::testing::oracle_trials;
 
 fn triggered_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
     let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
@@ -120,44 +118,37 @@ impl Oracle {
 #[test]
 fn monitors_agree_with_oracle() {
     let mut seen = BTreeSet::new();
-    for variant in LAB.variants {
-        for seed in oracle_seeds(12) {
-            let settings = Settings::defaults(&variant.settings());
-            let faults = Faults::Random(seed);
-            let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 8_000_000 };
-            let mut spec = trial.evaluate().run;
-            // Bound the workload and remove client crashes, so that every order is answered.
-            spec.settings.push(("commands".to_owned(), "30".to_owned()));
-            spec.actions.retain(
-                |scheduled| !matches!(scheduled.action, Action::Crash { node, .. } if node.is_client()),
-            );
-            let mut session = crate::open_spec(&spec).expect("the run spec should open");
-            session.play_ahead(20_000_000, u64::MAX);
-            let mut oracle = Oracle::default();
-            session.run().replay(1, session.len(), |_, step| oracle.observe(step));
-            assert!(oracle.pending_orders.is_empty() && oracle.receipts.len() == 6, "{spec}");
-            let world = &session.run().head().world;
-            let branches: Vec<_> =
-                world.servers().filter_map(|node| Some((node.id, branch(node)?))).collect();
-            let money: u32 = branches.iter().map(|(_, branch)| branch.account.balance).sum();
-            let is_violated = |id: &str| {
-                let found = session.properties().iter().find(|property| property.id == id);
-                found.is_some_and(faultscope_sim::Property::is_violated)
-            };
-            assert!(money == 300 || is_violated("no-orphan"), "{spec}: {money}");
-            let is_forgotten = branches.iter().any(|(from, branch)| {
-                let receipts = oracle.receipts.iter().filter(|((sender, _), _)| sender == from);
-                receipts.into_iter().any(|((_, to), &receipt)| branch.account.link(*to).sent < receipt)
-            });
-            assert!(oracle.sums.iter().all(|&sum| sum == 300), "{spec}: {:?}", oracle.sums);
-            for (id, expected) in [
-                ("answers-kept", is_forgotten),
-                ("no-orphan", oracle.has_orphan),
-                ("permanent-kept", oracle.lost_permanent_checkpoint),
-            ] {
-                assert_eq!(is_violated(id), expected, "{id}: {spec}");
-                seen.extend(expected.then_some((id, variant.info().id)));
-            }
+    for trial in oracle_trials(&LAB, 12, 8_000_000) {
+        let mut spec = trial.spec();
+        // Bound the workload and remove client crashes, so that every order is answered.
+        spec.settings.push(("commands".to_owned(), "30".to_owned()));
+        spec.actions
+            .retain(|scheduled| !matches!(scheduled.action, Action::Crash { node, .. } if node.is_client()));
+        let mut session = crate::open_spec(&spec).expect("the run spec should open");
+        session.play_ahead(20_000_000, u64::MAX);
+        let mut oracle = Oracle::default();
+        session.run().replay(1, session.len(), |_, step| oracle.observe(step));
+        assert!(oracle.pending_orders.is_empty() && oracle.receipts.len() == 6, "{spec}");
+        let world = &session.run().head().world;
+        let branches: Vec<_> = world.servers().filter_map(|node| Some((node.id, branch(node)?))).collect();
+        let money: u32 = branches.iter().map(|(_, branch)| branch.account.balance).sum();
+        let is_violated = |id: &str| {
+            let found = session.properties().iter().find(|property| property.id == id);
+            found.is_some_and(faultscope_sim::Property::is_violated)
+        };
+        assert!(money == 300 || is_violated("no-orphan"), "{spec}: {money}");
+        let is_forgotten = branches.iter().any(|(from, branch)| {
+            let receipts = oracle.receipts.iter().filter(|((sender, _), _)| sender == from);
+            receipts.into_iter().any(|((_, to), &receipt)| branch.account.link(*to).sent < receipt)
+        });
+        assert!(oracle.sums.iter().all(|&sum| sum == 300), "{spec}: {:?}", oracle.sums);
+        for (id, expected) in [
+            ("answers-kept", is_forgotten),
+            ("no-orphan", oracle.has_orphan),
+            ("permanent-kept", oracle.lost_permanent_checkpoint),
+        ] {
+            assert_eq!(is_violated(id), expected, "{id}: {spec}");
+            seen.extend(expected.then_some((id, trial.variant.info().id)));
         }
     }
     let naive =

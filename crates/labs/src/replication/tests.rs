@@ -4,7 +4,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, Trial};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::replication::{Message, Reply, Rule, Stable, Write};
 use faultscope_sim::{Step, StepKind, World};
@@ -14,24 +13,22 @@ use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 use super::LAB;
 use super::experiments::REPLICA_LAG;
 use super::variants::{DEGRADED, FALSE_SUSPICION, LOST_WRITE, TWO_WRITERS};
-use crate::{oracle_seeds, violated_properties};
+use crate::testing::{
+    assert_only_flawed_variants_fail, observe, oracle_trials, random_trial, violated_properties,
+};
 
 #[test]
 fn counterexamples_violate_only_flawed_variants() {
-    for (spec, variant, property) in [
-        (LOST_WRITE, "async", "acknowledged-survive"),
-        (DEGRADED, "semi-sync", "acknowledged-survive"),
-        (TWO_WRITERS, "no-fencing", "one-writer"),
-        (FALSE_SUSPICION, "pull-copy", "caught-up"),
-    ] {
-        let violated = violated_properties(spec, 14);
-        assert!(violated.contains(&property), "{variant}: {violated:?}");
-        assert_eq!(
-            violated_properties(&spec.replace(variant, "quorum-ack"), 14),
-            Vec::<&str>::new(),
-            "{spec}"
-        );
-    }
+    assert_only_flawed_variants_fail(
+        "quorum-ack",
+        14,
+        &[
+            (LOST_WRITE, "async", "acknowledged-survive"),
+            (DEGRADED, "semi-sync", "acknowledged-survive"),
+            (TWO_WRITERS, "no-fencing", "one-writer"),
+            (FALSE_SUSPICION, "pull-copy", "caught-up"),
+        ],
+    );
 }
 
 /// With one standby confirming and one consulted, the sets need not intersect, and the variant's constraint
@@ -106,30 +103,23 @@ fn has_write(disk: &Stable, write: Write) -> bool {
 #[test]
 fn verdicts_match_disk_oracle() {
     let mut seen = BTreeSet::new();
-    for variant in LAB.variants {
-        for seed in oracle_seeds(8) {
-            let settings = Settings::defaults(&variant.settings());
-            let faults = Faults::Random(seed);
-            let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 8_000_000 };
-            let result = trial.evaluate();
-            let spec = result.run.to_string();
-            let mut session = crate::open(&spec).expect("the run spec should parse");
-            session.play_ahead(8_000_000, u64::MAX);
-            let mut oracle = DiskOracle::default();
-            session.run().replay(1, session.len(), |state, step| oracle.observe(&state.world, step));
-            assert!(oracle.acked.len() > 20, "{spec}");
-            for id in ["acknowledged-survive", "one-writer"] {
-                let is_violated =
-                    result.properties.iter().any(|checked| checked.id == id && checked.is_violated());
-                // The oracle misses a server that accepts a write and crashes before acknowledging it.
-                let oracle_may_miss = id == "one-writer" && is_violated;
-                assert!(
-                    oracle.violated.contains(id) == is_violated || oracle_may_miss,
-                    "{id} {is_violated}: {spec}"
-                );
-            }
-            seen.extend(oracle.violated);
+    for trial in oracle_trials(&LAB, 8, 8_000_000) {
+        let result = trial.evaluate();
+        let spec = result.run.to_string();
+        let mut oracle = DiskOracle::default();
+        observe(&spec, 8_000_000, |state, step| oracle.observe(&state.world, step));
+        assert!(oracle.acked.len() > 20, "{spec}");
+        for id in ["acknowledged-survive", "one-writer"] {
+            let is_violated =
+                result.properties.iter().any(|checked| checked.id == id && checked.is_violated());
+            // The oracle misses a server that accepts a write and crashes before acknowledging it.
+            let oracle_may_miss = id == "one-writer" && is_violated;
+            assert!(
+                oracle.violated.contains(id) == is_violated || oracle_may_miss,
+                "{id} {is_violated}: {spec}"
+            );
         }
+        seen.extend(oracle.violated);
     }
     assert_eq!(seen, BTreeSet::from(["acknowledged-survive", "one-writer"]));
 }
@@ -180,9 +170,7 @@ fn primary_reads_verdict_matches_stateright() {
     let variant = LAB.variant("sync").expect("the variant should exist");
     let mut all_reads = 0;
     for seed in 0..12 {
-        let settings = Settings::defaults(&variant.settings());
-        let trial =
-            Trial { lab: &LAB, variant, settings, seed, faults: Faults::Random(seed), until_us: 6_000_000 };
+        let trial = random_trial(&LAB, variant, seed, 6_000_000);
         let result = trial.evaluate();
         let (is_linearizable, reads) = check_with_stateright(&result.run.to_string(), trial.until_us);
         assert!(is_linearizable && result.violations().next().is_none(), "{}", result.run);

@@ -17,10 +17,11 @@ use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Params, Reply, Ring, Stable, StableStore, Version, View};
 use faultscope_scene::{out_of_view, overlaps};
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
+use faultscope_testing::by_tier;
 
 use super::LAB;
 use super::keys::{KeyState, KeyStates, ideal_moves, modulo_moves};
-use crate::oracle_seeds;
+use crate::testing::oracle_seeds;
 
 fn play(spec: &str, until_us: u64) -> Session {
     let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {}", error.message(Lang::En)));
@@ -181,11 +182,11 @@ const ORACLE_PROPERTIES: [&str; 3] = ["one-owner", "no-miss", "within-bound"];
 fn verdicts_match_disk_oracle() {
     for variant in LAB.variants {
         for seed in oracle_seeds(5) {
-            let result = trial(variant.info().id, seed, Faults::Random(seed), 6_000_000).evaluate();
-            let session = play(&result.run.to_string(), 6_000_000);
+            let spec = trial(variant.info().id, seed, Faults::Random(seed), 6_000_000).spec();
+            let session = play(&spec.to_string(), 6_000_000);
             let from_monitors: BTreeSet<&str> =
                 violations(&session).into_iter().filter(|id| ORACLE_PROPERTIES.contains(id)).collect();
-            assert_eq!(oracle_violations(&session), from_monitors, "{}", result.run);
+            assert_eq!(oracle_violations(&session), from_monitors, "{spec}");
         }
     }
     // Both also detect a key lost in a correct variant.
@@ -302,7 +303,7 @@ fn diagrams_have_no_overlap_or_clipping() {
     ];
     for spec in runs {
         let mut session = play(spec, 5_000_000);
-        for at_us in (0..5_000_000).step_by(61_000) {
+        for at_us in (0..5_000_000).step_by(by_tier(854_000, 61_000, 61_000)) {
             session.seek_time(at_us);
             for (class, width, height) in frames {
                 for lang in Lang::ALL {

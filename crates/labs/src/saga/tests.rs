@@ -4,22 +4,18 @@
 use std::collections::BTreeSet;
 
 use faultscope_framework::analysis::check::{Faults, Trial};
-use faultscope_framework::analysis::verdict;
 use faultscope_framework::lab::Correctness;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::saga::{Rule, Saga};
 use faultscope_scene::Shape;
-use faultscope_sim::{Node, Property, World};
+use faultscope_sim::{Node, World};
 
 use super::LAB;
-use crate::oracle_seeds;
+use crate::testing::{observe, oracle_seeds, violated_properties};
 
 fn violations_in(spec: &str) -> BTreeSet<&'static str> {
-    let mut session = crate::open(spec).expect("the run spec should parse");
-    session.play_ahead(10_000_000, 200_000);
-    let is_violated = |property: &&Property| verdict::for_session(&session, property).is_violated();
-    session.properties().iter().filter(is_violated).map(|property| property.id).collect()
+    violated_properties(spec, 10).into_iter().collect()
 }
 
 #[test]
@@ -73,12 +69,8 @@ fn monitors_agree_with_balance_oracle() {
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 8_000_000 };
             let report = trial.evaluate();
             let text = report.run.to_string();
-            let mut session = crate::open(&text).expect("the run spec should parse");
-            session.play_ahead(8_000_000, u64::MAX);
             let mut found = BTreeSet::new();
-            session
-                .run()
-                .replay(1, session.len(), |moment, _| found.extend(find_inconsistency(&moment.world)));
+            observe(&text, 8_000_000, |moment, _| found.extend(find_inconsistency(&moment.world)));
             let violated: BTreeSet<&str> = report.violations().map(|result| result.id).collect();
             let has = |ids: &[&str]| ids.iter().any(|id| violated.contains(id));
             assert_eq!(found.contains("holds"), has(&["no-hold-left"]), "{text}: {found:?}, {violated:?}");

@@ -21,11 +21,7 @@ const CHECK_QUORUM: Params = Params { check_quorum: true, ..Params::PAPER };
 const CHECK_QUORUM_PRE_VOTE: Params = Params { check_quorum: true, ..PRE_VOTE };
 
 const fn without(params: Params, rule: Rule) -> Params {
-    without_rule_at(params, rule as usize)
-}
-
-const fn without_rule_at(params: Params, index: usize) -> Params {
-    Params { without: DisabledRules(1 << index), ..params }
+    Params { without: DisabledRules(1 << rule as u8), ..params }
 }
 
 type Cluster = test_cluster::TestCluster<Raft>;

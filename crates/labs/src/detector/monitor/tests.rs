@@ -3,13 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, Trial};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::detector::monitor::{Alert, AlertKind, Message, Note};
 use faultscope_sim::{Action, Step, StepKind};
 
 use crate::detector::LAB;
-use crate::oracle_seeds;
+use crate::testing::{oracle_seeds, random_trial};
 
 const MONITOR: NodeId = NodeId::server(1);
 const NOTIFIER: NodeId = NodeId::server(2);
@@ -133,9 +132,7 @@ fn alerts_and_pages_agree_with_oracle() {
     let variant = LAB.variant("scrape").expect("the variant should exist");
     let mut counts = (0, 0);
     for seed in oracle_seeds(8) {
-        let settings = Settings::defaults(&variant.settings());
-        let trial =
-            Trial { lab: &LAB, variant, settings, seed, faults: Faults::Random(seed), until_us: 12_000_000 };
+        let trial = random_trial(&LAB, variant, seed, 12_000_000);
         let mut spec = trial.spec();
         spec.actions.retain(|scheduled| !affects_timers(&scheduled.action));
         let mut session = crate::open_spec(&spec).expect("the run spec should open");

@@ -2,6 +2,7 @@
 //! early timeouts. AC1 to AC3 are checked at every step; AC5 and the balances are checked after healing.
 
 use faultscope_core::DisabledRules;
+use faultscope_testing::by_tier;
 
 use super::world::{World, without};
 use crate::commit::{BeginsAt, Command, Params, Reply, Rule, TransferPart, Variant};
@@ -84,13 +85,14 @@ fn paxos_commit_is_correct_under_random_faults() {
 
 fn assert_no_violations(variant: Variant) {
     let (mut committed, mut aborted) = (0, 0);
-    for seed in 0..1_500 {
+    let seeds: usize = by_tier(150, 1_500, 15_000);
+    for seed in 0..seeds as u64 {
         let world = run(variant, DisabledRules::default(), seed);
         assert_eq!(world.oracle.violations, Vec::<String>::new(), "seed {seed}");
         committed += world.replies.values().filter(|reply| matches!(reply, Reply::Committed { .. })).count();
         aborted += world.replies.values().filter(|reply| matches!(reply, Reply::Aborted { .. })).count();
     }
-    assert!(committed > 1_500 && aborted > 1_500, "{committed} committed, {aborted} aborted");
+    assert!(committed > seeds && aborted > seeds, "{committed} committed, {aborted} aborted");
 }
 
 /// Returns whether disabling `rule` in 2PC violates `property` for any of the first 100 seeds.

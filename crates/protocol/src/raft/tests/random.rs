@@ -4,9 +4,10 @@
 use std::collections::BTreeMap;
 
 use faultscope_core::NodeId;
+use faultscope_testing::by_tier;
 
 use super::super::{Command, Entry, Note, Op, Params, Raft, Reply, Role, Server, Stable, Value};
-use super::{JOINT, MEMBERSHIP, PRE_VOTE, READ_INDEX, Rule, without, without_rule_at};
+use super::{JOINT, MEMBERSHIP, PRE_VOTE, READ_INDEX, Rule, without};
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
 
 type Cluster = test_cluster::TestCluster<Raft, SafetyOracle>;
@@ -212,6 +213,7 @@ fn run_trial(params: Params, snapshot_after: u32, servers: u16, seed: u64) -> Re
 /// faults are active.
 fn assert_properties_hold(params: Params, snapshot_after: u32, servers: u16, seeds: u64) {
     let (mut leaders, mut committed, mut changes) = (0, 0, 0);
+    let seeds = by_tier(seeds / 4, seeds, seeds * 10);
     for seed in 0..seeds {
         let oracle = run_trial(params, snapshot_after, servers, seed)
             .unwrap_or_else(|violation| panic!("{params:?}, {servers} servers, seed {seed}: {violation}"));
@@ -274,7 +276,7 @@ fn disabling_a_rule_never_panics() {
     let all_extensions = Params { check_quorum: true, reads: super::ReadMode::Lease, ..JOINT };
     for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
         for params in [all_extensions, MEMBERSHIP, READ_INDEX] {
-            let _ = run_trial(without_rule_at(params, without.0.ilog2() as usize), 3, 5, seed);
+            let _ = run_trial(Params { without, ..params }, 3, 5, seed);
         }
     });
 }

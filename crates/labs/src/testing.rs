@@ -1,0 +1,81 @@
+//! Drivers shared by the labs' unit tests.
+//!
+//! They only run simulations. Each lab's oracle stays in its own tests and shares no logic with its monitors.
+
+use std::ops::Range;
+
+use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::verdict;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Lab, Variant};
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{Property, Run, RunSpec, SimState, Step};
+use faultscope_testing::by_tier;
+
+/// Returns `count` seeds for an oracle test, or more in the exhaustive tier. The quick tier uses them all,
+/// because the tests also assert that certain violations occur.
+pub(crate) fn oracle_seeds(count: u64) -> Range<u64> {
+    1_000..1_000 + by_tier(count, count, 100)
+}
+
+/// Returns a trial with default settings that uses `seed` for both the run and its faults.
+pub(crate) fn random_trial(
+    lab: &'static Lab,
+    variant: &'static dyn Variant,
+    seed: u64,
+    until_us: u64,
+) -> Trial {
+    let settings = Settings::defaults(&variant.settings());
+    Trial { lab, variant, settings, seed, faults: Faults::Random(seed), until_us }
+}
+
+/// Returns a [`random_trial`] for each of the lab's variants and each of the [`oracle_seeds`].
+pub(crate) fn oracle_trials(lab: &'static Lab, seeds: u64, until_us: u64) -> impl Iterator<Item = Trial> {
+    lab.variants.iter().flat_map(move |&variant| {
+        oracle_seeds(seeds).map(move |seed| random_trial(lab, variant, seed, until_us))
+    })
+}
+
+/// Simulates a run spec once, passing every step to `observer`.
+pub(crate) fn observe(spec: &str, until_us: u64, observer: impl FnMut(&SimState, &Step)) -> Run {
+    let spec: RunSpec = spec.parse().expect("the run spec should parse");
+    let lab = crate::lab(&spec.lab).expect("the lab should exist");
+    let mut run = Session::at_start(lab, &spec).expect("the run spec should open").run().clone();
+    run.play_with_observer(until_us, u64::MAX, observer);
+    run
+}
+
+fn play(spec: &str, seconds: u64) -> Session {
+    let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+    session.play_ahead(seconds * 1_000_000, 500_000);
+    session
+}
+
+/// Returns the safety properties that a run violates within `seconds`.
+pub(crate) fn violated_invariants(spec: &str, seconds: u64) -> Vec<&'static str> {
+    let session = play(spec, seconds);
+    session
+        .properties()
+        .iter()
+        .filter(|property| property.is_violated())
+        .map(|property| property.id)
+        .collect()
+}
+
+/// Returns the safety and liveness properties that a run violates within `seconds`.
+pub(crate) fn violated_properties(spec: &str, seconds: u64) -> Vec<&'static str> {
+    let session = play(spec, seconds);
+    let is_violated = |property: &&Property| verdict::for_session(&session, property).is_violated();
+    session.properties().iter().filter(is_violated).map(|property| property.id).collect()
+}
+
+/// Asserts for each `(run spec, flawed variant, property)` that the run violates the property within `seconds`,
+/// and violates nothing with the `correct` variant instead.
+pub(crate) fn assert_only_flawed_variants_fail(correct: &str, seconds: u64, runs: &[(&str, &str, &str)]) {
+    for (spec, flawed, property) in runs {
+        let violated = violated_properties(spec, seconds);
+        assert!(violated.contains(property), "{spec} violates {violated:?}, not {property}");
+        let fixed = spec.replace(flawed, correct);
+        assert_eq!(violated_properties(&fixed, seconds), [""; 0], "{fixed}");
+    }
+}
