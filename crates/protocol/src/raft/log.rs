@@ -9,7 +9,7 @@ use rpds::VectorSync;
 use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 
-use super::membership::Members;
+use super::config::Members;
 
 /// Returns a key's display name: `x`, `y`, `z`, then `k3` and so on.
 pub fn key_name(key: u8) -> String {

@@ -4,8 +4,8 @@ use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
+use super::config::Members;
 use super::log::{Entry, Op};
-use super::membership::Members;
 use super::snapshot::Snapshot;
 
 /// A Raft message: the requests and responses of the two RPCs in Figure 2, of clients, and of the extensions.

@@ -15,6 +15,7 @@
 //! A cluster has at most 16 servers, `n1` to `n16`.
 
 mod client;
+mod config;
 mod log;
 mod membership;
 mod message;
@@ -30,9 +31,10 @@ mod tests;
 use std::sync::Arc;
 
 pub use client::{Client, PendingRequest};
+pub use config::{Config, Members};
 use faultscope_core::{DisabledRules, Effects, Input, Protocol, rules};
 pub use log::{Entry, Log, Op, key_name};
-pub use membership::{Config, Members, MembershipChange};
+pub use membership::MembershipChange;
 pub use message::{Command, Message, Reply, Timer, Value};
 pub use note::{Note, Refusal};
 pub use reads::{PendingRead, ReadState, lease_us};

@@ -6,8 +6,9 @@ use faultscope_core::collections::{VecMap, VecSet, sort};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
+use super::config::{Config, Members};
 use super::log::{Entry, Log, Op};
-use super::membership::{Config, Members, MembershipChange};
+use super::membership::MembershipChange;
 use super::message::{Command, Message, Reply, Timer, Value};
 use super::note::{Note, Refusal};
 use super::reads::ReadState;

@@ -10,7 +10,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use serde::Serialize;
 
-use super::membership::Config;
+use super::config::Config;
 use super::message::{Message, Reply, Value};
 use super::note::Note;
 use super::server::Server;
