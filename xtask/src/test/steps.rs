@@ -122,10 +122,16 @@ impl Step {
                     .env("FAULTSCOPE_AXE", npm::AXE.ensure_installed()?),
             ),
             Self::Trunk => test_trunk(runner),
-            Self::Deny => {
-                runner.run(external_tool("cargo-deny")?.args(["check", "bans", "licenses", "sources"]))
+            Self::Deny => runner.run(external_tool("cargo-deny")?.args([
+                "--workspace",
+                "check",
+                "bans",
+                "licenses",
+                "sources",
+            ])),
+            Self::Advisories => {
+                runner.run(external_tool("cargo-deny")?.args(["--workspace", "check", "advisories"]))
             }
-            Self::Advisories => runner.run(external_tool("cargo-deny")?.args(["check", "advisories"])),
             Self::Actionlint => runner.run(&mut external_tool("actionlint")?),
         }
     }
