@@ -54,8 +54,8 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
         }
     }
     for (path, text) in tree.files() {
-        for (index, line) in text.lines().enumerate() {
-            for (needle, reason) in FORBIDDEN_TEXT.iter().filter(|(needle, _)| starts_word(line, needle)) {
+        for (needle, reason) in FORBIDDEN_TEXT.iter().filter(|(needle, _)| text.contains(needle)) {
+            for (index, _) in text.lines().enumerate().filter(|(_, line)| starts_word(line, needle)) {
                 findings.push(Finding::new(path, index + 1, format!("`{needle}`: {reason}")));
             }
         }

@@ -6,6 +6,8 @@ use super::tree::SourceTree;
 /// Finds files whose first line is not a non-empty `//!` comment.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     tree.rust_files_in("")
+        // Doc tests `include!` these files, where an inner comment is not allowed.
+        .filter(|file| !file.path.contains("/tests/doc/"))
         .filter(|file| !has_module_doc(file.text()))
         .map(|file| Finding::new(file.path, 1, "missing `//!` module comment on the first line"))
         .collect()

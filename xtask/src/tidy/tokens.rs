@@ -51,6 +51,16 @@ impl Token {
 
 /// Returns whether the tokens start with a space-separated pattern, such as `thread : : sleep`.
 pub(crate) fn starts_with_pattern(tokens: &[Token], pattern: &str) -> bool {
+    // Checks call this for every token, so reject most of them without splitting the pattern.
+    match (tokens, pattern.as_bytes()) {
+        ([Token { kind: TokenKind::Ident(name), .. }, ..], [first, ..]) if name.as_bytes()[0] != *first => {
+            return false;
+        }
+        ([Token { kind: TokenKind::Punct(punct), .. }, ..], [first, ..]) if *punct != char::from(*first) => {
+            return false;
+        }
+        _ => {}
+    }
     let mut tokens = tokens.iter();
     pattern.split_whitespace().all(|word| tokens.next().is_some_and(|token| token.is(word)))
 }

@@ -7,6 +7,7 @@
 
 mod join;
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, bail};
@@ -40,13 +41,9 @@ fn split(module: &Path, folder: &Path) -> Result<()> {
     options.output_dir = folder;
     options.main_out_path = &main;
     let split = transform(options).map_err(|error| anyhow!("{error:#}"))?;
-    let mut lines: Vec<String> = split
-        .prefetch_map
-        .iter()
-        .map(|(chunk, fragments)| format!("{chunk} {}", fragments.join(" ")))
-        .collect();
-    lines.sort();
-    println!("{}", lines.join("\n"));
+    for (chunk, fragments) in BTreeMap::from_iter(split.prefetch_map) {
+        println!("{chunk} {}", fragments.join(" "));
+    }
     Ok(())
 }
 
