@@ -201,9 +201,9 @@ impl PropertyVerdict {
             Self::Reached { .. } => strings::VERDICT_MET,
             Self::Violated { .. } => strings::VERDICT_VIOLATED,
             Self::Unmet { .. } => strings::VERDICT_UNMET,
-            Self::Inconclusive(_) => strings::VERDICT_OPEN,
+            Self::Inconclusive(_) => strings::VERDICT_INCONCLUSIVE,
             Self::Unseen => strings::VERDICT_UNSEEN,
-            Self::GaveUp { .. } => strings::VERDICT_INCONCLUSIVE,
+            Self::GaveUp { .. } => strings::VERDICT_GAVE_UP,
         }
     }
 

@@ -567,18 +567,17 @@ impl Session {
 
     /// Describes a step as a sentence without its subject.
     pub fn describe_step(&self, step: &Step, lang: Lang) -> String {
-        let mut description = self.describe_trigger(step, lang);
+        let description = self.describe_trigger(step, lang);
         let notes: Vec<String> =
             step.notes.iter().map(|note| self.variant.describe_note(note, lang)).collect();
         if notes.is_empty() {
             return description;
         }
+        let notes = notes.join(strings::CLAUSE_SEPARATOR.get(lang));
         if matches!(step.kind, StepKind::Deliver | StepKind::Durable) {
-            return notes.join("; ");
+            return notes;
         }
-        description.push_str(": ");
-        description.push_str(&notes.join("; "));
-        description
+        strings::EVENT_WITH_NOTES.fill(lang, &[("event", &description), ("notes", &notes)])
     }
 
     fn describe_trigger(&self, step: &Step, lang: Lang) -> String {
@@ -586,11 +585,9 @@ impl Session {
         let localize = |template: LocalizedText, values: &[(&str, &str)]| template.fill(lang, values);
         if let Some(action) = &step.action
             && !matches!(step.kind, StepKind::Timer | StepKind::Deliver)
+            && !matches!((step.kind, &step.body), (StepKind::Command, Some(_)))
         {
-            return match (step.kind, &step.body) {
-                (StepKind::Command, Some(body)) => self.variant.describe_command(body, lang),
-                _ => i18n::describe_action(action, lang),
-            };
+            return i18n::describe_action(action, lang);
         }
         match (step.kind, &step.body) {
             (StepKind::Deliver, Some(body)) => localize(

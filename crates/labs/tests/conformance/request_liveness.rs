@@ -67,7 +67,7 @@ fn stall_after_healing_violates_liveness() {
 
 fn stall_reason_names_partitioned_client() {
     let (_, reason) = request_liveness("raft:basic;r1;s1;servers=3;clients=1;@2000000cut.c1");
-    assert!(reason.starts_with("c1, which asked, is cut off from every server"), "{reason}");
+    assert!(reason.starts_with("the requester, c1, cannot reach any server"), "{reason}");
 }
 
 fn liveness_is_inconclusive_without_surviving_requests() {
@@ -93,7 +93,7 @@ fn violated_assumption_is_reported() {
     );
     let wiped = "raft:basic;r1;s1;servers=3;clients=1;@1000000crash.n3;@1001000wipe.n3;@2000000restart.n3";
     let (result, assumptions) = evaluate(wiped, 10, "term-monotone");
-    assert!(result.is_violated() && assumptions.ends_with("disks lose what they hold"), "{assumptions}");
+    assert!(result.is_violated() && assumptions.ends_with("disks lose data"), "{assumptions}");
     assert_eq!(evaluate("raft:basic;r1;s1", 10, "term-monotone").1, "");
     let two_down = "lock:znode;r1;s1;@1000000crash.n2;@1000000crash.n3;@1500000crash.n4";
     assert!(evaluate(two_down, 2, "fifo").1.contains("servers down at once"));
