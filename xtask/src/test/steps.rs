@@ -176,6 +176,8 @@ fn test_trunk(runner: &Runner) -> Result<()> {
     let mut serve = external_tool("trunk")?;
     runner.configure(serve.args(["serve", "--port", &port.to_string()]))?;
     let mut server = serve.spawn()?;
+    // Name a folder without a site, so that the test can pass only against the server.
+    smoke_test.env("FAULTSCOPE_DIST", workspace::root().join("target/no-site"));
     smoke_test.env("FAULTSCOPE_ORIGIN", format!("http://127.0.0.1:{port}"));
     let result = wait_for_trunk(&mut server, port).and_then(|()| runner.run_tests(&mut smoke_test));
     server.kill()?;
