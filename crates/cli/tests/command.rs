@@ -708,7 +708,7 @@ fn reports_detected_format_of_invalid_file() {
         ("page.html", &b"<!doctype html><title>\x1b[31mx</title>"[..], "an HTML page"),
         ("data.json", b"{\"a\": 1}", "JSON"),
         ("a.png", b"\x89PNG\r\n\x1a\n", "an image"),
-        ("a.story", b"story x\ntitle\n", "faultscope story"),
+        ("a.story", b"story x\ntitle\n", "faultscope lesson"),
         ("a.log", b"12:00 INFO started\n12:01 WARN slow\n", "a log"),
     ] {
         assert_rejected(&["run", &temp_file(name, bytes)], &[name, detected, "provide a UTF-8 run spec"]);
