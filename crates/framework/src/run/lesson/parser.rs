@@ -459,7 +459,7 @@ step
             ("until any", "util any", 9, "did you mean “until”?"),
             ("until any.role = leader", "until any.role is leader", 9, "unexpected “is”"),
             ("do crash.$L", "do crush.$L", 10, "did you mean “crash”?"),
-            ("do crash.$L", "do crash.$M", 10, "no “as M”"),
+            ("do crash.$L", "do crash.$M", 10, "bind it with “as M”"),
             ("highlight $L n2", "highlight L", 11, "expected highlight n1"),
             ("    correct\n", "    wrong\n", 16, "exactly one of them correct"),
             ("    wrong\n", "    worng\n", 25, "did you mean “wrong”?"),
