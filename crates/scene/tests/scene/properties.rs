@@ -26,7 +26,9 @@ fn svg_is_well_formed_and_deterministic() {
         let options = SvgOptions { use_css_variables, id_prefix: &id, ..SvgOptions::default() };
         let text = svg(scene, Theme::Dark, &options);
         let document = Document::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-        assert!(document.descendants().filter(roxmltree::Node::is_element).count() <= 5 + 2 * scene.len());
+        // The root, title and background; the three elements of the hatch pattern; and the marks.
+        let visible = scene.marks().filter(|mark| mark.style.is_visible()).count();
+        assert!(document.descendants().filter(roxmltree::Node::is_element).count() <= 3 + 3 + 2 * visible);
         assert_eq!(text, svg(&scene.clone(), Theme::Dark, &options));
         hit_targets += document.descendants().filter(|node| node.has_attribute("data-subject")).count();
     });
