@@ -24,6 +24,7 @@ mod run;
 mod run_spec;
 mod run_stats;
 mod search;
+mod typed;
 mod world;
 
 pub use action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
@@ -53,4 +54,5 @@ pub use search::{
     Asymmetry, Bounds, Counterexample, DiskModel, Limit, Progress, Search, SearchResult, SearchVerdict,
     StopCondition, Symmetry, SymmetryCounts, count_symmetry_classes,
 };
+pub use typed::{ObserveFn, Typed, TypedMonitor, TypedNode, TypedStep, TypedWorld, WithBody};
 pub use world::{ActiveFault, PendingCommand, SentMessage, Step, StepKind, World};

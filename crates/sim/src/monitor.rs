@@ -2,10 +2,8 @@
 
 use std::hash::{Hash, Hasher};
 
-use serde::Serialize;
 use serde_json::Value;
 
-use crate::erased::SYMMETRY_SUPPORTED;
 use crate::hash::StableHasher;
 use crate::node::Node;
 use crate::world::{Step, World};
@@ -53,38 +51,16 @@ pub trait Monitor: Send + Sync {
     }
 }
 
-/// A monitor built from a state and an observation function.
+/// A protocol-independent monitor built from a state and an observation function.
 pub struct FnMonitor<S> {
     state: S,
     observe_fn: fn(&mut S, &World, &Step) -> Observation,
-    serializer: Option<fn(&S) -> Value>,
 }
 
 impl<S: Clone + Hash + Send + Sync + 'static> FnMonitor<S> {
     /// Creates a monitor with the given initial state.
     pub fn boxed(state: S, observe_fn: fn(&mut S, &World, &Step) -> Observation) -> Box<dyn Monitor> {
-        Box::new(Self { state, observe_fn, serializer: None })
-    }
-
-    /// Creates a monitor that supports symmetry reduction. The serialiser must emit the entire state, with
-    /// each node id as a standalone string.
-    pub fn with_serializer(
-        state: S,
-        observe_fn: fn(&mut S, &World, &Step) -> Observation,
-        serializer: fn(&S) -> Value,
-    ) -> Box<dyn Monitor> {
-        Box::new(Self { state, observe_fn, serializer: SYMMETRY_SUPPORTED.then_some(serializer) })
-    }
-}
-
-impl<S: Clone + Hash + Serialize + Send + Sync + 'static> FnMonitor<S> {
-    /// Creates a monitor that supports symmetry reduction through its state's `Serialize` impl, which must
-    /// emit the entire state, with each node id as a standalone string.
-    pub fn serializable(state: S, observe_fn: fn(&mut S, &World, &Step) -> Observation) -> Box<dyn Monitor> {
-        Self::with_serializer(state, observe_fn, |state| match serde_json::to_value(state) {
-            Ok(value) => value,
-            Err(error) => unreachable!("monitor state should serialise to JSON: {error}"),
-        })
+        Box::new(Self { state, observe_fn })
     }
 }
 
@@ -94,15 +70,11 @@ impl<S: Clone + Hash + Send + Sync + 'static> Monitor for FnMonitor<S> {
     }
 
     fn clone_box(&self) -> Box<dyn Monitor> {
-        Box::new(Self { state: self.state.clone(), observe_fn: self.observe_fn, serializer: self.serializer })
+        Box::new(Self { state: self.state.clone(), observe_fn: self.observe_fn })
     }
 
     fn hash_into(&self, hasher: &mut StableHasher) {
         self.state.hash(hasher);
-    }
-
-    fn symmetry_json(&self) -> Option<Value> {
-        Some(self.serializer?(&self.state))
     }
 }
 

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use faultscope_core::collections::sort_by;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::bench::{LARGE_CLUSTER_LAB, LargeClusterVariant, large_cluster};
+use faultscope_labs::bench::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, large_cluster};
 use faultscope_scene::Theme;
 use faultscope_sim::Run;
 use gloo::render::{AnimationFrame, request_animation_frame};
@@ -125,7 +125,7 @@ impl Bench {
         };
         let simulated_ms = now_ms();
         let scene =
-            self.canvas.build_scene(&LARGE_CLUSTER_LAB, &LargeClusterVariant, &run.head().world, &frame);
+            self.canvas.build_scene(&LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, &run.head().world, &frame);
         let drawn_ms = now_ms();
         self.canvas.present(scene, options);
         let painted_ms = now_ms();

@@ -6,8 +6,8 @@
 
 use faultscope_core::{Effects, Input, Protocol, Uninhabited};
 use faultscope_sim::{
-    FaultKind, FnMonitor, Node, Observation, Payload, Property, PropertyKind, Step, StepKind, TypedFactory,
-    World,
+    FaultKind, Observation, Property, PropertyKind, StepKind, TypedFactory, TypedMonitor, TypedNode,
+    TypedStep, TypedWorld,
 };
 use serde::Serialize;
 use serde_json::{Map, Value, json};
@@ -15,8 +15,13 @@ use serde_json::{Map, Value, json};
 use self::strings::{setting, variant};
 use crate::lab::appearance::{Edge, NodeAppearance};
 use crate::lab::i18n::Lang;
+use crate::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use crate::lab::schema::{Setting, Settings, engine_settings};
-use crate::lab::{Assumptions, ClusterSpec, Lab, Variant, VariantInfo};
+use crate::lab::{Assumptions, ClusterSpec, Lab, Variant};
+
+type World<'a> = TypedWorld<'a, Player>;
+type Node<'a> = TypedNode<'a, Player>;
+type Step<'a> = TypedStep<'a, Player>;
 
 mod strings {
     use super::{Message, Note};
@@ -127,10 +132,15 @@ impl Protocol for Player {
 /// The ball lab and its two variants.
 pub static LAB: Lab = Lab {
     variants: &[
-        &BallVariant { retries: true, info: &variant::AGAIN.correct(ASSUMPTIONS, &["goes-on"]) },
-        &BallVariant {
-            retries: false,
+        &VariantRow {
+            info: &variant::AGAIN.correct(ASSUMPTIONS, &["goes-on"]),
+            preset: "",
+            model: BallModel { retries: true },
+        },
+        &VariantRow {
             info: &variant::ONCE.naive(COUNTEREXAMPLE, ASSUMPTIONS, &["goes-on"]),
+            preset: "",
+            model: BallModel { retries: false },
         },
     ],
     miniature: "ball:again;r1;s1",
@@ -138,8 +148,7 @@ pub static LAB: Lab = Lab {
 };
 
 /// A variant with or without retries.
-struct BallVariant {
-    info: &'static VariantInfo,
+struct BallModel {
     retries: bool,
 }
 
@@ -147,8 +156,8 @@ const ASSUMPTIONS: Assumptions = Assumptions { faults: &[FaultKind::Loss], max_d
 const COUNTEREXAMPLE: &str = "ball:once;r1;s1;loss_ppm=100000";
 
 /// Observes liveness: losing a ball makes the property pending, and a catch satisfies it.
-fn observe_progress((): &mut (), _: &World, step: &Step) -> Observation {
-    match step.body.as_ref().and_then(Payload::get) {
+fn observe_progress((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
+    match step.message_body() {
         Some(Message::Ball { number }) if step.kind == StepKind::Lost => {
             Observation::Triggered(vec![("number", number.to_string())])
         }
@@ -158,37 +167,33 @@ fn observe_progress((): &mut (), _: &World, step: &Step) -> Observation {
 }
 
 /// Returns the one-based lap number.
-fn round(world: &World, caught: u64) -> u64 {
+fn round(world: World<'_>, caught: u64) -> u64 {
     caught / world.servers().count().max(1) as u64 + 1
 }
 
-impl Variant for BallVariant {
-    crate::lab::impl_descriptions!(no commands);
+impl LabModel for BallModel {
+    type Machine = Player;
 
-    fn info(&self) -> &'static VariantInfo {
-        self.info
-    }
+    const FORMATTERS: Formatters<Player> = Formatters::without_commands(strings::message, strings::note);
+    const STATE: StateFn<Player> = state;
+
     fn settings(&self) -> Vec<Setting> {
         let own = [setting::PLAYERS.number(2..=9, 5), setting::HOLD_US.micros(5_000)];
         own.into_iter().chain(engine_settings((1_000, 5_000), (0, 1_000))).collect()
     }
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Player> {
         let params = Params {
             hold_us: settings.number("hold_us"),
             retry_timeout_us: self.retries.then(|| settings.round_trip_us() + 1_000),
         };
-        let factory = TypedFactory::<Player>::without_commands(params);
+        let factory = TypedFactory::without_commands(params);
         ClusterSpec::new(&[(settings.number("players") as u16, 0)], 0, factory)
     }
     fn properties(&self, _: &Settings) -> Vec<Property> {
-        vec![Property::new("goes-on", PropertyKind::Eventually, FnMonitor::boxed((), observe_progress))]
+        vec![Property::new("goes-on", PropertyKind::Eventually, TypedMonitor::boxed((), observe_progress))]
     }
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        let player = node.machine::<Player>().map(|player| json!(player));
-        player.and_then(|player| player.as_object().cloned()).unwrap_or_default()
-    }
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-        let Some(player) = node.machine::<Player>() else { return NodeAppearance::default() };
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let Some(player) = node.machine() else { return NodeAppearance::default() };
         let epoch = round(world, player.caught);
         let (edge, role) =
             if player.has_ball { (Edge::Thick, strings::HAS_THE_BALL.get(lang)) } else { (Edge::Plain, "") };
@@ -202,11 +207,16 @@ impl Variant for BallVariant {
             ..NodeAppearance::default()
         }
     }
-    fn timeline_epoch(&self, world: &World) -> u64 {
-        let caught = world.servers().filter_map(|node| node.machine::<Player>()).map(|player| player.caught);
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        let caught = world.servers().filter_map(Node::machine).map(|player| player.caught);
         round(world, caught.max().unwrap_or(0))
     }
     fn epoch_label(&self, epoch: u64) -> String {
         format!("R{epoch}")
     }
+}
+
+fn state(node: Node<'_>) -> Map<String, Value> {
+    let player = node.machine().map(|player| json!(player));
+    player.and_then(|player| player.as_object().cloned()).unwrap_or_default()
 }

@@ -5,17 +5,21 @@ use std::sync::Arc;
 
 use faultscope_core::{Effects, Input, Message, NodeId, Protocol, Timer, Uninhabited};
 use faultscope_sim::{
-    DiskConfig, Latency, NetworkConfig, Node, NodeSpec, Payload, Property, Run, SimConfig, TypedFactory,
-    World,
+    DiskConfig, Latency, NetworkConfig, NodeSpec, Property, Run, SimConfig, TypedFactory, TypedNode,
+    TypedWorld,
 };
 use serde::Serialize;
 use serde_json::{Map, Value};
 
 use crate::lab::appearance::{Edge, NodeAppearance};
 use crate::lab::i18n::Lang;
+use crate::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use crate::lab::schema::{Setting, Settings};
 use crate::lab::{Assumptions, ClusterSpec, Correctness, Family, Lab, MessageKind, Variant, VariantInfo};
 use crate::strings;
+
+type World<'a> = TypedWorld<'a, BenchNode>;
+type Node<'a> = TypedNode<'a, BenchNode>;
 
 /// The messages that a node sends on each timer tick.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -174,7 +178,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     sentence: strings::BENCHMARK_DESCRIPTION,
     problem: strings::BENCHMARK_PROBLEM,
     broken_by: strings::BENCHMARK_BROKEN_BY,
-    variants: &[&LargeClusterVariant],
+    variants: &[LARGE_CLUSTER_VARIANT],
     properties: &[],
     rules: &[],
     kinds: &KINDS,
@@ -195,7 +199,10 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
 };
 
 /// The only variant of the large-cluster lab.
-pub struct LargeClusterVariant;
+pub static LARGE_CLUSTER_VARIANT: &dyn Variant =
+    &VariantRow { info: &INFO, preset: "", model: LargeClusterModel };
+
+struct LargeClusterModel;
 
 static INFO: VariantInfo = VariantInfo {
     id: "gossip",
@@ -207,33 +214,27 @@ static INFO: VariantInfo = VariantInfo {
     code: &[],
 };
 
-impl Variant for LargeClusterVariant {
-    fn info(&self) -> &'static VariantInfo {
-        &INFO
-    }
+impl LabModel for LargeClusterModel {
+    type Machine = BenchNode;
+
+    const FORMATTERS: Formatters<BenchNode> = Formatters::<BenchNode>::without_commands(
+        |message, _| message.name().to_owned(),
+        |note, _| match *note {},
+    );
+    const STATE: StateFn<BenchNode> = state;
+
     fn settings(&self) -> Vec<Setting> {
         Vec::new()
     }
-    fn cluster_spec(&self, _: &Settings) -> ClusterSpec {
-        let SimConfig { nodes: node_configs, max_servers, factory, .. } =
-            sim_config(1_000, (SendPattern::ToOne, 10_000), 15_000..25_001);
-        ClusterSpec { nodes: node_configs, max_servers, factory, writeback_delay_us: 0 }
+    fn cluster_spec(&self, _: &Settings) -> TypedCluster<BenchNode> {
+        let factory = TypedFactory::without_commands((SendPattern::ToOne, 10_000));
+        ClusterSpec { writeback_delay_us: 0, ..ClusterSpec::new(&[(1_000, 0)], 0, factory) }
     }
     fn properties(&self, _: &Settings) -> Vec<Property> {
         Vec::new()
     }
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        let received = node.machine::<BenchNode>().map_or(0, |state| state.received);
-        Map::from_iter([("received".to_owned(), Value::from(received))])
-    }
-    fn describe_message(&self, body: &Payload, _: bool) -> String {
-        body.name().to_owned()
-    }
-    fn describe_note(&self, _: &Payload, _: Lang) -> String {
-        String::new()
-    }
-    fn appearance(&self, _: &World, node: &Node, _: Lang) -> NodeAppearance {
-        let received = node.machine::<BenchNode>().map_or(0, |state| state.received);
+    fn appearance(&self, _: World<'_>, node: Node<'_>, _: Lang) -> NodeAppearance {
+        let received = node.machine().map_or(0, |state| state.received);
         let edge = match node.id.number() % 50 {
             0 => Edge::Thick,
             1 => Edge::Tentative,
@@ -248,4 +249,9 @@ impl Variant for LargeClusterVariant {
             ..NodeAppearance::default()
         }
     }
+}
+
+fn state(node: Node<'_>) -> Map<String, Value> {
+    let received = node.machine().map_or(0, |state| state.received);
+    Map::from_iter([("received".to_owned(), Value::from(received))])
 }

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::{NodeId, Outcome, Protocol};
 use faultscope_sim::linearizability::{History, Linearizability, Model};
 use faultscope_sim::{
     Monitor, Observation, Payload, Property, PropertyKind, StableHasher, Step, StepKind, World, stable_hash,
@@ -34,6 +34,9 @@ pub enum KeyOperation {
     /// Removes the value, as if it had never been written.
     Delete,
 }
+
+/// A key and an operation on it.
+pub type KeyedOperation = (String, KeyOperation);
 
 /// The result of an operation on one key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -68,15 +71,15 @@ impl Model for Register {
 
 /// Functions that map a lab's commands and replies to register operations.
 #[derive(Clone, Copy)]
-pub struct HistoryAdapter {
+pub struct HistoryAdapter<P: Protocol> {
     /// Extracts the key and operation from a command, if it concerns a key.
-    pub operation: fn(&Payload) -> Option<(String, KeyOperation)>,
+    pub operation: fn(&P::Command) -> Option<KeyedOperation>,
     /// Extracts the result from a successful reply.
-    pub result: fn(&Payload) -> Option<KeyResult>,
+    pub result: fn(&P::Reply) -> Option<KeyResult>,
 }
 
 /// Creates the property. It is checked on every reply and violated by the first that admits no linearization.
-pub fn property(adapter: HistoryAdapter) -> Property {
+pub fn property<P: Protocol>(adapter: HistoryAdapter<P>) -> Property {
     Property::new(
         STRINGS.id,
         PropertyKind::Always,
@@ -85,17 +88,17 @@ pub fn property(adapter: HistoryAdapter) -> Property {
 }
 
 #[derive(Clone)]
-struct Linearizable {
-    adapter: HistoryAdapter,
+struct Linearizable<P: Protocol> {
+    adapter: HistoryAdapter<P>,
     keys: KeyHistories,
 }
 
-impl Monitor for Linearizable {
+impl<P: Protocol> Monitor for Linearizable<P> {
     fn observe(&mut self, _: &World, step: &Step) -> Observation {
         let Some(node) = step.node else { return Observation::NotApplicable };
         match (step.kind, step.op, &step.body) {
             (StepKind::Command, Some(call), Some(body)) => {
-                if let Some((key, operation)) = (self.adapter.operation)(body) {
+                if let Some((key, operation)) = body.get().and_then(self.adapter.operation) {
                     self.keys.call(call, node, key, operation);
                 }
                 Observation::NotApplicable
@@ -122,10 +125,10 @@ impl Monitor for Linearizable {
     }
 }
 
-impl Linearizable {
+impl<P: Protocol> Linearizable<P> {
     fn on_reply(&mut self, call: u64, at_us: u64, body: &Payload) -> Observation {
         match body.outcome() {
-            Some(Outcome::Ok) => match (self.adapter.result)(body) {
+            Some(Outcome::Ok) => match body.get().and_then(self.adapter.result) {
                 Some(result) => self.keys.complete(call, at_us, &CallOutcome::Completed(result)),
                 None => Observation::NotApplicable,
             },

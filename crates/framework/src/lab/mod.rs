@@ -1,4 +1,4 @@
-//! The interface that labs implement: the [`Variant`] trait and the metadata in [`Lab`].
+//! The interface that labs implement: the [`model::LabModel`] trait and the metadata in [`Lab`].
 
 pub mod appearance;
 pub mod builder;
@@ -7,6 +7,7 @@ pub mod experiment;
 pub mod i18n;
 pub mod linearizability;
 pub mod metric;
+pub mod model;
 pub mod open_error;
 pub mod request_liveness;
 pub mod schema;
@@ -393,21 +394,21 @@ pub struct ConservedQuantity {
 }
 
 /// The nodes and node factory from which a variant's world is built.
-pub struct ClusterSpec {
+pub struct ClusterSpec<F: ?Sized = dyn Factory> {
     /// The nodes: servers first, then clients, each in numeric order. All servers know each other.
     pub nodes: Vec<NodeSpec>,
     /// The maximum number of servers, including those that join later (with role 0).
     pub max_servers: usize,
     /// The factory that creates nodes and parses commands.
-    pub factory: Arc<dyn Factory>,
+    pub factory: Arc<F>,
     /// The delay before an unforced write becomes durable, in microseconds.
     pub writeback_delay_us: u64,
 }
 
-impl ClusterSpec {
+impl<P: Protocol> ClusterSpec<TypedFactory<P>> {
     /// Creates a cluster of `(count, role)` server groups followed by clients, all running one protocol. No
     /// server can join, and unforced writes become durable after 50 ms.
-    pub fn new<P: Protocol>(servers: &[(u16, u8)], clients: u16, factory: TypedFactory<P>) -> Self {
+    pub fn new(servers: &[(u16, u8)], clients: u16, factory: TypedFactory<P>) -> Self {
         let roles = servers.iter().flat_map(|&(count, role)| (0..count).map(move |_| role));
         let mut node_configs: Vec<NodeSpec> = (1..)
             .zip(roles)
@@ -438,19 +439,24 @@ pub fn merge_fields<const N: usize>(objects: [Value; N]) -> Map<String, Value> {
 
 /// One implementation of a lab's topic: its state machine, settings, appearance and properties. Variants of a
 /// lab may run different protocols.
+///
+/// This is the type-erased interface that the framework calls. Labs implement [`model::LabModel`].
 pub trait Variant: Sync {
     /// Returns the variant's description, assumptions and claims.
     fn info(&self) -> &'static VariantInfo;
+
     /// Returns the variant's own settings, followed by [`crate::lab::schema::engine_settings`].
     fn settings(&self) -> Vec<Setting>;
+
     /// Returns the commands that clients or the user can issue.
-    fn commands(&self) -> &'static [CommandSchema] {
-        &[]
-    }
+    fn commands(&self) -> &'static [CommandSchema];
+
     /// Returns the cluster to simulate under `settings`.
     fn cluster_spec(&self, settings: &Settings) -> ClusterSpec;
+
     /// Creates the properties to check, each in its initial state.
     fn properties(&self, settings: &Settings) -> Vec<Property>;
+
     /// Returns groups of interchangeable nodes for symmetry reduction. The search visits only one of the
     /// states that differ by a permutation within a group. A group is sound if:
     ///
@@ -463,32 +469,21 @@ pub trait Variant: Sync {
     ///
     /// The reduction is off while clients have workload left, because a generated command may name a node.
     /// `labs/tests/search/symmetry.rs` checks soundness by replaying random paths with permuted ids.
-    fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
-        let _ = settings;
-        Vec::new()
-    }
+    fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>>;
 
     /// Returns the time that a healed world may need to satisfy its liveness properties, in microseconds.
     /// Values below [`MIN_SETTLE_TIME_US`] are raised to it.
-    fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let _ = settings;
-        MIN_SETTLE_TIME_US
-    }
+    fn settle_time_us(&self, settings: &Settings) -> u64;
 
     /// Returns the constraints assumed of the settings. Violations are reported alongside a run's verdicts.
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
-        &[]
-    }
+    fn setting_constraints(&self) -> &'static [SettingConstraint];
 
     /// Returns a protocol-specific reason why requests are stalled, such as a leader without a majority or a
     /// crashed lock holder.
     ///
     /// Called when a request is overdue or its node has crashed. The framework itself detects paused and
     /// partitioned nodes.
-    fn stall_reason(&self, world: &World, settings: &Settings) -> Option<StallReason> {
-        let _ = (world, settings);
-        None
-    }
+    fn stall_reason(&self, world: &World, settings: &Settings) -> Option<StallReason>;
 
     /// Returns whether the variant claims the property `id`. Every variant claims request liveness.
     fn claims(&self, id: &str) -> bool {
@@ -505,86 +500,42 @@ pub trait Variant: Sync {
     /// The result must not contain floats or the keys `step`, `at_us`, `node`, `event` and `status`, and may
     /// change only through the node's own steps.
     fn state(&self, node: &Node) -> Map<String, Value>;
+
     /// Returns a short label for a message, such as `AppendEntries T2`. `verbose` allows the unabbreviated
     /// name.
     fn describe_message(&self, body: &Payload, verbose: bool) -> String;
+
     /// Describes a note as a sentence without its subject, such as `votes for n3 in term 2`.
     fn describe_note(&self, note: &Payload, lang: Lang) -> String;
+
     /// Describes a command or reply, such as `x ← 3` or `ok`.
-    fn describe_command(&self, body: &Payload, lang: Lang) -> String {
-        let _ = lang;
-        body.name().to_owned()
-    }
+    fn describe_command(&self, body: &Payload, lang: Lang) -> String;
 
     /// Returns a node's share of a conserved quantity, such as money, so that it can be summed over a cut.
     /// Returns `None` if the node or lab has no such quantity.
-    fn conserved_quantity(&self, node: &Node) -> Option<ConservedQuantity> {
-        let _ = node;
-        None
-    }
+    fn conserved_quantity(&self, node: &Node) -> Option<ConservedQuantity>;
 
     /// Returns the on-call console, built from the data that one node has received, if the lab has one.
-    fn console(&self, world: &World, lang: Lang) -> Option<Console> {
-        let _ = (world, lang);
-        None
-    }
+    fn console(&self, world: &World, lang: Lang) -> Option<Console>;
 
     /// Returns the layout of nodes in the diagram. Defaults to a circle.
-    fn layout(&self, world: &World) -> NodeLayout {
-        let _ = world;
-        NodeLayout::Circle
-    }
+    fn layout(&self, world: &World) -> NodeLayout;
+
     /// Returns a node's appearance in the diagram.
     fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance;
+
     /// Returns the height reserved for the lab's overlay at the bottom of a large diagram, in pixels.
-    fn overlay_height(&self) -> f64 {
-        0.0
-    }
+    fn overlay_height(&self) -> f64;
+
     /// Draws lab-specific content in addition to nodes, links and messages.
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
-        let _ = (world, diagram);
-    }
+    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>);
+
     /// Returns the node pairs that are joined by a faint line even when no message is in flight.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
-        let _ = world;
-        Vec::new()
-    }
+    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)>;
+
     /// Returns the term, ballot or view that tints the timeline, or 0 before the first.
-    fn timeline_epoch(&self, world: &World) -> u64 {
-        let _ = world;
-        0
-    }
+    fn timeline_epoch(&self, world: &World) -> u64;
+
     /// Returns the label of an epoch, such as `T3`.
-    fn epoch_label(&self, epoch: u64) -> String {
-        let _ = epoch;
-        String::new()
-    }
+    fn epoch_label(&self, epoch: u64) -> String;
 }
-
-/// Implements the methods of [`Variant`] that describe messages, notes, commands and replies.
-///
-/// Delegates to the functions `message`, `note`, `command` and `reply` generated from the lab's `.i18n`
-/// file. Pass `no commands` if only the first two exist.
-#[macro_export]
-macro_rules! impl_descriptions {
-    () => {
-        $crate::lab::impl_descriptions!(no commands);
-
-        fn describe_command(&self, body: &faultscope_sim::Payload, lang: $crate::lab::i18n::Lang) -> String {
-            let command = body.get().map(|command| strings::command(command, lang));
-            let text = command.or_else(|| body.get().map(|reply| strings::reply(reply, lang)));
-            text.unwrap_or_else(|| body.name().to_owned())
-        }
-    };
-    (no commands) => {
-        fn describe_message(&self, body: &faultscope_sim::Payload, verbose: bool) -> String {
-            body.get().map_or_else(|| body.name().to_owned(), |message| strings::message(message, verbose))
-        }
-
-        fn describe_note(&self, body: &faultscope_sim::Payload, lang: $crate::lab::i18n::Lang) -> String {
-            body.get().map_or_else(|| body.name().to_owned(), |note| strings::note(note, lang))
-        }
-    };
-}
-
-pub use impl_descriptions;

@@ -6,12 +6,11 @@
 use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::balance::{Algorithm, Balance, Balancer, Checks, Client, Job, Params, Server};
-use faultscope_sim::{Node, World};
 
-use super::{state, strings};
+use super::{Node, World, state, strings};
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    match node.machine::<Balance>() {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    match node.machine() {
         Some(Balance::Balancer(balancer)) => balancer_appearance(node, balancer, lang),
         Some(Balance::Server(server)) => server_appearance(world, node, server, lang),
         Some(Balance::Registry(registry)) => NodeAppearance {
@@ -24,11 +23,11 @@ pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearan
     }
 }
 
-fn balancer_appearance(node: &Node, balancer: &Balancer, lang: Lang) -> NodeAppearance {
+fn balancer_appearance(node: Node<'_>, balancer: &Balancer, lang: Lang) -> NodeAppearance {
     if !balancer.is_active {
         return NodeAppearance { role: strings::STANDBY.get(lang).to_owned(), ..NodeAppearance::default() };
     }
-    let algorithm = node.params::<Params>().map_or(Algorithm::Random, |params| params.algorithm);
+    let algorithm = node.params().map_or(Algorithm::Random, |params| params.algorithm);
     let (up, total) = (state::available_count(balancer), balancer.backends.len() as u64);
     let remark = strings::AVAILABLE.fill(lang, &[("up", &up.to_string()), ("all", &total.to_string())]);
     let severity = if up == 0 {
@@ -47,12 +46,12 @@ fn balancer_appearance(node: &Node, balancer: &Balancer, lang: Lang) -> NodeAppe
     }
 }
 
-fn server_appearance(world: &World, node: &Node, server: &Server, lang: Lang) -> NodeAppearance {
+fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: Lang) -> NodeAppearance {
     let balancer_view = state::active_balancer(world).and_then(|(_, balancer)| {
         let backend = balancer.backends.iter().find(|backend| backend.id == node.id)?;
         Some((backend, state::share_percent(balancer, backend)))
     });
-    let params = node.params::<Params>();
+    let params = node.params();
     let is_load_based =
         |params: &Params| matches!(params.algorithm, Algorithm::LeastConnections | Algorithm::TwoChoices);
     let share =
@@ -64,7 +63,7 @@ fn server_appearance(world: &World, node: &Node, server: &Server, lang: Lang) ->
     let uses_registry = params.is_some_and(|params| params.checks == Checks::Registry);
     // Servers still process requests that the balancer has timed out.
     let is_abandoned = |job: &&Job| {
-        let balancer = world.node(job.from).and_then(|node| node.machine::<Balance>());
+        let balancer = world.node(job.from).and_then(Node::machine);
         matches!(balancer, Some(Balance::Balancer(balancer)) if !balancer.calls.contains_key(&job.number))
     };
     let abandoned = server.working.iter().chain(&server.queue).filter(is_abandoned).count();
@@ -112,6 +111,6 @@ fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
 
 /// Returns the number of available servers, so that the timeline's tint changes when one is marked up or
 /// down.
-pub(super) fn timeline_epoch(world: &World) -> u64 {
+pub(super) fn timeline_epoch(world: World<'_>) -> u64 {
     state::active_balancer(world).map_or(0, |(_, balancer)| state::available_count(balancer))
 }

@@ -10,9 +10,10 @@ use faultscope_framework::lab::experiment::{
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::balance::{Algorithm, Backend, Balance, Message, pick};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, StepKind};
+use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
 use super::variants::ROUND_ROBIN;
+use super::{Node, Step, World};
 
 mod bad_server;
 mod detection;
@@ -150,13 +151,12 @@ fn sojourn(seed: u64, algorithm: &str, rate: u64, servers: u64) -> Sample {
     let (mut open, mut total_sojourn_us, mut count) = (VecMap::new(), 0_u64, 0_u32);
     run.play_with_observer(2 * WARM_UP_US, u64::MAX, |_, step| {
         let Some(client) = step.node.filter(|node| node.is_client()) else { return };
-        for sent in step.sent.iter().filter(|sent| sent.from == client && step.at_us >= WARM_UP_US) {
-            if let Some(&Message::Request { number, .. }) = sent.body.get() {
+        for sent in Step::from(step).sent().filter(|sent| sent.from == client && step.at_us >= WARM_UP_US) {
+            if let &Message::Request { number, .. } = sent.body {
                 open.insert(number, step.at_us);
             }
         }
-        let delivered =
-            step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| body.get());
+        let delivered = Step::from(step).delivered();
         if let Some(Message::Response { number, .. }) = delivered
             && let Some(sent_us) = open.remove(number)
         {
@@ -238,7 +238,7 @@ struct RequestCounts {
 }
 
 fn request_counts(run: &Run) -> RequestCounts {
-    match run.head().world.node(NodeId::client(1)).and_then(|node| node.machine()) {
+    match World::from(&run.head().world).node(NodeId::client(1)).and_then(Node::machine) {
         Some(Balance::Client(client)) => {
             RequestCounts { total: (client.ok + client.failed) as f64, failed: client.failed as f64 }
         }

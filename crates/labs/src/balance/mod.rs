@@ -14,6 +14,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::balance::Balance;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Balance>;
+type Node<'a> = TypedNode<'a, Balance>;
+type Step<'a> = TypedStep<'a, Balance>;
 
 /// The load balancing lab.
 pub static LAB: Lab = Lab {

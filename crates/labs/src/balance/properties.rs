@@ -4,10 +4,10 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::balance::{BALANCER, Balance, Balancer, Message, Note, REGISTRY, SERVER, Status};
 use faultscope_sim::{
-    Action, ActiveFault, FnMonitor, Observation, Property, PropertyKind, Status as Is, Step, StepKind, World,
+    Action, ActiveFault, Observation, Property, PropertyKind, Status as Is, StepKind, TypedMonitor,
 };
 
-use super::state;
+use super::{Node, Step, World, state};
 
 /// Returns all properties of the lab.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
@@ -23,31 +23,31 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         Property::new(
             "down-gets-none",
             PropertyKind::Always,
-            FnMonitor::boxed((), no_request_to_down_server),
+            TypedMonitor::boxed((), no_request_to_down_server),
         ),
         Property::new(
             "answered-once",
             PropertyKind::Always,
-            FnMonitor::boxed(OutstandingRequests::default(), answered_once),
+            TypedMonitor::boxed(OutstandingRequests::default(), answered_once),
         ),
         Property::new(
             "littles-law",
             PropertyKind::Always,
-            FnMonitor::boxed(SojournByBalancer::default(), littles_law),
+            TypedMonitor::boxed(SojournByBalancer::default(), littles_law),
         ),
         Property::new(
             "dead-left-out",
             PropertyKind::Always,
-            FnMonitor::boxed(detected, dead_server_excluded),
+            TypedMonitor::boxed(detected, dead_server_excluded),
         ),
-        Property::new("up-stays-up", PropertyKind::Always, FnMonitor::boxed(registered, up_stays_up)),
+        Property::new("up-stays-up", PropertyKind::Always, TypedMonitor::boxed(registered, up_stays_up)),
         Property::new(
             "healthy-answers",
             PropertyKind::Always,
-            FnMonitor::boxed((settled, Vec::new()), responds_when_healthy),
+            TypedMonitor::boxed((settled, Vec::new()), responds_when_healthy),
         ),
-        Property::new("all-out", PropertyKind::Sometimes, FnMonitor::boxed((), all_servers_excluded)),
-        Property::new("burst", PropertyKind::Sometimes, FnMonitor::boxed((), burst)),
+        Property::new("all-out", PropertyKind::Sometimes, TypedMonitor::boxed((), all_servers_excluded)),
+        Property::new("burst", PropertyKind::Sometimes, TypedMonitor::boxed((), burst)),
     ]
 }
 
@@ -93,7 +93,7 @@ enum FaultScope {
 
 impl QuietPeriod {
     /// Records fault actions. Actions that only choose among normal behaviours do not count.
-    fn observe(&mut self, world: &World, step: &Step) {
+    fn observe(&mut self, world: World<'_>, step: Step<'_>) {
         use Action::{Command, Deliver, FinishWrite, Fire, Load, Manual, Pick};
         let is_benign = |action: &Action| {
             matches!(
@@ -116,7 +116,7 @@ impl QuietPeriod {
     }
 
     /// Returns whether earlier faults can no longer affect the run.
-    fn has_elapsed(&self, world: &World) -> bool {
+    fn has_elapsed(&self, world: World<'_>) -> bool {
         let Some(fault_us) = self.last_fault_us else { return true };
         let since_us = world.now_us().saturating_sub(self.required_us);
         fault_us < since_us
@@ -127,17 +127,17 @@ impl QuietPeriod {
 
 /// Returns the balancer that took `step` and the servers to which it forwarded requests.
 fn forwarded_requests<'a>(
-    world: &'a World,
-    step: &'a Step,
+    world: World<'a>,
+    step: Step<'a>,
 ) -> Option<(&'a Balancer, impl Iterator<Item = NodeId> + 'a)> {
     let node = world.node(step.node?).filter(|node| node.role() == BALANCER)?;
     let Balance::Balancer(balancer) = node.machine()? else { return None };
-    let requests = step.sent.iter().filter(|sent| matches!(sent.body.get(), Some(Message::Request { .. })));
+    let requests = step.sent().filter(|sent| matches!(sent.body, Message::Request { .. }));
     Some((balancer, requests.map(|sent| sent.to)))
 }
 
 /// Checks that no request is sent to a server that is marked down.
-fn no_request_to_down_server((): &mut (), world: &World, step: &Step) -> Observation {
+fn no_request_to_down_server((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let Some((balancer, mut servers)) = forwarded_requests(world, step) else {
         return Observation::NotApplicable;
     };
@@ -154,7 +154,7 @@ fn no_request_to_down_server((): &mut (), world: &World, step: &Step) -> Observa
 type OutstandingRequests = Vec<(NodeId, u64)>;
 
 /// Checks that no request completes twice or is dropped by its client.
-fn answered_once(open: &mut OutstandingRequests, world: &World, step: &Step) -> Observation {
+fn answered_once(open: &mut OutstandingRequests, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node.filter(|id| id.is_client()) else { return Observation::NotApplicable };
     if step.kind == StepKind::Crash {
         open.retain(|(client, _)| *client != id);
@@ -164,7 +164,7 @@ fn answered_once(open: &mut OutstandingRequests, world: &World, step: &Step) -> 
         Observation::Triggered(vec![("client", id.to_string()), ("number", number.to_string())])
     };
     let mut signal = Observation::NotApplicable;
-    for ended in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+    for ended in step.notes() {
         let Note::Ended { number, .. } = *ended else { continue };
         let Some(index) = open.iter().position(|entry| *entry == (id, number)) else {
             return violation(number);
@@ -172,11 +172,11 @@ fn answered_once(open: &mut OutstandingRequests, world: &World, step: &Step) -> 
         open.swap_remove(index);
         signal = Observation::Held;
     }
-    open.extend(step.sent.iter().filter_map(|sent| match sent.body.get() {
-        Some(&Message::Request { number, .. }) => Some((id, number)),
+    open.extend(step.sent().filter_map(|sent| match sent.body {
+        &Message::Request { number, .. } => Some((id, number)),
         _ => None,
     }));
-    let client = world.node(id).and_then(|node| node.machine::<Balance>());
+    let client = world.node(id).and_then(Node::machine);
     let Some(Balance::Client(client)) = client else { return signal };
     let mut own = open.iter().filter(|(client, _)| *client == id);
     own.find(|(_, number)| !client.open.contains_key(number)).map_or(signal, |&(_, number)| violation(number))
@@ -199,7 +199,7 @@ struct SojournTotals {
 }
 
 /// Checks the balancer's load counters against Little's law, L = λ · W, over the time since it booted.
-fn littles_law(sojourns: &mut SojournByBalancer, world: &World, step: &Step) -> Observation {
+fn littles_law(sojourns: &mut SojournByBalancer, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(node) = step.node.and_then(|id| world.node(id)).filter(|node| node.role() == BALANCER) else {
         return Observation::NotApplicable;
     };
@@ -214,13 +214,12 @@ fn littles_law(sojourns: &mut SojournByBalancer, world: &World, step: &Step) -> 
     };
     totals.area_us += totals.count * (step.at_us - totals.at_us);
     totals.at_us = step.at_us;
-    let answered =
-        step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| match body.get() {
-            Some(&Message::Response { number, .. }) => Some(number),
-            _ => None,
-        });
-    let timed_out = step.notes.iter().filter_map(|note| match note.get() {
-        Some(&Note::TimedOut { number, .. }) => Some(number),
+    let answered = step.delivered().and_then(|body| match body {
+        &Message::Response { number, .. } => Some(number),
+        _ => None,
+    });
+    let timed_out = step.notes().filter_map(|note| match note {
+        &Note::TimedOut { number, .. } => Some(number),
         _ => None,
     });
     let mut signal = Observation::NotApplicable;
@@ -230,8 +229,8 @@ fn littles_law(sojourns: &mut SojournByBalancer, world: &World, step: &Step) -> 
             signal = Observation::Held;
         }
     }
-    totals.open.extend(step.sent.iter().filter_map(|sent| match sent.body.get() {
-        Some(&Message::Request { number, .. }) => Some((number, step.at_us)),
+    totals.open.extend(step.sent().filter_map(|sent| match sent.body {
+        &Message::Request { number, .. } => Some((number, step.at_us)),
         _ => None,
     }));
     totals.count = balancer.backends.iter().map(|backend| u64::from(backend.open)).sum();
@@ -245,7 +244,7 @@ fn littles_law(sojourns: &mut SojournByBalancer, world: &World, step: &Step) -> 
 }
 
 /// Checks that a dead server receives no requests after the detection deadline.
-fn dead_server_excluded(quiet: &mut QuietPeriod, world: &World, step: &Step) -> Observation {
+fn dead_server_excluded(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_>) -> Observation {
     quiet.observe(world, step);
     let Some((_, mut servers)) = forwarded_requests(world, step) else { return Observation::NotApplicable };
     let Some(server) = servers.next().and_then(|id| world.node(id)) else {
@@ -274,10 +273,10 @@ fn dead_server_excluded(quiet: &mut QuietPeriod, world: &World, step: &Step) -> 
 /// Checks that a server that has long been healthy is not marked down.
 ///
 /// This must also hold across registry crashes, where an empty list would cause every request to be rejected.
-fn up_stays_up(quiet: &mut QuietPeriod, world: &World, step: &Step) -> Observation {
+fn up_stays_up(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_>) -> Observation {
     quiet.observe(world, step);
-    let marked = step.notes.iter().find_map(|note| match note.get() {
-        Some(&Note::MarkedDown { server }) => Some(server),
+    let marked = step.notes().find_map(|note| match note {
+        &Note::MarkedDown { server } => Some(server),
         _ => None,
     });
     match marked {
@@ -294,17 +293,17 @@ fn up_stays_up(quiet: &mut QuietPeriod, world: &World, step: &Step) -> Observati
 /// Checks that every request gets a response in the absence of faults. Requests in `slow` are exempt.
 fn responds_when_healthy(
     (quiet, slow): &mut (QuietPeriod, OutstandingRequests),
-    world: &World,
-    step: &Step,
+    world: World<'_>,
+    step: Step<'_>,
 ) -> Observation {
     quiet.observe(world, step);
     let Some(id) = step.node.filter(|id| id.is_client()) else { return Observation::NotApplicable };
-    slow.extend(step.sent.iter().filter_map(|sent| match sent.body.get() {
-        Some(&Message::Request { number, is_slow: true }) => Some((id, number)),
+    slow.extend(step.sent().filter_map(|sent| match sent.body {
+        &Message::Request { number, is_slow: true } => Some((id, number)),
         _ => None,
     }));
     let mut signal = Observation::NotApplicable;
-    for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+    for note in step.notes() {
         let Note::Ended { number, status } = *note else { continue };
         if let Some(index) = slow.iter().position(|entry| *entry == (id, number)) {
             slow.swap_remove(index);
@@ -320,15 +319,15 @@ fn responds_when_healthy(
     signal
 }
 
-fn has_bad_server(world: &World) -> bool {
-    let machines = world.servers().filter_map(|node| node.machine::<Balance>());
+fn has_bad_server(world: World<'_>) -> bool {
+    let machines = world.servers().filter_map(Node::machine);
     machines
         .into_iter()
         .any(|machine| matches!(machine, Balance::Server(server) if server.fails || server.hangs))
 }
 
 /// Triggers when the balancer has no available server although all are up.
-fn all_servers_excluded((): &mut (), world: &World, _: &Step) -> Observation {
+fn all_servers_excluded((): &mut (), world: World<'_>, _: Step<'_>) -> Observation {
     let Some((id, balancer)) = state::active_balancer(world) else { return Observation::NotApplicable };
     let is_up = |id: NodeId| world.node(id).is_some_and(|node| node.status == Is::Up);
     if state::available_count(balancer) > 0 || !balancer.backends.iter().all(|backend| is_up(backend.id)) {
@@ -341,7 +340,7 @@ fn all_servers_excluded((): &mut (), world: &World, _: &Step) -> Observation {
 const BURST_LENGTH: u32 = 10;
 
 /// Triggers when one server receives a burst although others are available.
-fn burst((): &mut (), world: &World, step: &Step) -> Observation {
+fn burst((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let Some((balancer, mut servers)) = forwarded_requests(world, step) else {
         return Observation::NotApplicable;
     };

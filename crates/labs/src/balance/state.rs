@@ -3,12 +3,13 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Client, REGISTRY, Server};
-use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
+use super::{Node, World};
+
 /// Returns a node's state as JSON fields.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match node.machine::<Balance>() {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
         Some(Balance::Balancer(balancer)) => balancer_state(balancer),
         Some(Balance::Server(server)) => server_state(server),
         Some(Balance::Registry(registry)) => json!({ "servers": registry.servers }),
@@ -18,7 +19,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
     merge_fields([json!({ "role": role_name(node) }), value])
 }
 
-fn role_name(node: &Node) -> &'static str {
+fn role_name(node: Node<'_>) -> &'static str {
     match node.role() {
         _ if node.id.is_client() => "client",
         BALANCER => "balancer",
@@ -81,8 +82,8 @@ pub(super) fn share_percent(balancer: &Balancer, backend: &Backend) -> u64 {
 }
 
 /// Returns the running balancer that holds the virtual address, if any.
-pub(super) fn active_balancer(world: &World) -> Option<(NodeId, &Balancer)> {
-    let balancers = world.servers().filter_map(|node| match node.machine::<Balance>()? {
+pub(super) fn active_balancer(world: World<'_>) -> Option<(NodeId, &Balancer)> {
+    let balancers = world.servers().filter_map(|node| match node.machine()? {
         Balance::Balancer(balancer) => Some((node.id, balancer)),
         _ => None,
     });

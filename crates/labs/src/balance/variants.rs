@@ -5,29 +5,23 @@ use std::sync::Arc;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::{NodeAppearance, NodeLayout};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
-};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::balance::{
     Algorithm, BALANCER, Balance, Checks, Command, Params, REGISTRY, Rule, SERVER,
 };
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, argument, command, setting, variant};
-use super::{appearance, properties, state};
+use super::{Node, World, appearance, properties, state};
 
-/// A preset of the load balancing protocol.
-pub(super) struct BalanceVariant {
-    about: &'static VariantInfo,
-    /// The settings that differ from the defaults.
-    preset: &'static str,
-}
+/// The model of the load balancing protocol.
+pub(super) struct BalanceModel;
 
 /// All crash-recovery faults are tolerated: requests may fail until a fault heals, but none goes unaccounted
 /// for.
@@ -50,37 +44,54 @@ const RETRY_STORM_RUN: &str = "balance:retry-storm;r1;s1;requests=0;@100000do.c1
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &ROUND_ROBIN,
-    &BalanceVariant { about: &variant::RANDOM.correct(ASSUMPTIONS, CLAIMS), preset: "algorithm=random" },
-    &BalanceVariant { about: &variant::WEIGHTED.correct(ASSUMPTIONS, CLAIMS), preset: "first_weight=5" },
-    &BalanceVariant {
-        about: &variant::LEAST_CONNECTIONS.correct(ASSUMPTIONS, CLAIMS),
+    &VariantRow {
+        info: &variant::RANDOM.correct(ASSUMPTIONS, CLAIMS),
+        preset: "algorithm=random",
+        model: BalanceModel,
+    },
+    &VariantRow {
+        info: &variant::WEIGHTED.correct(ASSUMPTIONS, CLAIMS),
+        preset: "first_weight=5",
+        model: BalanceModel,
+    },
+    &VariantRow {
+        info: &variant::LEAST_CONNECTIONS.correct(ASSUMPTIONS, CLAIMS),
         preset: "algorithm=least-connections",
+        model: BalanceModel,
     },
-    &BalanceVariant {
-        about: &variant::TWO_CHOICES.correct(ASSUMPTIONS, CLAIMS),
+    &VariantRow {
+        info: &variant::TWO_CHOICES.correct(ASSUMPTIONS, CLAIMS),
         preset: "algorithm=two-choices",
+        model: BalanceModel,
     },
-    &BalanceVariant { about: &variant::REGISTRY.correct(ASSUMPTIONS, CLAIMS), preset: "checks=registry" },
-    &BalanceVariant {
-        about: &variant::NO_CHECKS.naive(DEAD_SERVER_RUN, ASSUMPTIONS, &["dead-left-out"]),
+    &VariantRow {
+        info: &variant::REGISTRY.correct(ASSUMPTIONS, CLAIMS),
+        preset: "checks=registry",
+        model: BalanceModel,
+    },
+    &VariantRow {
+        info: &variant::NO_CHECKS.naive(DEAD_SERVER_RUN, ASSUMPTIONS, &["dead-left-out"]),
         preset: "checks=none",
+        model: BalanceModel,
     },
-    &BalanceVariant {
-        about: &variant::PASSIVE_CHECKS_ALONE.naive(
+    &VariantRow {
+        info: &variant::PASSIVE_CHECKS_ALONE.naive(
             SLOW_REQUEST_RUN,
             ASSUMPTIONS,
             &["healthy-answers", "dead-left-out"],
         ),
         preset: "checks=passive;max_fails=1;retries=2;without=ejection-limit",
+        model: BalanceModel,
     },
-    &BalanceVariant {
-        about: &variant::RETRY_STORM.naive(RETRY_STORM_RUN, ASSUMPTIONS, &["healthy-answers"]),
+    &VariantRow {
+        info: &variant::RETRY_STORM.naive(RETRY_STORM_RUN, ASSUMPTIONS, &["healthy-answers"]),
         preset: "workers=1;service_us=50000;retries=2;without=retry-budget",
+        model: BalanceModel,
     },
 ];
 
-pub(super) static ROUND_ROBIN: BalanceVariant =
-    BalanceVariant { about: &variant::ROUND_ROBIN.correct(ASSUMPTIONS, CLAIMS), preset: "" };
+pub(super) static ROUND_ROBIN: VariantRow<BalanceModel> =
+    VariantRow { info: &variant::ROUND_ROBIN.correct(ASSUMPTIONS, CLAIMS), preset: "", model: BalanceModel };
 
 /// The maximum request rate per second, or number of users, of a client.
 const MAX_LOAD: u64 = 1_000;
@@ -89,7 +100,7 @@ const COUNT_ARGUMENT: &[Argument] =
 const REQUEST_KINDS: &[&str] = &["usual", "slow"];
 const RESPONSE_MODES: &[&str] = &["errors", "normally", "never"];
 
-static COMMANDS: &[CommandSchema] = &[
+const COMMANDS: &[CommandSchema] = &[
     command::GET
         .targeting(CommandTarget::Client, &[argument::KIND.argument(ArgumentKind::Choice(REQUEST_KINDS))]),
     command::USERS.targeting(CommandTarget::Client, COUNT_ARGUMENT),
@@ -117,10 +128,13 @@ fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Comma
     Command::Get { is_slow: false }
 }
 
-impl Variant for BalanceVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+impl LabModel for BalanceModel {
+    type Machine = Balance;
+
+    const FORMATTERS: Formatters<Balance> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Balance> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -156,21 +170,17 @@ impl Variant for BalanceVariant {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (0, 1_000)));
-        preset(settings, self.preset)
+        settings
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Balance> {
         let params = params(settings);
         let registries = u16::from(params.registry().is_some());
         let roles = [(params.balancers, BALANCER), (registries, REGISTRY), (params.servers, SERVER)];
-        let machine = TypedFactory::<Balance> {
+        let machine = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(5_000..25_000, settings.number("requests"), next_command)),
-            parse_command: parse_command,
+            parse_command,
         };
         ClusterSpec::new(&roles, settings.number("clients") as u16, machine)
     }
@@ -179,7 +189,7 @@ impl Variant for BalanceVariant {
         properties::settle_us(settings)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
         const CONSTRAINTS: &[SettingConstraint] = &[
             SettingConstraint {
                 description: strings::PATIENCE,
@@ -198,10 +208,10 @@ impl Variant for BalanceVariant {
             },
         ];
         // Two naive variants exist to show what happens without active checks.
-        if self.about.correctness == Correctness::Correct { CONSTRAINTS } else { &CONSTRAINTS[..1] }
+        if correctness == Correctness::Correct { CONSTRAINTS } else { &CONSTRAINTS[..1] }
     }
 
-    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         state::active_balancer(world).is_none().then(|| StallReason::new(strings::NO_BALANCER, &[]))
     }
 
@@ -209,30 +219,24 @@ impl Variant for BalanceVariant {
         properties::all(settings)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn layout(&self, world: &World) -> NodeLayout {
+    fn layout(&self, world: World<'_>) -> NodeLayout {
         let has_pair = world.servers().filter(|node| node.role() == BALANCER).count() > 1;
         if has_pair { NodeLayout::Circle } else { NodeLayout::Star(NodeId::server(1)) }
     }
 
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
     /// Links every balancer to each node that is not a balancer.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         let nodes_by_role =
             |is_balancer: bool| world.nodes().filter(move |node| (node.role() == BALANCER) == is_balancer);
         let others = nodes_by_role(false).map(|node| node.id).collect::<Vec<_>>();
         nodes_by_role(true).flat_map(|node| others.iter().map(move |&other| (node.id, other))).collect()
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         appearance::timeline_epoch(world)
     }
 

@@ -3,7 +3,7 @@
 //! This module never reads a clock; the caller measures elapsed time.
 
 pub use faultscope_framework::examples::benchmark::{
-    LARGE_CLUSTER_LAB, LargeClusterVariant, datagrams, gossip, large_cluster,
+    LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, datagrams, gossip, large_cluster,
 };
 use faultscope_framework::lab::builder::build_config;
 use faultscope_framework::lab::open_error::OpenError;

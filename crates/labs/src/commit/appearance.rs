@@ -7,19 +7,18 @@ use faultscope_protocol::commit::{
     ACCEPTOR, Client, Commit, Coordinator, CoordinatorTransaction, Participant, Phase, TransactionId,
 };
 use faultscope_scene::{ColorToken, HitTarget, Icon, Point, TextStyle};
-use faultscope_sim::{Node, World};
 
 use super::node_view::{self, Entry, TransactionStatus, transaction_to_epoch};
-use super::strings;
+use super::{Node, World, strings};
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
     let focus = node_view::focused_transaction(node);
     let mut appearance = NodeAppearance { cells: log_cells(node, lang), ..NodeAppearance::default() };
     if let Some((transaction, status)) = focus {
         set_tint(&mut appearance, transaction);
         (appearance.timer_arc, appearance.role) = (arc_timer(status), strings::role(&status, lang));
     }
-    match node.machine::<Commit>() {
+    match node.machine() {
         Some(Commit::Coordinator(coordinator)) => {
             style_coordinator(&mut appearance, coordinator, focus, lang);
             if node.role() == ACCEPTOR {
@@ -36,7 +35,7 @@ pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearan
 }
 
 /// Draws the number of blocked participants and their locks at the edge of the diagram.
-pub(super) fn draw_blocked(world: &World, diagram: &mut Diagram<'_>) {
+pub(super) fn draw_blocked(world: World<'_>, diagram: &mut Diagram<'_>) {
     let (participants, locks) = node_view::blocked_totals(world);
     if locks == 0 {
         return;
@@ -108,7 +107,7 @@ fn describe_progress(txn: &CoordinatorTransaction, status: TransactionStatus, la
 
 fn style_participant(
     appearance: &mut NodeAppearance,
-    (world, node): (&World, &Node),
+    (world, node): (World<'_>, Node<'_>),
     participant: &Participant,
     focus: Option<(TransactionId, TransactionStatus)>,
     lang: Lang,
@@ -186,7 +185,7 @@ const fn arc_timer(status: TransactionStatus) -> Option<&'static str> {
     }
 }
 
-fn log_cells(node: &Node, lang: Lang) -> Vec<Cell> {
+fn log_cells(node: Node<'_>, lang: Lang) -> Vec<Cell> {
     node_view::entries(node).iter().map(|entry| log_cell(entry, lang)).collect()
 }
 

@@ -1,5 +1,5 @@
 //! Measures the cost of one failure-free commit and compares it with the formulas in textbooks and in Gray
-//! and Lamport ("Consensus on Transaction Commit", TODS 2006, §4.4 and §5.3).
+//! and Lamport ("Consensus on Transaction Commit", TODS 2006, 4.4 and 5.3).
 //!
 //! The two cost models give different figures for the same protocol:
 //! * **Textbook**: the coordinator is separate from the N participants and sends each a vote request.
@@ -18,16 +18,17 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_framework::lab::tool::{Arguments, ReadFile, Tool, ToolError};
 use faultscope_protocol::commit::{
-    ACCEPTOR, BeginsAt, COORDINATOR, Command, Commit, Decision, Message, Note, PARTICIPANT, Params, Stable,
-    TransactionId, TransferPart, Variant,
+    ACCEPTOR, BeginsAt, COORDINATOR, Command, Commit, Decision, Message, PARTICIPANT, Params, TransactionId,
+    TransferPart, Variant,
 };
 use faultscope_sim::{
     Action, ActionTime, DiskConfig, Latency, LatencyDistribution, NetworkConfig, NodeSpec, ParseCommandError,
-    Run, ScheduledAction, SimConfig, SimState, Step, StepKind, TypedFactory,
+    Run, ScheduledAction, SimConfig, SimState, StepKind, TypedFactory,
 };
 use serde::Serialize;
 
 use super::strings::COSTS;
+use super::{Node, Step, World};
 
 /// Maximum number of participants that [`costs`] accepts.
 pub const PARTICIPANTS_MAX: u16 = 100;
@@ -205,32 +206,32 @@ impl Measurement {
         let mut paths = CriticalPaths { accounting, participants: n, ..CriticalPaths::default() };
         let mut count = Self::default();
         run.play_with_observer(UNTIL_US, STEPS_MAX, |moment, step| {
-            paths.observe(step);
-            count.record_step(moment, step, &paths);
+            paths.observe(step.into());
+            count.record_step(moment, step.into(), &paths);
         });
         let name = if variant == Variant::PaxosCommit { "Paxos Commit" } else { "the coordinator" };
         if count.has_committed { Ok(count) } else { Err(CostError::NotCommitted(name)) }
     }
 
-    fn record_step(&mut self, moment: &SimState, step: &Step, paths: &CriticalPaths) {
-        for sent in step.sent.iter().filter(|sent| paths.crosses_hosts(sent.from, sent.to)) {
-            match sent.body.get::<Message>() {
+    fn record_step(&mut self, moment: &SimState, step: Step<'_>, paths: &CriticalPaths) {
+        for sent in step.sent().filter(|sent| paths.crosses_hosts(sent.from, sent.to)) {
+            match sent.body {
                 // Garbage collection does not count towards the transaction.
-                Some(Message::Forget { .. }) | None => {}
-                Some(Message::HaveCommitted { .. }) => self.acks += 1,
-                Some(Message::Ack { .. }) if !paths.is_three_phase => self.acks += 1,
-                Some(_) => self.messages += 1,
+                Message::Forget { .. } => {}
+                Message::HaveCommitted { .. } => self.acks += 1,
+                Message::Ack { .. } if !paths.is_three_phase => self.acks += 1,
+                _ => self.messages += 1,
             }
         }
         let Some(node) = step.node else { return };
-        for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+        for note in step.notes() {
             if note.decision() != Some((TRANSACTION, Decision::Commit)) {
                 continue;
             }
             let is_coordinator = node == NodeId::server(1);
             if is_coordinator {
                 self.has_committed = true;
-                let disks = moment.world.servers().filter_map(|node| node.durable::<Stable>());
+                let disks = World::from(&moment.world).servers().filter_map(Node::durable);
                 self.writes = disks.map(|disk| u64::from(disk.forced_writes(TRANSACTION))).sum();
                 self.write_delays = paths.writes_at(node);
             } else {
@@ -251,7 +252,7 @@ struct CriticalPaths {
 }
 
 impl CriticalPaths {
-    fn observe(&mut self, step: &Step) {
+    fn observe(&mut self, step: Step<'_>) {
         let Some(node) = step.node else { return };
         let path = self.by_node.entry(node).or_default();
         if let Some(&(messages, writes)) = step.message.and_then(|id| self.by_message.get(&id)) {
@@ -261,8 +262,8 @@ impl CriticalPaths {
             path.1 += 1;
         }
         let (messages, writes) = *path;
-        for sent in &step.sent {
-            self.is_three_phase |= matches!(sent.body.get::<Message>(), Some(Message::CanCommit { .. }));
+        for sent in step.sent() {
+            self.is_three_phase |= matches!(sent.body, Message::CanCommit { .. });
             let hops = u64::from(self.crosses_hosts(sent.from, sent.to));
             self.by_message.insert(sent.id, (messages + hops, writes));
         }

@@ -10,11 +10,13 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::commit::{
-    COORDINATOR, Decision, Log, Message, Note, Params, ParticipantRecord, Record, Reply, Stable,
-    TransactionId, Variant,
+    COORDINATOR, Decision, Log, Message, Note, ParticipantRecord, Record, Reply, Stable, TransactionId,
+    Variant,
 };
-use faultscope_sim::{Node, Step, StepKind, World};
+use faultscope_sim::StepKind;
 use serde::Serialize;
+
+use super::{Node, Step, World};
 
 /// Number of tracked transactions above which old, finished ones are pruned.
 const PRUNE_THRESHOLD: usize = 96;
@@ -102,16 +104,14 @@ pub(super) struct Ledger {
 
 impl Ledger {
     /// Records a step and returns its events in order.
-    pub(super) fn observe(&mut self, world: &World, step: &Step) -> Vec<(TransactionId, Event)> {
+    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Vec<(TransactionId, Event)> {
         let mut events = Vec::new();
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return events };
-        let variant = node.params::<Params>().map(|params| params.variant).unwrap_or_default();
-        for sent in &step.sent {
-            if let Some(message) = sent.body.get::<Message>() {
-                self.on_message(node.id, sent.to, message, step.at_us, &mut events);
-            }
+        let variant = node.params().map(|params| params.variant).unwrap_or_default();
+        for sent in step.sent() {
+            self.on_message(node.id, sent.to, sent.body, step.at_us, &mut events);
         }
-        for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+        for note in step.notes() {
             self.on_note(node.id, note, step.at_us, &mut events);
         }
         self.track_durability(node, step, &mut events);
@@ -121,9 +121,7 @@ impl Ledger {
                 self.on_coordinator_restart(node.id);
             }
         }
-        if let (StepKind::Reply, Some(reply)) =
-            (step.kind, step.body.as_ref().and_then(|body| body.get::<Reply>()))
-        {
+        if let Some(reply) = step.reply() {
             self.on_reply(node.id, *reply, &mut events);
         }
         events
@@ -204,7 +202,7 @@ impl Ledger {
 
     /// Records decisions as they become durable. LSNs only increase and the durable log covers all earlier
     /// writes, so a record is durable once the highest durable LSN reaches its own.
-    fn track_durability(&mut self, node: &Node, step: &Step, events: &mut Vec<(TransactionId, Event)>) {
+    fn track_durability(&mut self, node: Node<'_>, step: Step<'_>, events: &mut Vec<(TransactionId, Event)>) {
         let affects_disk =
             step.writes > 0 || matches!(step.kind, StepKind::Durable | StepKind::Crash | StepKind::Fault);
         if node.id.is_client() || !affects_disk {
@@ -230,7 +228,7 @@ impl Ledger {
     }
 
     /// Records votes that survived a crash although their notes did not. They are still binding.
-    fn record_durable_votes(&mut self, node: &Node, at_us: u64, events: &mut Vec<(TransactionId, Event)>) {
+    fn record_durable_votes(&mut self, node: Node<'_>, at_us: u64, events: &mut Vec<(TransactionId, Event)>) {
         let Some(Stable::Participant(disk)) = node.durable() else { return };
         for (_, record) in disk.log.iter() {
             let ParticipantRecord::Prepared { transaction, .. } = record else { continue };

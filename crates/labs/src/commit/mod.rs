@@ -18,6 +18,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::commit::Commit;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Commit>;
+type Node<'a> = TypedNode<'a, Commit>;
+type Step<'a> = TypedStep<'a, Commit>;
 
 /// The atomic commit lab.
 pub static LAB: Lab = Lab {

@@ -6,10 +6,11 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::commit::{
-    self, Commit, CoordinatorRecord, CoordinatorTransaction, Decision, Log, Params, Participant,
-    ParticipantRecord, ParticipantTransaction, Phase, Record, Stable, State, TransactionId,
+    self, Commit, CoordinatorRecord, CoordinatorTransaction, Decision, Log, Participant, ParticipantRecord,
+    ParticipantTransaction, Phase, Record, Stable, State, TransactionId,
 };
-use faultscope_sim::{Node, World};
+
+use super::{Node, World};
 
 /// The type of a log record, across all roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,9 +48,9 @@ pub(super) struct Entry {
 }
 
 /// Returns a node's log, oldest first: from memory if it is running, otherwise from disk.
-pub(super) fn entries(node: &Node) -> Vec<Entry> {
-    let durable = node.durable::<Stable>();
-    match (node.machine::<Commit>(), durable) {
+pub(super) fn entries(node: Node<'_>) -> Vec<Entry> {
+    let durable = node.durable();
+    match (node.machine(), durable) {
         (Some(Commit::Coordinator(coordinator)), _) => {
             let durable_log =
                 if let Some(Stable::Coordinator(disk)) = durable { Some(&disk.log) } else { None };
@@ -66,7 +67,7 @@ pub(super) fn entries(node: &Node) -> Vec<Entry> {
     }
 }
 
-fn entries_from_log<R: ViewRecord>(node: &Node, log: &Log<R>, durable: Option<&Log<R>>) -> Vec<Entry> {
+fn entries_from_log<R: ViewRecord>(node: Node<'_>, log: &Log<R>, durable: Option<&Log<R>>) -> Vec<Entry> {
     let has_pending_force = node.pending_writes().any(|write| write.force);
     let entry = |(lsn, record): (u64, &R)| {
         let is_durable = durable.is_some_and(|log| log.get(lsn).is_some());
@@ -149,9 +150,9 @@ impl EntryKind {
 }
 
 /// Returns the visible state of each transaction at a server.
-pub(super) fn states(node: &Node) -> VecMap<TransactionId, State> {
+pub(super) fn states(node: Node<'_>) -> VecMap<TransactionId, State> {
     let entries = entries(node);
-    match node.machine::<Commit>() {
+    match node.machine() {
         Some(machine) => {
             let ids = machine.transactions();
             let states =
@@ -261,9 +262,9 @@ impl TransactionStatus {
 
 /// Returns the transaction to display for a server, with its status: the newest of those with the highest
 /// priority.
-pub(super) fn focused_transaction(node: &Node) -> Option<(TransactionId, TransactionStatus)> {
+pub(super) fn focused_transaction(node: Node<'_>) -> Option<(TransactionId, TransactionStatus)> {
     let entries = entries(node);
-    let candidates: Vec<(TransactionId, TransactionStatus)> = match node.machine::<Commit>() {
+    let candidates: Vec<(TransactionId, TransactionStatus)> = match node.machine() {
         Some(Commit::Coordinator(coordinator)) => {
             let candidates = coordinator.transactions.iter();
             candidates.map(|(&id, txn)| (id, coordinator_status(id, txn, &entries))).collect()
@@ -333,12 +334,12 @@ const fn status_on_disk(kind: EntryKind) -> TransactionStatus {
 ///
 /// The time is inferred from the inquiry timer, so an intervening clock change skews it.
 pub(super) fn uncertain_since_us(
-    node: &Node,
+    node: Node<'_>,
     participant: &Participant,
     transaction: TransactionId,
 ) -> Option<u64> {
     let inquiries = participant.transactions.get(&transaction)?.inquiries;
-    let params = node.params::<Params>().filter(|params| params.variant != commit::Variant::ThreePhase)?;
+    let params = node.params().filter(|params| params.variant != commit::Variant::ThreePhase)?;
     let inquiry_us = params.inquiry_us;
     let name = transaction.to_string();
     let is_inquiry_timer =
@@ -349,17 +350,17 @@ pub(super) fn uncertain_since_us(
 
 /// Returns the virtual time at which the participant's inquiry timer first expired.
 pub(super) fn blocked_since_us(
-    node: &Node,
+    node: Node<'_>,
     participant: &Participant,
     transaction: TransactionId,
 ) -> Option<u64> {
     let since_us = uncertain_since_us(node, participant, transaction)?;
-    Some(since_us + to_virtual_us(node, node.params::<Params>()?.inquiry_us))
+    Some(since_us + to_virtual_us(node, node.params()?.inquiry_us))
 }
 
 /// Returns the number of blocked participants and the number of locks they hold.
-pub(super) fn blocked_totals(world: &World) -> (usize, usize) {
-    let participants = world.servers().filter_map(|node| node.machine::<Commit>()?.as_participant());
+pub(super) fn blocked_totals(world: World<'_>) -> (usize, usize) {
+    let participants = world.servers().filter_map(|node| node.machine()?.as_participant());
     let locks: Vec<usize> = participants.map(blocked_lock_count).filter(|&locks| locks > 0).collect();
     (locks.len(), locks.iter().sum())
 }
@@ -373,15 +374,15 @@ pub(super) fn blocked_lock_count(participant: &Participant) -> usize {
 }
 
 /// Converts a duration on the node's clock to virtual time.
-fn to_virtual_us(node: &Node, span_us: u64) -> u64 {
+fn to_virtual_us(node: Node<'_>, span_us: u64) -> u64 {
     let rate = u128::try_from(1_000_000 + i64::from(node.clock.rate_ppm)).unwrap_or(1).max(1);
     u64::try_from(u128::from(span_us) * 1_000_000 / rate).unwrap_or(u64::MAX)
 }
 
 /// Returns the newest transaction known to the coordinator.
-pub(super) fn newest_transaction(world: &World) -> Option<TransactionId> {
+pub(super) fn newest_transaction(world: World<'_>) -> Option<TransactionId> {
     let coordinator = world.servers().next()?;
-    let ids: Vec<TransactionId> = match coordinator.machine::<Commit>() {
+    let ids: Vec<TransactionId> = match coordinator.machine() {
         Some(machine) => machine.transactions(),
         None => entries(coordinator).iter().map(|entry| entry.transaction).collect(),
     };

@@ -4,17 +4,15 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::commit::{
-    Commit, Decision, Message, Note, Params, Participant, Stable, TransactionId,
-};
+use faultscope_protocol::commit::{Decision, Note, Participant, Stable, TransactionId};
 use faultscope_sim::{
-    Action, ActiveFault, Evidence, FnMonitor, Node, Observation, Property, PropertyKind, Step, StepKind,
-    World,
+    Action, ActiveFault, Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor,
 };
 use serde::Serialize;
 
 use super::ledger::{Event, Ledger, TransactionHistory};
 use super::node_view::{blocked_totals, decision_name};
+use super::{Node, Step, World};
 
 /// Minimum hold time that the `long-locks` property reports.
 pub(super) const LONG_LOCK_US: u64 = 300_000;
@@ -27,32 +25,40 @@ const FAULT_GRACE_US: u64 = 2_000_000;
 pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
     let termination = Termination { timeout_us: decision_timeout_us(settings), ..Termination::default() };
     let mut properties = vec![
-        Property::new("ac1", PropertyKind::Always, FnMonitor::serializable(Ledger::default(), agreement)),
-        Property::new("ac2", PropertyKind::Always, FnMonitor::serializable(Ledger::default(), no_reversal)),
-        Property::new("ac3", PropertyKind::Always, FnMonitor::serializable(Ledger::default(), all_voted_yes)),
+        Property::new("ac1", PropertyKind::Always, TypedMonitor::serializable(Ledger::default(), agreement)),
+        Property::new(
+            "ac2",
+            PropertyKind::Always,
+            TypedMonitor::serializable(Ledger::default(), no_reversal),
+        ),
+        Property::new(
+            "ac3",
+            PropertyKind::Always,
+            TypedMonitor::serializable(Ledger::default(), all_voted_yes),
+        ),
         Property::new(
             "ac4",
             PropertyKind::Always,
-            FnMonitor::serializable(FaultFreeCommit::default(), commits_without_faults),
+            TypedMonitor::serializable(FaultFreeCommit::default(), commits_without_faults),
         ),
         Property::new(
             "money-conserved",
             PropertyKind::Always,
-            FnMonitor::serializable(MoneyConservation::default(), money_conserved),
+            TypedMonitor::serializable(MoneyConservation::default(), money_conserved),
         ),
-        Property::eventually_on_request("ac5", FnMonitor::boxed(termination, everyone_decides)),
-        Property::new("blocked", PropertyKind::Sometimes, FnMonitor::serializable((), blocked)),
+        Property::eventually_on_request("ac5", TypedMonitor::boxed(termination, everyone_decides)),
+        Property::new("blocked", PropertyKind::Sometimes, TypedMonitor::serializable((), blocked)),
         Property::new(
             "long-locks",
             PropertyKind::Sometimes,
-            FnMonitor::serializable(LockHolders::new(), long_locks),
+            TypedMonitor::serializable(LockHolders::new(), long_locks),
         ),
     ];
     if is_nonblocking {
         let state = NonBlocking { bound_us: termination_bound_us(settings), ..NonBlocking::default() };
         properties.insert(
             5,
-            Property::new("nonblocking", PropertyKind::Always, FnMonitor::boxed(state, nonblocking)),
+            Property::new("nonblocking", PropertyKind::Always, TypedMonitor::boxed(state, nonblocking)),
         );
     }
     properties
@@ -79,7 +85,7 @@ fn decision_timeout_us(settings: &Settings) -> u64 {
 // ---------------------------------------------------------------------------------------------------------------
 // AC1 to AC3
 
-fn agreement(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     let check = |history: &TransactionHistory, event: Event| {
         let Event::Decided(node, decision) = event else { return Observation::NotApplicable };
         let mut others = history.decided.iter().filter(|(other, _)| **other != node).peekable();
@@ -99,7 +105,7 @@ fn agreement(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
     check_events(ledger, world, step, check)
 }
 
-fn no_reversal(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+fn no_reversal(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     let check = |_: &TransactionHistory, event: Event| match event {
         Event::Decided(..) => Observation::Held,
         Event::Reversed(node, decision) => {
@@ -110,7 +116,7 @@ fn no_reversal(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
     check_events(ledger, world, step, check)
 }
 
-fn all_voted_yes(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+fn all_voted_yes(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     let check = |history: &TransactionHistory, event: Event| {
         let Event::Decided(node, Decision::Commit) = event else { return Observation::NotApplicable };
         match history.missing_yes() {
@@ -126,8 +132,8 @@ fn all_voted_yes(ledger: &mut Ledger, world: &World, step: &Step) -> Observation
 /// Records a step in the ledger and checks each resulting event against its transaction's history.
 fn check_events(
     ledger: &mut Ledger,
-    world: &World,
-    step: &Step,
+    world: World<'_>,
+    step: Step<'_>,
     check: impl Fn(&TransactionHistory, Event) -> Observation,
 ) -> Observation {
     let mut worst = Observation::NotApplicable;
@@ -172,7 +178,7 @@ struct FaultFreeCommit {
     last_fault_us: Option<u64>,
 }
 
-fn commits_without_faults(state: &mut FaultFreeCommit, world: &World, step: &Step) -> Observation {
+fn commits_without_faults(state: &mut FaultFreeCommit, world: World<'_>, step: Step<'_>) -> Observation {
     let events = state.ledger.observe(world, step);
     state.track_faults(world, step);
     let mut worst = Observation::NotApplicable;
@@ -201,19 +207,19 @@ fn check_fault_free(history: &TransactionHistory, event: Event) -> Observation {
 }
 
 impl FaultFreeCommit {
-    fn track_faults(&mut self, world: &World, step: &Step) {
+    fn track_faults(&mut self, world: World<'_>, step: Step<'_>) {
         if step.action.as_ref().is_some_and(|action| !is_benign(action, world)) {
             self.last_fault_us = Some(step.at_us);
             self.exempt.extend(self.ledger.histories().map(|(transaction, _)| transaction));
         }
         if step.kind == StepKind::Lost
-            && let Some(message) = step.body.as_ref().and_then(|body| body.get::<Message>())
+            && let Some(message) = step.message_body()
         {
             self.exempt.insert(message.transaction());
         }
     }
 
-    fn begin(&mut self, transaction: TransactionId, world: &World, at_us: u64) {
+    fn begin(&mut self, transaction: TransactionId, world: World<'_>, at_us: u64) {
         let in_grace_period = self.last_fault_us.is_some_and(|fault_us| {
             at_us < fault_us + FAULT_GRACE_US || has_pending_work_from(world, fault_us)
         });
@@ -228,7 +234,7 @@ impl FaultFreeCommit {
 
 /// Returns whether a message or forced write from before `fault_us` is still pending, or any node is still
 /// busy.
-fn has_pending_work_from(world: &World, fault_us: u64) -> bool {
+fn has_pending_work_from(world: World<'_>, fault_us: u64) -> bool {
     world.messages_in_flight().any(|flight| flight.sent_us <= fault_us)
         || world.nodes().any(|node| {
             node.busy_until_us() > world.now_us()
@@ -238,7 +244,7 @@ fn has_pending_work_from(world: &World, fault_us: u64) -> bool {
 
 /// Returns whether `action` is not a fault. Commands never are; nor are deliveries and write completions in
 /// manual mode.
-fn is_benign(action: &Action, world: &World) -> bool {
+fn is_benign(action: &Action, world: World<'_>) -> bool {
     match action {
         Action::Command { .. }
         | Action::Pick { .. }
@@ -264,7 +270,7 @@ struct MoneyConservation {
     partial_changes: VecMap<TransactionId, i128>,
 }
 
-fn money_conserved(money: &mut MoneyConservation, world: &World, step: &Step) -> Observation {
+fn money_conserved(money: &mut MoneyConservation, world: World<'_>, step: Step<'_>) -> Observation {
     let events = money.ledger.observe(world, step);
     let affects_disk =
         !events.is_empty() || matches!(step.kind, StepKind::Durable | StepKind::Crash | StepKind::Restart);
@@ -282,7 +288,7 @@ fn money_conserved(money: &mut MoneyConservation, world: &World, step: &Step) ->
             settled = Some(transaction);
         }
     }
-    for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+    for note in step.notes() {
         if let Note::Ended { transaction } = note {
             // All have acknowledged, so any participant still undecided will stay so.
             money.partial_changes.remove(transaction);
@@ -300,9 +306,9 @@ fn money_conserved(money: &mut MoneyConservation, world: &World, step: &Step) ->
 }
 
 /// Returns the net change in a participant's durable balances since the run started.
-fn change_on_disk(node: &Node) -> i128 {
-    let initial = node.params::<Params>().map_or(0, |params| params.initial_balance);
-    match node.durable::<Stable>() {
+fn change_on_disk(node: Node<'_>) -> i128 {
+    let initial = node.params().map_or(0, |params| params.initial_balance);
+    match node.durable() {
         Some(Stable::Participant(disk)) => {
             disk.balances.values().map(|&balance| i128::from(balance) - i128::from(initial)).sum()
         }
@@ -322,7 +328,7 @@ struct Termination {
     open: VecMap<TransactionId, (NodeId, u64)>,
 }
 
-fn everyone_decides(termination: &mut Termination, world: &World, step: &Step) -> Observation {
+fn everyone_decides(termination: &mut Termination, world: World<'_>, step: Step<'_>) -> Observation {
     let events = termination.ledger.observe(world, step);
     for (transaction, _) in &events {
         let history = termination.ledger.history(*transaction);
@@ -359,7 +365,7 @@ struct NonBlocking {
     waiting: VecMap<(TransactionId, NodeId), u64>,
 }
 
-fn nonblocking(state: &mut NonBlocking, world: &World, step: &Step) -> Observation {
+fn nonblocking(state: &mut NonBlocking, world: World<'_>, step: Step<'_>) -> Observation {
     let mut has_decided = false;
     for (transaction, event) in state.ledger.observe(world, step) {
         match event {
@@ -393,13 +399,13 @@ fn nonblocking(state: &mut NonBlocking, world: &World, step: &Step) -> Observati
 // Drawbacks of two-phase commit
 
 /// Returns the step's node if it is a running participant.
-fn step_participant<'a>(world: &'a World, step: &Step) -> Option<(NodeId, &'a Participant)> {
+fn step_participant<'a>(world: World<'a>, step: Step<'_>) -> Option<(NodeId, &'a Participant)> {
     let node = world.node(step.node?)?;
-    Some((node.id, node.machine::<Commit>()?.as_participant()?))
+    Some((node.id, node.machine()?.as_participant()?))
 }
 
-fn blocked((): &mut (), world: &World, step: &Step) -> Observation {
-    let notes = step.notes.iter().filter_map(|note| note.get::<Note>());
+fn blocked((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let notes = step.notes();
     let Some((id, participant)) = step_participant(world, step) else { return Observation::NotApplicable };
     notes.fold(Observation::NotApplicable, |worst, note| match *note {
         Note::Blocked { transaction, .. } => {
@@ -423,10 +429,10 @@ type LockHolders = VecMap<TransactionId, VecMap<NodeId, u64>>;
 
 /// Detects long-held locks. Reads the lock table rather than notes, because locks are released before the
 /// outcome is durable.
-fn long_locks(holders: &mut LockHolders, world: &World, step: &Step) -> Observation {
+fn long_locks(holders: &mut LockHolders, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, participant)) = step_participant(world, step) else { return Observation::NotApplicable };
     let mut blocked = VecSet::new();
-    for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+    for note in step.notes() {
         match *note {
             Note::VotedYes { transaction } => {
                 holders.entry(transaction).or_default().entry(id).or_insert(step.at_us);

@@ -11,17 +11,17 @@ use faultscope_protocol::commit::{
     self, AcceptorSlot, Client, Commit, Coordinator, CoordinatorTransaction, Params, Participant, Stable,
     TransactionId, Vote,
 };
-use faultscope_sim::Node;
 use serde_json::{Map, Value, json};
 
+use super::Node;
 use super::node_view::{self, EntryKind};
 
-pub(super) fn state(node: &Node) -> Map<String, Value> {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let mut state = Map::new();
     let mut put = |key: &str, value: Value| {
         state.insert(key.to_owned(), value);
     };
-    match (node.machine::<Commit>(), node.durable::<Stable>()) {
+    match (node.machine(), node.durable()) {
         (Some(Commit::Coordinator(coordinator)), _) => put_coordinator(node, coordinator, &mut put),
         (Some(Commit::Participant(participant)), _) => put_participant(node, participant, &mut put),
         (Some(Commit::Client(client)), _) => put_client(client, &mut put),
@@ -33,7 +33,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
 
 type Put<'a> = dyn FnMut(&str, Value) + 'a;
 
-fn put_coordinator(node: &Node, coordinator: &Coordinator, put: &mut Put<'_>) {
+fn put_coordinator(node: Node<'_>, coordinator: &Coordinator, put: &mut Put<'_>) {
     put_status(node, put);
     put("transactions", transactions(node));
     let per_transaction = |to_value: fn(&CoordinatorTransaction) -> Value| -> Value {
@@ -47,7 +47,7 @@ fn put_coordinator(node: &Node, coordinator: &Coordinator, put: &mut Put<'_>) {
     put("acks", per_transaction(|known| node_ids(known.acks.iter())));
     put("log", log(node));
     put("incarnation", json!(coordinator.disk.incarnation));
-    if node.params::<Params>().is_some_and(|params| params.variant == commit::Variant::PaxosCommit) {
+    if node.params().is_some_and(|params| params.variant == commit::Variant::PaxosCommit) {
         let slots = coordinator.slots.iter().map(|(id, slot)| (id.to_string(), slot_value(slot)));
         put("slots", slots.collect::<Map<_, _>>().into());
         put("ballots", per_transaction(|known| json!(known.proposer.ballot.to_string())));
@@ -75,7 +75,7 @@ fn votes(txn: &CoordinatorTransaction) -> Value {
     votes.collect::<Map<_, _>>().into()
 }
 
-fn put_participant(node: &Node, participant: &Participant, put: &mut Put<'_>) {
+fn put_participant(node: Node<'_>, participant: &Participant, put: &mut Put<'_>) {
     put_status(node, put);
     put("transactions", transactions(node));
     put("votes", own_votes(node));
@@ -95,7 +95,7 @@ fn put_participant(node: &Node, participant: &Participant, put: &mut Put<'_>) {
     put("reports", reports.collect::<Map<_, _>>().into());
     put("locks", locks(&participant.locks));
     put("locks_blocked", json!(node_view::blocked_lock_count(participant) as u64));
-    put("balances", node.params::<Params>().map_or(Value::Null, |params| balances(participant, params)));
+    put("balances", node.params().map_or(Value::Null, |params| balances(participant, params)));
     put("log", log(node));
     put("refuse_next", json!(participant.refuse_next));
 }
@@ -110,7 +110,7 @@ fn put_client(client: &Client, put: &mut Put<'_>) {
 }
 
 /// Adds the durable state of a crashed node.
-fn put_durable(node: &Node, stable: &Stable, put: &mut Put<'_>) {
+fn put_durable(node: Node<'_>, stable: &Stable, put: &mut Put<'_>) {
     match stable {
         Stable::Blank => put("role", json!(role_name(node))),
         Stable::Coordinator(disk) => {
@@ -136,7 +136,7 @@ fn put_durable(node: &Node, stable: &Stable, put: &mut Put<'_>) {
     }
 }
 
-fn role_name(node: &Node) -> &'static str {
+fn role_name(node: Node<'_>) -> &'static str {
     match (node.id.is_client(), node.role()) {
         (true, _) => "client",
         (false, commit::COORDINATOR) => "coordinator",
@@ -146,14 +146,14 @@ fn role_name(node: &Node) -> &'static str {
 }
 
 /// Adds the node's role, its focused transaction and that transaction's status.
-fn put_status(node: &Node, put: &mut Put<'_>) {
+fn put_status(node: Node<'_>, put: &mut Put<'_>) {
     let focus = node_view::focused_transaction(node);
     put("role", json!(role_name(node)));
     put("transaction", json!(focus.map(|(transaction, _)| transaction.to_string())));
     put("state", json!(focus.map_or("idle", |(_, status)| status.name())));
 }
 
-fn transactions(node: &Node) -> Value {
+fn transactions(node: Node<'_>) -> Value {
     let states = node_view::states(node).into_iter();
     states
         .map(|(id, state)| (id.to_string(), json!(node_view::state_name(state))))
@@ -163,7 +163,7 @@ fn transactions(node: &Node) -> Value {
 
 /// Infers a participant's votes from its visible records. A forced abort with no prepared record is a NO; an
 /// abort received before voting is not a vote.
-fn own_votes(node: &Node) -> Value {
+fn own_votes(node: Node<'_>) -> Value {
     let mut votes: collections::VecMap<TransactionId, &str> = collections::VecMap::new();
     for entry in node_view::entries(node).iter().filter(|entry| entry.is_visible) {
         match entry.kind {
@@ -189,7 +189,7 @@ fn balances(participant: &Participant, params: &Params) -> Value {
     balances.collect::<Map<_, _>>().into()
 }
 
-fn log(node: &Node) -> Value {
+fn log(node: Node<'_>) -> Value {
     let records = node_view::entries(node).into_iter().map(|entry| {
         json!({
             "record": entry.kind.name(),

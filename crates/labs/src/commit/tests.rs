@@ -107,7 +107,7 @@ fn blocked_locks_are_counted() {
         let mut session = crate::open(&spec).expect("the run spec should parse");
         session.play_ahead(until_us, u64::MAX);
         session.seek_step(session.len());
-        super::node_view::blocked_totals(session.world())
+        super::node_view::blocked_totals(session.world().into())
     };
     assert_eq!(held("2pc", 1_000_000), (4, 4));
     assert_eq!(held("2pc-cooperative", 1_000_000), (4, 4));

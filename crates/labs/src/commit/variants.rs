@@ -5,20 +5,20 @@ use std::sync::Arc;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting,
-    engine_settings, preset,
+    engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Command, Commit, PARTICIPANT, Params, Rule, TransferPart, Variant as Protocol,
 };
-use faultscope_sim::{FaultKind, MakeCommand, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, MakeCommand, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, argument, command, setting, variant};
-use super::{appearance, node_view, properties, state};
+use super::{Node, World, appearance, node_view, properties, state};
 
 /// The balance of every account when a run begins.
 const INITIAL_BALANCE: i64 = 100;
@@ -34,11 +34,8 @@ const PARTICIPANTS_MAX: u64 = 8;
 /// Upper limit of most duration settings.
 const MINUTE_US: u64 = 60_000_000;
 
-struct CommitVariant {
-    info: &'static VariantInfo,
+struct CommitModel {
     protocol: Protocol,
-    /// Overrides of the default settings.
-    preset: &'static str,
 }
 
 /// Allows every crash-recovery fault, even all nodes down at once: 2PC loses only availability.
@@ -74,76 +71,75 @@ const FORGETFUL_COUNTEREXAMPLE: &str =
 
 /// All variants, the default first.
 pub(super) static ALL: &[&dyn Variant] = &[
-    &CommitVariant {
-        protocol: Protocol::TwoPhase,
-        preset: "",
+    &VariantRow {
         info: &variant::TWO_PHASE.correct(ASSUMPTIONS, CLAIMS),
-    },
-    &CommitVariant {
-        protocol: Protocol::Cooperative,
         preset: "",
+        model: CommitModel { protocol: Protocol::TwoPhase },
+    },
+    &VariantRow {
         info: &variant::COOPERATIVE.correct(ASSUMPTIONS, CLAIMS),
-    },
-    &CommitVariant {
-        protocol: Protocol::ThreePhase,
         preset: "",
+        model: CommitModel { protocol: Protocol::Cooperative },
+    },
+    &VariantRow {
         info: &variant::THREE_PHASE.correct(SYNCHRONOUS_ASSUMPTIONS, NONBLOCKING_CLAIMS),
-    },
-    &CommitVariant {
-        protocol: Protocol::PaxosCommit,
         preset: "",
-        info: &variant::PAXOS_COMMIT.correct(ASSUMPTIONS, CLAIMS),
+        model: CommitModel { protocol: Protocol::ThreePhase },
     },
-    &CommitVariant {
-        protocol: Protocol::TwoPhase,
-        preset: "without=uncertain-asks",
+    &VariantRow {
+        info: &variant::PAXOS_COMMIT.correct(ASSUMPTIONS, CLAIMS),
+        preset: "",
+        model: CommitModel { protocol: Protocol::PaxosCommit },
+    },
+    &VariantRow {
         info: &variant::IMPATIENT.naive(
             "commit:impatient;r1;s14;@460000latency.n1-n4.455670",
             ASSUMPTIONS,
             &["ac1", "money-conserved"],
         ),
+        preset: "without=uncertain-asks",
+        model: CommitModel { protocol: Protocol::TwoPhase },
     },
-    &CommitVariant {
-        protocol: Protocol::TwoPhase,
-        preset: "without=force-commit",
+    &VariantRow {
         info: &variant::FORGETFUL_COORDINATOR.naive(FORGETFUL_COUNTEREXAMPLE, ASSUMPTIONS, &["ac1", "ac2"]),
+        preset: "without=force-commit",
+        model: CommitModel { protocol: Protocol::TwoPhase },
     },
-    &CommitVariant {
-        protocol: Protocol::TwoPhase,
-        preset: "without=commit-on-all-yes",
+    &VariantRow {
         info: &variant::SILENCE_IS_CONSENT.naive(
             "commit:silence-is-consent;r1;s7;@400000crash.n2",
             ASSUMPTIONS,
             &["ac3", "money-conserved"],
         ),
+        preset: "without=commit-on-all-yes",
+        model: CommitModel { protocol: Protocol::TwoPhase },
     },
 ];
 
-impl Variant for CommitVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.info
-    }
+impl LabModel for CommitModel {
+    type Machine = Commit;
+
+    const FORMATTERS: Formatters<Commit> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Commit> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let mut settings = protocol_settings(self.protocol);
         settings.push(disabled_rules_setting(Rule::SWITCHABLE));
         settings.extend(engine_settings((8_000, 20_000), (3_000, 6_000)));
-        preset(settings, self.preset)
+        settings
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Commit> {
         let participants = settings.number("participants");
         let params = self.params(settings);
         let roles = [(1, COORDINATOR), (participants as u16, PARTICIPANT), (2 * params.faults, ACCEPTOR)];
         let generator = transfer_generator(participants);
-        let factory = TypedFactory::<Commit> {
+        let factory = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(5_000..25_000, settings.number("transfers"), generator)),
-            parse_command: parse_command,
+            parse_command,
         };
         ClusterSpec {
             writeback_delay_us: LAZY_WRITE_US,
@@ -169,11 +165,11 @@ impl Variant for CommitVariant {
         slowest_us.saturating_mul(10).max(begin_retry_us.saturating_mul(u64::from(begin_attempts) + 1))
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         SETTING_CONSTRAINTS
     }
 
-    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let (blocked, locks) = node_view::blocked_totals(world);
         (blocked > 0)
             .then(|| StallReason::new(strings::UNDECIDED, &[("blocked", &blocked), ("locks", &locks)]))
@@ -183,30 +179,24 @@ impl Variant for CommitVariant {
         properties::all(settings, self.protocol == Protocol::ThreePhase)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn layout(&self, _: &World) -> NodeLayout {
+    fn layout(&self, _: World<'_>) -> NodeLayout {
         NodeLayout::Star(NodeId::server(1))
     }
 
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
         appearance::draw_blocked(world, diagram);
     }
 
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         let hub = NodeId::server(1);
         world.nodes().map(|node| (hub, node.id)).filter(|&(_, id)| id != hub).collect()
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         node_view::newest_transaction(world).map_or(0, node_view::transaction_to_epoch)
     }
 
@@ -215,7 +205,7 @@ impl Variant for CommitVariant {
     }
 }
 
-impl CommitVariant {
+impl CommitModel {
     fn params(&self, settings: &Settings) -> Params {
         Params {
             variant: self.protocol,
@@ -254,7 +244,7 @@ fn protocol_settings(protocol: Protocol) -> Vec<Setting> {
 // ---------------------------------------------------------------------------------------------------------------
 // Commands
 
-static COMMANDS: &[CommandSchema] = &[
+const COMMANDS: &[CommandSchema] = &[
     command::TRANSFER.targeting(
         CommandTarget::Client,
         &[

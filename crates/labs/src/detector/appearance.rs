@@ -6,16 +6,15 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::detector::{DetectionMethod, Member, Params, PeerStatus};
-use faultscope_sim::{Node, World};
+use faultscope_protocol::detector::{DetectionMethod, Member, PeerStatus};
 
-use super::{state, strings};
+use super::{Node, World, state, strings};
 
 /// The number of peer cells that fit side by side in every diagram.
 const MIN_VISIBLE_CELLS: usize = 5;
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    let Some(member) = node.machine::<Member>() else { return NodeAppearance::default() };
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    let Some(member) = node.machine() else { return NodeAppearance::default() };
     let members = member.peers.iter().filter(|(_, peer)| peer.status != PeerStatus::Faulty);
     let mut cells: Vec<Cell> = members
         .map(|(id, peer)| Cell {
@@ -67,14 +66,14 @@ fn suspicion_summary(member: &Member, lang: Lang) -> String {
     }
 }
 
-fn remark(node: &Node, member: &Member, lang: Lang) -> (String, Severity) {
+fn remark(node: Node<'_>, member: &Member, lang: Lang) -> (String, Severity) {
     if member.hangs {
         return (strings::HANGS.get(lang).to_owned(), Severity::Danger);
     }
     if member.is_unplugged {
         return (strings::UNPLUGGED.get(lang).to_owned(), Severity::Danger);
     }
-    if node.params::<Params>().is_some_and(|params| params.method == DetectionMethod::Phi) {
+    if node.params().is_some_and(|params| params.method == DetectionMethod::Phi) {
         let most_suspected = member.peers.iter().max_by_key(|(_, peer)| peer.arrivals.phi);
         let Some((id, phi)) = most_suspected.map(|(id, peer)| (id, peer.arrivals.phi / 100)) else {
             return (String::new(), Severity::Normal);

@@ -8,8 +8,8 @@ use faultscope_framework::lab::experiment::{
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::detector::Note;
-use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step};
+use faultscope_protocol::detector::{Member, Note};
+use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, TypedStep};
 
 use super::variants::{HEARTBEAT, PHI, SWIM};
 
@@ -80,7 +80,7 @@ fn time_until(
 }
 
 fn has_suspicion(step: &Step) -> bool {
-    step.notes.iter().any(|note| matches!(note.get(), Some(Note::Suspects { .. })))
+    TypedStep::<Member>::from(step).notes().any(|note| matches!(note, Note::Suspects { .. }))
 }
 
 /// Measures the trade-off between detection time and false suspicions as the timeout grows.
@@ -143,7 +143,7 @@ fn false_suspicions(overrides: &[(&'static str, String)], seed: u64) -> (u32, u6
     run.play_with_observer(60 * SECOND_US, u64::MAX, |_, step| {
         let Some(node) = step.node else { return };
         let since_us = &mut since_us[usize::from(node.number() - 1)];
-        for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+        for note in TypedStep::<Member>::from(step).notes() {
             match note {
                 Note::Suspects { .. } => *since_us = step.at_us,
                 Note::Trusts { .. } => (count, total_us) = (count + 1, total_us + step.at_us - *since_us),

@@ -15,6 +15,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::detector::Member;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Member>;
+type Node<'a> = TypedNode<'a, Member>;
+type Step<'a> = TypedStep<'a, Member>;
 
 /// The failure detection lab.
 pub static LAB: Lab = Lab {

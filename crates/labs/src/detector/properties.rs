@@ -3,13 +3,12 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::detector::{
-    DetectionMethod, MAX_HEALTH_MULTIPLIER, Member, Message, Note, Params, PeerStatus, margin_us,
+    DetectionMethod, MAX_HEALTH_MULTIPLIER, Member, Message, Note, PeerStatus, margin_us,
 };
-use faultscope_sim::{
-    Action, Evidence, FnMonitor, Observation, Property, PropertyKind, Status, Step, StepKind, World,
-};
+use faultscope_sim::{Action, Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
 use super::state::healthy_members;
+use super::{Node, Step, World};
 
 /// Returns all properties of the lab.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
@@ -20,22 +19,22 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         has_false_suspicion: false,
     };
     let mut properties = vec![
-        Property::new("completeness", PropertyKind::Always, FnMonitor::boxed(dead, completeness)),
-        Property::new("accuracy", PropertyKind::Eventually, FnMonitor::boxed(tracker, accuracy)),
-        Property::new("restart-noticed", PropertyKind::Always, FnMonitor::boxed((), restart_noticed)),
+        Property::new("completeness", PropertyKind::Always, TypedMonitor::boxed(dead, completeness)),
+        Property::new("accuracy", PropertyKind::Eventually, TypedMonitor::boxed(tracker, accuracy)),
+        Property::new("restart-noticed", PropertyKind::Always, TypedMonitor::boxed((), restart_noticed)),
         Property::new(
             "detected",
             PropertyKind::Sometimes,
-            FnMonitor::boxed(DeadMembers::default(), detected),
+            TypedMonitor::boxed(DeadMembers::default(), detected),
         ),
-        Property::new("mistake", PropertyKind::Sometimes, FnMonitor::boxed((), false_suspicion)),
-        Property::new("disagreement", PropertyKind::Sometimes, FnMonitor::boxed((), disagreement)),
+        Property::new("mistake", PropertyKind::Sometimes, TypedMonitor::boxed((), false_suspicion)),
+        Property::new("disagreement", PropertyKind::Sometimes, TypedMonitor::boxed((), disagreement)),
     ];
     if settings.choice("method") == "ping" {
         properties.push(Property::new(
             "flapping-seen",
             PropertyKind::Always,
-            FnMonitor::boxed(PingHistory::new(), flapping_seen),
+            TypedMonitor::boxed(PingHistory::new(), flapping_seen),
         ));
     }
     properties
@@ -76,7 +75,7 @@ fn pair_evidence(observer: NodeId, peer: NodeId) -> Evidence {
 pub(super) struct LastFault(pub(super) u64);
 
 impl LastFault {
-    pub(super) fn observe(&mut self, step: &Step) {
+    pub(super) fn observe(&mut self, step: &faultscope_sim::Step) {
         use Action::{Command, Deliver, FinishWrite, Fire, Load, Manual, Pick};
         let is_benign = |action: &Action| {
             matches!(
@@ -100,14 +99,14 @@ struct DeadMembers {
 }
 
 impl DeadMembers {
-    fn observe(&mut self, world: &World, step: &Step) {
-        self.last_fault.observe(step);
+    fn observe(&mut self, world: World<'_>, step: Step<'_>) {
+        self.last_fault.observe(&step);
         // A hung observer starts monitoring only when it resumes.
         if step.kind == StepKind::Command {
             self.last_fault = LastFault(step.at_us);
         }
         let Some(id) = step.node else { return };
-        let is_dead = world.node(id).is_some_and(|node| match node.machine::<Member>() {
+        let is_dead = world.node(id).is_some_and(|node| match node.machine() {
             Some(member) => member.hangs,
             None => node.status == Status::Down,
         });
@@ -120,8 +119,8 @@ impl DeadMembers {
             _ => {}
         }
         // In-flight messages and gossip count as contact. A kernel's `SynAck` does not.
-        let trusted = step.notes.iter().filter_map(|note| match note.get() {
-            Some(&Note::Trusts { peer, .. }) => Some(peer),
+        let trusted = step.notes().filter_map(|note| match note {
+            &Note::Trusts { peer, .. } => Some(peer),
             _ => None,
         });
         let is_kernel = step.body.as_ref().is_some_and(|body| body.name() == "SynAck");
@@ -140,16 +139,16 @@ impl DeadMembers {
 
 /// Checks that every running member suspects a dead one by the deadline. Evaluated at the start of each
 /// round.
-fn completeness(dead: &mut DeadMembers, world: &World, step: &Step) -> Observation {
+fn completeness(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Observation {
     dead.observe(world, step);
     let Some(node) = step.node.filter(|_| step.timer == Some("next round")).and_then(|id| world.node(id))
     else {
         return Observation::NotApplicable;
     };
-    let Some(member) = node.machine::<Member>().filter(|member| !member.hangs) else {
+    let Some(member) = node.machine().filter(|member| !member.hangs) else {
         return Observation::NotApplicable;
     };
-    let phi = node.params::<Params>().filter(|params| params.method == DetectionMethod::Phi);
+    let phi = node.params().filter(|params| params.method == DetectionMethod::Phi);
     let is_steady = !node.clock.is_skewed() && node.slow_processor_us().is_none();
     for &(peer, since_us) in dead.since.iter().filter(|_| is_steady) {
         let heard =
@@ -173,7 +172,7 @@ fn completeness(dead: &mut DeadMembers, world: &World, step: &Step) -> Observati
 }
 
 /// Triggers when a dead member is suspected, and reports the detection time.
-fn detected(dead: &mut DeadMembers, world: &World, step: &Step) -> Observation {
+fn detected(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Observation {
     dead.observe(world, step);
     let suspicions = suspicions(step).into_iter();
     let found = suspicions.filter_map(|(observer, peer)| Some((observer, peer, dead.since(peer)?))).next();
@@ -184,9 +183,9 @@ fn detected(dead: &mut DeadMembers, world: &World, step: &Step) -> Observation {
 }
 
 /// Returns the `(observer, peer)` pairs of the suspicions that start in `step`.
-fn suspicions(step: &Step) -> Vec<(NodeId, NodeId)> {
-    let peers = step.notes.iter().filter_map(|note| match note.get() {
-        Some(&Note::Suspects { peer, .. }) => Some(peer),
+fn suspicions(step: Step<'_>) -> Vec<(NodeId, NodeId)> {
+    let peers = step.notes().filter_map(|note| match note {
+        &Note::Suspects { peer, .. } => Some(peer),
         _ => None,
     });
     peers.filter_map(|peer| Some((step.node?, peer))).collect()
@@ -201,7 +200,7 @@ struct AccuracyState {
 }
 
 /// Checks that eventually no healthy member is suspected for a sustained period.
-fn accuracy(tracker: &mut AccuracyState, world: &World, step: &Step) -> Observation {
+fn accuracy(tracker: &mut AccuracyState, world: World<'_>, step: Step<'_>) -> Observation {
     if !step.notes.is_empty() || !matches!(step.kind, StepKind::Deliver | StepKind::Timer | StepKind::Lost) {
         tracker.has_false_suspicion = find_false_suspicion(world).is_some();
         tracker.since_us = if tracker.has_false_suspicion || !suspicions(step).is_empty() {
@@ -217,7 +216,7 @@ fn accuracy(tracker: &mut AccuracyState, world: &World, step: &Step) -> Observat
 }
 
 /// Returns a healthy observer and a healthy peer that it does not trust, if any.
-fn find_false_suspicion(world: &World) -> Option<(NodeId, NodeId)> {
+fn find_false_suspicion(world: World<'_>) -> Option<(NodeId, NodeId)> {
     let healthy: Vec<(NodeId, &Member)> = healthy_members(world).collect();
     let distrusts = |member: &Member, id: &NodeId| {
         member.peers.get(id).is_some_and(|peer| peer.status != PeerStatus::Trusted)
@@ -229,15 +228,14 @@ fn find_false_suspicion(world: &World) -> Option<(NodeId, NodeId)> {
 }
 
 /// Checks that a member notices a restart on receiving a message from a newer generation.
-fn restart_noticed((): &mut (), world: &World, step: &Step) -> Observation {
-    let heard =
-        step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| match body.get() {
-            Some(Message::Heartbeat { life } | Message::Ping { life, .. }) => Some((step.from?, *life)),
-            Some(Message::Ack { about, life, .. }) => Some((*about, *life)),
-            _ => None,
-        });
+fn restart_noticed((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let heard = step.delivered().and_then(|body| match body {
+        Message::Heartbeat { life } | Message::Ping { life, .. } => Some((step.from?, *life)),
+        Message::Ack { about, life, .. } => Some((*about, *life)),
+        _ => None,
+    });
     let Some(((peer, life), observer)) = heard.zip(step.node) else { return Observation::NotApplicable };
-    let member = world.node(observer).and_then(|node| node.machine::<Member>());
+    let member = world.node(observer).and_then(Node::machine);
     match member
         .filter(|member| !member.hangs && !member.is_unplugged)
         .and_then(|entry| entry.peers.get(&peer))
@@ -263,20 +261,19 @@ impl PingHistory {
 const MAX_MISSES: usize = 5;
 
 /// Checks that a member which misses half of its pings is suspected.
-fn flapping_seen(history: &mut PingHistory, world: &World, step: &Step) -> Observation {
+fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node else { return Observation::NotApplicable };
     if matches!(step.kind, StepKind::Crash | StepKind::Boot | StepKind::Restart) {
         history.0.retain(|(observer, ..)| *observer != id);
         return Observation::NotApplicable;
     }
-    let Some(member) = world.node(id).and_then(|node| node.machine::<Member>()) else {
+    let Some(member) = world.node(id).and_then(Node::machine) else {
         return Observation::NotApplicable;
     };
-    let acked =
-        step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| match body.get() {
-            Some(&(Message::Ack { number, .. } | Message::SynAck { number })) => Some(number),
-            _ => None,
-        });
+    let acked = step.delivered().and_then(|body| match body {
+        &(Message::Ack { number, .. } | Message::SynAck { number }) => Some(number),
+        _ => None,
+    });
     if let Some((number, peer)) = acked.zip(step.from)
         && let Some((.., results)) =
             history.0.iter_mut().find(|entry| (entry.0, entry.1, entry.2) == (id, peer, number))
@@ -285,8 +282,8 @@ fn flapping_seen(history: &mut PingHistory, world: &World, step: &Step) -> Obser
         *newest = true;
     }
     let mut signal = Observation::NotApplicable;
-    for sent in &step.sent {
-        let Some(&(Message::Ping { number, .. } | Message::Syn { number })) = sent.body.get() else {
+    for sent in step.sent() {
+        let &(Message::Ping { number, .. } | Message::Syn { number }) = sent.body else {
             continue;
         };
         let index =
@@ -310,10 +307,10 @@ fn flapping_seen(history: &mut PingHistory, world: &World, step: &Step) -> Obser
 }
 
 /// Triggers when a live member is suspected.
-fn false_suspicion((): &mut (), world: &World, step: &Step) -> Observation {
+fn false_suspicion((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let is_alive = |id: NodeId| {
         let node = world.node(id).filter(|node| node.status != Status::Down);
-        node.and_then(|node| node.machine::<Member>()).is_some_and(|member| !member.hangs)
+        node.and_then(Node::machine).is_some_and(|member| !member.hangs)
     };
     let wrong = suspicions(step).into_iter().find(|(_, peer)| is_alive(*peer));
     wrong.map_or(Observation::NotApplicable, |(observer, peer)| {
@@ -322,7 +319,7 @@ fn false_suspicion((): &mut (), world: &World, step: &Step) -> Observation {
 }
 
 /// Triggers when one member suspects a peer that another trusts.
-fn disagreement((): &mut (), world: &World, step: &Step) -> Observation {
+fn disagreement((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let Some((observer, peer)) = suspicions(step).into_iter().next() else {
         return Observation::NotApplicable;
     };

@@ -2,17 +2,19 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::merge_fields;
-use faultscope_protocol::detector::{DetectionMethod, Member, Params, Peer, PeerStatus, Stable};
-use faultscope_sim::{Node, Status, World};
+use faultscope_protocol::detector::{DetectionMethod, Member, Peer, PeerStatus};
+use faultscope_sim::Status;
 use serde_json::{Map, Value, json};
 
+use super::{Node, World};
+
 /// Returns a member's state as JSON fields.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let Some(member) = node.machine::<Member>() else {
-        let generation = node.durable::<Stable>().map_or(0, |stable| stable.boot_count);
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let Some(member) = node.machine() else {
+        let generation = node.durable().map_or(0, |stable| stable.boot_count);
         return Map::from_iter([("life".to_owned(), json!(generation))]);
     };
-    let method = node.params::<Params>().map(|params| params.method).unwrap_or_default();
+    let method = node.params().map(|params| params.method).unwrap_or_default();
     let by_peer = |metric: fn(&Peer) -> u32| -> Map<String, Value> {
         member.peers.iter().map(|(id, peer)| (id.to_string(), json!(metric(peer)))).collect()
     };
@@ -45,19 +47,19 @@ pub(super) fn peers_with_status(member: &Member, status: PeerStatus) -> Vec<Node
 }
 
 /// Returns the members that are not crashed, hung or unplugged.
-pub(super) fn healthy_members(world: &World) -> impl Iterator<Item = (NodeId, &Member)> {
+pub(super) fn healthy_members(world: World<'_>) -> impl Iterator<Item = (NodeId, &Member)> {
     let members = world.servers().filter(|node| node.status != Status::Down);
-    let members = members.filter_map(|node| Some((node.id, node.machine::<Member>()?)));
+    let members = members.filter_map(|node| Some((node.id, node.machine()?)));
     members.filter(|(_, member)| !member.hangs && !member.is_unplugged)
 }
 
 /// Returns whether any healthy member distrusts `id`.
-pub(super) fn is_suspected(world: &World, id: NodeId) -> bool {
+pub(super) fn is_suspected(world: World<'_>, id: NodeId) -> bool {
     let mut views = healthy_members(world).filter_map(|(_, member)| member.peers.get(&id));
     views.any(|peer| peer.status != PeerStatus::Trusted)
 }
 
 /// Returns the number of suspected members.
-pub(super) fn suspected_count(world: &World) -> u64 {
+pub(super) fn suspected_count(world: World<'_>) -> u64 {
     world.servers().filter(|node| is_suspected(world, node.id)).count() as u64
 }

@@ -5,24 +5,19 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
     CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
-    preset,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::detector::{Command, DetectionMethod, Member, Params, Rule, margin_us};
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, command, setting, variant};
-use super::{appearance, monitor, properties, state};
+use super::{Node, World, appearance, monitor, properties, state};
 
-/// A preset of the failure detector.
-pub(super) struct DetectorVariant {
-    about: &'static VariantInfo,
-    /// The settings that differ from the defaults.
-    preset: &'static str,
-}
+/// The model of the failure detector.
+pub(super) struct DetectorModel;
 
 /// Every fault except disk loss is tolerated. There are no clients.
 const ASSUMPTIONS: Assumptions =
@@ -45,27 +40,32 @@ pub(super) const FLAPPING_RUN: &str = "detector:n-in-a-row;r1;s1;latency_us=2000
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &HEARTBEAT,
-    &DetectorVariant {
-        about: &variant::PING.correct(ASSUMPTIONS, &[COMPLETENESS, ACCURACY, RESTART_NOTICED, FLAPPING_SEEN]),
+    &VariantRow {
+        info: &variant::PING.correct(ASSUMPTIONS, &[COMPLETENESS, ACCURACY, RESTART_NOTICED, FLAPPING_SEEN]),
         preset: "method=ping",
+        model: DetectorModel,
     },
     &PHI,
     &SWIM,
-    &DetectorVariant {
-        about: &variant::EAGER.naive(EAGER_TIMEOUT_RUN, ASSUMPTIONS, &[ACCURACY]),
+    &VariantRow {
+        info: &variant::EAGER.naive(EAGER_TIMEOUT_RUN, ASSUMPTIONS, &[ACCURACY]),
         preset: "timeout_us=202000;without=learn-timeout",
+        model: DetectorModel,
     },
-    &DetectorVariant {
-        about: &variant::TCP_CHECK.naive(HUNG_PROCESS_RUN, ASSUMPTIONS, &[COMPLETENESS]),
+    &VariantRow {
+        info: &variant::TCP_CHECK.naive(HUNG_PROCESS_RUN, ASSUMPTIONS, &[COMPLETENESS]),
         preset: "method=ping;without=process-answers",
+        model: DetectorModel,
     },
-    &DetectorVariant {
-        about: &variant::N_IN_A_ROW.naive(FLAPPING_RUN, ASSUMPTIONS, &[FLAPPING_SEEN]),
+    &VariantRow {
+        info: &variant::N_IN_A_ROW.naive(FLAPPING_RUN, ASSUMPTIONS, &[FLAPPING_SEEN]),
         preset: "method=ping;without=count-all",
+        model: DetectorModel,
     },
-    &DetectorVariant {
-        about: &variant::SEND_ONLY.naive(DEAD_MEMBER_RUN, ASSUMPTIONS, &[COMPLETENESS]),
+    &VariantRow {
+        info: &variant::SEND_ONLY.naive(DEAD_MEMBER_RUN, ASSUMPTIONS, &[COMPLETENESS]),
         preset: "method=ping;without=await-ack",
+        model: DetectorModel,
     },
     &monitor::SCRAPE,
     &monitor::BY_TRACE,
@@ -73,14 +73,20 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &monitor::BY_COUNT,
 ];
 
-pub(super) static HEARTBEAT: DetectorVariant =
-    DetectorVariant { about: &variant::HEARTBEAT.correct(ASSUMPTIONS, CLAIMS), preset: "" };
-pub(super) static PHI: DetectorVariant =
-    DetectorVariant { about: &variant::PHI.correct(ASSUMPTIONS, CLAIMS), preset: "method=phi" };
-pub(super) static SWIM: DetectorVariant =
-    DetectorVariant { about: &variant::SWIM.correct(ASSUMPTIONS, CLAIMS), preset: "method=swim;members=5" };
+pub(super) static HEARTBEAT: VariantRow<DetectorModel> =
+    VariantRow { info: &variant::HEARTBEAT.correct(ASSUMPTIONS, CLAIMS), preset: "", model: DetectorModel };
+pub(super) static PHI: VariantRow<DetectorModel> = VariantRow {
+    info: &variant::PHI.correct(ASSUMPTIONS, CLAIMS),
+    preset: "method=phi",
+    model: DetectorModel,
+};
+pub(super) static SWIM: VariantRow<DetectorModel> = VariantRow {
+    info: &variant::SWIM.correct(ASSUMPTIONS, CLAIMS),
+    preset: "method=swim;members=5",
+    model: DetectorModel,
+};
 
-static COMMANDS: &[CommandSchema] = &[
+const COMMANDS: &[CommandSchema] = &[
     command::HANG.targeting(CommandTarget::Server, &[]),
     command::WAKE.targeting(CommandTarget::Server, &[]),
     command::UNPLUG.targeting(CommandTarget::Server, &[]),
@@ -96,10 +102,13 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     })
 }
 
-impl Variant for DetectorVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+impl LabModel for DetectorModel {
+    type Machine = Member;
+
+    const FORMATTERS: Formatters<Member> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Member> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -121,19 +130,11 @@ impl Variant for DetectorVariant {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((2_000, 12_000), (0, 1_000)));
-        preset(settings, self.preset)
+        settings
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
-        let machine = TypedFactory::<Member> {
-            params: Arc::new(params(settings)),
-            workload: None,
-            parse_command: parse_command,
-        };
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Member> {
+        let machine = TypedFactory { params: Arc::new(params(settings)), workload: None, parse_command };
         ClusterSpec::new(&[(settings.number("members") as u16, 0)], 0, machine)
     }
 
@@ -141,7 +142,7 @@ impl Variant for DetectorVariant {
         properties::settle_us(settings)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         &[SettingConstraint {
             description: strings::PATIENCE,
             holds: |settings| match settings.choice("method") {
@@ -166,18 +167,12 @@ impl Variant for DetectorVariant {
         properties::all(settings)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
     /// Returns a full mesh.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         let ids: Vec<NodeId> = world.servers().map(|node| node.id).collect();
         let pairs = ids
             .iter()
@@ -186,7 +181,7 @@ impl Variant for DetectorVariant {
         pairs.collect()
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         state::suspected_count(world)
     }
 

@@ -5,13 +5,12 @@ use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::coordination::{Role, Server};
 use faultscope_protocol::election::{Bully, Candidate, CandidatePhase, Election, Phase, RandomMaxNode, Ring};
-use faultscope_sim::Node;
 
 use super::state::leader_view;
-use super::strings;
+use super::{Node, strings};
 
-pub(super) fn appearance(node: &Node, lang: Lang) -> NodeAppearance {
-    let Some(machine) = node.machine::<Election>() else { return NodeAppearance::default() };
+pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
+    let Some(machine) = node.machine() else { return NodeAppearance::default() };
     match machine {
         Election::RandomMax(random_max) => random_max_appearance(node, random_max, lang),
         Election::Bully(bully) => bully_appearance(node, bully, lang),
@@ -22,7 +21,7 @@ pub(super) fn appearance(node: &Node, lang: Lang) -> NodeAppearance {
 }
 
 /// Returns the parts that all algorithms share: role, leader and epoch.
-fn base_appearance(node: &Node, lang: Lang) -> NodeAppearance {
+fn base_appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
     let Some(view) = leader_view(node) else { return NodeAppearance::default() };
     let followed = view.leader.filter(|leader| *leader != node.id);
     let (role, edge) = match (view.is_leader, followed) {
@@ -43,13 +42,13 @@ pub(super) fn epoch_label(epoch: u64) -> String {
     format!("E{epoch}")
 }
 
-fn random_max_appearance(node: &Node, random_max: &RandomMaxNode, lang: Lang) -> NodeAppearance {
+fn random_max_appearance(node: Node<'_>, random_max: &RandomMaxNode, lang: Lang) -> NodeAppearance {
     let remark = strings::DREW.fill(lang, &[("x", &random_max.number.to_string())]);
     let timer_arc = Some(if random_max.has_decided { "leader timeout" } else { "collect timeout" });
     NodeAppearance { remark, remark_is_input: true, timer_arc, ..base_appearance(node, lang) }
 }
 
-fn bully_appearance(node: &Node, bully: &Bully, lang: Lang) -> NodeAppearance {
+fn bully_appearance(node: Node<'_>, bully: &Bully, lang: Lang) -> NodeAppearance {
     let (remark, timer_arc, severity) = match bully.phase {
         Phase::Idle => (strings::IDLE, None, Severity::Normal),
         Phase::Listening => (strings::LISTENS, Some("leader timeout"), Severity::Warn),
@@ -63,12 +62,12 @@ fn bully_appearance(node: &Node, bully: &Bully, lang: Lang) -> NodeAppearance {
     NodeAppearance { remark: remark.get(lang).to_owned(), timer_arc, severity, ..base_appearance(node, lang) }
 }
 
-fn ring_appearance(node: &Node, ring: &Ring, lang: Lang) -> NodeAppearance {
+fn ring_appearance(node: Node<'_>, ring: &Ring, lang: Lang) -> NodeAppearance {
     let remark = format!("id {}", strings::short_ring_id(ring.id));
     NodeAppearance { remark, timer_arc: Some("leader timeout"), ..base_appearance(node, lang) }
 }
 
-fn candidate_appearance(node: &Node, candidate: &Candidate, lang: Lang) -> NodeAppearance {
+fn candidate_appearance(node: Node<'_>, candidate: &Candidate, lang: Lang) -> NodeAppearance {
     let sequence_label = |name: &Option<String>| {
         let digits = name.as_ref().and_then(|name| name.rsplit('_').next()?.parse::<u32>().ok());
         digits.map(|digits| format!("#{}", digits.saturating_add(1)))

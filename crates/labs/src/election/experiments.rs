@@ -153,7 +153,7 @@ fn all_tie_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
             overrides.push(("numbers", numbers.to_string()));
             let mut run = trial_run(&RANDOM_MAX, &overrides, seed, Vec::new());
             run.play_until(TRIAL_DURATION_US, u64::MAX);
-            let participants = state::participants(&run.head().world);
+            let participants = state::participants((&run.head().world).into());
             let leaders = participants.filter_map(state::leader_view).filter(|view| view.is_leader).count();
             Sample::Value(f64::from(u8::from(leaders > 1)))
         }),

@@ -13,6 +13,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::election::Election;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Election>;
+type Node<'a> = TypedNode<'a, Election>;
+type Step<'a> = TypedStep<'a, Election>;
 
 /// The election lab.
 pub static LAB: Lab = Lab {

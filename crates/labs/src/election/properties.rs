@@ -4,9 +4,10 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
 use faultscope_protocol::coordination::{Change, Note as ServiceNote};
 use faultscope_protocol::election::Note;
-use faultscope_sim::{Evidence, FnMonitor, Observation, Property, PropertyKind, Status, Step, World};
+use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, TypedMonitor};
 
 use super::state::{leader_view, leaders, participants};
+use super::{Step, World};
 
 /// Returns the lab's properties, including the herd check if `uses_service` is set.
 pub(super) fn all(uses_service: bool) -> Vec<Property> {
@@ -14,22 +15,22 @@ pub(super) fn all(uses_service: bool) -> Vec<Property> {
         Property::new(
             "one-leader-an-epoch",
             PropertyKind::Always,
-            FnMonitor::boxed(Leaders::default(), one_leader_per_epoch),
+            TypedMonitor::boxed(Leaders::default(), one_leader_per_epoch),
         ),
         Property::new(
             "same-leader",
             PropertyKind::Always,
-            FnMonitor::boxed(AdoptedLeaders::default(), same_leader),
+            TypedMonitor::boxed(AdoptedLeaders::default(), same_leader),
         ),
         Property::new(
             "leader-elected",
             PropertyKind::Eventually,
-            FnMonitor::boxed(LivenessConfig { is_announced: !uses_service }, leader_elected),
+            TypedMonitor::boxed(LivenessConfig { is_announced: !uses_service }, leader_elected),
         ),
-        Property::new("two-at-once", PropertyKind::Sometimes, FnMonitor::boxed((), concurrent_leaders)),
+        Property::new("two-at-once", PropertyKind::Sometimes, TypedMonitor::boxed((), concurrent_leaders)),
     ];
     if uses_service {
-        let herd_monitor = FnMonitor::boxed(NotifiedWatchers::default(), no_herd_effect);
+        let herd_monitor = TypedMonitor::boxed(NotifiedWatchers::default(), no_herd_effect);
         properties.push(Property::new("wakes-one", PropertyKind::Always, herd_monitor));
     }
     properties
@@ -42,7 +43,7 @@ struct Leaders {
 }
 
 /// Checks that each epoch has at most one leader.
-fn one_leader_per_epoch(state: &mut Leaders, world: &World, step: &Step) -> Observation {
+fn one_leader_per_epoch(state: &mut Leaders, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node else { return Observation::NotApplicable };
     let Some(view) = world.node(id).and_then(leader_view).filter(|view| view.is_leader) else {
         return Observation::NotApplicable;
@@ -69,7 +70,7 @@ struct AdoptedLeaders {
 }
 
 /// Checks that all nodes that know an epoch's leader agree on it.
-fn same_leader(state: &mut AdoptedLeaders, world: &World, step: &Step) -> Observation {
+fn same_leader(state: &mut AdoptedLeaders, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node else { return Observation::NotApplicable };
     let known = world.node(id).and_then(leader_view);
     let Some((epoch, leader)) = known.and_then(|view| Some((view.epoch, view.leader?))) else {
@@ -103,7 +104,7 @@ struct LivenessConfig {
 
 /// Checks that there is exactly one leader and, if the algorithm announces it, that all live participants
 /// know it.
-fn leader_elected(state: &mut LivenessConfig, world: &World, step: &Step) -> Observation {
+fn leader_elected(state: &mut LivenessConfig, world: World<'_>, step: Step<'_>) -> Observation {
     if step.node.is_none() {
         return Observation::NotApplicable;
     }
@@ -120,7 +121,7 @@ fn leader_elected(state: &mut LivenessConfig, world: &World, step: &Step) -> Obs
 }
 
 /// Triggers when two running nodes consider themselves leader, regardless of epoch.
-fn concurrent_leaders(_: &mut (), world: &World, step: &Step) -> Observation {
+fn concurrent_leaders(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let is_up = |id: NodeId| world.node(id).is_some_and(|node| node.status == Status::Up);
     let Some(id) = step.node.filter(|id| is_up(*id)) else { return Observation::NotApplicable };
     let Some(epoch) =
@@ -146,8 +147,8 @@ struct NotifiedWatchers {
 }
 
 /// Checks that deleting a znode notifies at most one candidate.
-fn no_herd_effect(state: &mut NotifiedWatchers, _: &World, step: &Step) -> Observation {
-    let notes = step.notes.iter().filter_map(|note| note.get::<Note>());
+fn no_herd_effect(state: &mut NotifiedWatchers, _: World<'_>, step: Step<'_>) -> Observation {
+    let notes = step.notes();
     let mut signal = Observation::NotApplicable;
     for note in notes {
         // Setting a watch already exercises the property.

@@ -5,40 +5,40 @@
 
 use faultscope_core::NodeId;
 use faultscope_protocol::election::{
-    Bully, Candidate, CandidatePhase, Election, LeaderView, Params, RandomMaxNode, Ring, Stable,
+    Bully, Candidate, CandidatePhase, Election, LeaderView, RandomMaxNode, Ring, Stable,
 };
-use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
+use super::{Node, World};
 use crate::lock::coordination;
 
 /// Returns a participant's view of the leader, ignoring leadership that is not durable yet. Returns `None`
 /// for crashed nodes and coordination servers.
-pub(super) fn leader_view(node: &Node) -> Option<LeaderView> {
-    let machine = node.machine::<Election>()?;
+pub(super) fn leader_view(node: Node<'_>) -> Option<LeaderView> {
+    let machine = node.machine()?;
     let view = machine.leader_view()?;
     let is_writing = matches!(machine, Election::Bully(_)) && node.pending_writes().any(|write| write.force);
     if !view.is_leader || !is_writing {
         return Some(view);
     }
-    let epoch = node.durable::<Stable>().and_then(|stable| stable.epoch).unwrap_or(0);
+    let epoch = node.durable().and_then(|stable| stable.epoch).unwrap_or(0);
     Some(LeaderView { epoch, leader: None, is_leader: false })
 }
 
 /// Returns the servers that take part in the election.
-pub(super) fn participants(world: &World) -> impl Iterator<Item = &Node> {
+pub(super) fn participants(world: World<'_>) -> impl Iterator<Item = Node<'_>> {
     world.servers().filter(|node| node.role() == faultscope_protocol::election::PARTICIPANT)
 }
 
 /// Returns a node's state as JSON fields.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let mut state = Map::new();
     let mut merge = |value: Value| {
         if let Value::Object(map) = value {
             state.extend(map);
         }
     };
-    match node.machine::<Election>() {
+    match node.machine() {
         Some(Election::Service(server)) => {
             merge(json!({ "role": "service" }));
             merge(coordination::server_state(server));
@@ -53,19 +53,19 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
                 Election::Service(_) => Value::Null,
             });
         }
-        None => merge(json!({ "role": null, "disk": node.durable::<Stable>().map(disk_state) })),
+        None => merge(json!({ "role": null, "disk": node.durable().map(disk_state) })),
     }
     state
 }
 
-fn leader_view_state(node: &Node) -> Value {
+fn leader_view_state(node: Node<'_>) -> Value {
     let Some(view) = leader_view(node) else { return Value::Null };
     json!({ "role": role_name(node, view), "leader": view.leader, "epoch": view.epoch })
 }
 
-fn role_name(node: &Node, view: LeaderView) -> &'static str {
+fn role_name(node: Node<'_>, view: LeaderView) -> &'static str {
     let follows = view.leader.is_some_and(|leader| leader != node.id);
-    let is_settled = match node.machine::<Election>() {
+    let is_settled = match node.machine() {
         Some(Election::Candidate(candidate)) => candidate.step == CandidatePhase::Following,
         _ => true,
     };
@@ -76,8 +76,8 @@ fn role_name(node: &Node, view: LeaderView) -> &'static str {
     }
 }
 
-fn random_max_state(random_max: &RandomMaxNode, node: &Node) -> Value {
-    let probability = node.params::<Params>().and_then(|params| tie_ppm(params.participants, params.numbers));
+fn random_max_state(random_max: &RandomMaxNode, node: Node<'_>) -> Value {
+    let probability = node.params().and_then(|params| tie_ppm(params.participants, params.numbers));
     json!({
         "number": random_max.number,
         "heard": random_max.heard.iter().map(|(id, number)| (id.to_string(), json!(number))).collect::<Map<_, _>>(),
@@ -144,12 +144,12 @@ pub(super) fn tie_ppm(nodes: u16, numbers: u32) -> Option<u32> {
 }
 
 /// Returns the highest epoch known to any participant.
-pub(super) fn timeline_epoch(world: &World) -> u64 {
+pub(super) fn timeline_epoch(world: World<'_>) -> u64 {
     participants(world).filter_map(leader_view).map(|view| u64::from(view.epoch)).max().unwrap_or(0)
 }
 
 /// Returns the live nodes that consider themselves leader, with their epochs.
-pub(super) fn leaders(world: &World) -> impl Iterator<Item = (NodeId, u32)> {
+pub(super) fn leaders(world: World<'_>) -> impl Iterator<Item = (NodeId, u32)> {
     participants(world).filter_map(|node| {
         let view = leader_view(node).filter(|view| view.is_leader)?;
         Some((node.id, view.epoch))

@@ -55,7 +55,7 @@ fn partition_breaks_bully_and_crash_stalls_ring() {
     let partitioned = "election:bully;r1;s1;@1000cut.n1_n2";
     assert!(violations(partitioned).contains(&"one-leader-an-epoch"), "{:?}", violations(partitioned));
     let crash = play("election:ring;r1;s1;@1000crash.n4", 9_000_000);
-    assert!(super::state::leaders(crash.world()).next().is_none());
+    assert!(super::state::leaders(crash.world().into()).next().is_none());
 }
 
 #[test]
@@ -143,7 +143,7 @@ fn every_leader_owned_lowest_durable_znode() {
         session.run().replay(1, session.len(), |state, step| {
             lowest_owners.extend(lowest_durable_znode(&state.world));
             let node = step.node.and_then(|id| state.world.node(id));
-            if let Some((node, view)) = node.and_then(|node| Some((node, leader_view(node)?)))
+            if let Some((node, view)) = node.and_then(|node| Some((node, leader_view(node.into())?)))
                 && view.is_leader
             {
                 leaders.insert(view.epoch - 1, node.id.to_string());

@@ -5,28 +5,24 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
     CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
-    preset,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant, VariantInfo};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::{
     Command, Election, PARENT_PATH, PARTICIPANT, Params, RingOrder, Rule, SWITCHABLE_WITH_SERVICE, StartMode,
     Variant as Algorithm,
 };
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, command, setting, variant};
-use super::{appearance, properties, state};
+use super::{Node, World, appearance, properties, state};
 
-/// A variant of the election lab.
-pub(super) struct ElectionVariant {
-    info: &'static VariantInfo,
+/// The model of the election lab.
+pub(super) struct ElectionModel {
     algorithm: Algorithm,
-    /// Overrides of the default settings, in run spec syntax.
-    preset: &'static str,
 }
 
 /// The tutorials state no assumptions.
@@ -81,29 +77,29 @@ pub(super) const SINGLE_ZNODE_RUN: &str = "election:znode-same-word;r1;s1";
 /// A run in which the leader's crash wakes every other candidate.
 pub(super) const HERD_RUN: &str = "election:znode-herd;r1;s1;@1500000crash.n3";
 
-pub(super) static BULLY: ElectionVariant = ElectionVariant {
+pub(super) static BULLY: VariantRow<ElectionModel> = VariantRow {
     info: &variant::BULLY.correct(BULLY_ASSUMPTIONS, GUARANTEES),
-    algorithm: Algorithm::Bully,
     preset: "",
+    model: ElectionModel { algorithm: Algorithm::Bully },
 };
 
-pub(super) static RING: ElectionVariant = ElectionVariant {
+pub(super) static RING: VariantRow<ElectionModel> = VariantRow {
     info: &variant::RING.correct(RING_ASSUMPTIONS, GUARANTEES),
-    algorithm: Algorithm::Ring,
     preset: "",
+    model: ElectionModel { algorithm: Algorithm::Ring },
 };
 
-pub(super) static ZNODE: ElectionVariant = ElectionVariant {
+pub(super) static ZNODE: VariantRow<ElectionModel> = VariantRow {
     info: &variant::ZNODE
         .correct(SERVICE_ASSUMPTIONS, &["one-leader-an-epoch", "same-leader", "leader-elected", "wakes-one"]),
-    algorithm: Algorithm::Znode,
     preset: "",
+    model: ElectionModel { algorithm: Algorithm::Znode },
 };
 
-pub(super) static RANDOM_MAX: ElectionVariant = ElectionVariant {
+pub(super) static RANDOM_MAX: VariantRow<ElectionModel> = VariantRow {
     info: &variant::RANDOM_MAX.naive(TIE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-    algorithm: Algorithm::RandomMax,
     preset: "without=ties-by-id",
+    model: ElectionModel { algorithm: Algorithm::RandomMax },
 };
 
 /// All variants. The first is the default.
@@ -112,25 +108,25 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &RING,
     &ZNODE,
     &RANDOM_MAX,
-    &ElectionVariant {
+    &VariantRow {
         info: &variant::RANDOM_PAIRWISE.naive(PAIRWISE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-        algorithm: Algorithm::RandomMax,
         preset: "without=greatest-leads",
+        model: ElectionModel { algorithm: Algorithm::RandomMax },
     },
-    &ElectionVariant {
+    &VariantRow {
         info: &variant::UNIQUE_MAX.naive(PARTITION_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-        algorithm: Algorithm::RandomMax,
         preset: "",
+        model: ElectionModel { algorithm: Algorithm::RandomMax },
     },
-    &ElectionVariant {
+    &VariantRow {
         info: &variant::ZNODE_SAME_WORD.naive(SINGLE_ZNODE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-        algorithm: Algorithm::ZnodeSameWord,
         preset: "",
+        model: ElectionModel { algorithm: Algorithm::ZnodeSameWord },
     },
-    &ElectionVariant {
+    &VariantRow {
         info: &variant::ZNODE_HERD.naive(HERD_RUN, TUTORIAL_ASSUMPTIONS, &["wakes-one"]),
-        algorithm: Algorithm::Znode,
         preset: "without=znode-watch",
+        model: ElectionModel { algorithm: Algorithm::Znode },
     },
 ];
 
@@ -140,10 +136,12 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     ParsedCommand::parse(ELECT, tokens).map(|_| Command::Elect)
 }
 
-impl Variant for ElectionVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.info
-    }
+impl LabModel for ElectionModel {
+    type Machine = Election;
+
+    const FORMATTERS: Formatters<Election> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Election> = state::state;
 
     fn settings(&self) -> Vec<Setting> {
         let mut settings = self.algorithm_settings();
@@ -158,22 +156,18 @@ impl Variant for ElectionVariant {
             Rule::SWITCHABLE
         }));
         settings.extend(engine);
-        preset(settings, self.preset)
+        settings
     }
 
     fn commands(&self) -> &'static [CommandSchema] {
         if matches!(self.algorithm, Algorithm::Bully | Algorithm::Ring) { ELECT } else { &[] }
     }
 
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Election> {
         let params = self.params(settings);
         let servers = if self.algorithm.uses_service() { params.service.count } else { 0 };
         let roles = [(params.participants, PARTICIPANT), (servers, 0)];
-        let factory = TypedFactory::<Election> {
-            params: Arc::new(params),
-            workload: None,
-            parse_command: parse_command,
-        };
+        let factory = TypedFactory { params: Arc::new(params), workload: None, parse_command };
         ClusterSpec::new(&roles, 0, factory)
     }
 
@@ -198,35 +192,31 @@ impl Variant for ElectionVariant {
         properties::all(self.algorithm.uses_service())
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn appearance(&self, _: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(node, lang)
     }
 
     /// Returns the topology. Ring nodes link only to their neighbours, and candidates only to the
     /// coordination servers.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
-        let all: Vec<&Node> = world.servers().collect();
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
+        let all: Vec<Node<'_>> = world.servers().collect();
         if self.algorithm == Algorithm::Ring {
             let next = all.iter().cycle().skip(1);
             return all.iter().zip(next).map(|(from, to)| (from.id, to.id)).filter(|(a, b)| a != b).collect();
         }
-        let is_linked = |from: &Node, to: &Node| {
+        let is_linked = |from: Node<'_>, to: Node<'_>| {
             !self.algorithm.uses_service() || from.role() != PARTICIPANT || to.role() != PARTICIPANT
         };
         let mut links = Vec::new();
         for (index, from) in all.iter().enumerate() {
-            links.extend(all[index + 1..].iter().filter(|to| is_linked(from, to)).map(|to| (from.id, to.id)));
+            links.extend(
+                all[index + 1..].iter().filter(|to| is_linked(*from, **to)).map(|to| (from.id, to.id)),
+            );
         }
         links
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         state::timeline_epoch(world)
     }
 
@@ -246,7 +236,7 @@ fn use_fifo_links(engine: &mut [Setting]) {
     }
 }
 
-impl ElectionVariant {
+impl ElectionModel {
     fn params(&self, settings: &Settings) -> Params {
         let mut params = Params {
             variant: self.algorithm,

@@ -9,21 +9,20 @@ use faultscope_framework::lab::appearance::{
 };
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_protocol::failover::{Client, Failover, FailoverTrigger, Params, Rule, Site, Stable, Witness};
+use faultscope_protocol::failover::{Client, Failover, FailoverTrigger, Rule, Site, Witness};
 use faultscope_protocol::replication::Log;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle};
-use faultscope_sim::{Node, World};
 
 use super::state::{self, format_epoch};
-use super::strings;
+use super::{Node, World, strings};
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    match node.machine::<Failover>() {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    match node.machine() {
         Some(Failover::Site(site)) => site_appearance(world, node, site, lang),
         Some(Failover::Witness(witness)) => witness_appearance(node, witness, lang),
         Some(Failover::Client(client)) => client_appearance(client, lang),
         None => node
-            .durable::<Stable>()
+            .durable()
             .filter(|_| !node.id.is_client())
             .map_or_else(NodeAppearance::default, |disk| log_appearance(&disk.log, disk.view.epoch, None)),
     }
@@ -48,7 +47,7 @@ fn log_appearance(log: &Log, epoch: u32, bar: Option<u64>) -> NodeAppearance {
     }
 }
 
-fn site_appearance(world: &World, node: &Node, site: &Site, lang: Lang) -> NodeAppearance {
+fn site_appearance(world: World<'_>, node: Node<'_>, site: &Site, lang: Lang) -> NodeAppearance {
     let (edge, role, arc, bar) = match &site.leading {
         Some(leading) if leading.is_started => {
             (Edge::Thick, strings::ACTIVE, "detection timeout", leading.flushed.unwrap_or(0))
@@ -86,8 +85,8 @@ fn site_appearance(world: &World, node: &Node, site: &Site, lang: Lang) -> NodeA
     }
 }
 
-fn witness_appearance(node: &Node, witness: &Witness, lang: Lang) -> NodeAppearance {
-    let has_vote = node.params::<Params>().is_some_and(|params| {
+fn witness_appearance(node: Node<'_>, witness: &Witness, lang: Lang) -> NodeAppearance {
+    let has_vote = node.params().is_some_and(|params| {
         params.is_enabled(Rule::AskWitness) && params.decider == FailoverTrigger::Machine
     });
     NodeAppearance {
@@ -125,7 +124,7 @@ fn format_duration(us: u64) -> String {
 
 /// Draws the completed phases of the last outage as a waterfall chart, or as a one-line sum if space is
 /// short.
-pub(super) fn draw_outage_chart(world: &World, diagram: &mut Diagram<'_>) {
+pub(super) fn draw_outage_chart(world: World<'_>, diagram: &mut Diagram<'_>) {
     let with_outage = state::sites(world).filter(|(_, site)| site.outage.detected_us > 0);
     let Some((id, site)) = with_outage.max_by_key(|(_, site)| site.outage.detected_us) else { return };
     if diagram.options.class == ScreenClass::Miniature || diagram.options.is_question_open {

@@ -6,13 +6,15 @@ use faultscope_framework::lab::builder::{SettingOverrides as Pairs, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
 };
+use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::failover::{Note, Reply, SITES};
 use faultscope_protocol::replication::Write;
-use faultscope_sim::{Action, ActionTime, NodeAction, Run, ScheduledAction, Step, StepKind, World};
+use faultscope_sim::{Action, ActionTime, NodeAction, Run, ScheduledAction};
 
 use super::state::site_of;
-use super::variants::{ASYNC, FailoverVariant, WITH_WITNESS};
+use super::variants::{ASYNC, FailoverModel, WITH_WITNESS};
+use super::{Step, World};
 
 mod words {
     include!(concat!(env!("OUT_DIR"), "/failover/experiments.rs"));
@@ -38,8 +40,8 @@ const fn spread_time_us(seed: u64, from_us: u64, span_us: u64) -> u64 {
     from_us + seed % 1_000 * 618 % 1_000 * span_us / 1_000
 }
 
-fn acknowledged_write(step: &Step) -> Option<Write> {
-    match *step.body.as_ref().filter(|_| step.kind == StepKind::Reply)?.get::<Reply>()? {
+fn acknowledged_write(step: Step<'_>) -> Option<Write> {
+    match *step.reply()? {
         Reply::Written { write } => Some(write),
         Reply::Begun | Reply::WrongRole => None,
     }
@@ -116,9 +118,9 @@ fn outage_trial(phases_us: [u64; 4], seed: u64, phase: usize) -> Sample {
             2 => matches!(note, Note::TakesOver { .. }),
             _ => matches!(note, Note::Started { .. }),
         };
-        let is_noted =
-            milestones.len() < 4 && step.notes.iter().filter_map(|note| note.get::<Note>()).any(is_next);
-        if step.at_us > crash_us && (is_noted || milestones.len() == 4 && acknowledged_write(step).is_some())
+        let is_noted = milestones.len() < 4 && Step::from(step).notes().any(is_next);
+        if step.at_us > crash_us
+            && (is_noted || milestones.len() == 4 && acknowledged_write(step.into()).is_some())
         {
             milestones.push(step.at_us);
         }
@@ -131,7 +133,7 @@ fn outage_trial(phases_us: [u64; 4], seed: u64, phase: usize) -> Sample {
 
 /// Returns a run with a one-way latency of `site_latency_us` between the sites. Other links are unchanged.
 fn run_with_site_latency(
-    variant: &FailoverVariant,
+    variant: &VariantRow<FailoverModel>,
     overrides: &[(&'static str, String)],
     site_latency_us: u64,
     seed: u64,
@@ -148,13 +150,15 @@ fn run_with_site_latency(
 
 /// Measures the number of acknowledged writes that only the active site has.
 pub(super) static RPO: Experiment = experiment::FAILOVER_RPO.build(30, Vec::new, |_| {
-    let series =
-        |name: &str, variant: &'static FailoverVariant, site_latency_us: u64, expected: f64| Series {
-            name: name.to_owned(),
-            measure: Measure::Count,
-            statistics: expected_mean(expected),
-            trial: Box::new(move |seed| unreplicated_writes(variant, site_latency_us, seed)),
-        };
+    let series = |name: &str,
+                  variant: &'static VariantRow<FailoverModel>,
+                  site_latency_us: u64,
+                  expected: f64| Series {
+        name: name.to_owned(),
+        measure: Measure::Count,
+        statistics: expected_mean(expected),
+        trial: Box::new(move |seed| unreplicated_writes(variant, site_latency_us, seed)),
+    };
     let rate = 3.0 / WRITE_PERIOD_US as f64;
     let mut all_series: Vec<Series> = [10_000, 50_000, 200_000]
         .map(|us| series(&format!("async, {} ms", us / 1_000), &ASYNC, us, rate * us as f64))
@@ -166,7 +170,7 @@ pub(super) static RPO: Experiment = experiment::FAILOVER_RPO.build(30, Vec::new,
 /// The time between a client's writes: a round trip plus its think time.
 const WRITE_PERIOD_US: u64 = 20_000;
 
-fn unreplicated_writes(variant: &FailoverVariant, site_latency_us: u64, seed: u64) -> Sample {
+fn unreplicated_writes(variant: &VariantRow<FailoverModel>, site_latency_us: u64, seed: u64) -> Sample {
     let overrides = to_overrides(&[
         ("clients", "3"),
         ("latency_us", "1000-1000"),
@@ -177,23 +181,27 @@ fn unreplicated_writes(variant: &FailoverVariant, site_latency_us: u64, seed: u6
     let mut run = run_with_site_latency(variant, &overrides, site_latency_us, seed);
     let mut acknowledged: VecSet<Write> = VecSet::default();
     run.play_with_observer(spread_time_us(seed, 2 * SECOND_US, SECOND_US), u64::MAX, |_, step| {
-        acknowledged.extend(acknowledged_write(step));
+        acknowledged.extend(acknowledged_write(step.into()));
     });
-    let is_on_standby = |world: &World, write: &Write| {
+    let is_on_standby = |world: World<'_>, write: &Write| {
         world.node(SITES[1]).and_then(site_of).is_some_and(|site| site.log.contains(*write))
     };
-    Sample::Value(acknowledged.iter().filter(|write| !is_on_standby(&run.head().world, write)).count() as f64)
+    Sample::Value(
+        acknowledged.iter().filter(|write| !is_on_standby((&run.head().world).into(), write)).count() as f64,
+    )
 }
 
 /// Measures write latency.
 pub(super) static SYNC_LATENCY: Experiment = experiment::FAILOVER_SYNC_PRICE.build(10, Vec::new, |_| {
-    let series =
-        |name: &str, variant: &'static FailoverVariant, site_latency_us: u64, round_trips: u64| Series {
-            name: name.to_owned(),
-            measure: Measure::Time,
-            statistics: expected_mean((2_000 + 2 * site_latency_us * round_trips) as f64),
-            trial: Box::new(move |seed| write_latency(variant, site_latency_us, seed)),
-        };
+    let series = |name: &str,
+                  variant: &'static VariantRow<FailoverModel>,
+                  site_latency_us: u64,
+                  round_trips: u64| Series {
+        name: name.to_owned(),
+        measure: Measure::Time,
+        statistics: expected_mean((2_000 + 2 * site_latency_us * round_trips) as f64),
+        trial: Box::new(move |seed| write_latency(variant, site_latency_us, seed)),
+    };
     Ok(vec![
         series("async, 50 ms", &ASYNC, 50_000, 0),
         series("sync, 1 ms", &WITH_WITNESS, 1_000, 1),
@@ -202,7 +210,7 @@ pub(super) static SYNC_LATENCY: Experiment = experiment::FAILOVER_SYNC_PRICE.bui
     ])
 });
 
-fn write_latency(variant: &FailoverVariant, site_latency_us: u64, seed: u64) -> Sample {
+fn write_latency(variant: &VariantRow<FailoverModel>, site_latency_us: u64, seed: u64) -> Sample {
     let overrides = to_overrides(&[
         ("clients", "1"),
         ("latency_us", "1000-1000"),
@@ -215,7 +223,7 @@ fn write_latency(variant: &FailoverVariant, site_latency_us: u64, seed: u64) -> 
         u64::MAX,
         |_, step| {
             // Skip the first write, which includes an address lookup.
-            if let (Some(write), Some(called_us)) = (acknowledged_write(step), step.called_us)
+            if let (Some(write), Some(called_us)) = (acknowledged_write(step.into()), step.called_us)
                 && write.serial > 1
             {
                 (sum_us, count) = (sum_us + step.at_us - called_us, count + 1);

@@ -13,6 +13,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::failover::Failover;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Failover>;
+type Node<'a> = TypedNode<'a, Failover>;
+type Step<'a> = TypedStep<'a, Failover>;
 
 /// The disaster recovery lab.
 pub static LAB: Lab = Lab {

@@ -3,11 +3,12 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentSet, VecMap, VecSet};
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_protocol::failover::{Note, Reply, Site, Stable, View};
+use faultscope_protocol::failover::{Note, Reply, Site, View};
 use faultscope_protocol::replication::Write;
-use faultscope_sim::{Evidence, FnMonitor, Observation, Property, PropertyKind, Step, StepKind, World};
+use faultscope_sim::{Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{self, site_of};
+use super::{Step, World};
 
 /// Returns all properties of the lab.
 pub(super) fn all() -> Vec<Property> {
@@ -15,16 +16,16 @@ pub(super) fn all() -> Vec<Property> {
         Property::new(
             "acknowledged-survive",
             PropertyKind::Always,
-            FnMonitor::boxed(DurabilityState::default(), acknowledged_survive),
+            TypedMonitor::boxed(DurabilityState::default(), acknowledged_survive),
         ),
-        Property::new("one-active", PropertyKind::Always, FnMonitor::boxed(VecMap::new(), one_active)),
-        Property::new("in-sync", PropertyKind::Eventually, FnMonitor::boxed((), in_sync)),
+        Property::new("one-active", PropertyKind::Always, TypedMonitor::boxed(VecMap::new(), one_active)),
+        Property::new("in-sync", PropertyKind::Eventually, TypedMonitor::boxed((), in_sync)),
         Property::new(
             "service-back",
             PropertyKind::Sometimes,
-            FnMonitor::boxed(OutageTimes::default(), service_restored),
+            TypedMonitor::boxed(OutageTimes::default(), service_restored),
         ),
-        Property::new("both-open", PropertyKind::Sometimes, FnMonitor::boxed((), both_accept_writes)),
+        Property::new("both-open", PropertyKind::Sometimes, TypedMonitor::boxed((), both_accept_writes)),
     ]
 }
 
@@ -33,15 +34,14 @@ fn triggered(evidence: &[(&'static str, &dyn ToString)]) -> Observation {
 }
 
 /// Returns the site that took `step`, if it is active.
-fn active_site_in<'a>(world: &'a World, step: &Step) -> Option<(NodeId, &'a Site)> {
+fn active_site_in<'a>(world: World<'a>, step: Step<'_>) -> Option<(NodeId, &'a Site)> {
     let node = world.node(step.node?)?;
     Some((node.id, site_of(node).filter(|site| site.leading.is_some())?))
 }
 
 /// Returns the write that a client completes in `step`, if any.
-fn acknowledged_write(step: &Step) -> Option<Write> {
-    let body = step.body.as_ref().filter(|_| step.kind == StepKind::Reply)?;
-    match *body.get::<Reply>()? {
+fn acknowledged_write(step: Step<'_>) -> Option<Write> {
+    match *step.reply()? {
         Reply::Written { write } => Some(write),
         Reply::Begun | Reply::WrongRole => None,
     }
@@ -56,7 +56,7 @@ struct DurabilityState {
 
 /// Checks that every acknowledged write is in the active site's log: on takeover, on restart, and when a
 /// deposed site acknowledges late.
-fn acknowledged_survive(tracker: &mut DurabilityState, world: &World, step: &Step) -> Observation {
+fn acknowledged_survive(tracker: &mut DurabilityState, world: World<'_>, step: Step<'_>) -> Observation {
     if let Some(write) = acknowledged_write(step) {
         tracker.acknowledged.insert(write);
         let Some(node) = tracker.latest.and_then(|view| world.node(view.active)) else {
@@ -64,7 +64,7 @@ fn acknowledged_survive(tracker: &mut DurabilityState, world: &World, step: &Ste
         };
         let is_logged = match site_of(node) {
             Some(site) => site.log.contains(write),
-            None => node.durable::<Stable>().is_some_and(|disk| disk.log.contains(write)),
+            None => node.durable().is_some_and(|disk| disk.log.contains(write)),
         };
         return if is_logged {
             Observation::Held
@@ -88,7 +88,7 @@ fn acknowledged_survive(tracker: &mut DurabilityState, world: &World, step: &Ste
 }
 
 /// Checks that each epoch has at most one active site.
-fn one_active(active: &mut VecMap<u32, NodeId>, world: &World, step: &Step) -> Observation {
+fn one_active(active: &mut VecMap<u32, NodeId>, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, site)) = active_site_in(world, step) else { return Observation::NotApplicable };
     match *active.entry(site.view.epoch).or_insert(id) {
         first if first == id => Observation::Held,
@@ -97,7 +97,7 @@ fn one_active(active: &mut VecMap<u32, NodeId>, world: &World, step: &Step) -> O
 }
 
 /// Checks that eventually both sites participate and the standby could take over.
-fn in_sync((): &mut (), world: &World, step: &Step) -> Observation {
+fn in_sync((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if step.node.is_none_or(NodeId::is_client) {
         return Observation::NotApplicable;
     }
@@ -118,12 +118,11 @@ struct OutageTimes {
 }
 
 /// Triggers when a site that continues alone serves a client after an outage.
-fn service_restored(times: &mut OutageTimes, _: &World, step: &Step) -> Observation {
+fn service_restored(times: &mut OutageTimes, _: World<'_>, step: Step<'_>) -> Observation {
     // A site that continues alone immediately acknowledges the blocked writes. If there were none, there was
     // no outage.
-    let has_waited =
-        || step.notes.iter().any(|note| matches!(note.get::<Note>(), Some(Note::Acknowledged { .. })));
-    for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+    let has_waited = || step.notes().any(|note| matches!(note, Note::Acknowledged { .. }));
+    for note in step.notes() {
         match note {
             Note::Missed { .. } if times.decided_us == 0 => times.detected_us = step.at_us,
             Note::TakesOver { .. } if times.detected_us > 0 => times.decided_us = step.at_us,
@@ -156,7 +155,7 @@ fn service_restored(times: &mut OutageTimes, _: &World, step: &Step) -> Observat
 }
 
 /// Triggers when both sites accept writes.
-fn both_accept_writes((): &mut (), world: &World, step: &Step) -> Observation {
+fn both_accept_writes((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if active_site_in(world, step).is_none() {
         return Observation::NotApplicable;
     }

@@ -5,25 +5,27 @@ use faultscope_core::collections::VecSet;
 use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::failover::{
-    Client, Failover, Outage, Params, Rule, SITES, Site, Stable, View, WITNESS_ID, Witness,
+    Client, Failover, Outage, Rule, SITES, Site, Stable, View, WITNESS_ID, Witness,
 };
 use faultscope_protocol::replication::{Log, Write};
-use faultscope_sim::{Node, Status, World};
+use faultscope_sim::Status;
 use serde_json::{Map, Value, json};
 
+use super::{Node, World};
+
 /// Returns a node's state as JSON fields.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match node.machine::<Failover>() {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
         Some(Failover::Site(site)) => site_state(site),
         Some(Failover::Witness(witness)) => witness_state(witness),
         Some(Failover::Client(client)) => client_state(client),
-        None => node.durable::<Stable>().map_or_else(|| json!({}), disk_state),
+        None => node.durable().map_or_else(|| json!({}), disk_state),
     };
     // A node that has not booted yet has only a role.
     merge_fields([json!({ "role": role_name(node) }), value])
 }
 
-fn role_name(node: &Node) -> &'static str {
+fn role_name(node: Node<'_>) -> &'static str {
     match site_of(node).map(|site| site.leading.as_ref().map(|leading| leading.is_started)) {
         _ if node.id.is_client() => "client",
         _ if node.id == WITNESS_ID => "witness",
@@ -34,20 +36,20 @@ fn role_name(node: &Node) -> &'static str {
 }
 
 /// Returns the node's state if it is a running site.
-pub(super) fn site_of(node: &Node) -> Option<&Site> {
-    match node.machine::<Failover>()? {
+pub(super) fn site_of(node: Node<'_>) -> Option<&Site> {
+    match node.machine()? {
         Failover::Site(site) => Some(site),
         Failover::Witness(_) | Failover::Client(_) => None,
     }
 }
 
 /// Returns the running sites.
-pub(super) fn sites(world: &World) -> impl Iterator<Item = (NodeId, &Site)> {
+pub(super) fn sites(world: World<'_>) -> impl Iterator<Item = (NodeId, &Site)> {
     world.servers().filter_map(|node| Some((node.id, site_of(node)?)))
 }
 
 /// Returns the site that is active or starting. If both are, the newer view wins.
-pub(super) fn active_site(world: &World) -> Option<(NodeId, &Site)> {
+pub(super) fn active_site(world: World<'_>) -> Option<(NodeId, &Site)> {
     sites(world).filter(|(_, site)| site.leading.is_some()).max_by_key(|(_, site)| site.view)
 }
 
@@ -57,12 +59,12 @@ pub(super) fn peer_of(site: NodeId) -> NodeId {
 }
 
 /// Returns the latest view known to any server.
-pub(super) fn latest_view(world: &World) -> Option<View> {
-    let view_of = |node: &Node| match node.machine::<Failover>() {
+pub(super) fn latest_view(world: World<'_>) -> Option<View> {
+    let view_of = |node: Node<'_>| match node.machine() {
         Some(Failover::Site(site)) => Some(site.view),
         Some(Failover::Witness(witness)) => Some(witness.view),
         Some(Failover::Client(_)) => None,
-        None => node.durable::<Stable>().map(|disk| disk.view),
+        None => node.durable().map(|disk| disk.view),
     };
     world.servers().filter(|node| node.status != Status::Absent).filter_map(view_of).max()
 }
@@ -73,14 +75,14 @@ pub(super) fn format_epoch(epoch: u32) -> String {
 }
 
 /// Returns the standby if writes at `node` are blocked because it is down or partitioned.
-pub(super) fn blocking_peer(world: &World, node: &Node) -> Option<NodeId> {
+pub(super) fn blocking_peer(world: World<'_>, node: Node<'_>) -> Option<NodeId> {
     let site = site_of(node)?;
     let is_waiting = site.leading.as_ref().is_some_and(|leading| !leading.waiting.is_empty());
     let other = world.node(peer_of(node.id))?;
     let is_reachable = other.status == Status::Up
         && !world.is_partitioned(node.id, other.id)
         && !world.is_partitioned(other.id, node.id);
-    let waits = is_waiting && !site.view.is_alone && node.params::<Params>()?.is_enabled(Rule::BothSites);
+    let waits = is_waiting && !site.view.is_alone && node.params()?.is_enabled(Rule::BothSites);
     (waits && !is_reachable).then_some(other.id)
 }
 
@@ -90,11 +92,11 @@ const RECENT_WRITES: u32 = 12;
 const RECENT_RECORDS: usize = 200;
 
 /// Returns the recently acknowledged writes that the active site does not have.
-pub(super) fn lost_writes(world: &World) -> Vec<Write> {
+pub(super) fn lost_writes(world: World<'_>) -> Vec<Write> {
     let Some((_, site)) = active_site(world) else { return Vec::new() };
     let logged: VecSet<Write> =
         site.log.iter().rev().take(RECENT_RECORDS).filter_map(|(_, record)| record.write).collect();
-    let acknowledged = world.clients().filter_map(|node| match node.machine::<Failover>()? {
+    let acknowledged = world.clients().filter_map(|node| match node.machine()? {
         Failover::Client(client) => Some((client.serial_at_boot, client.last_acknowledged?)),
         Failover::Site(_) | Failover::Witness(_) => None,
     });

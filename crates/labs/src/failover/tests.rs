@@ -36,7 +36,7 @@ fn recorded_outage_phases_match_observed() {
         .head()
         .world
         .node(NodeId::server(2))
-        .and_then(site_of)
+        .and_then(|node| site_of(node.into()))
         .expect("n2 should be a running site");
     let recorded = outage_phases(site.outage).map(|phase| phase.expect("every phase should have finished"));
     let seen = session.run().head().properties.iter().find(|property| property.id == "service-back");

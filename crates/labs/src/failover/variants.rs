@@ -5,29 +5,22 @@ use std::sync::Arc;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::{Diagram, NodeAppearance};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
-    preset,
 };
-use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
-};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::failover::{
     Command, Failover, FailoverTrigger, Params, Rule, SITE, SITES, WITNESS, WITNESS_ID,
 };
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, command, setting, variant};
-use super::{appearance, properties, state};
+use super::{Node, World, appearance, properties, state};
 
-/// A preset of the failover protocol.
-pub(super) struct FailoverVariant {
-    about: &'static VariantInfo,
-    /// The settings that differ from the defaults.
-    preset: &'static str,
-}
+/// The model of the failover protocol.
+pub(super) struct FailoverModel;
 
 /// Safety depends only on durable storage, not on the network or clocks.
 const ASSUMPTIONS: Assumptions = Assumptions {
@@ -50,33 +43,39 @@ pub(super) const SPLIT_BRAIN_RUN: &str = "failover:two-sites;r1;s1;clients=2;ope
     disk_us=1000-1000;@300000cut.n1.n2";
 
 /// Automatic failover arbitrated by the witness.
-pub(super) static WITH_WITNESS: FailoverVariant =
-    FailoverVariant { about: &variant::WITNESS.correct(ASSUMPTIONS, CLAIMS), preset: "" };
+pub(super) static WITH_WITNESS: VariantRow<FailoverModel> =
+    VariantRow { info: &variant::WITNESS.correct(ASSUMPTIONS, CLAIMS), preset: "", model: FailoverModel };
 
 /// Asynchronous replication: the active site acknowledges before the standby has the write.
-pub(super) static ASYNC: FailoverVariant = FailoverVariant {
-    about: &variant::ACTIVE_PASSIVE_ASYNC.naive(LOST_WRITE_RUN, ASSUMPTIONS, &["acknowledged-survive"]),
+pub(super) static ASYNC: VariantRow<FailoverModel> = VariantRow {
+    info: &variant::ACTIVE_PASSIVE_ASYNC.naive(LOST_WRITE_RUN, ASSUMPTIONS, &["acknowledged-survive"]),
     preset: "without=both-sites",
+    model: FailoverModel,
 };
 
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &WITH_WITNESS,
-    &FailoverVariant { about: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS), preset: "decider=person" },
+    &VariantRow {
+        info: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS),
+        preset: "decider=person",
+        model: FailoverModel,
+    },
     &ASYNC,
-    &FailoverVariant {
-        about: &variant::TWO_SITES.naive(
+    &VariantRow {
+        info: &variant::TWO_SITES.naive(
             SPLIT_BRAIN_RUN,
             ASSUMPTIONS,
             &["one-active", "acknowledged-survive"],
         ),
         preset: "without=ask-witness",
+        model: FailoverModel,
     },
 ];
 
 const CLAIMS: &[&str] = &["acknowledged-survive", "one-active", "in-sync"];
 
-static COMMANDS: &[CommandSchema] = &[
+const COMMANDS: &[CommandSchema] = &[
     command::WRITE.targeting(CommandTarget::Client, &[]),
     command::ACTIVATE.targeting(CommandTarget::Role(SITE), &[]),
 ];
@@ -92,10 +91,13 @@ fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Comma
     Command::Write
 }
 
-impl Variant for FailoverVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+impl LabModel for FailoverModel {
+    type Machine = Failover;
+
+    const FORMATTERS: Formatters<Failover> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Failover> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -113,19 +115,15 @@ impl Variant for FailoverVariant {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((3_000, 8_000), (1_000, 2_000)));
-        preset(settings, self.preset)
-    }
-
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
+        settings
     }
 
     /// Puts each site in its own zone and all other nodes in a third.
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
-        let machine = TypedFactory::<Failover> {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Failover> {
+        let machine = TypedFactory {
             params: Arc::new(params(settings)),
             workload: Some(settings.workload(20_000..60_000, settings.number("operations"), next_command)),
-            parse_command: parse_command,
+            parse_command,
         };
         let clients = settings.number("clients") as u16;
         let mut cluster = ClusterSpec::new(&[(SITES.len() as u16, SITE), (1, WITNESS)], clients, machine);
@@ -143,14 +141,14 @@ impl Variant for FailoverVariant {
             .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
-        match self.about.correctness {
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
+        match correctness {
             Correctness::Correct => SETTING_CONSTRAINTS,
             Correctness::Naive { .. } => &[],
         }
     }
 
-    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let Some((id, _)) = state::active_site(world) else {
             return Some(StallReason::new(strings::NONE_ACTIVE, &[]));
         };
@@ -162,25 +160,19 @@ impl Variant for FailoverVariant {
         properties::all()
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
         appearance::draw_outage_chart(world, diagram);
     }
 
-    fn links(&self, _: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, _: World<'_>) -> Vec<(NodeId, NodeId)> {
         vec![(SITES[0], SITES[1]), (SITES[0], WITNESS_ID), (SITES[1], WITNESS_ID)]
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         state::latest_view(world).map_or(0, |view| view.epoch.into())
     }
 

@@ -7,17 +7,16 @@ use faultscope_framework::lab::appearance::{Diagram, Edge, NodeAppearance, Scree
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::incident::{
-    Console, ConsoleEvent, Customer, Host, Incident, IncidentNode, MONITOR_ID, Monitor, Params, Phase,
-    Replica, Service,
+    Console, ConsoleEvent, Customer, Host, Incident, IncidentNode, MONITOR_ID, Monitor, Phase, Replica,
+    Service,
 };
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle};
-use faultscope_sim::{Node, World};
 
 use super::state::{self, monitor};
-use super::strings;
+use super::{Node, World, strings};
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    match node.machine::<IncidentNode>() {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    match node.machine() {
         Some(IncidentNode::Balancer(_)) => {
             NodeAppearance { role: strings::BALANCER.get(lang).to_owned(), ..NodeAppearance::default() }
         }
@@ -36,7 +35,7 @@ const fn tint(service: Service) -> u64 {
     }
 }
 
-fn monitor_appearance(node: &Node, monitor: &Monitor, lang: Lang) -> NodeAppearance {
+fn monitor_appearance(node: Node<'_>, monitor: &Monitor, lang: Lang) -> NodeAppearance {
     let blamed = monitor.incident.host.filter(|_| monitor.incident.recovered_us == 0);
     let (remark, severity) = match blamed {
         Some(host) => (strings::BLAMES.fill(lang, &[("host", &host.to_string())]), Severity::Danger),
@@ -46,7 +45,7 @@ fn monitor_appearance(node: &Node, monitor: &Monitor, lang: Lang) -> NodeAppeara
         None if monitor.incident.is_open() => (strings::ALERT.get(lang).to_owned(), Severity::Warn),
         None => (strings::WELL.get(lang).to_owned(), Severity::Normal),
     };
-    let role = if node.params::<Params>().is_some_and(|params| params.console.is_some()) {
+    let role = if node.params().is_some_and(|params| params.console.is_some()) {
         strings::MONITOR
     } else {
         strings::CONTROLLER
@@ -54,7 +53,7 @@ fn monitor_appearance(node: &Node, monitor: &Monitor, lang: Lang) -> NodeAppeara
     NodeAppearance { role: role.get(lang).to_owned(), remark, severity, ..NodeAppearance::default() }
 }
 
-fn host_appearance(world: &World, node: &Node, host: &Host, lang: Lang) -> NodeAppearance {
+fn host_appearance(world: World<'_>, node: Node<'_>, host: &Host, lang: Lang) -> NodeAppearance {
     let Some(replica) = host.replica else {
         return NodeAppearance { role: strings::FREE.get(lang).to_owned(), ..NodeAppearance::default() };
     };
@@ -140,7 +139,7 @@ fn durations_so_far(incident: &Incident, now_us: u64) -> Vec<u64> {
 }
 
 /// Draws the stages of the last incident as a waterfall chart.
-pub(super) fn draw_incident_chart(world: &World, diagram: &mut Diagram<'_>) {
+pub(super) fn draw_incident_chart(world: World<'_>, diagram: &mut Diagram<'_>) {
     let Some(incident) = monitor(world).map(|monitor| &monitor.incident) else { return };
     if incident.alerted_us == 0
         || diagram.options.class == ScreenClass::Miniature

@@ -4,12 +4,11 @@ use faultscope_framework::lab::appearance::Severity;
 use faultscope_framework::lab::console::{Console, ConsoleLine, Gauge};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::incident::{self, IncidentNode, Phase, Replica};
-use faultscope_sim::World;
 
-use super::strings;
+use super::{World, strings};
 
 /// Returns the console's contents, or `None` if remediation is automatic.
-pub(super) fn console(world: &World, lang: Lang) -> Option<Console> {
+pub(super) fn console(world: World<'_>, lang: Lang) -> Option<Console> {
     let console = world.clients().find_map(|node| match node.machine()? {
         IncidentNode::Console(console) => Some(console),
         _ => None,

@@ -7,8 +7,9 @@ use faultscope_framework::lab::experiment::{
 };
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::incident::{Note, Params, Reply, Service};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, NodeAction, ScheduledAction, StepKind};
+use faultscope_sim::{Action, ActionTime, KeyedRandom, NodeAction, ScheduledAction};
 
+use super::Step;
 use super::variants::COMPLETE;
 
 mod words {
@@ -104,8 +105,7 @@ fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlat
     let mut run = trial_run(&COMPLETE, &overrides, seed, actions);
     let (mut ok, mut total) = (0_u32, 0_u32);
     run.play_with_observer(TRIAL_US, u64::MAX, |_, step| {
-        let reply =
-            step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get::<Reply>());
+        let reply = Step::from(step).reply();
         if let Some(reply) = reply {
             total += 1;
             ok += u32::from(*reply == Reply::Bought);
@@ -164,7 +164,7 @@ fn stage_trial([check_us, hold, start_us]: [u64; 3], seed: u64, stage_index: usi
     let mut run = trial_run(&COMPLETE, &overrides, seed, vec![at(crash_us, crash)]);
     let mut milestones = vec![crash_us];
     run.play_with_observer(crash_us + (2 * hold + 9) * check_us + 3 * start_us, u64::MAX, |_, step| {
-        for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+        for note in Step::from(step).notes() {
             let is_next = match milestones.len() {
                 1 => matches!(note, Note::Alerted { .. }),
                 2 => matches!(note, Note::Located { .. }),

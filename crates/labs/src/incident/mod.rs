@@ -15,6 +15,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::incident::IncidentNode;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, IncidentNode>;
+type Node<'a> = TypedNode<'a, IncidentNode>;
+type Step<'a> = TypedStep<'a, IncidentNode>;
 
 /// The incident response lab.
 pub static LAB: Lab = Lab {

@@ -3,14 +3,13 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_protocol::incident::{
-    Command, HOST, MONITOR_ID, Note, OperatorAction, Params, Service, machine_of,
-};
+use faultscope_protocol::incident::{Command, HOST, MONITOR_ID, Note, OperatorAction, Service, machine_of};
 use faultscope_sim::{
-    Action, ActiveFault, Evidence, FnMonitor, Observation, Property, PropertyKind, Step, StepKind, World,
+    Action, ActiveFault, Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor,
 };
 
 use super::state::{host, responsive_replicas, running_hosts};
+use super::{Node, Step, World};
 
 /// Returns all properties of the lab.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
@@ -24,17 +23,21 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         Property::new(
             "no-last-one",
             PropertyKind::Always,
-            FnMonitor::boxed(RedundancyHistory::default(), no_single_point_of_failure),
+            TypedMonitor::boxed(RedundancyHistory::default(), no_single_point_of_failure),
         ),
-        Property::new("masked", PropertyKind::Always, FnMonitor::boxed(tracker.clone(), single_fault_masked)),
-        Property::new("right-one", PropertyKind::Always, FnMonitor::boxed(tracker, blames_only_faulty)),
-        Property::new("back-to-n", PropertyKind::Eventually, FnMonitor::boxed((), redundancy_restored)),
+        Property::new(
+            "masked",
+            PropertyKind::Always,
+            TypedMonitor::boxed(tracker.clone(), single_fault_masked),
+        ),
+        Property::new("right-one", PropertyKind::Always, TypedMonitor::boxed(tracker, blames_only_faulty)),
+        Property::new("back-to-n", PropertyKind::Eventually, TypedMonitor::boxed((), redundancy_restored)),
         Property::new(
             "repaired",
             PropertyKind::Sometimes,
-            FnMonitor::boxed(IncidentTimes::default(), repaired),
+            TypedMonitor::boxed(IncidentTimes::default(), repaired),
         ),
-        Property::new("all-at-once", PropertyKind::Sometimes, FnMonitor::boxed((), service_outage)),
+        Property::new("all-at-once", PropertyKind::Sometimes, TypedMonitor::boxed((), service_outage)),
     ]
 }
 
@@ -59,7 +62,7 @@ struct FaultModelTracker {
 }
 
 impl FaultModelTracker {
-    fn observe(&mut self, world: &World, step: &Step) {
+    fn observe(&mut self, world: World<'_>, step: Step<'_>) {
         if !self.is_disturbance(world, step) {
             return;
         }
@@ -85,7 +88,7 @@ impl FaultModelTracker {
     }
 
     /// Returns whether `step` injects a fault, applies an operator command or delivers a delayed message.
-    fn is_disturbance(&self, world: &World, step: &Step) -> bool {
+    fn is_disturbance(&self, world: World<'_>, step: Step<'_>) -> bool {
         use Action::{Deliver, FinishWrite, Fire, Load, Manual, Pick};
         let is_benign = |action: &Action| {
             matches!(
@@ -99,8 +102,7 @@ impl FaultModelTracker {
                     | Pick { .. }
             )
         };
-        let command =
-            step.body.as_ref().filter(|_| step.kind == StepKind::Command).and_then(|body| body.get());
+        let command = step.command();
         let is_late = step.kind == StepKind::Deliver
             && world.last_intervention_us() == step.at_us
             && self.last_fault_us != Some(step.at_us);
@@ -114,7 +116,7 @@ impl FaultModelTracker {
     }
 
     /// Returns whether the current faults are within the fault model.
-    fn is_within_model(&self, world: &World) -> bool {
+    fn is_within_model(&self, world: World<'_>) -> bool {
         let is_host = |id: NodeId| world.node(id).is_some_and(|node| node.role() == HOST);
         let is_tolerated = |fault: &ActiveFault| matches!(*fault, ActiveFault::Down(id) if is_host(id));
         (self.is_single_fault || self.has_settled(world.now_us()))
@@ -125,7 +127,7 @@ impl FaultModelTracker {
 }
 
 /// Counts the hosts whose replica hangs or runs the buggy version.
-fn faulty_replica_count(world: &World) -> usize {
+fn faulty_replica_count(world: World<'_>) -> usize {
     let is_faulty = |host: &faultscope_protocol::incident::Host| {
         host.hangs || host.replica.is_some_and(|replica| replica.job.version > 1)
     };
@@ -142,13 +144,17 @@ struct RedundancyHistory {
 }
 
 /// Checks that, at full redundancy, no single crash removes the last replica of a service.
-fn no_single_point_of_failure(history: &mut RedundancyHistory, world: &World, step: &Step) -> Observation {
+fn no_single_point_of_failure(
+    history: &mut RedundancyHistory,
+    world: World<'_>,
+    step: Step<'_>,
+) -> Observation {
     if history.at_us != step.at_us {
         *history = RedundancyHistory { at_us: step.at_us, was_full: history.is_full, crashes: 0, ..*history };
     }
     let is_crash = step.kind == StepKind::Crash;
     history.crashes += u32::from(is_crash);
-    let Some(params) = world.node(MONITOR_ID).and_then(|node| node.params::<Params>()) else {
+    let Some(params) = world.node(MONITOR_ID).and_then(Node::params) else {
         return Observation::NotApplicable;
     };
     let services = [(Service::Shop, params.shops, "shop"), (Service::Stock, params.stocks, "stock")];
@@ -169,10 +175,10 @@ fn no_single_point_of_failure(history: &mut RedundancyHistory, world: &World, st
 }
 
 /// Checks that no request fails because one host crashes or hangs.
-fn single_fault_masked(tracker: &mut FaultModelTracker, world: &World, step: &Step) -> Observation {
+fn single_fault_masked(tracker: &mut FaultModelTracker, world: World<'_>, step: Step<'_>) -> Observation {
     tracker.observe(world, step);
     let Some(customer) = step.node.filter(|id| id.is_client()) else { return Observation::NotApplicable };
-    for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+    for note in step.notes() {
         match note {
             Note::Failed { number } if tracker.is_within_model(world) => {
                 return Observation::Triggered(vec![
@@ -188,13 +194,13 @@ fn single_fault_masked(tracker: &mut FaultModelTracker, world: &World, step: &St
 }
 
 /// Checks that no healthy replica is blamed.
-fn blames_only_faulty(tracker: &mut FaultModelTracker, world: &World, step: &Step) -> Observation {
+fn blames_only_faulty(tracker: &mut FaultModelTracker, world: World<'_>, step: Step<'_>) -> Observation {
     tracker.observe(world, step);
     if step.node != Some(MONITOR_ID) || step.kind != StepKind::Timer || !tracker.is_within_model(world) {
         return Observation::NotApplicable;
     }
-    let blamed = step.notes.iter().find_map(|note| match note.get() {
-        Some(&Note::Located { host }) => Some(host),
+    let blamed = step.notes().find_map(|note| match note {
+        &Note::Located { host } => Some(host),
         _ => None,
     });
     let is_healthy = |id: &NodeId| {
@@ -208,9 +214,8 @@ fn blames_only_faulty(tracker: &mut FaultModelTracker, world: &World, step: &Ste
 }
 
 /// Checks that eventually each service has its desired number of responsive replicas.
-fn redundancy_restored((): &mut (), world: &World, step: &Step) -> Observation {
-    let Some(params) = step.node.and_then(|id| world.node(id)).and_then(|node| node.params::<Params>())
-    else {
+fn redundancy_restored((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let Some(params) = step.node.and_then(|id| world.node(id)).and_then(Node::params) else {
         return Observation::NotApplicable;
     };
     let is_full = responsive_replicas(world, Service::Shop) >= params.shops as usize
@@ -228,13 +233,13 @@ struct IncidentTimes {
 }
 
 /// Triggers when an incident closes with full redundancy restored, and reports its stage durations.
-fn repaired(times: &mut IncidentTimes, _: &World, step: &Step) -> Observation {
+fn repaired(times: &mut IncidentTimes, _: World<'_>, step: Step<'_>) -> Observation {
     let is_remediation =
         |note: &Note| matches!(note, Note::Obeyed { order } if *order != OperatorAction::Dismiss);
     if step.action.is_some() {
         times.last_action_us = step.at_us;
     }
-    for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+    for note in step.notes() {
         match note {
             Note::Alerted { .. } => {
                 (times.began_us, times.milestones_us) = (times.last_action_us, [step.at_us, 0, 0])
@@ -260,9 +265,9 @@ fn repaired(times: &mut IncidentTimes, _: &World, step: &Step) -> Observation {
 }
 
 /// Triggers when a service has no responsive replica.
-fn service_outage((): &mut (), world: &World, step: &Step) -> Observation {
+fn service_outage((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let is_crash = |note: &Note| matches!(note, Note::Crashed { .. });
-    if step.kind != StepKind::Crash && !step.notes.iter().filter_map(|note| note.get()).any(is_crash) {
+    if step.kind != StepKind::Crash && !step.notes().any(is_crash) {
         return Observation::NotApplicable;
     }
     let services = [(Service::Shop, "shop"), (Service::Stock, "stock")];

@@ -6,12 +6,14 @@ use faultscope_protocol::incident::{
     BALANCER, CONSOLE, HOST, Host, Incident, IncidentNode, Job, MONITOR, MONITOR_ID, Monitor, Phase, Service,
     Stable, hosts,
 };
-use faultscope_sim::{Node, Status, World};
+use faultscope_sim::Status;
 use serde_json::{Map, Value, json};
 
+use super::{Node, World};
+
 /// Returns a node's state as JSON fields.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match node.machine::<IncidentNode>() {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
         Some(IncidentNode::Balancer(balancer)) => json!({
             "role": "balancer",
             "shops": balancer.shops,
@@ -30,7 +32,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
             "orders": console.pending_actions.len() as u64,
             "dismissed": console.is_dismissed,
         }),
-        None => match node.durable::<Stable>() {
+        None => match node.durable() {
             Some(Stable { job: Some(job), .. }) => json!({ "role": service_name(*job) }),
             _ => json!({ "role": role_name(node) }),
         },
@@ -39,7 +41,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
 }
 
 /// Returns the role shown for a node that is not running.
-fn role_name(node: &Node) -> &'static str {
+fn role_name(node: Node<'_>) -> &'static str {
     match node.role() {
         BALANCER => "balancer",
         MONITOR => "monitor",
@@ -96,7 +98,7 @@ fn monitor_state(monitor: &Monitor) -> Value {
 }
 
 /// Returns the monitor's state if it is running.
-pub(super) fn monitor(world: &World) -> Option<&Monitor> {
+pub(super) fn monitor(world: World<'_>) -> Option<&Monitor> {
     match world.node(MONITOR_ID)?.machine()? {
         IncidentNode::Monitor(monitor) => Some(monitor),
         _ => None,
@@ -104,7 +106,7 @@ pub(super) fn monitor(world: &World) -> Option<&Monitor> {
 }
 
 /// Returns the node's state if it is a running host.
-pub(super) fn host(node: &Node) -> Option<&Host> {
+pub(super) fn host(node: Node<'_>) -> Option<&Host> {
     match node.machine()? {
         IncidentNode::Host(host) if node.status == Status::Up => Some(host),
         _ => None,
@@ -112,12 +114,12 @@ pub(super) fn host(node: &Node) -> Option<&Host> {
 }
 
 /// Returns the running hosts.
-pub(super) fn running_hosts(world: &World) -> impl Iterator<Item = (NodeId, &Host)> {
-    hosts().filter_map(|id| Some((id, host(world.node(id)?)?)))
+pub(super) fn running_hosts(world: World<'_>) -> impl Iterator<Item = (NodeId, &Host)> {
+    hosts().filter_map(move |id| Some((id, host(world.node(id)?)?)))
 }
 
 /// Counts the replicas of `service` that actually respond, regardless of the monitor's view.
-pub(super) fn responsive_replicas(world: &World, service: Service) -> usize {
+pub(super) fn responsive_replicas(world: World<'_>, service: Service) -> usize {
     let responds = |host: &Host| {
         let replica = host.replica.filter(|replica| replica.job.service == service);
         !host.hangs && replica.is_some_and(|replica| replica.phase == Phase::Ready)

@@ -240,7 +240,7 @@ fn submit_action(session: &mut Session, action: OperatorAction) {
 
 /// Returns whether redundancy is restored, or the alert was dismissed and no request has failed.
 fn is_resolved(session: &Session) -> bool {
-    let is_whole = monitor(session.world()).is_some_and(|monitor| monitor.incident.restored_us > 0);
+    let is_whole = monitor(session.world().into()).is_some_and(|monitor| monitor.incident.restored_us > 0);
     is_whole || console(session).is_dismissed && failed_requests(session) == 0
 }
 

@@ -6,30 +6,24 @@ use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
 use faultscope_framework::lab::console::Console;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
-};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::incident::{
     BALANCER, BALANCER_ID, CONSOLE, Command, HOST, IncidentNode, MACHINE_COUNT, MONITOR, OperatorAction,
     Params, Rule, Service, hosts, machine_of,
 };
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, argument, command, setting, variant};
-use super::{appearance, console, properties, state};
+use super::{Node, World, appearance, console, properties, state};
 
-/// A preset of the incident response protocol.
-pub(super) struct IncidentVariant {
-    about: &'static VariantInfo,
-    /// The settings that differ from the defaults.
-    preset: &'static str,
-}
+/// The model of the incident response protocol.
+pub(super) struct IncidentModel;
 
 /// The system recovers from any fault, but masks only one host failure at a time.
 const ASSUMPTIONS: Assumptions = Assumptions {
@@ -62,19 +56,21 @@ pub(super) const NO_REDUNDANCY_RUN: &str = "incident:no-redundancy;r1;s1;@100000
 pub(super) const WRONG_BLAME_RUN: &str = "incident:blames-the-victim;r1;s1;@1000000do.n4.hang";
 
 /// The variant with redundancy and all rules enabled.
-pub(super) static COMPLETE: IncidentVariant =
-    IncidentVariant { about: &variant::WHOLE.correct(ASSUMPTIONS, CLAIMS), preset: "" };
+pub(super) static COMPLETE: VariantRow<IncidentModel> =
+    VariantRow { info: &variant::WHOLE.correct(ASSUMPTIONS, CLAIMS), preset: "", model: IncidentModel };
 
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &COMPLETE,
-    &IncidentVariant {
-        about: &variant::NO_REDUNDANCY.naive(NO_REDUNDANCY_RUN, ASSUMPTIONS, &["no-last-one", "masked"]),
+    &VariantRow {
+        info: &variant::NO_REDUNDANCY.naive(NO_REDUNDANCY_RUN, ASSUMPTIONS, &["no-last-one", "masked"]),
         preset: "redundancy=1;stocks=1",
+        model: IncidentModel,
     },
-    &IncidentVariant {
-        about: &variant::BLAMES_THE_VICTIM.naive(WRONG_BLAME_RUN, ASSUMPTIONS, &["right-one"]),
+    &VariantRow {
+        info: &variant::BLAMES_THE_VICTIM.naive(WRONG_BLAME_RUN, ASSUMPTIONS, &["right-one"]),
         preset: "without=follow-traces",
+        model: IncidentModel,
     },
 ];
 
@@ -82,7 +78,7 @@ const HOST_ARGUMENT: &[Argument] = &[argument::HOST.argument(ArgumentKind::Role(
 const SERVICES: &[&str] = &["shop", "stock"];
 const SERVICE_ARGUMENT: &[Argument] = &[argument::SERVICE.argument(ArgumentKind::Choice(SERVICES))];
 
-static COMMANDS: &[CommandSchema] = &[
+const COMMANDS: &[CommandSchema] = &[
     command::BUY.targeting(CommandTarget::ClientRole(0), &[]),
     command::HANG.targeting(CommandTarget::Role(HOST), &[]),
     command::DEPLOY.targeting(CommandTarget::Role(MONITOR), &[]),
@@ -115,10 +111,13 @@ fn next_command(params: &Params, client: NodeId, _: u64, _: &mut dyn Environment
     if params.console == Some(client) { Command::Watch } else { Command::Buy }
 }
 
-impl Variant for IncidentVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+impl LabModel for IncidentModel {
+    type Machine = IncidentNode;
+
+    const FORMATTERS: Formatters<IncidentNode> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<IncidentNode> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -138,21 +137,17 @@ impl Variant for IncidentVariant {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (0, 1_000)));
-        preset(settings, self.preset)
-    }
-
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
+        settings
     }
 
     /// Gives each machine its own zone, the console another, and all remaining nodes a shared one.
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<IncidentNode> {
         let params = params(settings);
         let (console, clients) = (params.console, settings.number("clients") as u16);
-        let machine = TypedFactory::<IncidentNode> {
+        let machine = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(5_000..25_000, settings.number("requests"), next_command)),
-            parse_command: parse_command,
+            parse_command,
         };
         let roles = [(1, BALANCER), (1, MONITOR), (hosts().count() as u16, HOST)];
         let mut cluster = ClusterSpec::new(&roles, clients + u16::from(console.is_some()), machine);
@@ -169,15 +164,15 @@ impl Variant for IncidentVariant {
         properties::settle_us(settings)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
-        match self.about.correctness {
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
+        match correctness {
             Correctness::Correct => SETTING_CONSTRAINTS,
             Correctness::Naive { .. } => &[],
         }
     }
 
-    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
-        let is_down = world.node(BALANCER_ID).is_none_or(|node| node.machine::<IncidentNode>().is_none());
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
+        let is_down = world.node(BALANCER_ID).is_none_or(|node| node.machine().is_none());
         is_down.then(|| StallReason::new(strings::NO_BALANCER, &[]))
     }
 
@@ -185,17 +180,11 @@ impl Variant for IncidentVariant {
         properties::all(settings)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn layout(&self, _: &World) -> NodeLayout {
+    fn layout(&self, _: World<'_>) -> NodeLayout {
         NodeLayout::Star(BALANCER_ID)
     }
 
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
@@ -203,16 +192,16 @@ impl Variant for IncidentVariant {
         appearance::CHART_HEIGHT
     }
 
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
         appearance::draw_incident_chart(world, diagram);
     }
 
-    fn console(&self, world: &World, lang: Lang) -> Option<Console> {
+    fn console(&self, world: World<'_>, lang: Lang) -> Option<Console> {
         console::console(world, lang)
     }
 
     /// Links the balancer to every host and customer.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         let others = world.nodes().filter(|node| node.role() == HOST || node.role() == 0);
         others.map(|node| (BALANCER_ID, node.id)).collect()
     }

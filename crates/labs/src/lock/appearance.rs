@@ -10,23 +10,23 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::coordination::{Role, Server};
 use faultscope_protocol::lock::{Client, Job, Lock, Mutex, Phase, Resource, Store, Variant};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle};
-use faultscope_sim::{Node, Status, World};
+use faultscope_sim::Status;
 
-use super::{state, strings};
+use super::{Node, World, state, strings};
 
 /// Returns the timeline epoch that selects a client's tint.
 pub(super) fn client_epoch(client: NodeId) -> u64 {
     u64::from(client.number())
 }
 
-pub(super) fn appearance(node: &Node, lang: Lang) -> NodeAppearance {
+pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
     if let Some(resource) = state::as_resource(node) {
         return resource_appearance(resource, lang);
     }
     if let Some(store) = state::as_store(node) {
         return store_appearance(node, store, lang);
     }
-    match node.machine::<Lock>() {
+    match node.machine() {
         Some(Lock::Service(server)) => server_appearance(server, lang),
         Some(Lock::Mutex(mutex)) => mutex_appearance(mutex, lang),
         Some(Lock::Client(client)) => client_appearance(client, lang),
@@ -55,7 +55,7 @@ fn resource_appearance(resource: &Resource, lang: Lang) -> NodeAppearance {
     }
 }
 
-fn store_appearance(node: &Node, store: &Store, lang: Lang) -> NodeAppearance {
+fn store_appearance(node: Node<'_>, store: &Store, lang: Lang) -> NodeAppearance {
     let is_master = state::lock_variant(node) == Some(Variant::Redlock);
     let is_primary = store.is_primary(node.id);
     let role = match (is_master, is_primary) {
@@ -157,7 +157,7 @@ const ROW_HEIGHT: f64 = 18.0;
 const LABEL_FONT: TextStyle = TextStyle::sans(11.0);
 
 /// Draws the overlay in an unoccupied part of the diagram.
-pub(super) fn draw_holders(world: &World, diagram: &mut Diagram<'_>) {
+pub(super) fn draw_holders(world: World<'_>, diagram: &mut Diagram<'_>) {
     let clients: Vec<NodeId> = world.clients().map(|node| node.id).collect();
     let has_service = world.servers().count() > 1;
     if clients.is_empty() || !has_service || diagram.options.class == ScreenClass::Miniature {
@@ -169,7 +169,7 @@ pub(super) fn draw_holders(world: &World, diagram: &mut Diagram<'_>) {
     let (width, height) = (label_width + column_width * clients.len() as f64, 3.0 * ROW_HEIGHT);
     let Some(origin) = find_free_position(diagram, width, height) else { return };
     let claimants: Vec<NodeId> =
-        world.clients().filter(|node| claims_lock(node)).map(|node| node.id).collect();
+        world.clients().filter(|node| claims_lock(*node)).map(|node| node.id).collect();
     let rows = [claimants, state::holders(world)];
     for (index, &client) in clients.iter().enumerate() {
         let x = origin.x + label_width + column_width * (index as f64 + 0.5);
@@ -200,7 +200,7 @@ pub(super) fn draw_holders(world: &World, diagram: &mut Diagram<'_>) {
     diagram.reserve(Rect::new(origin.x - 4.0, origin.y, width + 8.0, height));
 }
 
-fn claims_lock(node: &Node) -> bool {
+fn claims_lock(node: Node<'_>) -> bool {
     node.status != Status::Down && state::as_client(node).is_some_and(|client| client.holding.is_some())
 }
 

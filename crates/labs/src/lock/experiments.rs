@@ -11,6 +11,7 @@ use faultscope_protocol::lock::{Lock, Note};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
 
 use super::variants::{TTL, ZNODE};
+use super::{Node, Step, World};
 
 mod words {
     include!(concat!(env!("OUT_DIR"), "/lock/experiments.rs"));
@@ -131,7 +132,7 @@ fn handover_time(seed: u64, product: ProductPreset, leader_crashes: bool) -> Sam
         let steps_run = run.play_with_observer(crash_us + TRIAL_TIMEOUT_US, 64, |_, step| {
             let is_handover =
                 |note: &Note| matches!(note, Note::Acquired { owner, .. } if owner.client == next);
-            if step.notes.iter().any(|note| note.get().is_some_and(is_handover)) {
+            if Step::from(step).notes().any(is_handover) {
                 acquired_us.get_or_insert(step.at_us);
             }
         });
@@ -175,7 +176,7 @@ fn holders_after_failover(seed: u64, ahead_us: i64) -> Sample {
     ];
     let mut run = trial_run(&TTL, &product_settings(REDIS), seed, actions);
     run.play_until(4 * SECOND_US, u64::MAX);
-    let clients = run.head().world.clients().filter_map(|node| node.machine::<Lock>());
+    let clients = World::from(&run.head().world).clients().filter_map(Node::machine);
     let holds = |machine: &&Lock| matches!(machine, Lock::Client(client) if client.holding.is_some());
     Sample::Value(clients.filter(holds).count() as f64)
 }

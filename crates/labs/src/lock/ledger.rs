@@ -12,9 +12,9 @@
 use faultscope_core::NodeId;
 use faultscope_protocol::coordination::{SessionId, State, Zxid};
 use faultscope_protocol::lock::{Message, Note, Owner, Params, Phase, Variant};
-use faultscope_sim::{Step, StepKind, World};
+use faultscope_sim::StepKind;
 
-use super::state;
+use super::{Step, World, state};
 
 const HISTORY_PER_CLIENT: usize = 4;
 
@@ -76,9 +76,9 @@ pub(super) struct Ledger {
 
 impl Ledger {
     /// Records a step and returns its events in order.
-    pub(super) fn observe(&mut self, world: &World, step: &Step) -> Vec<Event> {
+    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Vec<Event> {
         let mut events = Vec::new();
-        let params = world.servers().next().and_then(|node| node.params::<Params>());
+        let params = world.params();
         let Some(params) = params else { return events };
         if step.kind == StepKind::Crash {
             let has_ended =
@@ -90,13 +90,13 @@ impl Ledger {
         if may_commit && let Some(state) = state::newly_committed(world, self.committed) {
             events.extend(self.on_commit(world, state, params.variant));
         }
-        for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+        for note in step.notes() {
             events.extend(self.on_note(world, params, step, note));
         }
-        for sent in &step.sent {
-            match sent.body.get::<Message>() {
-                Some(&Message::SetNx { owner, .. }) => self.record_request(owner, step.at_us),
-                Some(&Message::Value { owner, .. }) => events.push(Event::Served { owner, is_write: false }),
+        for sent in step.sent() {
+            match sent.body {
+                &Message::SetNx { owner, .. } => self.record_request(owner, step.at_us),
+                &Message::Value { owner, .. } => events.push(Event::Served { owner, is_write: false }),
                 _ => {}
             }
         }
@@ -122,7 +122,7 @@ impl Ledger {
         }
     }
 
-    fn on_note(&mut self, world: &World, params: &Params, step: &Step, note: &Note) -> Option<Event> {
+    fn on_note(&mut self, world: World<'_>, params: &Params, step: Step<'_>, note: &Note) -> Option<Event> {
         match *note {
             Note::Granted { owner, token } if params.variant.uses_service() => self.check_claim(owner, token),
             // The client may be counting stale votes, so rely on the masters' notes instead.
@@ -162,9 +162,9 @@ impl Ledger {
     /// Records a Redlock master's vote. Reaching a majority within the lease grants the lock.
     fn on_master_granted(
         &mut self,
-        world: &World,
+        world: World<'_>,
         params: &Params,
-        step: &Step,
+        step: Step<'_>,
         owner: Owner,
     ) -> Option<Event> {
         let master = step.node?;
@@ -186,7 +186,7 @@ impl Ledger {
     }
 
     /// Records a newly committed coordination state, granting the lock to its first znode.
-    fn on_commit(&mut self, world: &World, state: &State, variant: Variant) -> Option<Event> {
+    fn on_commit(&mut self, world: World<'_>, state: &State, variant: Variant) -> Option<Event> {
         self.committed = state.zxid;
         self.queue = state::queued_znodes(state)
             .into_iter()
@@ -217,7 +217,7 @@ impl Ledger {
 
     fn record_grant(
         &mut self,
-        world: &World,
+        world: World<'_>,
         at_us: u64,
         grant: Grant,
         token: Option<u64>,
@@ -255,7 +255,7 @@ impl Grant {
 
 /// Returns whether the client is still waiting for or using this grant. One made after it gave up or crashed
 /// has no holder.
-fn is_current_attempt(world: &World, owner: Owner) -> bool {
+fn is_current_attempt(world: World<'_>, owner: Owner) -> bool {
     let client = world.node(owner.client).and_then(state::as_client);
     let attempt = client.filter(|client| client.owner(owner.client) == Some(owner));
     let phase = attempt.and_then(|client| client.job.as_ref()).map(|job| job.phase);

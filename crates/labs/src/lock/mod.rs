@@ -15,6 +15,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::lock::Lock;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Lock>;
+type Node<'a> = TypedNode<'a, Lock>;
+type Step<'a> = TypedStep<'a, Lock>;
 
 /// The distributed lock lab.
 pub static LAB: Lab = Lab {

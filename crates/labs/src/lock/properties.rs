@@ -3,17 +3,15 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::lock::{Message, Note, Owner, Phase, Stable, Variant};
-use faultscope_sim::{
-    Evidence, FnMonitor, Node, Observation, Property, PropertyKind, Status, Step, StepKind, World,
-};
+use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
 use super::ledger::{Event, Ledger};
-use super::state;
+use super::{Node, Step, World, state};
 
 /// Returns the properties that apply to a lock implementation.
 pub(super) fn all(protocol: Variant, settings: &Settings) -> Vec<Property> {
     let counter =
-        Property::new("no-lost-increment", PropertyKind::Always, FnMonitor::boxed((), no_lost_increment));
+        Property::new("no-lost-increment", PropertyKind::Always, TypedMonitor::boxed((), no_lost_increment));
     if protocol == Variant::None {
         return vec![counter];
     }
@@ -23,28 +21,28 @@ pub(super) fn all(protocol: Variant, settings: &Settings) -> Vec<Property> {
         Property::new(
             "service-exclusive",
             PropertyKind::Always,
-            FnMonitor::boxed(Ledger::default(), service_exclusive),
+            TypedMonitor::boxed(Ledger::default(), service_exclusive),
         ),
         counter,
         Property::new(
             "no-stale-write",
             PropertyKind::Always,
-            FnMonitor::boxed(StaleWriteState::default(), no_stale_write),
+            TypedMonitor::boxed(StaleWriteState::default(), no_stale_write),
         ),
-        Property::eventually_on_request("lock-granted", FnMonitor::boxed(waiting, lock_granted)),
-        Property::new("two-believe", PropertyKind::Sometimes, FnMonitor::boxed((), two_claim_lock)),
+        Property::eventually_on_request("lock-granted", TypedMonitor::boxed(waiting, lock_granted)),
+        Property::new("two-believe", PropertyKind::Sometimes, TypedMonitor::boxed((), two_claim_lock)),
     ];
     let has_tokens = matches!(protocol, Variant::Store | Variant::Znode | Variant::Chubby);
     if has_tokens && !settings.disabled_rules().any(|rule| rule == "fence") {
         properties.push(Property::new(
             "tokens-rise",
             PropertyKind::Always,
-            FnMonitor::boxed(TokenState::default(), tokens_increase),
+            TypedMonitor::boxed(TokenState::default(), tokens_increase),
         ));
         properties.push(Property::new(
             "late-write-refused",
             PropertyKind::Sometimes,
-            FnMonitor::boxed((), late_write_refused),
+            TypedMonitor::boxed((), late_write_refused),
         ));
     }
     // Polling locks make no fairness guarantee, with or without tokens.
@@ -53,14 +51,14 @@ pub(super) fn all(protocol: Variant, settings: &Settings) -> Vec<Property> {
             properties.push(Property::new(
                 "fifo",
                 PropertyKind::Always,
-                FnMonitor::boxed(Ledger::default(), znodes_in_order),
+                TypedMonitor::boxed(Ledger::default(), znodes_in_order),
             ));
         }
         Variant::LocalMutex => {
             properties.push(Property::new(
                 "fifo",
                 PropertyKind::Always,
-                FnMonitor::boxed(MutexQueues::default(), mutexes_in_order),
+                TypedMonitor::boxed(MutexQueues::default(), mutexes_in_order),
             ));
         }
         _ => {}
@@ -97,7 +95,7 @@ fn most_severe(signals: impl Iterator<Item = Observation>) -> Observation {
     })
 }
 
-fn service_exclusive(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+fn service_exclusive(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     most_severe(ledger.observe(world, step).into_iter().map(|event| match event {
         Event::Granted { owner, other: Some(other), .. } => {
             Observation::Triggered(vec![("first", client_name(other)), ("second", client_name(owner))])
@@ -108,12 +106,12 @@ fn service_exclusive(ledger: &mut Ledger, world: &World, step: &Step) -> Observa
 }
 
 /// Checks the durable counter, since memory may already contain the next write.
-fn no_lost_increment(_: &mut (), world: &World, step: &Step) -> Observation {
+fn no_lost_increment(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let is_accepted = |note: &Note| matches!(note, Note::Accepted { .. });
-    if !step.notes.iter().filter_map(|note| note.get()).any(is_accepted) {
+    if !step.notes().any(is_accepted) {
         return Observation::NotApplicable;
     }
-    let disk = step.node.and_then(|id| world.node(id)?.durable::<Stable>());
+    let disk = step.node.and_then(|id| world.node(id)?.durable());
     let Some(Stable::Resource(resource)) = disk else { return Observation::NotApplicable };
     if resource.counter == resource.acknowledged {
         return Observation::Held;
@@ -132,7 +130,7 @@ struct StaleWriteState {
     latest: Option<(u64, Owner)>,
 }
 
-fn no_stale_write(monitor: &mut StaleWriteState, world: &World, step: &Step) -> Observation {
+fn no_stale_write(monitor: &mut StaleWriteState, world: World<'_>, step: Step<'_>) -> Observation {
     let events = monitor.ledger.observe(world, step);
     most_severe(events.into_iter().map(|event| {
         let Event::Served { owner, is_write } = event else { return Observation::NotApplicable };
@@ -158,7 +156,7 @@ struct GrantLiveness {
     since_us: Option<u64>,
 }
 
-fn lock_granted(monitor: &mut GrantLiveness, world: &World, step: &Step) -> Observation {
+fn lock_granted(monitor: &mut GrantLiveness, world: World<'_>, step: Step<'_>) -> Observation {
     let mut events = monitor.ledger.observe(world, step).into_iter();
     let is_granted = events.any(|event| matches!(event, Event::Granted { .. }));
     if is_granted {
@@ -177,20 +175,21 @@ fn lock_granted(monitor: &mut GrantLiveness, world: &World, step: &Step) -> Obse
     }
 }
 
-fn is_acquiring(node: &Node) -> bool {
+fn is_acquiring(node: Node<'_>) -> bool {
     let phase = state::as_client(node).and_then(|client| Some(client.job.as_ref()?.phase));
     matches!(phase, Some(Phase::Waiting | Phase::Presetting | Phase::Acquiring | Phase::Clearing))
 }
 
 /// Returns the clients that believe they hold the lock.
-fn claimants(world: &World) -> impl Iterator<Item = NodeId> {
-    let claims_lock = |node: &&Node| state::as_client(node).is_some_and(|client| client.holding.is_some());
+fn claimants(world: World<'_>) -> impl Iterator<Item = NodeId> {
+    let claims_lock =
+        |node: &Node<'_>| state::as_client(*node).is_some_and(|client| client.holding.is_some());
     world.clients().filter(claims_lock).map(|node| node.id)
 }
 
-fn two_claim_lock(_: &mut (), world: &World, step: &Step) -> Observation {
+fn two_claim_lock(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let claims_lock = |note: &Note| matches!(note, Note::Acquired { .. } | Note::Safe { .. });
-    if !step.notes.iter().filter_map(|note| note.get()).any(claims_lock) {
+    if !step.notes().any(claims_lock) {
         return Observation::NotApplicable;
     }
     let mut claimants = claimants(world);
@@ -209,7 +208,7 @@ struct TokenState {
     highest: Option<u64>,
 }
 
-fn tokens_increase(monitor: &mut TokenState, world: &World, step: &Step) -> Observation {
+fn tokens_increase(monitor: &mut TokenState, world: World<'_>, step: Step<'_>) -> Observation {
     let events = monitor.ledger.observe(world, step);
     most_severe(events.into_iter().map(|event| {
         let Event::Granted { owner, token: Some(token), .. } = event else {
@@ -227,9 +226,9 @@ fn tokens_increase(monitor: &mut TokenState, world: &World, step: &Step) -> Obse
     }))
 }
 
-fn late_write_refused(_: &mut (), _: &World, step: &Step) -> Observation {
-    most_severe(step.notes.iter().map(|note| match note.get::<Note>() {
-        Some(&Note::Fenced { owner, token, highest_token }) => Observation::Triggered(vec![
+fn late_write_refused(_: &mut (), _: World<'_>, step: Step<'_>) -> Observation {
+    most_severe(step.notes().map(|note| match note {
+        &Note::Fenced { owner, token, highest_token } => Observation::Triggered(vec![
             ("owner", client_name(owner)),
             ("token", token.to_string()),
             ("highest", highest_token.to_string()),
@@ -244,17 +243,16 @@ struct MutexQueues {
     waiting: Vec<(NodeId, NodeId, u64)>,
 }
 
-fn mutexes_in_order(monitor: &mut MutexQueues, _: &World, step: &Step) -> Observation {
+fn mutexes_in_order(monitor: &mut MutexQueues, _: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node else { return Observation::NotApplicable };
     if step.kind == StepKind::Crash {
         monitor.waiting.retain(|&(mutex, ..)| mutex != id);
     }
-    let body = step.body.as_ref().filter(|_| step.kind == StepKind::Deliver);
-    if let Some(&Message::Lock { owner }) = body.and_then(|body| body.get()) {
+    if let Some(&Message::Lock { owner }) = step.delivered() {
         monitor.enqueue(id, owner);
     }
-    most_severe(step.notes.iter().map(|note| match note.get::<Note>() {
-        Some(&Note::Granted { owner, .. }) => monitor.check_grant(id, owner),
+    most_severe(step.notes().map(|note| match note {
+        &Note::Granted { owner, .. } => monitor.check_grant(id, owner),
         _ => Observation::NotApplicable,
     }))
 }
@@ -281,7 +279,7 @@ impl MutexQueues {
 }
 
 /// Checks that the lock is never granted while an earlier znode exists.
-fn znodes_in_order(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+fn znodes_in_order(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     most_severe(ledger.observe(world, step).into_iter().map(|event| match event {
         Event::Granted { owner, .. } => match ledger.queued_ahead_of(owner) {
             Some(first) => {

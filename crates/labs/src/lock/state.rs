@@ -9,17 +9,17 @@ use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_protocol::coordination::{SessionId, State, Zxid};
 use faultscope_protocol::lock::{
-    Client, LOCK_ROOT, Lock, LockKey, MUTEX, Mutex, Owner, Params, RESOURCE, Resource, SERVICE, Stable,
-    Store, Variant,
+    Client, LOCK_ROOT, Lock, LockKey, MUTEX, Mutex, Owner, RESOURCE, Resource, SERVICE, Stable, Store,
+    Variant,
 };
-use faultscope_sim::{Node, Status, World};
+use faultscope_sim::Status;
 use serde_json::{Map, Value, json};
 
-use super::strings;
+use super::{Node, World, strings};
 use crate::lock::coordination;
 
-pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match (node.machine::<Lock>(), node.durable::<Stable>()) {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match (node.machine(), node.durable()) {
         (Some(Lock::Resource(resource)), _) | (None, Some(Stable::Resource(resource))) => {
             resource_state(resource)
         }
@@ -44,7 +44,7 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
 }
 
 /// Returns the node's role as named in traces.
-pub(super) fn role_name(node: &Node) -> &'static str {
+pub(super) fn role_name(node: Node<'_>) -> &'static str {
     match node.role() {
         _ if node.id.is_client() => "client",
         RESOURCE => "resource",
@@ -58,34 +58,34 @@ pub(super) fn role_name(node: &Node) -> &'static str {
     }
 }
 
-pub(super) fn lock_variant(node: &Node) -> Option<Variant> {
-    node.params::<Params>().map(|params| params.variant)
+pub(super) fn lock_variant(node: Node<'_>) -> Option<Variant> {
+    node.params().map(|params| params.variant)
 }
 
 /// Returns a store's state, from disk if it is down.
-pub(super) fn as_store(node: &Node) -> Option<&Store> {
-    match (node.machine::<Lock>(), node.durable::<Stable>()) {
+pub(super) fn as_store(node: Node<'_>) -> Option<&Store> {
+    match (node.machine(), node.durable()) {
         (Some(Lock::Store(store)), _) | (None, Some(Stable::Store(store))) => Some(store),
         _ => None,
     }
 }
 
 /// Returns the resource's state, from disk if it is down.
-pub(super) fn as_resource(node: &Node) -> Option<&Resource> {
-    match (node.machine::<Lock>(), node.durable::<Stable>()) {
+pub(super) fn as_resource(node: Node<'_>) -> Option<&Resource> {
+    match (node.machine(), node.durable()) {
         (Some(Lock::Resource(resource)), _) | (None, Some(Stable::Resource(resource))) => Some(resource),
         _ => None,
     }
 }
 
 /// Returns the state of a running or paused client.
-pub(super) fn as_client(node: &Node) -> Option<&Client> {
-    if let Some(Lock::Client(client)) = node.machine::<Lock>() { Some(client) } else { None }
+pub(super) fn as_client(node: Node<'_>) -> Option<&Client> {
+    if let Some(Lock::Client(client)) = node.machine() { Some(client) } else { None }
 }
 
 /// Returns the holder according to this store or mutex alone.
-pub(super) fn holder_at(node: &Node) -> Option<Owner> {
-    match node.machine::<Lock>() {
+pub(super) fn holder_at(node: Node<'_>) -> Option<Owner> {
+    match node.machine() {
         Some(Lock::Store(store)) => store.lock.map(|key| key.owner),
         Some(Lock::Mutex(mutex)) => mutex.holder,
         _ => None,
@@ -94,7 +94,7 @@ pub(super) fn holder_at(node: &Node) -> Option<Owner> {
 
 /// Returns the holders according to the service: the latest primary or leader, a majority of masters, or each
 /// mutex separately.
-pub(super) fn holders(world: &World) -> Vec<NodeId> {
+pub(super) fn holders(world: World<'_>) -> Vec<NodeId> {
     let servers = || world.servers().filter(|node| node.role() != RESOURCE && node.status != Status::Down);
     let variant = world.servers().next().and_then(lock_variant);
     let mut holders: Vec<NodeId> = match variant {
@@ -122,7 +122,7 @@ pub(super) fn holders(world: &World) -> Vec<NodeId> {
 }
 
 /// Explains a stall caused by a holder that is down, is paused, or forgot the lock in a crash.
-pub(super) fn stall_reason(world: &World) -> Option<StallReason> {
+pub(super) fn stall_reason(world: World<'_>) -> Option<StallReason> {
     holders(world).into_iter().find_map(|id| {
         let text = match world.node(id)?.status {
             Status::Down => strings::CRASHED_WITH_THE_LOCK,
@@ -135,8 +135,8 @@ pub(super) fn stall_reason(world: &World) -> Option<StallReason> {
 }
 
 /// Returns a coordination server's accepted state, from disk if it is down.
-fn accepted_state(node: &Node) -> Option<&State> {
-    match (node.machine::<Lock>(), node.durable::<Stable>()) {
+fn accepted_state(node: Node<'_>) -> Option<&State> {
+    match (node.machine(), node.durable()) {
         (Some(Lock::Service(server)), _) => Some(&server.state),
         (None, Some(Stable::Service(stable))) if !node.id.is_client() => Some(&stable.state),
         _ => None,
@@ -144,8 +144,8 @@ fn accepted_state(node: &Node) -> Option<&State> {
 }
 
 /// Returns the latest leader's committed state or, without a leader, the newest accepted state.
-pub(super) fn newest_state(world: &World) -> Option<&State> {
-    let served = world.servers().filter_map(|node| match node.machine::<Lock>() {
+pub(super) fn newest_state(world: World<'_>) -> Option<&State> {
+    let served = world.servers().filter_map(|node| match node.machine() {
         Some(Lock::Service(server)) => server.serving_state(),
         _ => None,
     });
@@ -197,7 +197,7 @@ pub(super) fn znode_grant(state: &State, variant: Variant) -> Option<ZnodeGrant>
 
 /// Returns the newest state persisted by a majority, if it supersedes `last_committed`. It counts as
 /// committed even before the leader or any client knows.
-pub(super) fn newly_committed(world: &World, last_committed: Zxid) -> Option<&State> {
+pub(super) fn newly_committed(world: World<'_>, last_committed: Zxid) -> Option<&State> {
     let servers = || world.servers().filter(|node| node.role() == SERVICE);
     let states = || servers().filter_map(durable_state);
     let is_majority = |count: usize| count * 2 > servers().count();
@@ -213,7 +213,7 @@ pub(super) fn newly_committed(world: &World, last_committed: Zxid) -> Option<&St
         .max_by_key(|state| state.zxid)
 }
 
-fn durable_state(node: &Node) -> Option<&State> {
+fn durable_state(node: Node<'_>) -> Option<&State> {
     if let Some(Stable::Service(stable)) = node.durable() { Some(&stable.state) } else { None }
 }
 

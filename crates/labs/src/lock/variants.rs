@@ -5,28 +5,25 @@ use std::sync::Arc;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::{Diagram, NodeAppearance};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     CommandSchema, CommandTarget, ParsedCommand, Setting, SettingStrings, SettingValue, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant, VariantInfo};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
 use faultscope_protocol::coordination;
 use faultscope_protocol::lock::{
     Command, Fsync, LOCK_ROOT, Lock, MUTEX, Params, RESOURCE, Rule, SERVICE, STORE, SWITCHABLE_WITH_SERVICE,
     Variant as LockKind,
 };
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, command, setting, variant};
-use super::{appearance, properties, state};
+use super::{Node, World, appearance, properties, state};
 
-pub(super) struct LockVariant {
-    info: &'static VariantInfo,
+pub(super) struct LockModel {
     protocol: LockKind,
-    /// Overrides of the default settings.
-    preset: &'static str,
 }
 
 /// All faults that preserve disk contents and clock accuracy.
@@ -93,70 +90,70 @@ const STALE: &str = "no-stale-write";
 const TOKENS: &str = "tokens-rise";
 const GRANTED: &str = "lock-granted";
 
-pub(super) static ZNODE: LockVariant = LockVariant {
-    protocol: LockKind::Znode,
-    preset: "",
+pub(super) static ZNODE: VariantRow<LockModel> = VariantRow {
     info: &variant::ZNODE.correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, "fifo", GRANTED]),
+    preset: "",
+    model: LockModel { protocol: LockKind::Znode },
 };
 
-pub(super) static TTL: LockVariant = LockVariant {
-    protocol: LockKind::Store,
-    preset: "without=fence",
+pub(super) static TTL: VariantRow<LockModel> = VariantRow {
     info: &variant::TTL.naive(TTL_PAUSE_RUN, ASSUMPTIONS, &[COUNTER, STALE]),
+    preset: "without=fence",
+    model: LockModel { protocol: LockKind::Store },
 };
 
 /// All variants, the default first.
 pub(super) static ALL: &[&dyn Variant] = &[
-    &LockVariant {
-        protocol: LockKind::Store,
-        preset: "",
+    &VariantRow {
         info: &variant::TTL_FENCED.correct(FENCED_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
+        preset: "",
+        model: LockModel { protocol: LockKind::Store },
     },
     &ZNODE,
-    &LockVariant {
-        protocol: LockKind::Chubby,
-        preset: "",
+    &VariantRow {
         info: &variant::CHUBBY.correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
+        preset: "",
+        model: LockModel { protocol: LockKind::Chubby },
     },
     &TTL,
-    &LockVariant {
-        protocol: LockKind::Store,
-        preset: "without=release+fence",
+    &VariantRow {
         info: &variant::TTL_PLAIN_DEL.naive(UNSAFE_DELETE_RUN, ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE]),
+        preset: "without=release+fence",
+        model: LockModel { protocol: LockKind::Store },
     },
-    &LockVariant {
-        protocol: LockKind::Redlock,
-        preset: "fsync=everysec",
+    &VariantRow {
         info: &variant::REDLOCK.naive(REDLOCK_PAUSE_RUN, REDLOCK_ASSUMPTIONS, &[COUNTER, STALE]),
+        preset: "fsync=everysec",
+        model: LockModel { protocol: LockKind::Redlock },
     },
-    &LockVariant {
-        protocol: LockKind::ZnodePersistent,
-        preset: "",
+    &VariantRow {
         info: &variant::ZNODE_PERSISTENT.naive(
             ORPHANED_ZNODE_RUN,
             SERVICE_ASSUMPTIONS,
             &[GRANTED, EXCLUSIVE],
         ),
+        preset: "",
+        model: LockModel { protocol: LockKind::ZnodePersistent },
     },
-    &LockVariant {
-        protocol: LockKind::Store,
-        preset: "without=release+expiry+fence",
+    &VariantRow {
         info: &variant::SETNX.naive(ORPHANED_KEY_RUN, ASSUMPTIONS, &[GRANTED]),
+        preset: "without=release+expiry+fence",
+        model: LockModel { protocol: LockKind::Store },
     },
-    &LockVariant {
-        protocol: LockKind::SetExFirst,
-        preset: "",
+    &VariantRow {
         info: &variant::SETEX_FIRST.naive("lock:setex-first;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER]),
-    },
-    &LockVariant {
-        protocol: LockKind::LocalMutex,
         preset: "",
+        model: LockModel { protocol: LockKind::SetExFirst },
+    },
+    &VariantRow {
         info: &variant::LOCAL_MUTEX.naive("lock:local-mutex;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER]),
-    },
-    &LockVariant {
-        protocol: LockKind::None,
         preset: "",
+        model: LockModel { protocol: LockKind::LocalMutex },
+    },
+    &VariantRow {
         info: &variant::NONE.naive("lock:none;r1;s0", ASSUMPTIONS, &[COUNTER]),
+        preset: "",
+        model: LockModel { protocol: LockKind::None },
     },
 ];
 
@@ -178,10 +175,12 @@ fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Comma
     Command::Increment
 }
 
-impl Variant for LockVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.info
-    }
+impl LabModel for LockModel {
+    type Machine = Lock;
+
+    const FORMATTERS: Formatters<Lock> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Lock> = state::state;
 
     fn settings(&self) -> Vec<Setting> {
         // A Chubby grant takes several round trips, and a cell is at a single site.
@@ -193,7 +192,7 @@ impl Variant for LockVariant {
             Rule::SWITCHABLE
         }));
         settings.extend(engine_settings(latency_us, (500, 1_500)));
-        preset(settings, self.preset)
+        settings
     }
 
     fn commands(&self) -> &'static [CommandSchema] {
@@ -204,14 +203,14 @@ impl Variant for LockVariant {
         }
     }
 
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Lock> {
         let params = self.params(settings);
         let servers = if self.protocol.uses_service() { params.service.count } else { 0 };
         let roles = [(1, RESOURCE), (params.stores, STORE), (params.machines, MUTEX), (servers, SERVICE)];
-        let factory = TypedFactory::<Lock> {
+        let factory = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(2_000..12_000, settings.number("increments"), next_command)),
-            parse_command: parse_command,
+            parse_command,
         };
         ClusterSpec {
             writeback_delay_us: LAZY_WRITE_US,
@@ -226,7 +225,7 @@ impl Variant for LockVariant {
             .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         state::stall_reason(world)
     }
 
@@ -234,23 +233,17 @@ impl Variant for LockVariant {
         properties::all(self.protocol, settings)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn appearance(&self, _: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(node, lang)
     }
 
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
         appearance::draw_holders(world, diagram);
     }
 
     /// Links each client to the resource and to the lock service or its local mutex.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
-        let Some(params) = world.servers().next().and_then(|node| node.params::<Params>()) else {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
+        let Some(params) = world.params() else {
             return Vec::new();
         };
         let service = |client: NodeId| -> Vec<NodeId> {
@@ -268,7 +261,7 @@ impl Variant for LockVariant {
     }
 
     /// Returns the epoch of the service's current holder.
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         state::holders(world).first().map_or(0, |&client| appearance::client_epoch(client))
     }
 
@@ -280,7 +273,7 @@ impl Variant for LockVariant {
 /// Redis without `appendfsync always` writes to the disk every second.
 const LAZY_WRITE_US: u64 = 1_000_000;
 
-impl LockVariant {
+impl LockModel {
     const fn has_replicas(&self) -> bool {
         matches!(self.protocol, LockKind::Store | LockKind::SetExFirst)
     }

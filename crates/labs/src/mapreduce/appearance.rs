@@ -6,21 +6,18 @@
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::mapreduce::{
-    BlockId, MapReduce, Master, Output, Params, Stable, Task, Worker, part_name,
-};
-use faultscope_sim::Node;
+use faultscope_protocol::mapreduce::{BlockId, MapReduce, Master, Output, Task, Worker, part_name};
 
-use super::strings;
+use super::{Node, strings};
 
-pub(super) fn appearance(node: &Node, lang: Lang) -> NodeAppearance {
-    match node.machine::<MapReduce>() {
+pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
+    match node.machine() {
         Some(MapReduce::Master(master)) => master_appearance(master, lang),
         Some(MapReduce::Worker(worker)) => {
-            let in_memory = node.params::<Params>().is_some_and(|params| params.output == Output::Memory);
+            let in_memory = node.params().is_some_and(|params| params.output == Output::Memory);
             worker_appearance(worker, in_memory)
         }
-        None => node.durable::<Stable>().map_or_else(NodeAppearance::default, |disk| {
+        None => node.durable().map_or_else(NodeAppearance::default, |disk| {
             let cells = block_cells(&disk.blocks, 0);
             NodeAppearance { cells, ..NodeAppearance::default() }
         }),

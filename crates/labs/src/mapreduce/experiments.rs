@@ -9,6 +9,7 @@ use faultscope_framework::lab::experiment::{
 use faultscope_protocol::mapreduce::{BlockId, Params, Stable};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
+use super::World;
 use super::properties::sequential_counts;
 use super::state::{master, output_lines, parse_counts};
 use super::variants::{LINEAGE, MAPREDUCE};
@@ -57,7 +58,7 @@ fn block_loss_series(wiped: u64) -> Series {
             }
             let mut run = trial_run(&MAPREDUCE, &overrides(&[("jobs", "0"), ("blocks", "1")]), seed, actions);
             run.play_with_observer(WIPE_AT_US + 1, u64::MAX, |_, _| {});
-            let world = &run.head().world;
+            let world = World::from(&run.head().world);
             if !master(world).is_some_and(|master| master.is_placed) {
                 return Sample::Discarded;
             }
@@ -98,7 +99,7 @@ fn job_duration_us(without: &str, slow_us: u64, seed: u64) -> Option<u64> {
     let mut run: Run = trial_run(&MAPREDUCE, &set, seed, vec![slow]);
     let mut ended_us = None;
     run.play_with_observer(60_000_000, 200_000, |moment, step| {
-        if ended_us.is_none() && master(&moment.world).is_some_and(|master| master.outcome.job > 0) {
+        if ended_us.is_none() && master((&moment.world).into()).is_some_and(|master| master.outcome.job > 0) {
             ended_us = Some(step.at_us);
         }
     });
@@ -177,13 +178,13 @@ fn run_with_kills(product: ProductPreset, kills: u32, seed: u64) -> Option<JobOu
     for round in 1..1_000 {
         let now_us = BEGIN_US + round * 5_000;
         run.play_until(now_us, u64::MAX);
-        let world = &run.head().world;
+        let world = World::from(&run.head().world);
         let master = master(world)?;
         if master.has_given_up {
             return Some(JobOutcome::Failed);
         }
         if master.outcome.job > 0 {
-            let params: &Params = world.servers().next()?.params()?;
+            let params: &Params = world.params()?;
             let is_correct = parse_counts(output_lines(world, &master.outcome))
                 .iter()
                 .eq(sequential_counts(params).iter());

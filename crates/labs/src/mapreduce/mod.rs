@@ -15,6 +15,12 @@ mod tool;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::mapreduce::MapReduce;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, MapReduce>;
+type Node<'a> = TypedNode<'a, MapReduce>;
+type Step<'a> = TypedStep<'a, MapReduce>;
 
 /// The `MapReduce` lab.
 pub static LAB: Lab = Lab {

@@ -8,10 +8,9 @@ use faultscope_core::collections::sort;
 use faultscope_framework::lab::appearance::Diagram;
 use faultscope_protocol::mapreduce::{BlockId, Lines, Master, Output, Params, Rule, part_name};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle};
-use faultscope_sim::World;
 
 use super::state::{master, workers};
-use super::strings;
+use super::{World, strings};
 
 /// The height of the table.
 pub(super) const HEIGHT: f64 = 5.0 * ROW_HEIGHT + 14.0;
@@ -29,7 +28,7 @@ struct PartitionCell {
 }
 
 /// Returns each statement of the program with its partitions.
-fn rows(world: &World, params: &Params) -> Vec<(&'static str, Vec<PartitionCell>)> {
+fn rows(world: World<'_>, params: &Params) -> Vec<(&'static str, Vec<PartitionCell>)> {
     let blocks = || 0..params.text.len() as u16;
     let parts = || 0..params.reducers;
     let is_flat = params.is_enabled(Rule::FlatMap);
@@ -84,26 +83,26 @@ fn rows(world: &World, params: &Params) -> Vec<(&'static str, Vec<PartitionCell>
 }
 
 /// Returns the contents of a block from any live worker.
-fn live_block(world: &World, block: BlockId) -> Option<&Lines> {
+fn live_block(world: World<'_>, block: BlockId) -> Option<&Lines> {
     workers(world).find_map(|worker| worker.blocks.get(&block))
 }
 
 /// Returns an input block from a live worker, or from the master before the input is distributed.
-fn input_lines<'a>(world: &'a World, params: &'a Params, split: u16) -> Option<&'a Lines> {
+fn input_lines<'a>(world: World<'a>, params: &'a Params, split: u16) -> Option<&'a Lines> {
     let master_has_input = master(world).is_some_and(|master| !master.is_placed);
     live_block(world, BlockId::Text(split))
         .or_else(|| params.text.get(usize::from(split)).filter(|_| master_has_input))
 }
 
 /// Returns a map task's output, which is partial if the task is still running.
-fn map_output(world: &World, job: u32, split: u16) -> Option<Vec<Arc<str>>> {
+fn map_output(world: World<'_>, job: u32, split: u16) -> Option<Vec<Arc<str>>> {
     let job_workers = || workers(world).filter(|worker| worker.job == job);
     let complete = job_workers().find_map(|worker| worker.maps.get(&split)).map(|words| words.to_vec());
     let partial = || job_workers().filter_map(|worker| worker.map.as_ref()).find(|map| map.split == split);
     complete.or_else(|| partial().map(|map| map.words.clone()).filter(|words| !words.is_empty()))
 }
 
-fn reduce_output(world: &World, job: u32, part: u16) -> Option<&Lines> {
+fn reduce_output(world: World<'_>, job: u32, part: u16) -> Option<&Lines> {
     workers(world).filter(|worker| worker.job == job).find_map(|worker| {
         let running = worker.reduce.as_ref().filter(|reduce| reduce.part == part);
         let done = worker.reduced.get(&part).map(|reduced| &reduced.counts);
@@ -113,7 +112,7 @@ fn reduce_output(world: &World, job: u32, part: u16) -> Option<&Lines> {
 
 /// Returns the sorted output of the last statement: the file as a reader would see it, or the collected
 /// counts.
-fn final_output(world: &World, master: &Master, params: &Params, part: u16) -> Option<String> {
+fn final_output(world: World<'_>, master: &Master, params: &Params, part: u16) -> Option<String> {
     let work = master.reduces.get(usize::from(part))?;
     let is_visible = work.is_finalized || !params.is_enabled(Rule::AtomicRename);
     let chunks = work.file.iter().filter(|_| is_visible).filter_map(|chunk| live_block(world, *chunk));
@@ -124,8 +123,8 @@ fn final_output(world: &World, master: &Master, params: &Params, part: u16) -> O
 }
 
 /// Draws the table in the area reserved below the diagram, if there is one.
-pub(super) fn draw(world: &World, diagram: &mut Diagram<'_>) {
-    let params = world.servers().next().and_then(|node| node.params::<Params>());
+pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>) {
+    let params = world.params();
     let (Some(area), Some(params)) = (diagram.bottom_area, params) else { return };
     let lines = rows(world, params);
     let code = lines.iter().map(|(code, _)| CODE.width_of(code)).fold(0.0, f64::max) + 12.0;

@@ -3,23 +3,24 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::mapreduce::{BlockId, Note, Params, Stable, Task};
-use faultscope_sim::{FnMonitor, Observation, Property, PropertyKind, Step, StepKind, World};
+use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{self, master, parse_counts};
+use super::{Step, World};
 
 /// Returns the lab's properties. `timeout_us` bounds how long a job or re-replication may take.
 pub(super) fn all(timeout_us: u64) -> Vec<Property> {
     let [running, copying] = [Deadline { timeout_us, deadline_us: u64::MAX }; 2];
     vec![
-        Property::new("sequential", PropertyKind::Always, FnMonitor::boxed((), matches_sequential)),
-        Property::new("counted-once", PropertyKind::Always, FnMonitor::boxed((), counted_once)),
-        Property::new("text-kept", PropertyKind::Always, FnMonitor::boxed(false, input_is_durable)),
-        Property::new("racks", PropertyKind::Always, FnMonitor::boxed((), spans_two_racks)),
-        Property::new("copies", PropertyKind::Eventually, FnMonitor::boxed(copying, fully_replicated)),
-        Property::eventually_on_request("finishes", FnMonitor::boxed(running, job_finishes)),
-        Property::new("backup-won", PropertyKind::Sometimes, FnMonitor::boxed((), backup_won)),
-        Property::new("map-again", PropertyKind::Sometimes, FnMonitor::boxed((), map_reexecuted)),
-        Property::new("block-missing", PropertyKind::Sometimes, FnMonitor::boxed((), block_missing)),
+        Property::new("sequential", PropertyKind::Always, TypedMonitor::boxed((), matches_sequential)),
+        Property::new("counted-once", PropertyKind::Always, TypedMonitor::boxed((), counted_once)),
+        Property::new("text-kept", PropertyKind::Always, TypedMonitor::boxed(false, input_is_durable)),
+        Property::new("racks", PropertyKind::Always, TypedMonitor::boxed((), spans_two_racks)),
+        Property::new("copies", PropertyKind::Eventually, TypedMonitor::boxed(copying, fully_replicated)),
+        Property::eventually_on_request("finishes", TypedMonitor::boxed(running, job_finishes)),
+        Property::new("backup-won", PropertyKind::Sometimes, TypedMonitor::boxed((), backup_won)),
+        Property::new("map-again", PropertyKind::Sometimes, TypedMonitor::boxed((), map_reexecuted)),
+        Property::new("block-missing", PropertyKind::Sometimes, TypedMonitor::boxed((), block_missing)),
     ]
 }
 
@@ -27,17 +28,9 @@ fn finding(facts: &[(&'static str, &dyn ToString)]) -> Observation {
     Observation::Triggered(facts.iter().map(|(name, fact)| (*name, fact.to_string())).collect())
 }
 
-fn notes(step: &Step) -> impl Iterator<Item = &Note> {
-    step.notes.iter().filter_map(|note| note.get())
-}
-
 /// Returns whether a job completed in this step.
-fn is_finished(step: &Step) -> bool {
-    notes(step).any(|note| matches!(note, Note::Finished { .. }))
-}
-
-fn params(world: &World) -> Option<&Params> {
-    world.servers().next()?.params()
+fn is_finished(step: Step<'_>) -> bool {
+    step.notes().any(|note| matches!(note, Note::Finished { .. }))
 }
 
 /// Computes the reference word counts sequentially.
@@ -50,8 +43,8 @@ pub(super) fn sequential_counts(params: &Params) -> VecMap<&str, u64> {
 }
 
 /// Checks that a job's counts equal the sequential counts.
-fn matches_sequential((): &mut (), world: &World, step: &Step) -> Observation {
-    let Some((params, master)) = params(world).zip(master(world)).filter(|_| is_finished(step)) else {
+fn matches_sequential((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let Some((params, master)) = world.params().zip(master(world)).filter(|_| is_finished(step)) else {
         return Observation::NotApplicable;
     };
     let (expected, actual) =
@@ -67,8 +60,8 @@ fn matches_sequential((): &mut (), world: &World, step: &Step) -> Observation {
 }
 
 /// Checks that a job's counts sum to the number of input words.
-fn counted_once((): &mut (), world: &World, step: &Step) -> Observation {
-    let Some((params, master)) = params(world).zip(master(world)).filter(|_| is_finished(step)) else {
+fn counted_once((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let Some((params, master)) = world.params().zip(master(world)).filter(|_| is_finished(step)) else {
         return Observation::NotApplicable;
     };
     let words: usize =
@@ -82,23 +75,23 @@ fn counted_once((): &mut (), world: &World, step: &Step) -> Observation {
 }
 
 /// Returns whether the step may have changed a disk.
-fn touches_disks(step: &Step) -> bool {
+fn touches_disks(step: Step<'_>) -> bool {
     matches!(step.kind, StepKind::Durable | StepKind::Crash | StepKind::Fault)
 }
 
 /// Returns the rack of each disk that holds `block`.
-fn replica_racks(world: &World, block: BlockId) -> Vec<u16> {
+fn replica_racks(world: World<'_>, block: BlockId) -> Vec<u16> {
     let has_block = |disk: &Stable| disk.blocks.contains_key(&block);
     world.servers().filter(|node| node.durable().is_some_and(has_block)).map(|node| node.zone).collect()
 }
 
 /// Checks that, once the input is distributed, every input block remains on some disk.
-fn input_is_durable(is_placed: &mut bool, world: &World, step: &Step) -> Observation {
+fn input_is_durable(is_placed: &mut bool, world: World<'_>, step: Step<'_>) -> Observation {
     if !touches_disks(step) {
         return Observation::NotApplicable;
     }
     *is_placed |= master(world).is_some_and(|master| master.is_placed);
-    let Some(params) = params(world).filter(|_| *is_placed) else { return Observation::NotApplicable };
+    let Some(params) = world.params().filter(|_| *is_placed) else { return Observation::NotApplicable };
     let mut blocks = (0..params.text.len() as u16).map(BlockId::Text);
     match blocks.find(|block| replica_racks(world, *block).is_empty()) {
         Some(block) => finding(&[("block", &block)]),
@@ -107,8 +100,8 @@ fn input_is_durable(is_placed: &mut bool, world: &World, step: &Step) -> Observa
 }
 
 /// Checks that every fully replicated input block spans at least two racks.
-fn spans_two_racks((): &mut (), world: &World, step: &Step) -> Observation {
-    let Some(params) = params(world).filter(|params| params.racks > 1 && params.replicas > 1) else {
+fn spans_two_racks((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let Some(params) = world.params().filter(|params| params.racks > 1 && params.replicas > 1) else {
         return Observation::NotApplicable;
     };
     if step.kind != StepKind::Durable {
@@ -136,9 +129,9 @@ struct Deadline {
 }
 
 /// Checks that every input block eventually reaches its replication factor.
-fn fully_replicated(copying: &mut Deadline, world: &World, step: &Step) -> Observation {
+fn fully_replicated(copying: &mut Deadline, world: World<'_>, step: Step<'_>) -> Observation {
     if touches_disks(step) {
-        let Some(params) = params(world) else { return Observation::NotApplicable };
+        let Some(params) = world.params() else { return Observation::NotApplicable };
         let required = usize::from(params.replicas.min(params.workers));
         let mut blocks = (0..params.text.len() as u16).map(BlockId::Text);
         if blocks.all(|block| replica_racks(world, block).len() >= required) {
@@ -150,39 +143,39 @@ fn fully_replicated(copying: &mut Deadline, world: &World, step: &Step) -> Obser
     if step.at_us >= copying.deadline_us { finding(&[]) } else { Observation::NotApplicable }
 }
 
-fn job_finishes(running: &mut Deadline, _: &World, step: &Step) -> Observation {
+fn job_finishes(running: &mut Deadline, _: World<'_>, step: Step<'_>) -> Observation {
     if is_finished(step) {
         running.deadline_us = u64::MAX;
         return Observation::Held;
     }
-    if notes(step).any(|note| matches!(note, Note::GivenUp { .. })) {
+    if step.notes().any(|note| matches!(note, Note::GivenUp { .. })) {
         running.deadline_us = step.at_us;
     }
-    if notes(step).any(|note| matches!(note, Note::Began { .. })) {
+    if step.notes().any(|note| matches!(note, Note::Began { .. })) {
         running.deadline_us = step.at_us.saturating_add(running.timeout_us);
     }
     if step.at_us >= running.deadline_us { finding(&[]) } else { Observation::NotApplicable }
 }
 
-fn backup_won((): &mut (), _: &World, step: &Step) -> Observation {
-    let won = notes(step).find_map(|note| match note {
+fn backup_won((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
+    let won = step.notes().find_map(|note| match note {
         Note::BackupWon { task, worker } => Some((task, worker)),
         _ => None,
     });
     won.map_or(Observation::NotApplicable, |(task, worker)| finding(&[("task", task), ("worker", worker)]))
 }
 
-fn map_reexecuted((): &mut (), world: &World, step: &Step) -> Observation {
+fn map_reexecuted((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let is_running = master(world).is_some_and(|master| master.is_running);
-    let lost = notes(step).find_map(|note| match note {
+    let lost = step.notes().find_map(|note| match note {
         Note::LostMap { split, worker } if is_running => Some((Task::Map(*split), worker)),
         _ => None,
     });
     lost.map_or(Observation::NotApplicable, |(task, worker)| finding(&[("task", &task), ("worker", worker)]))
 }
 
-fn block_missing((): &mut (), _: &World, step: &Step) -> Observation {
-    let missing = notes(step).find_map(|note| match note {
+fn block_missing((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
+    let missing = step.notes().find_map(|note| match note {
         Note::Missing { split } => Some(BlockId::Text(*split)),
         _ => None,
     });

@@ -8,15 +8,16 @@ use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::mapreduce::{
     BlockId, JobResult, Lines, MapReduce, Master, Stable, Task, TaskState, Worker, part_name,
 };
-use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
+use super::{Node, World};
+
 /// Returns a node's state as JSON, or its durable state if it is down.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match node.machine::<MapReduce>() {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
         Some(MapReduce::Master(master)) => master_state(master),
         Some(MapReduce::Worker(worker)) => worker_state(worker),
-        None => node.durable::<Stable>().map_or_else(|| json!({}), |disk| disk_state(node, disk)),
+        None => node.durable().map_or_else(|| json!({}), |disk| disk_state(node, disk)),
     };
     let role = if node.id == MASTER { "master" } else { "worker" };
     merge_fields([json!({ "role": role }), value])
@@ -26,38 +27,38 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
 pub(super) const MASTER: NodeId = NodeId::server(1);
 
 /// Returns the master's state, if it is up.
-pub(super) fn master(world: &World) -> Option<&Master> {
-    match world.node(MASTER)?.machine::<MapReduce>()? {
+pub(super) fn master(world: World<'_>) -> Option<&Master> {
+    match world.node(MASTER)?.machine()? {
         MapReduce::Master(master) => Some(master),
         MapReduce::Worker(_) => None,
     }
 }
 
 /// Returns the node's state, if it is a live worker.
-pub(super) fn as_worker(node: &Node) -> Option<&Worker> {
-    match node.machine::<MapReduce>()? {
+pub(super) fn as_worker(node: Node<'_>) -> Option<&Worker> {
+    match node.machine()? {
         MapReduce::Worker(worker) => Some(worker),
         MapReduce::Master(_) => None,
     }
 }
 
 /// Returns the states of all live workers.
-pub(super) fn workers(world: &World) -> impl Iterator<Item = &Worker> {
+pub(super) fn workers(world: World<'_>) -> impl Iterator<Item = &Worker> {
     world.servers().filter_map(as_worker)
 }
 
 /// Returns the contents of a block from any disk, including those of crashed workers.
-fn block_on_disks(world: &World, block: BlockId) -> Option<&Lines> {
-    world.servers().find_map(|node| node.durable::<Stable>()?.blocks.get(&block))
+fn block_on_disks(world: World<'_>, block: BlockId) -> Option<&Lines> {
+    world.servers().find_map(|node| node.durable()?.blocks.get(&block))
 }
 
 /// Returns all output lines of a job, such as `sea 3`.
 pub(super) fn output_lines<'a>(
-    world: &'a World,
+    world: World<'a>,
     outcome: &'a JobResult,
 ) -> impl Iterator<Item = &'a Arc<str>> {
     let files = outcome.files.iter().flatten();
-    let lines = files.filter_map(|block| block_on_disks(world, *block)).chain(&outcome.counts);
+    let lines = files.filter_map(move |block| block_on_disks(world, *block)).chain(&outcome.counts);
     lines.flat_map(|lines| lines.iter())
 }
 
@@ -116,7 +117,7 @@ fn worker_state(worker: &Worker) -> Value {
     })
 }
 
-fn disk_state(node: &Node, disk: &Stable) -> Value {
+fn disk_state(node: Node<'_>, disk: &Stable) -> Value {
     match node.id {
         MASTER => json!({ "job": disk.jobs_started, "finished": disk.outcome.job }),
         _ => json!({ "boots": disk.incarnation, "blocks": disk.blocks.keys().collect::<Vec<_>>() }),

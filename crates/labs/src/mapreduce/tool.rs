@@ -7,13 +7,13 @@ use faultscope_framework::lab::builder::{build_config, nemesis};
 use faultscope_framework::lab::schema::{SettingValue, Settings};
 use faultscope_framework::lab::tool::{Arguments, ReadFile, Tool, ToolError};
 use faultscope_framework::lab::{Variant, text_setting};
-use faultscope_sim::{Node, Run};
+use faultscope_sim::Run;
 use serde_json::json;
 
 use super::properties::sequential_counts;
 use super::state::{master, output_lines, parse_counts};
-use super::strings;
 use super::variants::MAPREDUCE;
+use super::{Node, World, strings};
 
 pub(super) const TOOL: Tool = Tool {
     name: "mapreduce",
@@ -90,15 +90,15 @@ fn simulate_count(text: &str, faults: Option<u64>) -> Option<CountReport> {
     while until_us < TIME_LIMIT_US {
         until_us += 1_000_000;
         run.play_with_observer(until_us, u64::MAX, |_, _| {});
-        let world = &run.head().world;
-        let params = world.servers().next()?.params()?;
+        let world = World::from(&run.head().world);
+        let params = world.params()?;
         let Some(master) = master(world).filter(|master| master.outcome.job > 0) else { continue };
         let found = parse_counts(output_lines(world, &master.outcome));
         let matches_sequential = found.iter().eq(sequential_counts(params).iter());
         let mut counts: Vec<(String, u64)> =
             found.iter().map(|(word, count)| ((*word).to_owned(), *count)).collect();
         sort_by_key(&mut counts, |(_, count)| std::cmp::Reverse(*count));
-        let crashes = world.servers().map(Node::crash_count).sum();
+        let crashes = world.servers().map(|node| node.crash_count()).sum();
         return Some(CountReport { counts, matches_sequential, crashes, steps: world.steps() });
     }
     None

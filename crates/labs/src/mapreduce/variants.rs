@@ -5,25 +5,18 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
     CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
-    preset,
 };
-use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
-};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::mapreduce::{Command, Lines, MASTER, MapReduce, Output, Params, Rule, WORKER};
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, command, setting, variant};
-use super::{appearance, program, properties, state};
+use super::{Node, World, appearance, program, properties, state};
 
-pub(super) struct MapReduceVariant {
-    about: &'static VariantInfo,
-    /// Overrides of the default settings.
-    preset: &'static str,
-}
+pub(super) struct MapReduceModel;
 
 /// The fault model, which omits client faults because the lab has no clients.
 const ASSUMPTIONS: Assumptions = Assumptions {
@@ -61,37 +54,45 @@ pub(super) const LINES_NOT_WORDS: &str = "mapreduce:lines-not-words;r1;s1";
 
 const CLAIMS: &[&str] = &["sequential", "counted-once", "text-kept", "racks", "copies", "finishes"];
 
-pub(super) static MAPREDUCE: MapReduceVariant =
-    MapReduceVariant { about: &variant::MAPREDUCE.correct(ASSUMPTIONS, CLAIMS), preset: "zones=2" };
+pub(super) static MAPREDUCE: VariantRow<MapReduceModel> = VariantRow {
+    info: &variant::MAPREDUCE.correct(ASSUMPTIONS, CLAIMS),
+    preset: "zones=2",
+    model: MapReduceModel,
+};
 
-pub(super) static LINEAGE: MapReduceVariant = MapReduceVariant {
-    about: &variant::LINEAGE.correct(ASSUMPTIONS, CLAIMS),
+pub(super) static LINEAGE: VariantRow<MapReduceModel> = VariantRow {
+    info: &variant::LINEAGE.correct(ASSUMPTIONS, CLAIMS),
     preset: "zones=2;output=memory",
+    model: MapReduceModel,
 };
 
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &MAPREDUCE,
     &LINEAGE,
-    &MapReduceVariant {
-        about: &variant::KEEP_DEAD_MAPS.naive(LOST_MAP_OUTPUT, ASSUMPTIONS, &["finishes"]),
+    &VariantRow {
+        info: &variant::KEEP_DEAD_MAPS.naive(LOST_MAP_OUTPUT, ASSUMPTIONS, &["finishes"]),
         preset: "zones=2;without=map-again",
+        model: MapReduceModel,
     },
-    &MapReduceVariant {
-        about: &variant::NO_ATOMIC_RENAME.naive(TWO_WRITERS, ASSUMPTIONS, &["sequential", "counted-once"]),
+    &VariantRow {
+        info: &variant::NO_ATOMIC_RENAME.naive(TWO_WRITERS, ASSUMPTIONS, &["sequential", "counted-once"]),
         preset: "zones=2;without=atomic-rename",
+        model: MapReduceModel,
     },
-    &MapReduceVariant {
-        about: &variant::ONE_RACK.naive(ONE_RACK, ASSUMPTIONS, &["racks"]),
+    &VariantRow {
+        info: &variant::ONE_RACK.naive(ONE_RACK, ASSUMPTIONS, &["racks"]),
         preset: "zones=2;without=two-racks",
+        model: MapReduceModel,
     },
-    &MapReduceVariant {
-        about: &variant::LINES_NOT_WORDS.naive(LINES_NOT_WORDS, ASSUMPTIONS, &["sequential", "counted-once"]),
+    &VariantRow {
+        info: &variant::LINES_NOT_WORDS.naive(LINES_NOT_WORDS, ASSUMPTIONS, &["sequential", "counted-once"]),
         preset: "zones=2;without=flat-map",
+        model: MapReduceModel,
     },
 ];
 
-static COMMANDS: &[CommandSchema] = &[command::COUNT.targeting(CommandTarget::Role(MASTER), &[])];
+const COMMANDS: &[CommandSchema] = &[command::COUNT.targeting(CommandTarget::Role(MASTER), &[])];
 
 fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
     ParsedCommand::parse(COMMANDS, args).map(|_| Command::Count)
@@ -103,10 +104,13 @@ const DEFAULT_TEXT: &str =
 /// The word limit for a text embedded in a URL.
 const MAX_WORDS: u64 = 200;
 
-impl Variant for MapReduceVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+impl LabModel for MapReduceModel {
+    type Machine = MapReduce;
+
+    const FORMATTERS: Formatters<MapReduce> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<MapReduce> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -129,21 +133,13 @@ impl Variant for MapReduceVariant {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((2_000, 5_000), (1_000, 2_000)));
-        preset(settings, self.preset)
+        settings
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<MapReduce> {
         let params = params(settings);
         let roles = [(1, MASTER), (params.workers, WORKER)];
-        let machine = TypedFactory::<MapReduce> {
-            params: Arc::new(params),
-            workload: None,
-            parse_command: parse_command,
-        };
+        let machine = TypedFactory { params: Arc::new(params), workload: None, parse_command };
         ClusterSpec::new(&roles, 0, machine)
     }
 
@@ -157,8 +153,8 @@ impl Variant for MapReduceVariant {
             .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
-        match self.about.correctness {
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
+        match correctness {
             Correctness::Correct => SETTING_CONSTRAINTS,
             Correctness::Naive { .. } => &[],
         }
@@ -168,17 +164,11 @@ impl Variant for MapReduceVariant {
         properties::all(self.settle_time_us(settings))
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn layout(&self, _: &World) -> NodeLayout {
+    fn layout(&self, _: World<'_>) -> NodeLayout {
         NodeLayout::Star(state::MASTER)
     }
 
-    fn appearance(&self, _: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(node, lang)
     }
 
@@ -186,15 +176,15 @@ impl Variant for MapReduceVariant {
         program::HEIGHT
     }
 
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
         program::draw(world, diagram);
     }
 
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         world.servers().skip(1).map(|worker| (state::MASTER, worker.id)).collect()
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         state::master(world).map_or(0, |master| u64::from(master.jobs_started))
     }
 

@@ -4,23 +4,22 @@
 use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::paxos::{
-    Acceptor, Attempt, Ballot, Client, Learner, Params, Paxos, Phase, Proposer, Slot, Stable, Vote,
+    Acceptor, Attempt, Ballot, Client, Learner, Paxos, Phase, Proposer, Slot, Stable, Vote,
 };
-use faultscope_sim::{Node, World};
 
 use super::ledger::is_shown_as_chosen;
 use super::state::{self, ballot_epoch};
-use super::strings;
+use super::{Node, World, strings};
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    match node.machine::<Paxos>() {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    match node.machine() {
         Some(Paxos::Proposer(proposer)) => proposer_appearance(node, proposer, lang),
         Some(Paxos::Acceptor(acceptor)) => acceptor_appearance(world, node, acceptor, lang),
         Some(Paxos::Learner(learner)) => learner_appearance(learner, lang),
         Some(Paxos::Client(client)) => client_appearance(client, lang),
-        None => node
-            .durable::<Stable>()
-            .map_or_else(NodeAppearance::default, |stable| crashed_appearance(world, stable)),
+        None => {
+            node.durable().map_or_else(NodeAppearance::default, |stable| crashed_appearance(world, stable))
+        }
     }
 }
 
@@ -32,12 +31,12 @@ fn ballot_appearance(ballot: Ballot) -> NodeAppearance {
     }
 }
 
-fn proposer_appearance(node: &Node, proposer: &Proposer, lang: Lang) -> NodeAppearance {
+fn proposer_appearance(node: Node<'_>, proposer: &Proposer, lang: Lang) -> NodeAppearance {
     let role = strings::PROPOSER.get(lang).to_owned();
     let Some((_, attempt)) = proposer.attempts.iter().next_back() else {
         return NodeAppearance { role, ..NodeAppearance::default() };
     };
-    let majority = node.params::<Params>().map_or(0, |params| params.acceptors / 2 + 1);
+    let majority = node.params().map_or(0, |params| params.acceptors / 2 + 1);
     let (edge, arc, severity) = match attempt.phase {
         Phase::Preparing => (Edge::Tentative, "phase timeout", Severity::Normal),
         Phase::Accepting => (Edge::Thick, "phase timeout", Severity::Normal),
@@ -68,7 +67,7 @@ fn format_progress(attempt: &Attempt, majority: u16, lang: Lang) -> String {
     )
 }
 
-fn acceptor_appearance(world: &World, node: &Node, acceptor: &Acceptor, lang: Lang) -> NodeAppearance {
+fn acceptor_appearance(world: World<'_>, node: Node<'_>, acceptor: &Acceptor, lang: Lang) -> NodeAppearance {
     let role = strings::ACCEPTOR.get(lang).to_owned();
     let Some((_, slot)) = acceptor.slots.iter().next_back() else {
         return NodeAppearance { role, ..NodeAppearance::default() };
@@ -152,7 +151,7 @@ fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
     }
 }
 
-fn crashed_appearance(world: &World, stable: &Stable) -> NodeAppearance {
+fn crashed_appearance(world: World<'_>, stable: &Stable) -> NodeAppearance {
     let slots = slot_cells(stable.slots.iter(), |instance, vote| is_shown_as_chosen(world, instance, vote));
     let cells = if slots.is_empty() { learned_cells(stable.learned.iter()) } else { slots };
     let total = stable.slots.len().max(stable.learned.len());
@@ -164,7 +163,7 @@ fn crashed_appearance(world: &World, stable: &Stable) -> NodeAppearance {
 }
 
 /// Returns the epoch of the highest ballot in the latest instance known to any acceptor.
-pub(super) fn timeline_epoch(world: &World) -> u64 {
+pub(super) fn timeline_epoch(world: World<'_>) -> u64 {
     let newest = world.servers().filter_map(|node| {
         let (&instance, slot) = state::durable_slots(node)?.iter().next_back()?;
         Some((instance, slot.promised))

@@ -5,10 +5,11 @@
 //! later forgets it: a value is chosen once a majority has accepted it in one ballot.
 
 use faultscope_core::NodeId;
-use faultscope_protocol::paxos::{Message, Params, Paxos, Stable, Vote};
-use faultscope_sim::{Node, Step, StepKind, World};
+use faultscope_protocol::paxos::{Message, Paxos, Vote};
+use faultscope_sim::StepKind;
 
 use super::votes::{self, Votes};
+use super::{Node, Step, World};
 
 /// The votes and chosen values of a run, by instance.
 #[derive(Clone, Default, Hash)]
@@ -19,15 +20,15 @@ pub(super) type Choice = votes::Choice<Vote, u32>;
 
 impl Ledger {
     /// Records the acceptances in `step` and returns the value that they chose, if any.
-    pub(super) fn observe(&mut self, world: &World, step: &Step) -> Option<Choice> {
+    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Option<Choice> {
         let is_crash = step.kind == StepKind::Crash;
         let node = step.node.filter(|_| is_crash || !step.sent.is_empty()).and_then(|id| world.node(id))?;
-        let params = node.params::<Params>()?;
-        let announced = step.sent.iter().filter_map(|sent| match sent.body.get::<Message>() {
-            Some(&Message::Accepted { instance, ballot, value }) => Some((instance, Vote { ballot, value })),
+        let params = node.params()?;
+        let announced = step.sent().filter_map(|sent| match sent.body {
+            &Message::Accepted { instance, ballot, value } => Some((instance, Vote { ballot, value })),
             _ => None,
         });
-        let disk = node.durable::<Stable>().filter(|_| is_crash);
+        let disk = node.durable().filter(|_| is_crash);
         let slots = disk.into_iter().flat_map(|disk| disk.slots.iter());
         let persisted = slots.filter_map(|(&instance, slot)| Some((instance, slot.accepted?)));
         let votes = announced.chain(persisted).map(|(instance, vote)| (instance, vote, vote.value));
@@ -41,14 +42,14 @@ impl Ledger {
 }
 
 /// Returns the server that executed `step` and its state machine, if it is up.
-pub(super) fn step_machine<'a>(world: &'a World, step: &Step) -> Option<(NodeId, &'a Paxos)> {
+pub(super) fn step_machine<'a>(world: World<'a>, step: Step<'_>) -> Option<(NodeId, &'a Paxos)> {
     let id = step.node.filter(|id| !id.is_client())?;
-    Some((id, world.node(id)?.machine::<Paxos>()?))
+    Some((id, world.node(id)?.machine()?))
 }
 
 /// Returns the message delivered in `step`, if any.
-pub(super) fn delivered_message(step: &Step) -> Option<&Message> {
-    step.body.as_ref()?.get::<Message>()
+pub(super) fn delivered_message(step: Step<'_>) -> Option<&Message> {
+    step.message_body()
 }
 
 /// Returns the proposal that a proposer or learner has learned for `instance`.
@@ -62,12 +63,12 @@ pub(super) fn learned_vote(machine: &Paxos, instance: u64) -> Option<Vote> {
 
 /// Returns whether to render a value as chosen: either a majority of acceptors holds it durably in one
 /// ballot, or a live node has learned it.
-pub(super) fn is_shown_as_chosen(world: &World, instance: u64, vote: Vote) -> bool {
-    let Some(params) = world.servers().next().and_then(Node::params::<Params>) else { return false };
+pub(super) fn is_shown_as_chosen(world: World<'_>, instance: u64, vote: Vote) -> bool {
+    let Some(params) = world.params() else { return false };
     let accepted_vote =
-        |node: &&Node| super::state::durable_slots(node).and_then(|slots| slots.get(&instance)?.accepted);
+        |node: &Node<'_>| super::state::durable_slots(*node).and_then(|slots| slots.get(&instance)?.accepted);
     let count = world.servers().filter_map(|node| accepted_vote(&node)).filter(|held| *held == vote).count();
-    let learned = |node: &Node| learned_vote(node.machine::<Paxos>()?, instance);
+    let learned = |node: Node<'_>| learned_vote(node.machine()?, instance);
     params.is_majority(count)
         || world.servers().filter_map(learned).any(|learned| learned.value == vote.value)
 }

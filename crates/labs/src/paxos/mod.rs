@@ -17,6 +17,12 @@ mod variants;
 mod votes;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::paxos::Paxos;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Paxos>;
+type Node<'a> = TypedNode<'a, Paxos>;
+type Step<'a> = TypedStep<'a, Paxos>;
 
 /// The Paxos lab.
 pub static LAB: Lab = Lab {

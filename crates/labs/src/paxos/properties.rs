@@ -1,34 +1,37 @@
-//! Paxos properties (Lamport 2001, §2.1), checked against the global state after every step.
+//! Paxos properties (Lamport 2001, 2.1), checked against the global state after every step.
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentMap, PersistentSet};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::paxos::{Acceptor, Ballot, ByInstance, Command, Message, Note, Paxos, Reply, Slot};
-use faultscope_sim::{
-    Evidence, FnMonitor, Observation, Property, PropertyKind, Status, Step, StepKind, World,
-};
+use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
 use super::ledger::{Ledger, delivered_message, learned_vote, step_machine};
+use super::{Node, Step, World};
 
 /// Returns the lab's properties.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let progress = Progress { timeout_us: progress_timeout_us(settings), start_times: Vec::new() };
     vec![
-        Property::new("agreement", PropertyKind::Always, FnMonitor::boxed(Ledger::default(), agreement)),
-        Property::new("validity", PropertyKind::Always, FnMonitor::boxed(ValidityState::default(), validity)),
+        Property::new("agreement", PropertyKind::Always, TypedMonitor::boxed(Ledger::default(), agreement)),
+        Property::new(
+            "validity",
+            PropertyKind::Always,
+            TypedMonitor::boxed(ValidityState::default(), validity),
+        ),
         Property::new(
             "learned-is-chosen",
             PropertyKind::Always,
-            FnMonitor::boxed(Ledger::default(), learned_is_chosen),
+            TypedMonitor::boxed(Ledger::default(), learned_is_chosen),
         ),
         Property::new(
             "promise-kept",
             PropertyKind::Always,
-            FnMonitor::boxed(Promises::default(), promise_kept),
+            TypedMonitor::boxed(Promises::default(), promise_kept),
         ),
-        Property::eventually_on_request("value-learned", FnMonitor::boxed(progress, value_learned)),
-        Property::new("duel", PropertyKind::Sometimes, FnMonitor::boxed(Preemptions::default(), duel)),
-        Property::new("value-survives", PropertyKind::Sometimes, FnMonitor::boxed((), value_survives)),
+        Property::eventually_on_request("value-learned", TypedMonitor::boxed(progress, value_learned)),
+        Property::new("duel", PropertyKind::Sometimes, TypedMonitor::boxed(Preemptions::default(), duel)),
+        Property::new("value-survives", PropertyKind::Sometimes, TypedMonitor::boxed((), value_survives)),
     ]
 }
 
@@ -43,7 +46,7 @@ fn triggered(evidence: &[(&'static str, String)]) -> Observation {
 }
 
 /// Checks that at most one value is chosen per instance.
-fn agreement(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(choice) = ledger.observe(world, step) else { return Observation::NotApplicable };
     match choice.previous.filter(|&before| before != choice.vote.value) {
         Some(before) => triggered(&[
@@ -64,9 +67,8 @@ pub(super) struct ValidityState {
 }
 
 /// Checks that only proposed values are chosen.
-pub(super) fn validity(state: &mut ValidityState, world: &World, step: &Step) -> Observation {
-    let command = step.body.as_ref().filter(|_| step.kind == StepKind::Command);
-    if let Some(&Command::Propose { instance, value }) = command.and_then(|body| body.get::<Command>()) {
+pub(super) fn validity(state: &mut ValidityState, world: World<'_>, step: Step<'_>) -> Observation {
+    if let Some(&Command::Propose { instance, value }) = step.command() {
         state.proposed.insert((instance, value));
     }
     let Some(choice) = state.ledger.observe(world, step) else { return Observation::NotApplicable };
@@ -77,7 +79,7 @@ pub(super) fn validity(state: &mut ValidityState, world: &World, step: &Step) ->
 }
 
 /// Checks that only chosen values are learned or returned to clients.
-fn learned_is_chosen(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+fn learned_is_chosen(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     ledger.observe(world, step);
     let Some((node, instance, value)) = learned_in(world, step) else { return Observation::NotApplicable };
     if ledger.chosen(instance) == Some(value) {
@@ -87,9 +89,8 @@ fn learned_is_chosen(ledger: &mut Ledger, world: &World, step: &Step) -> Observa
 }
 
 /// Returns the node, instance and value learned or returned in `step`.
-fn learned_in(world: &World, step: &Step) -> Option<(NodeId, u64, u32)> {
-    if step.kind == StepKind::Reply {
-        let reply = step.body.as_ref()?.get::<Reply>()?;
+fn learned_in(world: World<'_>, step: Step<'_>) -> Option<(NodeId, u64, u32)> {
+    if let Some(reply) = step.reply() {
         let &Reply::Chosen { instance, value } = reply else { return None };
         return Some((step.node?, instance, value));
     }
@@ -110,7 +111,7 @@ struct Promises {
 }
 
 /// Checks that no acceptor accepts a ballot below its promise.
-fn promise_kept(state: &mut Promises, world: &World, step: &Step) -> Observation {
+fn promise_kept(state: &mut Promises, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, Paxos::Acceptor(acceptor))) = step_machine(world, step) else {
         return Observation::NotApplicable;
     };
@@ -121,8 +122,8 @@ fn promise_kept(state: &mut Promises, world: &World, step: &Step) -> Observation
         _ => Observation::NotApplicable,
     };
     state.last_slots.insert(id, acceptor.slots.clone());
-    for sent in &step.sent {
-        if let Some(&Message::Promise { instance, ballot, .. }) = sent.body.get::<Message>() {
+    for sent in step.sent() {
+        if let &Message::Promise { instance, ballot, .. } = sent.body {
             let promised = state.promised.get(&(id, instance)).copied();
             state.promised.insert((id, instance), promised.map_or(ballot, |promised| promised.max(ballot)));
         }
@@ -163,10 +164,10 @@ struct Progress {
 
 /// Checks that every proposer eventually learns the chosen value. Triggers while a live proposer's attempt is
 /// overdue.
-fn value_learned(state: &mut Progress, world: &World, step: &Step) -> Observation {
+fn value_learned(state: &mut Progress, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node.filter(|id| !id.is_client()) else { return Observation::NotApplicable };
     let machine = world.node(id).filter(|node| node.status != Status::Down);
-    let machine = machine.and_then(|node| node.machine::<Paxos>());
+    let machine = machine.and_then(Node::machine);
     let before = state.start_times.len();
     match machine {
         Some(Paxos::Proposer(proposer)) => {
@@ -193,8 +194,8 @@ fn value_learned(state: &mut Progress, world: &World, step: &Step) -> Observatio
 type Preemptions = PersistentSet<(u64, NodeId, NodeId)>;
 
 /// Triggers when two proposers have preempted each other in one instance.
-fn duel(preemptions: &mut Preemptions, _: &World, step: &Step) -> Observation {
-    let notes = step.notes.iter().filter_map(|note| note.get::<Note>());
+fn duel(preemptions: &mut Preemptions, _: World<'_>, step: Step<'_>) -> Observation {
+    let notes = step.notes();
     let mut new_preemptions = notes.filter_map(|note| match *note {
         Note::Overtaken { instance, promised, .. } => Some((instance, promised.proposer)),
         _ => None,
@@ -214,8 +215,8 @@ fn duel(preemptions: &mut Preemptions, _: &World, step: &Step) -> Observation {
 }
 
 /// Triggers when a proposer adopts another proposer's value.
-fn value_survives(_: &mut (), _: &World, step: &Step) -> Observation {
-    let notes = step.notes.iter().filter_map(|note| note.get::<Note>());
+fn value_survives(_: &mut (), _: World<'_>, step: Step<'_>) -> Observation {
+    let notes = step.notes();
     let mut adopted = notes.filter_map(|note| match *note {
         Note::TookOver { instance, ballot, vote } if vote.ballot.proposer != ballot.proposer => {
             Some((instance, vote))

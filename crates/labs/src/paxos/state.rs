@@ -5,26 +5,27 @@
 
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::paxos::{
-    Acceptor, Ballot, ByInstance, Client, LEARNER, Learner, PROPOSER, Params, Paxos, Proposer, Rule, Slot,
-    Stable, Vote,
+    Acceptor, Ballot, ByInstance, Client, LEARNER, Learner, PROPOSER, Paxos, Proposer, Rule, Slot, Stable,
+    Vote,
 };
-use faultscope_sim::Node;
 use serde_json::{Map, Value, json};
 
+use super::Node;
+
 /// Returns a node's state as JSON fields.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match node.machine::<Paxos>() {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
         Some(Paxos::Proposer(proposer)) => proposer_state(proposer),
         Some(Paxos::Acceptor(acceptor)) => acceptor_state(node, acceptor),
         Some(Paxos::Learner(learner)) => learner_state(node, learner),
         Some(Paxos::Client(client)) => client_state(client),
-        None => node.durable::<Stable>().map_or_else(|| json!({}), disk_state),
+        None => node.durable().map_or_else(|| json!({}), disk_state),
     };
     // A node that has not booted yet has only a role.
     merge_fields([json!({ "role": role_name(node) }), value])
 }
 
-fn role_name(node: &Node) -> &'static str {
+fn role_name(node: Node<'_>) -> &'static str {
     match node.role() {
         _ if node.id.is_client() => "client",
         PROPOSER => "proposer",
@@ -34,21 +35,21 @@ fn role_name(node: &Node) -> &'static str {
 }
 
 /// Returns an acceptor's durable slots, or its in-memory slots in the variant that persists nothing.
-pub(super) fn durable_slots(node: &Node) -> Option<&ByInstance<Slot>> {
-    match node.machine::<Paxos>() {
+pub(super) fn durable_slots(node: Node<'_>) -> Option<&ByInstance<Slot>> {
+    match node.machine() {
         Some(Paxos::Acceptor(acceptor)) if !is_writing(node) || is_volatile(node) => Some(&acceptor.slots),
-        Some(Paxos::Acceptor(_)) | None => node.durable::<Stable>().map(|stable| &stable.slots),
+        Some(Paxos::Acceptor(_)) | None => node.durable().map(|stable| &stable.slots),
         Some(_) => None,
     }
 }
 
 /// Returns whether the node has a forced write pending.
-fn is_writing(node: &Node) -> bool {
+fn is_writing(node: Node<'_>) -> bool {
     node.pending_writes().any(|write| write.force)
 }
 
-fn is_volatile(node: &Node) -> bool {
-    node.params::<Params>().is_some_and(|params| !params.is_enabled(Rule::StableStorage))
+fn is_volatile(node: Node<'_>) -> bool {
+    node.params().is_some_and(|params| !params.is_enabled(Rule::StableStorage))
 }
 
 fn proposer_state(proposer: &Proposer) -> Value {
@@ -72,7 +73,7 @@ fn proposer_state(proposer: &Proposer) -> Value {
     })
 }
 
-fn acceptor_state(node: &Node, acceptor: &Acceptor) -> Value {
+fn acceptor_state(node: Node<'_>, acceptor: &Acceptor) -> Value {
     let mut state = slots_json(durable_slots(node).unwrap_or(&acceptor.slots));
     if is_writing(node)
         && let (Value::Object(map), Some((instance, slot))) = (&mut state, acceptor.slots.iter().next_back())
@@ -99,8 +100,8 @@ fn slots_json(slots: &ByInstance<Slot>) -> Value {
 }
 
 /// Returns a learner's state, omitting values that are not durable yet.
-fn learner_state(node: &Node, learner: &Learner) -> Value {
-    let durable = node.durable::<Stable>().filter(|_| is_writing(node)).map(|stable| &stable.learned);
+fn learner_state(node: Node<'_>, learner: &Learner) -> Value {
+    let durable = node.durable().filter(|_| is_writing(node)).map(|stable| &stable.learned);
     let open: Map<String, Value> =
         learner.open.iter().map(|(instance, tally)| (instance.to_string(), json!(tally))).collect();
     let known = durable.unwrap_or(&learner.learned);

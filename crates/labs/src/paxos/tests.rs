@@ -200,10 +200,12 @@ fn validity_detects_unproposed_value() {
     let (mut all, mut late) = (ValidityState::default(), ValidityState::default());
     let (mut held, mut triggered) = (0, 0);
     Run::new(config, Vec::new()).play_with_observer(1_000_000, 100_000, |state, step| {
-        held += u32::from(validity(&mut all, &state.world, step) == Observation::Held);
+        held += u32::from(validity(&mut all, (&state.world).into(), step.into()) == Observation::Held);
         if step.at_us > 20_000 {
-            triggered +=
-                u32::from(matches!(validity(&mut late, &state.world, step), Observation::Triggered(_)));
+            triggered += u32::from(matches!(
+                validity(&mut late, (&state.world).into(), step.into()),
+                Observation::Triggered(_)
+            ));
         }
     });
     assert!(held > 5 && triggered > 0, "{held} {triggered}");

@@ -5,26 +5,22 @@ use std::sync::Arc;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::paxos::{ACCEPTOR, Backoff, Command, LEARNER, PROPOSER, Params, Paxos, Rule};
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, Status, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
-use super::multi::MultiPaxos;
+use super::multi::MULTI_PAXOS;
 use super::strings::{self, argument, command, setting, variant};
-use super::{appearance, properties, state};
+use super::{Node, World, appearance, properties, state};
 
-/// A variant of single-decree Paxos.
-struct PaxosVariant {
-    info: &'static VariantInfo,
-    /// Overrides of the default settings, in run spec syntax.
-    preset: &'static str,
-}
+/// The model of single-decree Paxos.
+struct PaxosModel;
 
 /// Paxos is safe under every fault of the crash-recovery model.
 pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
@@ -34,7 +30,7 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 };
 
 /// Returns a stall reason if no majority of acceptors is running.
-pub(super) fn stall_reason(world: &World) -> Option<StallReason> {
+pub(super) fn stall_reason(world: &faultscope_sim::World) -> Option<StallReason> {
     let acceptors = || world.servers().filter(|node| node.role() == ACCEPTOR);
     let up = acceptors().filter(|node| node.status == Status::Up).count();
     let total = acceptors().count();
@@ -61,33 +57,37 @@ pub(super) const CROSS_BALLOT_COUNT_RUN: &str = "paxos:counts-across-ballots;r1;
 
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
-    &PaxosVariant {
+    &VariantRow {
         info: &variant::SINGLE.correct(
             ASSUMPTIONS,
             &["agreement", "validity", "learned-is-chosen", "promise-kept", "value-learned"],
         ),
         preset: "",
+        model: PaxosModel,
     },
-    &MultiPaxos,
-    &PaxosVariant {
+    &MULTI_PAXOS,
+    &VariantRow {
         info: &variant::FORGETFUL_ACCEPTOR.naive(
             FORGETFUL_ACCEPTOR_RUN,
             ASSUMPTIONS,
             &["agreement", "promise-kept"],
         ),
         preset: "without=stable-storage",
+        model: PaxosModel,
     },
-    &PaxosVariant {
+    &VariantRow {
         info: &variant::IGNORES_ACCEPTED.naive("paxos:ignores-accepted;r1;s0", ASSUMPTIONS, &["agreement"]),
         preset: "without=phase-2a-bound",
+        model: PaxosModel,
     },
-    &PaxosVariant {
+    &VariantRow {
         info: &variant::COUNTS_ACROSS_BALLOTS.naive(
             CROSS_BALLOT_COUNT_RUN,
             ASSUMPTIONS,
             &["learned-is-chosen"],
         ),
         preset: "without=chosen",
+        model: PaxosModel,
     },
 ];
 
@@ -104,7 +104,7 @@ const ARGUMENTS: &[Argument] = &[
 const PROPOSE: CommandSchema = command::PROPOSE.targeting(CommandTarget::Role(PROPOSER), ARGUMENTS);
 
 /// The propose command, listed once for clients and once for proposers with different titles.
-static COMMANDS: &[CommandSchema] = &[
+const COMMANDS: &[CommandSchema] = &[
     CommandSchema { title: strings::PROPOSE_THROUGH_CLIENT, target: CommandTarget::Client, ..PROPOSE },
     PROPOSE,
 ];
@@ -120,10 +120,13 @@ fn next_command(_: &Params, client: NodeId, number: u64, _: &mut dyn Environment
     Command::Propose { instance: number + 1, value: value as u32 }
 }
 
-impl Variant for PaxosVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.info
-    }
+impl LabModel for PaxosModel {
+    type Machine = Paxos;
+
+    const FORMATTERS: Formatters<Paxos> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Paxos> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -142,20 +145,16 @@ impl Variant for PaxosVariant {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((5_000, 10_000), (1_000, 2_000)));
-        preset(settings, self.preset)
+        settings
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Paxos> {
         let params = build_params(settings);
         let roles = [(params.proposers, PROPOSER), (params.acceptors, ACCEPTOR), (params.learners, LEARNER)];
-        let factory = TypedFactory::<Paxos> {
+        let factory = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(5_000..15_000, settings.number("proposals"), next_command)),
-            parse_command: parse_command,
+            parse_command,
         };
         ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
     }
@@ -170,33 +169,27 @@ impl Variant for PaxosVariant {
             .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         SETTING_CONSTRAINTS
     }
 
-    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
-        stall_reason(world)
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
+        stall_reason(&world)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
         properties::all(settings)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
-        links(world)
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
+        links(&world)
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         appearance::timeline_epoch(world)
     }
 
@@ -206,7 +199,7 @@ impl Variant for PaxosVariant {
 }
 
 /// Links each proposer and learner to each acceptor. They do not communicate with each other.
-pub(super) fn links(world: &World) -> Vec<(NodeId, NodeId)> {
+pub(super) fn links(world: &faultscope_sim::World) -> Vec<(NodeId, NodeId)> {
     let select = |is_acceptor: bool| -> Vec<NodeId> {
         let matching = world.servers().filter(|node| (node.role() == ACCEPTOR) == is_acceptor);
         matching.map(|node| node.id).collect()

@@ -10,13 +10,12 @@ use faultscope_protocol::queue::{
     AppState, Broker, Consumer, Controller, Log, Params, Phase, Producer, Queue, RecordKind, Replica, Stable,
     TOPICS, TransactionState,
 };
-use faultscope_sim::{Node, World};
 
-use super::{state, strings};
+use super::{Node, World, state, strings};
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    let Some(params) = node.params::<Params>() else { return NodeAppearance::default() };
-    match (node.machine::<Queue>(), node.durable::<Stable>()) {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    let Some(params) = node.params() else { return NodeAppearance::default() };
+    match (node.machine(), node.durable()) {
         (Some(Queue::Controller(controller)), _) => controller_appearance(controller, params, lang),
         (Some(Queue::Broker(broker)), _) => broker_appearance(world, node, broker, params, lang),
         (Some(Queue::Producer(producer)), _) => producer_appearance(node.id, producer, lang),
@@ -79,8 +78,8 @@ fn describe_transaction(controller: &Controller, lang: Lang) -> String {
 }
 
 fn broker_appearance(
-    world: &World,
-    node: &Node,
+    world: World<'_>,
+    node: Node<'_>,
     broker: &Broker,
     params: &Params,
     lang: Lang,
@@ -116,8 +115,8 @@ fn broker_appearance(
 
 /// Warns about unflushed records or an out-of-sync replica.
 fn broker_warning(
-    world: &World,
-    node: &Node,
+    world: World<'_>,
+    node: Node<'_>,
     index: usize,
     replica: &Replica,
     lang: Lang,

@@ -11,8 +11,9 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Setting, Settings};
 use faultscope_protocol::queue::jobs::{Message, Note, Stable};
 use faultscope_protocol::queue::{RecordId, TopicPartition};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, Step};
+use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
+use super::jobs::{Node, Step, World};
 use super::{state, variants};
 
 mod words {
@@ -97,10 +98,6 @@ fn publish(count: u64) -> Action {
     Action::Command { node: NodeId::client(1), tokens }
 }
 
-fn notes(step: &Step) -> impl Iterator<Item = &Note> {
-    step.notes.iter().filter_map(|note| note.get::<Note>())
-}
-
 const BROKER: NodeId = NodeId::server(1);
 
 // Redelivery after a worker crash
@@ -125,7 +122,7 @@ fn redelivery_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> 
         _ => vec![ReportedStatistic::new(Statistic::Mean)],
     };
     let series =
-        |name: &str, value, product: &'static ProductPreset, crashes, count: fn(&Step) -> u64| Series {
+        |name: &str, value, product: &'static ProductPreset, crashes, count: fn(Step<'_>) -> u64| Series {
             name: name.to_owned(),
             measure: Measure::Count,
             statistics: statistic(value),
@@ -144,7 +141,7 @@ fn count_events(
     prefetch: u64,
     product: &ProductPreset,
     crashes: bool,
-    count: fn(&Step) -> u64,
+    count: fn(Step<'_>) -> u64,
     seed: u64,
 ) -> Sample {
     let worker = NodeId::server(2);
@@ -158,24 +155,24 @@ fn count_events(
         return Sample::Discarded;
     };
     let mut sum = 0;
-    run.play_with_observer(SPAN_US / 2 + WORK_US, u64::MAX, |_, step| sum += count(step));
+    run.play_with_observer(SPAN_US / 2 + WORK_US, u64::MAX, |_, step| sum += count(step.into()));
     Sample::Value(sum as f64)
 }
 
-fn requeued(step: &Step) -> u64 {
-    notes(step).map(|note| if let Note::Requeued { count, .. } = note { *count } else { 0 }).sum()
+fn requeued(step: Step<'_>) -> u64 {
+    step.notes().map(|note| if let Note::Requeued { count, .. } = note { *count } else { 0 }).sum()
 }
 
-fn redelivered(step: &Step) -> u64 {
-    let sent = step.sent.iter().filter_map(|sent| sent.body.get::<Message>());
+fn redelivered(step: Step<'_>) -> u64 {
+    let sent = step.sent().map(|sent| sent.body);
     // Timer-driven retransmissions are not separate deliveries.
     let is_first = step.timer.is_none();
     sent.filter(|it| is_first && matches!(it, Message::Deliver { times, .. } if *times > 1)).count() as u64
 }
 
 /// Counts dropped messages, excluding the poison message.
-fn dropped(step: &Step) -> u64 {
-    notes(step).filter(|note| matches!(note, Note::Dropped { value, .. } if *value != 1)).count() as u64
+fn dropped(step: Step<'_>) -> u64 {
+    step.notes().filter(|note| matches!(note, Note::Dropped { value, .. } if *value != 1)).count() as u64
 }
 
 // Durability across a broker restart
@@ -231,16 +228,16 @@ fn surviving_messages(product: &ProductPreset, seconds: u64, idle_us: u64, seed:
     };
     let (mut published, mut confirmed) = (VecSet::new(), VecSet::new());
     run.play_with_observer(killed_us, u64::MAX, |_, step| {
-        for sent in &step.sent {
-            match sent.body.get::<Message>() {
-                Some(Message::Publish { stamp, .. }) => published.insert(*stamp),
-                Some(Message::Confirm { stamp }) => confirmed.insert(*stamp),
+        for sent in Step::from(step).sent() {
+            match sent.body {
+                Message::Publish { stamp, .. } => published.insert(*stamp),
+                Message::Confirm { stamp } => confirmed.insert(*stamp),
                 _ => false,
             };
         }
     });
     let stored: &VecSet<RecordId> = if confirmed.is_empty() { &published } else { &confirmed };
-    let surviving = match run.head().world.node(BROKER).and_then(|node| node.durable::<Stable>()) {
+    let surviving = match World::from(&run.head().world).node(BROKER).and_then(Node::durable) {
         Some(Stable::Broker(items, _)) => items.values().filter(|item| stored.contains(&item.stamp)).count(),
         _ => 0,
     };
@@ -262,7 +259,7 @@ fn surviving_ids(workers: &str, seed: u64) -> Sample {
     let Some(mut run) = run_with(&NATS, &overrides, seed, actions) else { return Sample::Discarded };
     let mut duplicates = 0;
     run.play_with_observer(2 * RESTART_US, u64::MAX, |_, step| {
-        duplicates += notes(step).filter(|note| matches!(note, Note::Duplicate { .. })).count();
+        duplicates += Step::from(step).notes().filter(|note| matches!(note, Note::Duplicate { .. })).count();
     });
     Sample::Value(duplicates as f64 / COUNT as f64)
 }
@@ -293,7 +290,7 @@ fn is_out_of_order(product: &ProductPreset, set: &[(&'static str, &str)], seed: 
     let set: Vec<_> = set.iter().copied().chain([("refused", &*rejected)]).collect();
     let Some(mut run) = run_with(product, &set, seed, Vec::new()) else { return Sample::Discarded };
     run.play_until(1_000_000, u64::MAX);
-    let Some(replica) = state::leader_replica(&run.head().world, TopicPartition::new(0, 1)) else {
+    let Some(replica) = state::leader_replica((&run.head().world).into(), TopicPartition::new(0, 1)) else {
         return Sample::Discarded;
     };
     let values: Vec<u32> = replica.log.iter_from(0).map(|(_, record)| record.value).collect();

@@ -5,9 +5,8 @@ use std::ops::Range;
 use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentMap, VecMap};
 use faultscope_protocol::queue::{Log, Message, Note, ProduceResult, Record, RecordId, TopicPartition};
-use faultscope_sim::{Step, World};
 
-use super::state;
+use super::{Step, World, state};
 
 /// A cursor that yields each record once, as the last stable offset passes it.
 #[derive(Clone, Default, Hash)]
@@ -18,7 +17,7 @@ pub(super) struct StableCursor {
 impl StableCursor {
     /// Returns the records that became stable in this step as `(partition, offset, record)`, excluding
     /// markers and aborted records.
-    pub(super) fn observe(&mut self, world: &World, step: &Step) -> Vec<(TopicPartition, u64, Record)> {
+    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Vec<(TopicPartition, u64, Record)> {
         let decided = self.observe_with_aborted(world, step).into_iter();
         decided.filter(|it| it.3).map(|(partition, offset, record, _)| (partition, offset, record)).collect()
     }
@@ -26,8 +25,8 @@ impl StableCursor {
     /// Like `observe`, but includes aborted records, for which the final flag is `false`.
     pub(super) fn observe_with_aborted(
         &mut self,
-        world: &World,
-        step: &Step,
+        world: World<'_>,
+        step: Step<'_>,
     ) -> Vec<(TopicPartition, u64, Record, bool)> {
         let mut new = Vec::new();
         for partition in advanced_partitions(step) {
@@ -50,16 +49,16 @@ impl StableCursor {
 }
 
 /// Returns the partitions whose high watermark advanced in this step.
-fn advanced_partitions(step: &Step) -> impl Iterator<Item = TopicPartition> {
-    step.notes.iter().filter_map(|note| match note.get::<Note>() {
-        Some(&Note::Committed { partition, .. }) => Some(partition),
+fn advanced_partitions(step: Step<'_>) -> impl Iterator<Item = TopicPartition> {
+    step.notes().filter_map(|note| match note {
+        &Note::Committed { partition, .. } => Some(partition),
         _ => None,
     })
 }
 
 /// Returns the records acknowledged in this step as `(partition, offset, client, ID)`.
-pub(super) fn acknowledged(step: &Step) -> impl Iterator<Item = (TopicPartition, u64, NodeId, RecordId)> {
-    step.sent.iter().filter_map(|sent| match *sent.body.get::<Message>()? {
+pub(super) fn acknowledged(step: Step<'_>) -> impl Iterator<Item = (TopicPartition, u64, NodeId, RecordId)> {
+    step.sent().filter_map(|sent| match *sent.body {
         Message::ProduceResponse { partition, stamp, result: ProduceResult::Stored(offset), .. } => {
             Some((partition, offset, sent.to, stamp))
         }
@@ -80,7 +79,7 @@ pub(super) type LostRecord = (TopicPartition, u64, NodeId);
 
 impl RequiredRecords {
     /// Returns whether this step exercised the property, and any lost record.
-    pub(super) fn observe(&mut self, world: &World, step: &Step) -> (bool, Option<LostRecord>) {
+    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> (bool, Option<LostRecord>) {
         let (mut is_exercised, mut loss) = (false, None);
         for (partition, offset, client, stamp) in acknowledged(step) {
             self.records.insert((partition, offset), (client, stamp));
@@ -92,7 +91,7 @@ impl RequiredRecords {
         let log = |partition: TopicPartition| {
             state::broker(world, id)?.replicas.get(usize::from(partition)).map(|replica| &replica.log)
         };
-        for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+        for note in step.notes() {
             match *note {
                 // A paused broker may resume and assume leadership of a past epoch.
                 Note::BecameLeader { partition, epoch }
@@ -122,7 +121,7 @@ impl RequiredRecords {
 
     fn missing_at(
         &self,
-        world: &World,
+        world: World<'_>,
         partition: TopicPartition,
         offset: u64,
         leader: NodeId,

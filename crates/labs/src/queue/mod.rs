@@ -16,6 +16,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::queue::Queue;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Queue>;
+type Node<'a> = TypedNode<'a, Queue>;
+type Step<'a> = TypedStep<'a, Queue>;
 
 /// The message queue lab.
 pub static LAB: Lab = Lab {

@@ -3,11 +3,11 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentMap, PersistentSet, VecMap};
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::queue::{Message, Note, Params, Queue, RecordId, TopicPartition, TransactionState};
-use faultscope_sim::{FnMonitor, Observation, Property, PropertyKind, Step, World};
+use faultscope_protocol::queue::{Message, Note, Queue, RecordId, TopicPartition, TransactionState};
+use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
 
 use super::ledger::{RequiredRecords, StableCursor, acknowledged};
-use super::{state, strings};
+use super::{Node, Step, World, state, strings};
 
 /// Returns the properties that apply under these settings.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
@@ -16,13 +16,17 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         Property::new(
             "committed-kept",
             PropertyKind::Always,
-            FnMonitor::boxed(RequiredRecords::default(), committed_kept),
+            TypedMonitor::boxed(RequiredRecords::default(), committed_kept),
         ),
-        Property::new("in-order", PropertyKind::Always, FnMonitor::boxed(OrderMonitor::default(), in_order)),
+        Property::new(
+            "in-order",
+            PropertyKind::Always,
+            TypedMonitor::boxed(OrderMonitor::default(), in_order),
+        ),
         Property::new(
             "no-duplicate",
             PropertyKind::Always,
-            FnMonitor::boxed(OrderMonitor::default(), no_duplicate),
+            TypedMonitor::boxed(OrderMonitor::default(), no_duplicate),
         ),
     ];
     if !has_transactions {
@@ -30,21 +34,21 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         all.push(Property::new(
             "no-gap",
             PropertyKind::Always,
-            FnMonitor::boxed(GapMonitor::default(), no_gap),
+            TypedMonitor::boxed(GapMonitor::default(), no_gap),
         ));
     }
     if settings.number("consumers") > 0 {
         all.extend([
-            Property::new("one-owner", PropertyKind::Always, FnMonitor::boxed((), one_owner)),
+            Property::new("one-owner", PropertyKind::Always, TypedMonitor::boxed((), one_owner)),
             Property::new(
                 "none-skipped",
                 PropertyKind::Always,
-                FnMonitor::boxed(SkipMonitor::default(), none_skipped),
+                TypedMonitor::boxed(SkipMonitor::default(), none_skipped),
             ),
             Property::new(
                 "processed-twice",
                 PropertyKind::Sometimes,
-                FnMonitor::boxed(PersistentSet::default(), processed_twice),
+                TypedMonitor::boxed(PersistentSet::default(), processed_twice),
             ),
         ]);
     }
@@ -53,28 +57,24 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
             Property::new(
                 "atomic",
                 PropertyKind::Always,
-                FnMonitor::boxed(AtomicityMonitor::default(), atomic),
+                TypedMonitor::boxed(AtomicityMonitor::default(), atomic),
             ),
             Property::new(
                 "no-hanging-transaction",
                 PropertyKind::Always,
-                FnMonitor::boxed((), no_hanging_transaction),
+                TypedMonitor::boxed((), no_hanging_transaction),
             ),
         ]);
         if settings.number("consumers") > 0 {
             all.push(Property::new(
                 "aborted-unread",
                 PropertyKind::Always,
-                FnMonitor::boxed(Vec::new(), aborted_unread),
+                TypedMonitor::boxed(Vec::new(), aborted_unread),
             ));
         }
     }
-    all.push(Property::new("one-in-sync", PropertyKind::Sometimes, FnMonitor::boxed((), one_in_sync)));
+    all.push(Property::new("one-in-sync", PropertyKind::Sometimes, TypedMonitor::boxed((), one_in_sync)));
     all
-}
-
-fn notes(step: &Step) -> impl Iterator<Item = &Note> {
-    step.notes.iter().filter_map(|note| note.get::<Note>())
 }
 
 /// Combines observations, preferring triggered over held over not applicable.
@@ -85,7 +85,7 @@ fn most_severe(observations: impl Iterator<Item = Observation>) -> Observation {
     })
 }
 
-fn committed_kept(required: &mut RequiredRecords, world: &World, step: &Step) -> Observation {
+fn committed_kept(required: &mut RequiredRecords, world: World<'_>, step: Step<'_>) -> Observation {
     match required.observe(world, step) {
         (_, Some((partition, offset, leader))) => Observation::Triggered(vec![
             ("partition", partition.to_string()),
@@ -108,7 +108,7 @@ struct OrderMonitor {
     seen: PersistentSet<(TopicPartition, NodeId, RecordId)>,
 }
 
-fn in_order(monitor: &mut OrderMonitor, world: &World, step: &Step) -> Observation {
+fn in_order(monitor: &mut OrderMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     let new = monitor.stable.observe(world, step);
     most_severe(new.into_iter().map(|(partition, _, record)| {
         let (key, current) = ((partition, record.client, record.producer), (record.stamp, record.value));
@@ -127,7 +127,7 @@ fn in_order(monitor: &mut OrderMonitor, world: &World, step: &Step) -> Observati
     }))
 }
 
-fn no_duplicate(monitor: &mut OrderMonitor, world: &World, step: &Step) -> Observation {
+fn no_duplicate(monitor: &mut OrderMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     let new = monitor.stable.observe(world, step);
     most_severe(new.into_iter().map(|(partition, offset, record)| {
         if monitor.seen.insert((partition, record.client, record.stamp)) {
@@ -149,7 +149,7 @@ struct GapMonitor {
     seen: PersistentSet<(TopicPartition, NodeId, RecordId)>,
 }
 
-fn no_gap(monitor: &mut GapMonitor, world: &World, step: &Step) -> Observation {
+fn no_gap(monitor: &mut GapMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     let new = monitor.stable.observe(world, step);
     let observation = most_severe(new.into_iter().map(|(partition, _, record)| {
         let key = (partition, record.client, record.stamp);
@@ -173,7 +173,7 @@ fn no_gap(monitor: &mut GapMonitor, world: &World, step: &Step) -> Observation {
 }
 
 /// Returns the records acknowledged in this step, with their values.
-fn acked_records(world: &World, step: &Step) -> Vec<((TopicPartition, NodeId, RecordId), u32)> {
+fn acked_records(world: World<'_>, step: Step<'_>) -> Vec<((TopicPartition, NodeId, RecordId), u32)> {
     let value = |partition: TopicPartition, offset: u64| {
         let broker = step.node.and_then(|id| state::broker(world, id));
         let replica = broker.and_then(|broker| broker.replicas.get(usize::from(partition)));
@@ -186,9 +186,11 @@ fn acked_records(world: &World, step: &Step) -> Vec<((TopicPartition, NodeId, Re
 }
 
 /// Returns the records sent with `acks=0`, which count as stored immediately.
-fn fire_and_forget_records(step: &Step) -> impl Iterator<Item = ((TopicPartition, NodeId, RecordId), u32)> {
-    let is_acks_zero = notes(step).any(|note| matches!(note, Note::SentOff { .. }));
-    step.sent.iter().filter(move |_| is_acks_zero).filter_map(|sent| match sent.body.get::<Message>()? {
+fn fire_and_forget_records(
+    step: Step<'_>,
+) -> impl Iterator<Item = ((TopicPartition, NodeId, RecordId), u32)> {
+    let is_acks_zero = step.notes().any(|note| matches!(note, Note::SentOff { .. }));
+    step.sent().filter(move |_| is_acks_zero).filter_map(|sent| match sent.body {
         Message::Produce { partition, record, .. } => {
             Some(((*partition, record.client, record.stamp), record.value))
         }
@@ -200,13 +202,12 @@ fn fire_and_forget_records(step: &Step) -> impl Iterator<Item = ((TopicPartition
 ///
 /// The check runs when the coordinator handles a request. Its notes wait for the disk, so they may appear
 /// after the partition has been reassigned.
-fn one_owner((): &mut (), world: &World, step: &Step) -> Observation {
-    let Some(Queue::Controller(controller)) =
-        step.node.and_then(|id| world.node(id)).and_then(|node| node.machine::<Queue>())
+fn one_owner((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let Some(Queue::Controller(controller)) = step.node.and_then(|id| world.node(id)).and_then(Node::machine)
     else {
         return Observation::NotApplicable;
     };
-    let message = step.body.as_ref().and_then(|body| body.get::<Message>());
+    let message = step.message_body();
     let (Some(from), Some(message)) = (step.from, message) else { return Observation::NotApplicable };
     let members = &controller.group.members;
     // Assignments and accepted commits are persisted; rejected commits are not.
@@ -237,8 +238,8 @@ struct SkipMonitor {
 }
 
 /// Checks that the group skips no record of a partition.
-fn none_skipped(monitor: &mut SkipMonitor, world: &World, step: &Step) -> Observation {
-    most_severe(notes(step).map(|note| {
+fn none_skipped(monitor: &mut SkipMonitor, world: World<'_>, step: Step<'_>) -> Observation {
+    most_severe(step.notes().map(|note| {
         let &Note::Processed { partition, offset, .. } = note else { return Observation::NotApplicable };
         let next = monitor.next.get(&partition).copied().unwrap_or(0);
         monitor.next.insert(partition, next.max(offset + 1));
@@ -257,8 +258,12 @@ fn none_skipped(monitor: &mut SkipMonitor, world: &World, step: &Step) -> Observ
     }))
 }
 
-fn processed_twice(done: &mut PersistentSet<(TopicPartition, u64)>, _: &World, step: &Step) -> Observation {
-    most_severe(notes(step).map(|note| match *note {
+fn processed_twice(
+    done: &mut PersistentSet<(TopicPartition, u64)>,
+    _: World<'_>,
+    step: Step<'_>,
+) -> Observation {
+    most_severe(step.notes().map(|note| match *note {
         Note::Processed { partition, offset, client, value } if !done.insert((partition, offset)) => {
             Observation::Triggered(vec![("record", strings::value_label(client, value))])
         }
@@ -275,7 +280,7 @@ struct AtomicityMonitor {
 }
 
 /// Checks that a transaction commits in all of its partitions or in none.
-fn atomic(monitor: &mut AtomicityMonitor, world: &World, step: &Step) -> Observation {
+fn atomic(monitor: &mut AtomicityMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     let new = monitor.stable.observe_with_aborted(world, step);
     most_severe(new.into_iter().map(|(partition, _, record, is_committed)| {
         let transaction = (record.client, record.producer_epoch, record.stamp.op);
@@ -298,12 +303,12 @@ fn atomic(monitor: &mut AtomicityMonitor, world: &World, step: &Step) -> Observa
 
 /// Checks that no log has an open transaction that the coordinator considers finished, since it would never
 /// end.
-fn no_hanging_transaction((): &mut (), world: &World, step: &Step) -> Observation {
+fn no_hanging_transaction((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let Some(broker) = step.node.and_then(|id| state::broker(world, id)) else {
         return Observation::NotApplicable;
     };
     let Some(controller) = state::controller(world) else { return Observation::NotApplicable };
-    let Some(params) = world.servers().next().and_then(|node| node.params::<Params>()) else {
+    let Some(params) = world.params() else {
         return Observation::NotApplicable;
     };
     let current = params.all_partitions().zip(&broker.replicas).zip(&controller.partitions);
@@ -325,8 +330,12 @@ fn no_hanging_transaction((): &mut (), world: &World, step: &Step) -> Observatio
 }
 
 /// Checks that no consumer processes a record whose transaction aborts, before or afterwards.
-fn aborted_unread(undecided: &mut Vec<(TopicPartition, u64)>, world: &World, step: &Step) -> Observation {
-    let processed = notes(step).filter_map(|note| match *note {
+fn aborted_unread(
+    undecided: &mut Vec<(TopicPartition, u64)>,
+    world: World<'_>,
+    step: Step<'_>,
+) -> Observation {
+    let processed = step.notes().filter_map(|note| match *note {
         Note::Processed { partition, offset, .. } => Some((partition, offset)),
         _ => None,
     });
@@ -351,8 +360,8 @@ fn aborted_unread(undecided: &mut Vec<(TopicPartition, u64)>, world: &World, ste
 }
 
 /// Triggers when a partition's ISR shrinks to the leader alone.
-fn one_in_sync((): &mut (), _: &World, step: &Step) -> Observation {
-    most_severe(notes(step).map(|note| match note {
+fn one_in_sync((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
+    most_severe(step.notes().map(|note| match note {
         Note::IsrChanged { partition, isr, has_shrunk: true } if isr.len() == 1 => {
             Observation::Triggered(vec![("partition", partition.to_string()), ("leader", isr[0].to_string())])
         }

@@ -5,16 +5,16 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_protocol::queue::{
-    Broker, Consumer, Controller, Log, Params, Partition, Producer, Queue, Replica, Stable, TopicPartition,
+    Broker, Consumer, Controller, Log, Partition, Producer, Queue, Replica, Stable, TopicPartition,
 };
-use faultscope_sim::{Node, Status, World};
+use faultscope_sim::Status;
 use serde_json::{Map, Value, json};
 
-use super::strings;
+use super::{Node, World, strings};
 
 /// Returns a node's state as JSON, or its durable state if it is down.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match (node.machine::<Queue>(), node.durable::<Stable>()) {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match (node.machine(), node.durable()) {
         (Some(Queue::Controller(controller)), _) | (None, Some(Stable::Controller(controller))) => {
             controller_state(node, controller)
         }
@@ -34,8 +34,8 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
 }
 
 /// Returns a single partition's fields directly, or nests several under their names.
-fn partitions_json(node: &Node, mut partitions: Vec<Value>) -> Value {
-    let Some(params) = node.params::<Params>().filter(|_| partitions.len() != 1) else {
+fn partitions_json(node: Node<'_>, mut partitions: Vec<Value>) -> Value {
+    let Some(params) = node.params().filter(|_| partitions.len() != 1) else {
         return partitions.remove(0);
     };
     let names = params.all_partitions().map(|partition| partition.to_string());
@@ -46,7 +46,7 @@ fn log_json(log: &Log) -> Value {
     log.iter_from(0).map(|(_, record)| json!(strings::record_label(record))).collect()
 }
 
-fn controller_state(node: &Node, controller: &Controller) -> Value {
+fn controller_state(node: Node<'_>, controller: &Controller) -> Value {
     let partition =
         |it: &Partition| json!({ "leader": it.leader, "epoch": it.epoch, "isr": it.isr, "elr": it.elr });
     let mut state = partitions_json(node, controller.partitions.iter().map(partition).collect());
@@ -65,7 +65,7 @@ fn controller_state(node: &Node, controller: &Controller) -> Value {
     state
 }
 
-fn broker_state(node: &Node, broker: &Broker) -> Value {
+fn broker_state(node: Node<'_>, broker: &Broker) -> Value {
     let replica = |(index, it): (usize, &Replica)| {
         json!({
             "role": if it.leader == Some(node.id) { "leader" } else { "follower" },
@@ -83,10 +83,10 @@ fn broker_state(node: &Node, broker: &Broker) -> Value {
 }
 
 /// Returns the number of a partition's records that exist only in the page cache.
-pub(super) fn unflushed(node: &Node, partition: usize) -> u64 {
-    let Some(Queue::Broker(broker)) = node.machine::<Queue>() else { return 0 };
+pub(super) fn unflushed(node: Node<'_>, partition: usize) -> u64 {
+    let Some(Queue::Broker(broker)) = node.machine() else { return 0 };
     let end = broker.replicas.get(partition).map_or(0, |replica| replica.log.end());
-    let on_disk = match node.durable::<Stable>() {
+    let on_disk = match node.durable() {
         Some(Stable::Broker { logs, .. }) => logs.get(partition).map_or(0, |(log, _)| log.end()),
         _ => 0,
     };
@@ -117,9 +117,9 @@ fn consumer_state(consumer: &Consumer) -> Value {
 }
 
 /// Returns the controller's state, from disk if it is down.
-pub(super) fn controller(world: &World) -> Option<&Controller> {
+pub(super) fn controller(world: World<'_>) -> Option<&Controller> {
     let node = world.servers().next()?;
-    match (node.machine::<Queue>(), node.durable::<Stable>()) {
+    match (node.machine(), node.durable()) {
         (Some(Queue::Controller(controller)), _) | (None, Some(Stable::Controller(controller))) => {
             Some(controller)
         }
@@ -128,8 +128,8 @@ pub(super) fn controller(world: &World) -> Option<&Controller> {
 }
 
 /// Returns a broker's state if it is running or paused.
-pub(super) fn broker(world: &World, id: NodeId) -> Option<&Broker> {
-    match world.node(id)?.machine::<Queue>() {
+pub(super) fn broker(world: World<'_>, id: NodeId) -> Option<&Broker> {
+    match world.node(id)?.machine() {
         Some(Queue::Broker(broker)) => Some(broker),
         _ => None,
     }
@@ -137,7 +137,7 @@ pub(super) fn broker(world: &World, id: NodeId) -> Option<&Broker> {
 
 /// Returns the leader of the newest epoch known to any replica. Returns `None` if that leader is down, since
 /// a stale leader's log may be incomplete.
-pub(super) fn leader_replica(world: &World, partition: TopicPartition) -> Option<&Replica> {
+pub(super) fn leader_replica(world: World<'_>, partition: TopicPartition) -> Option<&Replica> {
     let replicas = world.servers().filter_map(|node| {
         let replica = broker(world, node.id)?.replicas.get(usize::from(partition))?;
         Some((replica, replica.leader == Some(node.id)))
@@ -147,7 +147,7 @@ pub(super) fn leader_replica(world: &World, partition: TopicPartition) -> Option
 }
 
 /// Explains a stall: the controller is down, a partition has no leader, or an ISR is too small.
-pub(super) fn stall_reason(world: &World, min_isr: u64) -> Option<StallReason> {
+pub(super) fn stall_reason(world: World<'_>, min_isr: u64) -> Option<StallReason> {
     if world.servers().next()?.status != Status::Up {
         return Some(StallReason::new(strings::NO_CONTROLLER, &[]));
     }

@@ -5,25 +5,24 @@ use std::sync::Arc;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
     disabled_rules_setting, engine_settings, preset,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
+};
 use faultscope_protocol::queue::{
     Acks, BROKER, CONSUMER, CONTROLLER, Command, CommitMode, PRODUCER, Params, Queue, Rule, TOPICS,
 };
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, argument, command, setting, variant};
-use super::{appearance, jobs, properties, state};
+use super::{Node, World, appearance, jobs, properties, state};
 
-struct QueueVariant {
-    about: &'static VariantInfo,
-    /// Overrides of the default settings.
-    preset: &'static str,
+struct QueueModel {
     setting_constraints: &'static [SettingConstraint],
 }
 
@@ -132,28 +131,28 @@ const ATOMIC: &str = "atomic";
 const NO_HANGING: &str = "no-hanging-transaction";
 const ABORTED_UNREAD: &str = "aborted-unread";
 
-const fn naive(about: &'static VariantInfo, preset: &'static str) -> QueueVariant {
-    QueueVariant { about, preset, setting_constraints: &[] }
+const fn naive(info: &'static VariantInfo, preset: &'static str) -> VariantRow<QueueModel> {
+    VariantRow { info, preset, model: QueueModel { setting_constraints: &[] } }
 }
 
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
-    &QueueVariant {
-        about: &variant::ELIGIBLE_LEADER_REPLICAS.correct(
+    &VariantRow {
+        info: &variant::ELIGIBLE_LEADER_REPLICAS.correct(
             ONE_CRASH_AT_A_TIME,
             &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED],
         ),
         preset: "",
-        setting_constraints: REPLICATED_CONSTRAINTS,
+        model: QueueModel { setting_constraints: REPLICATED_CONSTRAINTS },
     },
-    &QueueVariant {
-        about: &variant::ACKS_ALL
+    &VariantRow {
+        info: &variant::ACKS_ALL
             .correct(ANY_CRASHES, &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED]),
         preset: "flush=each;without=eligible-leader",
-        setting_constraints: FLUSHED_CONSTRAINTS,
+        model: QueueModel { setting_constraints: FLUSHED_CONSTRAINTS },
     },
-    &QueueVariant {
-        about: &variant::TRANSACTIONAL.correct(
+    &VariantRow {
+        info: &variant::TRANSACTIONAL.correct(
             ONE_CRASH_AT_A_TIME,
             &[
                 COMMITTED_KEPT,
@@ -167,7 +166,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ],
         ),
         preset: "transactions=on;isolation=read_committed;topics=2;partitions=2",
-        setting_constraints: TRANSACTIONAL_CONSTRAINTS,
+        model: QueueModel { setting_constraints: TRANSACTIONAL_CONSTRAINTS },
     },
     &naive(&variant::ACKS_1.naive(UNREPLICATED_ACK, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]), "acks=1"),
     &naive(&variant::MIN_ISR_1.naive(SOLE_REPLICA_LOST, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]), "min_isr=1"),
@@ -215,7 +214,7 @@ const ARGUMENTS: &[Argument] = &[
     argument::COUNT.argument(ArgumentKind::Number { min: 1, max: MAX_COUNT, default: 1 }),
 ];
 
-static COMMANDS: &[CommandSchema] = &[
+const COMMANDS: &[CommandSchema] = &[
     command::SEND.targeting(CommandTarget::ClientRole(PRODUCER), ARGUMENTS),
     command::ABORT.targeting(CommandTarget::ClientRole(PRODUCER), ARGUMENTS),
     command::POLL.targeting(CommandTarget::ClientRole(CONSUMER), &[]),
@@ -248,10 +247,13 @@ fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Enviro
     }
 }
 
-impl Variant for QueueVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+impl LabModel for QueueModel {
+    type Machine = Queue;
+
+    const FORMATTERS: Formatters<Queue> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Queue> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -290,22 +292,18 @@ impl Variant for QueueVariant {
         ];
         settings.extend(engine_settings((1_000, 3_000), (500, 1_500)));
         // Connections deliver in order.
-        preset(preset(settings, "fifo=kept"), self.preset)
+        preset(settings, "fifo=kept")
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Queue> {
         let params = params(settings);
         let producers = params.producers;
         let clients = producers + settings.number("consumers") as u16;
         let roles = [(1, CONTROLLER), (params.brokers, BROKER)];
-        let machine = TypedFactory::<Queue> {
+        let machine = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(5_000..15_000, settings.number("sends"), next_command)),
-            parse_command: parse_command,
+            parse_command,
         };
         let mut cluster = ClusterSpec::new(&roles, clients, machine);
         for node in cluster.nodes.iter_mut().filter(|node| node.id.is_client()) {
@@ -321,11 +319,11 @@ impl Variant for QueueVariant {
         longest_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         self.setting_constraints
     }
 
-    fn stall_reason(&self, world: &World, settings: &Settings) -> Option<StallReason> {
+    fn stall_reason(&self, world: World<'_>, settings: &Settings) -> Option<StallReason> {
         state::stall_reason(world, settings.number("min_isr"))
     }
 
@@ -333,23 +331,17 @@ impl Variant for QueueVariant {
         properties::all(settings)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
     /// Links all servers, since brokers talk to the controller and to each other.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         all_pairs(world.servers().map(|node| node.id))
     }
 
     /// Returns the highest leader epoch.
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         let partitions = state::controller(world).map(|controller| &controller.partitions);
         partitions.into_iter().flatten().map(|partition| u64::from(partition.epoch)).max().unwrap_or(0)
     }

@@ -3,21 +3,20 @@
 use faultscope_core::{NodeId, Outcome};
 use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::quorum::{Client, Command, MAX_KEYS, Params, Phase, Quorum, Records};
-use faultscope_sim::{Node, World};
+use faultscope_protocol::quorum::{Client, Command, MAX_KEYS, Phase, Quorum, Records};
 
 use super::state::{self, Store, epoch_label, format_value, storage, version_epoch};
-use super::strings;
+use super::{Node, World, strings};
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    match node.machine::<Quorum>() {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    match node.machine() {
         Some(Quorum::Client(client)) => client_appearance(node, client, lang),
         _ => replica_appearance(world, node, lang),
     }
 }
 
 /// Shows one cell per key and a dashed cell per hint. The node's colour follows its first key.
-fn replica_appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+fn replica_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
     let Some((store, hints)) = storage(node) else { return NodeAppearance::default() };
     let shows_keys = store.keys().chain(hints.keys().map(|(_, key)| key)).any(|&key| key > 1);
     let name = |key: u8| if shows_keys { format!("k{key}=") } else { String::new() };
@@ -50,7 +49,7 @@ fn replica_appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance 
 }
 
 /// Returns the number of keys for which another replica has a newer version.
-fn stale_key_count(world: &World, node: &Node) -> usize {
+fn stale_key_count(world: World<'_>, node: Node<'_>) -> usize {
     let newest_at = |id: NodeId, key: u8| {
         let (store, _) = world.node(id).and_then(storage)?;
         store.get(&key).map(newest_epoch)
@@ -72,10 +71,10 @@ fn newest_epoch(records: &Records) -> u64 {
 }
 
 /// Shows the client's current operation and recent reads.
-fn client_appearance(node: &Node, client: &Client, lang: Lang) -> NodeAppearance {
+fn client_appearance(node: Node<'_>, client: &Client, lang: Lang) -> NodeAppearance {
     let cells =
         client.reads.iter().map(|read| cell(format_value(&read.records), &read.records, false)).collect();
-    let (Some(call), Some(params)) = (&client.call, node.params::<Params>()) else {
+    let (Some(call), Some(params)) = (&client.call, node.params()) else {
         // A successful read is already shown in the cells.
         let (role, remark, severity) = match client.last {
             None | Some((Command::Read { .. }, Outcome::Ok)) => {
@@ -105,7 +104,7 @@ fn client_appearance(node: &Node, client: &Client, lang: Lang) -> NodeAppearance
 }
 
 /// Returns the colour index of the newest version on any server.
-pub(super) fn timeline_epoch(world: &World) -> u64 {
+pub(super) fn timeline_epoch(world: World<'_>) -> u64 {
     let stores = world.servers().filter_map(storage).map(|(store, _)| store);
     stores.flat_map(Store::values).map(newest_epoch).max().unwrap_or(0)
 }

@@ -8,8 +8,9 @@ use faultscope_framework::lab::experiment::{
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Setting, Settings};
 use faultscope_protocol::quorum::Reply;
-use faultscope_sim::{Action, Latency, LatencyDistribution, Links, Payload, Run, SimState, Step, StepKind};
+use faultscope_sim::{Action, Latency, LatencyDistribution, Links, Run};
 
+use super::Step;
 use super::variants::STRICT;
 
 mod words {
@@ -133,9 +134,8 @@ fn command_action(node: NodeId, command: &str) -> Action {
 fn await_reply(run: &mut Run, client: NodeId) -> Option<Reply> {
     let mut result = None;
     while result.is_none() {
-        let played = run.play_with_observer(u64::MAX, 1, |_: &SimState, step: &Step| {
-            let is_reply = step.kind == StepKind::Reply && step.node == Some(client);
-            result = step.body.as_ref().filter(|_| is_reply).and_then(Payload::get::<Reply>).cloned();
+        let played = run.play_with_observer(u64::MAX, 1, |_, step| {
+            result = Step::from(step).reply().filter(|_| step.node == Some(client)).cloned();
         });
         if played == 0 {
             break;

@@ -4,8 +4,8 @@ use faultscope_core::{NodeId, collections};
 use faultscope_framework::lab::appearance::{Diagram, ScreenClass};
 use faultscope_protocol::quorum::{MAX_KEYS, Message, Subtree};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle};
-use faultscope_sim::World;
 
+use super::World;
 use super::state::{replicas, storage};
 
 const LABEL: TextStyle = TextStyle::sans(11.0);
@@ -13,8 +13,8 @@ const ROW_HEIGHT: f64 = 18.0;
 
 /// Draws the tree in a free area while a hash is in flight between two divergent replicas. Differing subtrees
 /// are highlighted, and those being compared have a thick border.
-pub(super) fn draw(world: &World, diagram: &mut Diagram<'_>) {
-    let hashes = world.messages_in_flight().filter_map(|message| match message.body.get::<Message>()? {
+pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>) {
+    let hashes = world.messages_in_flight().filter_map(|message| match message.body {
         Message::Hash { branch, .. } => Some(((message.from, message.to), *branch)),
         _ => None,
     });
@@ -73,7 +73,7 @@ pub(super) fn draw(world: &World, diagram: &mut Diagram<'_>) {
 }
 
 /// Returns whether both servers replicate `key` and hold different versions of it.
-fn differs(world: &World, (one, other): (NodeId, NodeId), key: u8) -> bool {
+fn differs(world: World<'_>, (one, other): (NodeId, NodeId), key: u8) -> bool {
     let versions = |id: NodeId| world.node(id).and_then(storage).and_then(|(store, _)| store.get(&key));
     [one, other].iter().all(|id| replicas(world, key).any(|replica| replica == *id))
         && versions(one) != versions(other)

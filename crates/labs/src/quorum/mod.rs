@@ -13,6 +13,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::quorum::Quorum;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Quorum>;
+type Node<'a> = TypedNode<'a, Quorum>;
+type Step<'a> = TypedStep<'a, Quorum>;
 
 /// The quorum lab.
 pub static LAB: Lab = Lab {

@@ -1,16 +1,15 @@
 //! Consistency properties, checked after every step against client histories and stored data.
 
 use faultscope_core::collections::{PersistentMap, VecMap};
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::{NodeId, Outcome, Reply as _};
 use faultscope_framework::lab::linearizability;
 use faultscope_framework::lab::linearizability::{HistoryAdapter, KeyOperation, KeyResult};
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::quorum::{Command, Note, Records, Reply, dominates, items, merge};
-use faultscope_sim::{
-    Evidence, FnMonitor, Observation, Payload, Property, PropertyKind, Step, StepKind, World,
-};
+use faultscope_protocol::quorum::{Command, Note, Quorum, Records, Reply, dominates, items, merge};
+use faultscope_sim::{Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{Hints, Store, format_items, format_value, replicas, storage};
+use super::{Step, World};
 
 /// The consistency guarantee that a variant is checked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,8 +26,8 @@ pub(super) enum Guarantee {
 pub(super) fn for_guarantee(guarantee: Guarantee, settings: &Settings) -> Vec<Property> {
     let divergence = Divergence { timeout_us: convergence_timeout_us(settings), since_us: VecMap::new() };
     let mut all = vec![
-        Property::eventually_on_request("converges", FnMonitor::boxed(divergence, converges)),
-        Property::new("siblings-read", PropertyKind::Sometimes, FnMonitor::boxed((), siblings_read)),
+        Property::eventually_on_request("converges", TypedMonitor::boxed(divergence, converges)),
+        Property::new("siblings-read", PropertyKind::Sometimes, TypedMonitor::boxed((), siblings_read)),
     ];
     if guarantee != Guarantee::NoLostUpdates {
         all.insert(
@@ -36,13 +35,13 @@ pub(super) fn for_guarantee(guarantee: Guarantee, settings: &Settings) -> Vec<Pr
             Property::new(
                 "fresh",
                 PropertyKind::Always,
-                FnMonitor::boxed(WriteHistory::default(), reads_are_fresh),
+                TypedMonitor::boxed(WriteHistory::default(), reads_are_fresh),
             ),
         );
         all.push(Property::new(
             "older-again",
             PropertyKind::Sometimes,
-            FnMonitor::boxed(ReadHistory::default(), read_inversion),
+            TypedMonitor::boxed(ReadHistory::default(), read_inversion),
         ));
     }
     if guarantee == Guarantee::Linearizable {
@@ -54,7 +53,7 @@ pub(super) fn for_guarantee(guarantee: Guarantee, settings: &Settings) -> Vec<Pr
             Property::new(
                 "no-update-lost",
                 PropertyKind::Always,
-                FnMonitor::boxed(LiveItems::default(), no_update_lost),
+                TypedMonitor::boxed(LiveItems::default(), no_update_lost),
             ),
         );
     }
@@ -70,16 +69,13 @@ pub(super) fn convergence_timeout_us(settings: &Settings) -> u64 {
 }
 
 /// Returns the successful reply delivered in this step, and its client.
-fn successful_reply(step: &Step) -> Option<(&Reply, NodeId)> {
-    let body = step
-        .body
-        .as_ref()
-        .filter(|body| step.kind == StepKind::Reply && body.outcome() == Some(Outcome::Ok))?;
-    Some((body.get::<Reply>()?, step.node?))
+fn successful_reply(step: Step<'_>) -> Option<(&Reply, NodeId)> {
+    let reply = step.reply().filter(|reply| reply.outcome() == Outcome::Ok)?;
+    Some((reply, step.node?))
 }
 
-fn issued_command(step: &Step) -> Option<Command> {
-    step.body.as_ref().filter(|_| step.kind == StepKind::Command)?.get::<Command>().copied()
+fn issued_command(step: Step<'_>) -> Option<Command> {
+    step.command().copied()
 }
 
 fn finding(facts: &[(&'static str, &dyn ToString)]) -> Observation {
@@ -98,7 +94,7 @@ struct WriteHistory {
 }
 
 /// Checks regular register semantics: no read returns a value that was overwritten before it began.
-fn reads_are_fresh(monitor: &mut WriteHistory, _: &World, step: &Step) -> Observation {
+fn reads_are_fresh(monitor: &mut WriteHistory, _: World<'_>, step: Step<'_>) -> Observation {
     if let (Some(command), Some(op)) = (issued_command(step), step.op) {
         let key = command.key();
         match command {
@@ -150,8 +146,8 @@ struct LiveItems {
 }
 
 /// Checks that an acknowledged item stays on some server until a client that has seen it replaces it.
-fn no_update_lost(monitor: &mut LiveItems, world: &World, step: &Step) -> Observation {
-    for note in step.notes.iter().filter_map(Payload::get::<Note>) {
+fn no_update_lost(monitor: &mut LiveItems, world: World<'_>, step: Step<'_>) -> Observation {
+    for note in step.notes() {
         if let Note::Writes { key, items, replaces } = note {
             for &item in items {
                 monitor.replaced.remove(&(*key, item));
@@ -199,7 +195,7 @@ struct Divergence {
 
 /// Checks that each key's replicas eventually agree. Triggers while they have diverged for too long, or
 /// diverge in an idle system.
-fn converges(monitor: &mut Divergence, world: &World, step: &Step) -> Observation {
+fn converges(monitor: &mut Divergence, world: World<'_>, step: Step<'_>) -> Observation {
     let mut has_converged = false;
     if step.node.is_some_and(|node| !node.is_client()) {
         let held_by = |id: NodeId| world.node(id).and_then(storage);
@@ -233,7 +229,7 @@ fn converges(monitor: &mut Divergence, world: &World, step: &Step) -> Observatio
 }
 
 /// Triggers when a read returns concurrent versions.
-fn siblings_read((): &mut (), _: &World, step: &Step) -> Observation {
+fn siblings_read((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     match successful_reply(step) {
         Some((Reply::Value { key, records }, node)) if records.len() > 1 => {
             let values: Vec<String> = records.iter().map(|record| format_items(&record.items)).collect();
@@ -251,7 +247,7 @@ struct ReadHistory {
 }
 
 /// Triggers when a read returns an older version than a read that completed before it began.
-fn read_inversion(monitor: &mut ReadHistory, _: &World, step: &Step) -> Observation {
+fn read_inversion(monitor: &mut ReadHistory, _: World<'_>, step: Step<'_>) -> Observation {
     if let (Some(Command::Read { key }), Some(op)) = (issued_command(step), step.op) {
         monitor.reads.insert(op, monitor.newest.get(&key).cloned().unwrap_or_default());
     }
@@ -272,9 +268,8 @@ fn read_inversion(monitor: &mut ReadHistory, _: &World, step: &Step) -> Observat
 }
 
 /// Maps commands and replies to register operations for the linearizability checker.
-const REGISTER_ADAPTER: HistoryAdapter = HistoryAdapter {
-    operation: |body| {
-        let command = *body.get::<Command>()?;
+const REGISTER_ADAPTER: HistoryAdapter<Quorum> = HistoryAdapter {
+    operation: |&command| {
         let operation = match command {
             Command::Read { .. } => KeyOperation::Read,
             Command::Write { value, .. } => KeyOperation::Write(u64::from(value)),
@@ -283,7 +278,7 @@ const REGISTER_ADAPTER: HistoryAdapter = HistoryAdapter {
         };
         Some((command.key().to_string(), operation))
     },
-    result: |body| match body.get::<Reply>()? {
+    result: |reply| match reply {
         Reply::Written { .. } => Some(KeyResult::Written),
         Reply::Value { records, .. } => match &records[..] {
             [] => Some(KeyResult::Found(None)),

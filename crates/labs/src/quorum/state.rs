@@ -2,11 +2,10 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap as FlatMap;
-use faultscope_protocol::quorum::{
-    Client, Command, Operation, Params, Phase, Quorum, Record, Records, Stable, Version,
-};
-use faultscope_sim::{Node, World};
+use faultscope_protocol::quorum::{Client, Command, Operation, Phase, Quorum, Record, Records, Version};
 use serde_json::{Map, Value, json};
+
+use super::{Node, World};
 
 /// A server's records, by key.
 pub(super) type Store = FlatMap<u8, Records>;
@@ -14,25 +13,25 @@ pub(super) type Store = FlatMap<u8, Records>;
 pub(super) type Hints = FlatMap<(NodeId, u8), Records>;
 
 /// Returns a server's records and hints, from disk if it is down.
-pub(super) fn storage(node: &Node) -> Option<(&Store, &Hints)> {
-    match node.machine::<Quorum>() {
+pub(super) fn storage(node: Node<'_>) -> Option<(&Store, &Hints)> {
+    match node.machine() {
         Some(Quorum::Replica(replica)) => Some((&replica.store, &replica.hints)),
         Some(Quorum::Client(_)) => None,
-        None => node.durable::<Stable>().map(|stable| (&stable.store, &stable.hints)),
+        None => node.durable().map(|stable| (&stable.store, &stable.hints)),
     }
 }
 
 /// Returns the replicas of `key`.
-pub(super) fn replicas(world: &World, key: u8) -> impl Iterator<Item = NodeId> {
-    let params = world.servers().next().and_then(|node| node.params::<Params>());
+pub(super) fn replicas(world: World<'_>, key: u8) -> impl Iterator<Item = NodeId> {
+    let params = world.params();
     params.into_iter().flat_map(move |params| params.replicas_of(key, &world.config().servers))
 }
 
 /// Returns a node's state as JSON.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let role = if node.id.is_client() { "client" } else { "replica" };
     let mut state = Map::from_iter([("role".to_owned(), json!(role))]);
-    if let Some(Quorum::Client(client)) = node.machine::<Quorum>() {
+    if let Some(Quorum::Client(client)) = node.machine() {
         client_state(client, &mut state);
     }
     if let Some((store, hints)) = storage(node) {

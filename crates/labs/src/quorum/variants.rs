@@ -5,23 +5,20 @@ use std::sync::Arc;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, all_pairs};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::quorum::{Command, MAX_KEYS, Params, Quorum, Rule, Versioning};
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::properties::Guarantee;
 use super::strings::{self, argument, command, setting, variant};
-use super::{appearance, merkle_tree, properties, state};
+use super::{Node, World, appearance, merkle_tree, properties, state};
 
-pub(super) struct QuorumVariant {
-    about: &'static VariantInfo,
-    /// Overrides of the default settings.
-    preset: &'static str,
+pub(super) struct QuorumModel {
     guarantee: Guarantee,
     commands: &'static [CommandSchema],
 }
@@ -70,47 +67,43 @@ pub(super) const SKEWED_CLOCK: &str = "quorum:lww;r1;s1;commands=0;@5000clock.c2
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &STRICT,
-    &QuorumVariant {
-        about: &variant::WEAK.naive(DISJOINT_QUORUMS, ASSUMPTIONS, &["fresh"]),
+    &VariantRow {
+        info: &variant::WEAK.naive(DISJOINT_QUORUMS, ASSUMPTIONS, &["fresh"]),
         preset: "without=write-back;read_quorum=1;write_quorum=1",
-        ..STRICT
+        model: STRICT.model,
     },
-    &QuorumVariant {
-        about: &variant::NO_VERSIONS.naive(MISSED_WRITE, ASSUMPTIONS, &["fresh"]),
+    &VariantRow {
+        info: &variant::NO_VERSIONS.naive(MISSED_WRITE, ASSUMPTIONS, &["fresh"]),
         preset: "without=newest-version",
-        ..STRICT
+        model: STRICT.model,
     },
-    &QuorumVariant {
-        about: &variant::ABD.correct(ASSUMPTIONS, &["linearizable", "fresh", "converges"]),
+    &VariantRow {
+        info: &variant::ABD.correct(ASSUMPTIONS, &["linearizable", "fresh", "converges"]),
         preset: "",
-        guarantee: Guarantee::Linearizable,
-        ..STRICT
+        model: QuorumModel { guarantee: Guarantee::Linearizable, ..STRICT.model },
     },
-    &QuorumVariant {
-        about: &variant::SLOPPY.naive(SLOPPY_WRITE, ASSUMPTIONS, &["fresh"]),
+    &VariantRow {
+        info: &variant::SLOPPY.naive(SLOPPY_WRITE, ASSUMPTIONS, &["fresh"]),
         preset: "servers=5;without=own-replicas+write-back",
-        ..STRICT
+        model: STRICT.model,
     },
-    &QuorumVariant {
-        about: &variant::LWW.naive(SKEWED_CLOCK, ASSUMPTIONS, &["fresh", "no-update-lost"]),
+    &VariantRow {
+        info: &variant::LWW.naive(SKEWED_CLOCK, ASSUMPTIONS, &["fresh", "no-update-lost"]),
         preset: "versions=clock;without=write-back",
-        commands: CART_COMMANDS,
-        ..STRICT
+        model: QuorumModel { commands: CART_COMMANDS, ..STRICT.model },
     },
-    &QuorumVariant {
-        about: &variant::SIBLINGS.correct(ASSUMPTIONS, &["no-update-lost", "converges"]),
+    &VariantRow {
+        info: &variant::SIBLINGS.correct(ASSUMPTIONS, &["no-update-lost", "converges"]),
         preset: "servers=5;versions=vector;without=own-replicas+write-back",
-        guarantee: Guarantee::NoLostUpdates,
-        commands: CART_COMMANDS,
+        model: QuorumModel { guarantee: Guarantee::NoLostUpdates, commands: CART_COMMANDS },
     },
 ];
 
 /// Strict quorums (R + W > N) without write-back.
-pub(super) const STRICT: QuorumVariant = QuorumVariant {
-    about: &variant::STRICT.correct(ASSUMPTIONS, &["fresh", "converges"]),
+pub(super) const STRICT: VariantRow<QuorumModel> = VariantRow {
+    info: &variant::STRICT.correct(ASSUMPTIONS, &["fresh", "converges"]),
     preset: "without=write-back",
-    guarantee: Guarantee::Fresh,
-    commands: REGISTER_COMMANDS,
+    model: QuorumModel { guarantee: Guarantee::Fresh, commands: REGISTER_COMMANDS },
 };
 
 /// The largest value that a command accepts.
@@ -149,10 +142,12 @@ fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Enviro
     if number.is_multiple_of(2) { Command::Write { key, value: value as u32 } } else { Command::Read { key } }
 }
 
-impl Variant for QuorumVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+impl LabModel for QuorumModel {
+    type Machine = Quorum;
+
+    const FORMATTERS: Formatters<Quorum> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Quorum> = state::state;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -173,15 +168,15 @@ impl Variant for QuorumVariant {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((3_000, 8_000), (1_000, 2_000)));
-        preset(settings, self.preset)
+        settings
     }
 
     fn commands(&self) -> &'static [CommandSchema] {
         self.commands
     }
 
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
-        let machine = TypedFactory::<Quorum> {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Quorum> {
+        let machine = TypedFactory {
             params: Arc::new(params(settings)),
             workload: Some(settings.workload(5_000..15_000, settings.number("commands"), next_command)),
             parse_command: if self.commands.len() == CART_COMMANDS.len() {
@@ -204,7 +199,7 @@ impl Variant for QuorumVariant {
             .max(settings.number("timeout_us").saturating_mul(4))
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         match self.guarantee {
             Guarantee::NoLostUpdates => &[SUFFICIENT_TIMEOUT, VECTOR_VERSIONS],
             Guarantee::Fresh | Guarantee::Linearizable => &[SUFFICIENT_TIMEOUT, OVERLAP, COUNTER_VERSIONS],
@@ -215,26 +210,20 @@ impl Variant for QuorumVariant {
         properties::for_guarantee(self.guarantee, settings)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
         merkle_tree::draw(world, diagram);
     }
 
     /// Links all servers, since they run anti-entropy with each other.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         all_pairs(world.servers().map(|node| node.id))
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         appearance::timeline_epoch(world)
     }
 

@@ -7,10 +7,10 @@ use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::raft::{
     Client, Entry, Log, Members, Op, Params, Raft, ReadMode, Role, Rule, Server, Stable, key_name,
 };
-use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
 use super::strings::{self, format_command, format_op};
+use super::{Node, World};
 
 /// Formats a set of servers, such as `n1,n2,n3`.
 pub(super) fn format_members(members: Members) -> String {
@@ -28,22 +28,20 @@ pub(super) fn format_op_short(op: &Op) -> String {
 }
 
 /// Returns each server's term, using the durable term for crashed servers.
-pub(super) fn terms(world: &World) -> impl Iterator<Item = u64> {
-    world.servers().map(|node| match node.machine::<Raft>() {
+pub(super) fn terms(world: World<'_>) -> impl Iterator<Item = u64> {
+    world.servers().map(|node| match node.machine() {
         Some(raft) => raft.as_server().map_or(0, |server| server.current_term),
-        None => node.durable::<Stable>().map_or(0, |stable| stable.current_term),
+        None => node.durable().map_or(0, |stable| stable.current_term),
     })
 }
 
 // State for traces and the inspector.
 
-pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match node.machine::<Raft>() {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
         Some(Raft::Server(server)) => server_state(node, server),
         Some(Raft::Client(client)) => client_state(client),
-        None => node
-            .durable::<Stable>()
-            .map_or_else(|| json!({}), |stable| disk_state(stable, node.id.is_client())),
+        None => node.durable().map_or_else(|| json!({}), |stable| disk_state(stable, node.id.is_client())),
     };
     merge_fields([value])
 }
@@ -54,7 +52,7 @@ fn log_json(log: &Log) -> Value {
 
 /// Returns a server's state. While a forced write is pending, persistent fields come from disk and the new
 /// values are listed separately, because they are unacknowledged and a crash could undo them.
-fn server_state(node: &Node, server: &Server) -> Value {
+fn server_state(node: Node<'_>, server: &Server) -> Value {
     let DurableState { term, voted_for, log } = durable_state(node, server);
     let commit_bound = durable_commit_bound(server, &log);
     let clamp_to_durable =
@@ -70,7 +68,7 @@ fn server_state(node: &Node, server: &Server) -> Value {
         "commit": clamp_to_durable(server.commit_index),
         "applied": clamp_to_durable(server.last_applied),
     });
-    let params = node.params::<Params>().copied().unwrap_or_default();
+    let params = node.params().copied().unwrap_or_default();
     if let Value::Object(map) = &mut state {
         match server.role {
             Role::Candidate | Role::PreCandidate => {
@@ -153,7 +151,7 @@ struct DurableState {
     log: Log,
 }
 
-fn durable_state(node: &Node, server: &Server) -> DurableState {
+fn durable_state(node: Node<'_>, server: &Server) -> DurableState {
     if !is_writing(node) {
         return DurableState {
             term: server.current_term,
@@ -161,17 +159,16 @@ fn durable_state(node: &Node, server: &Server) -> DurableState {
             log: server.log.clone(),
         };
     }
-    let disk = node.durable::<Stable>().cloned().unwrap_or_default();
+    let disk = node.durable().cloned().unwrap_or_default();
     // In the variant that never persists votes, the in-memory vote applies until a crash.
-    let is_vote_volatile =
-        node.params::<Params>().is_some_and(|params| !params.is_enabled(Rule::PersistentVote));
+    let is_vote_volatile = node.params().is_some_and(|params| !params.is_enabled(Rule::PersistentVote));
     let uses_memory_vote = is_vote_volatile && disk.current_term == server.current_term;
     let voted_for = if uses_memory_vote { server.voted_for } else { disk.voted_for };
     DurableState { term: disk.current_term, voted_for, log: disk.log }
 }
 
 /// Returns whether the node has a forced write pending.
-pub(super) fn is_writing(node: &Node) -> bool {
+pub(super) fn is_writing(node: Node<'_>) -> bool {
     node.pending_writes().any(|write| write.force)
 }
 
@@ -202,22 +199,22 @@ fn disk_state(stable: &Stable, is_client: bool) -> Value {
 
 // Node appearance.
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    match node.machine::<Raft>() {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    match node.machine() {
         Some(Raft::Server(server)) => server_appearance(world, node, server, lang),
         Some(Raft::Client(client)) => client_appearance(client, lang),
-        None => node.durable::<Stable>().map_or_else(NodeAppearance::default, crashed_appearance),
+        None => node.durable().map_or_else(NodeAppearance::default, crashed_appearance),
     }
 }
 
-fn server_appearance(world: &World, node: &Node, server: &Server, lang: Lang) -> NodeAppearance {
+fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: Lang) -> NodeAppearance {
     let (role, edge) = match server.role {
         Role::Follower => (strings::FOLLOWER, Edge::Plain),
         Role::Candidate => (strings::CANDIDATE, Edge::Tentative),
         Role::PreCandidate => (strings::PRECANDIDATE, Edge::Tentative),
         Role::Leader => (strings::LEADER, Edge::Thick),
     };
-    let durable = node.durable::<Stable>().map_or(0, |stable| stable.log.last_index());
+    let durable = node.durable().map_or(0, |stable| stable.log.last_index());
     let remark = if is_non_member(world, node.id) {
         strings::NOT_A_MEMBER.get(lang).to_owned()
     } else {
@@ -241,10 +238,10 @@ fn server_appearance(world: &World, node: &Node, server: &Server, lang: Lang) ->
 
 /// Returns the voters according to the highest-term leader or, without a leader, the latest configuration on
 /// any server. Returns `None` if membership is fixed.
-pub(super) fn members(world: &World) -> Option<Members> {
-    let is_dynamic = |node: &Node| node.params::<Params>().is_some_and(Params::allows_membership_changes);
-    let servers = world.servers().filter(|node| is_dynamic(node));
-    let states = servers.filter_map(|node| node.machine::<Raft>()?.as_server());
+pub(super) fn members(world: World<'_>) -> Option<Members> {
+    let is_dynamic = |node: Node<'_>| node.params().is_some_and(Params::allows_membership_changes);
+    let servers = world.servers().filter(|node| is_dynamic(*node));
+    let states = servers.filter_map(|node| node.machine()?.as_server());
     let latest = states.max_by_key(|server| {
         let is_leader = server.role == Role::Leader;
         (is_leader, if is_leader { server.current_term } else { server.config.index })
@@ -254,10 +251,10 @@ pub(super) fn members(world: &World) -> Option<Members> {
 
 /// Returns whether no other live server counts `id` as a member. The server's own view is ignored, because it
 /// may never learn of its removal.
-fn is_non_member(world: &World, id: NodeId) -> bool {
+fn is_non_member(world: World<'_>, id: NodeId) -> bool {
     let others = world.servers().filter(|node| node.id != id);
-    let others = others.filter(|node| node.params::<Params>().is_some_and(Params::allows_membership_changes));
-    let mut states = others.filter_map(|node| node.machine::<Raft>()?.as_server()).peekable();
+    let others = others.filter(|node| node.params().is_some_and(Params::allows_membership_changes));
+    let mut states = others.filter_map(|node| node.machine()?.as_server()).peekable();
     states.peek().is_some() && states.all(|server| !server.config.voters().contains(id))
 }
 

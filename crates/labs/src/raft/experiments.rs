@@ -278,8 +278,8 @@ impl Cluster {
                 ]
             });
         let sample = self.measure(self.run(seed, 1, delayed_boots.collect()), |state, step| {
-            let (_, _, term) = elections::delivered_append_entries(step)?;
-            let is_established = elections::is_leader_established(&state.world, term);
+            let (_, _, term) = elections::delivered_append_entries(step.into())?;
+            let is_established = elections::is_leader_established((&state.world).into(), term);
             is_established.then(|| step.at_us.saturating_sub(crash_us) as f64)
         });
         if let Sample::Censored(until_us) = sample {
@@ -291,7 +291,7 @@ impl Cluster {
 
     fn first_leader(&self, seed: u64, down: u64) -> Sample {
         self.measure(self.run(seed, down, Vec::new()), |state, step| {
-            elections::election_winner(&state.world, step).map(|_| step.at_us as f64)
+            elections::election_winner((&state.world).into(), step.into()).map(|_| step.at_us as f64)
         })
     }
 
@@ -299,9 +299,9 @@ impl Cluster {
         let mut first = None;
         let sample = self.measure(self.run(seed, down, Vec::new()), |state, step| {
             if step.notes.iter().any(|note| note.name() == "became candidate") {
-                first = first.or_else(|| elections::current_term(&state.world, step.node?));
+                first = first.or_else(|| elections::current_term((&state.world).into(), step.node?));
             }
-            let (_, term) = elections::election_winner(&state.world, step)?;
+            let (_, term) = elections::election_winner((&state.world).into(), step.into())?;
             Some(f64::from(u8::from(first.is_some_and(|first| term > first))))
         });
         // A censored trial elected no leader, so its first election was split.

@@ -11,7 +11,13 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::raft::Raft;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 pub use variants::FIGURE_8;
+
+type World<'a> = TypedWorld<'a, Raft>;
+type Node<'a> = TypedNode<'a, Raft>;
+type Step<'a> = TypedStep<'a, Raft>;
 
 /// The Raft lab.
 pub static LAB: Lab = Lab {

@@ -8,89 +8,88 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
 use faultscope_framework::lab::linearizability;
 use faultscope_framework::lab::linearizability::{HistoryAdapter, KeyOperation, KeyResult};
-use faultscope_protocol::raft::{
-    Command, Config, Log, Op, Params, Raft, Reply, Role, Server, Stable, Value, key_name,
-};
-use faultscope_sim::{
-    Evidence, FnMonitor, Node, Observation, Payload, Property, PropertyKind, Status, Step, World, stable_hash,
-};
+use faultscope_protocol::raft::{Command, Config, Log, Op, Raft, Reply, Role, Server, Value, key_name};
+use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, TypedMonitor, stable_hash};
 use rpds::VectorSync;
 use serde_json::{Value as Json, json};
 
 use super::appearance::is_writing;
+use super::{Node, Step, World};
 
 pub(super) fn all() -> Vec<Property> {
-    let always = |id, monitor| Property::new(id, PropertyKind::Always, monitor).with_digest(server_digest);
+    let always = |id, monitor| {
+        Property::new(id, PropertyKind::Always, monitor).with_digest(|node| server_digest(node.into()))
+    };
     let concurrent_leaders_monitor =
-        FnMonitor::with_serializer(LeaderFlags::default(), concurrent_leaders, |flags| {
+        TypedMonitor::with_serializer(LeaderFlags::default(), concurrent_leaders, |flags| {
             flags.to_json(hash_json)
         });
     vec![
         always(
             "election-safety",
-            FnMonitor::with_serializer(Leaders::default(), election_safety, Leaders::to_json),
+            TypedMonitor::with_serializer(Leaders::default(), election_safety, Leaders::to_json),
         ),
         always(
             "one-vote-a-term",
-            FnMonitor::with_serializer(Votes::default(), one_vote_per_term, |votes| {
+            TypedMonitor::with_serializer(Votes::default(), one_vote_per_term, |votes| {
                 votes.to_json(|vote| json!(vote))
             }),
         ),
         always(
             "term-monotone",
-            FnMonitor::with_serializer(ByServer::default(), term_monotone, |terms| {
+            TypedMonitor::with_serializer(ByServer::default(), term_monotone, |terms| {
                 terms.to_json(|term| json!(term))
             }),
         ),
         always(
             "leader-append-only",
-            FnMonitor::with_serializer(LeaderLogs::default(), leader_append_only, |leader_logs| {
+            TypedMonitor::with_serializer(LeaderLogs::default(), leader_append_only, |leader_logs| {
                 leader_logs.to_json(hash_json)
             }),
         ),
         always(
             "log-matching",
-            FnMonitor::with_serializer(LogMatchingState::default(), log_matching, |state| {
+            TypedMonitor::with_serializer(LogMatchingState::default(), log_matching, |state| {
                 json!([hash_json(&state.entries), state.last_logs.to_json(hash_json)])
             }),
         ),
         always(
             "leader-completeness",
-            FnMonitor::with_serializer(CommittedEntries::default(), leader_completeness, |state| {
+            TypedMonitor::with_serializer(CommittedEntries::default(), leader_completeness, |state| {
                 json!([hash_json(&state.entries), state.leader_terms.to_json(hash_json)])
             }),
         ),
         always(
             "state-machine-safety",
-            FnMonitor::with_serializer(AppliedEntries::default(), state_machine_safety, |state| {
+            TypedMonitor::with_serializer(AppliedEntries::default(), state_machine_safety, |state| {
                 json!([hash_json(&state.entries), state.last_applied.to_json(hash_json)])
             }),
         ),
         Property::new(
             "leader-elected",
             PropertyKind::Eventually,
-            FnMonitor::boxed(LeaderLiveness::default(), leader_elected),
+            TypedMonitor::boxed(LeaderLiveness::default(), leader_elected),
         ),
         linearizability::property(HISTORY_ADAPTER),
-        Property::new("split-vote", PropertyKind::Sometimes, FnMonitor::serializable((), split_vote)),
+        Property::new("split-vote", PropertyKind::Sometimes, TypedMonitor::serializable((), split_vote)),
         Property::new("two-claim-to-lead", PropertyKind::Sometimes, concurrent_leaders_monitor)
-            .with_digest(server_digest),
+            .with_digest(|node| server_digest(node.into())),
     ]
 }
 
 /// Hashes the server state that the safety monitors read. The log contributes only its length and last entry.
-fn server_digest(node: &Node) -> u64 {
-    let Some(server) = node.machine::<Raft>().and_then(Raft::as_server) else { return 0 };
+fn server_digest(node: Node<'_>) -> u64 {
+    let Some(server) = node.machine().and_then(Raft::as_server) else { return 0 };
     let Server { role, current_term, voted_for, commit_index, last_applied, log, .. } = server;
     let end = (log.last_index(), log.get(log.last_index()));
     stable_hash(&(role, current_term, voted_for, is_writing(node), commit_index, last_applied, end))
 }
 
 /// Maps commands and replies to operations on one register per key.
-const HISTORY_ADAPTER: HistoryAdapter = HistoryAdapter { operation: key_operation, result: key_result };
+const HISTORY_ADAPTER: HistoryAdapter<Raft> = HistoryAdapter { operation: key_operation, result: key_result };
 
-fn key_operation(command: &Payload) -> Option<(String, KeyOperation)> {
-    Some(match *command.get::<Command>()? {
+fn key_operation(command: &Command) -> Option<(String, KeyOperation)> {
+    Some(match *command {
         Command::Write { key, value } => (key_name(key), KeyOperation::Write(u64::from(value))),
         Command::Read { key } => (key_name(key), KeyOperation::Read),
         Command::Add { .. } | Command::Remove { .. } | Command::Replace { .. } | Command::Enter => {
@@ -99,8 +98,8 @@ fn key_operation(command: &Payload) -> Option<(String, KeyOperation)> {
     })
 }
 
-fn key_result(reply: &Payload) -> Option<KeyResult> {
-    match *reply.get::<Reply>()? {
+fn key_result(reply: &Reply) -> Option<KeyResult> {
+    match *reply {
         Reply::Done(Value::Written) => Some(KeyResult::Written),
         Reply::Done(Value::Read(found)) => Some(KeyResult::Found(found.map(u64::from))),
         Reply::Done(Value::Members(_)) | Reply::NotLeader { .. } | Reply::Overwritten | Reply::Covered => {
@@ -149,9 +148,9 @@ impl<T: Default> ByServer<T> {
 }
 
 /// Returns the server that executed `step`, if it is up.
-fn step_server<'a>(world: &'a World, step: &Step) -> Option<(NodeId, &'a Server)> {
+fn step_server<'a>(world: World<'a>, step: Step<'_>) -> Option<(NodeId, &'a Server)> {
     let id = step.node.filter(|id| !id.is_client())?;
-    Some((id, world.node(id)?.machine::<Raft>()?.as_server()?))
+    Some((id, world.node(id)?.machine()?.as_server()?))
 }
 
 fn triggered(evidence: &[(&'static str, String)]) -> Observation {
@@ -170,7 +169,7 @@ impl Leaders {
     }
 }
 
-fn election_safety(leaders: &mut Leaders, world: &World, step: &Step) -> Observation {
+fn election_safety(leaders: &mut Leaders, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, server)) = step_server(world, step).filter(|(_, server)| server.role == Role::Leader)
     else {
         return Observation::NotApplicable;
@@ -192,7 +191,7 @@ fn election_safety(leaders: &mut Leaders, world: &World, step: &Step) -> Observa
 /// The latest term in which each server voted, and its vote.
 type Votes = ByServer<(u64, Option<NodeId>)>;
 
-fn one_vote_per_term(votes: &mut Votes, world: &World, step: &Step) -> Observation {
+fn one_vote_per_term(votes: &mut Votes, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
     // A vote counts only once it is durable. Until then it has not been sent, and a crash may undo it.
     if world.node(id).is_none_or(is_writing) {
@@ -216,7 +215,7 @@ fn one_vote_per_term(votes: &mut Votes, world: &World, step: &Step) -> Observati
     }
 }
 
-fn term_monotone(terms: &mut ByServer<u64>, world: &World, step: &Step) -> Observation {
+fn term_monotone(terms: &mut ByServer<u64>, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
     let recorded = terms.get_or_default(id);
     if server.current_term < *recorded {
@@ -236,7 +235,7 @@ fn term_monotone(terms: &mut ByServer<u64>, world: &World, step: &Step) -> Obser
 /// The term and log of each server when last observed as leader.
 type LeaderLogs = ByServer<(u64, Log)>;
 
-fn leader_append_only(leader_logs: &mut LeaderLogs, world: &World, step: &Step) -> Observation {
+fn leader_append_only(leader_logs: &mut LeaderLogs, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
     if server.role != Role::Leader {
         return Observation::NotApplicable;
@@ -274,7 +273,7 @@ struct LogMatchingState {
 
 /// Checks that index and term determine an entry and its prefix, across all logs at all times. By induction,
 /// it suffices to compare each entry and the term before it.
-fn log_matching(state: &mut LogMatchingState, world: &World, step: &Step) -> Observation {
+fn log_matching(state: &mut LogMatchingState, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
     let previous = state.last_logs.get_or_default(id);
     let mut index = server.log.last_index();
@@ -315,7 +314,7 @@ struct CommittedEntries {
     leader_terms: ByServer<u64>,
 }
 
-fn leader_completeness(state: &mut CommittedEntries, world: &World, step: &Step) -> Observation {
+fn leader_completeness(state: &mut CommittedEntries, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, server)) = step_server(world, step).filter(|(_, server)| server.role == Role::Leader)
     else {
         return Observation::NotApplicable;
@@ -355,7 +354,7 @@ struct AppliedEntries {
     last_applied: ByServer<u64>,
 }
 
-fn state_machine_safety(state: &mut AppliedEntries, world: &World, step: &Step) -> Observation {
+fn state_machine_safety(state: &mut AppliedEntries, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
     let last_applied = *state.last_applied.get_or_default(id);
     let from = if server.last_applied < last_applied { 0 } else { last_applied };
@@ -399,7 +398,7 @@ impl Hash for LeaderLiveness {
 
 /// Holds while a running majority follows one running leader in its term. If clients can remove the leader,
 /// occasional elections are expected, and only a long leaderless period counts against the property.
-fn leader_elected(state: &mut LeaderLiveness, world: &World, step: &Step) -> Observation {
+fn leader_elected(state: &mut LeaderLiveness, world: World<'_>, step: Step<'_>) -> Observation {
     if step.action.is_some() {
         // An action may have changed any server.
         state.has_leader = None;
@@ -424,8 +423,8 @@ fn leader_elected(state: &mut LeaderLiveness, world: &World, step: &Step) -> Obs
 
 /// Returns the tolerated leaderless time: ten election timeouts if clients can remove the leader, otherwise
 /// 0.
-fn handover_grace_us(node: &Node) -> u64 {
-    let params = node.params::<Params>().filter(|params| params.allows_membership_changes());
+fn handover_grace_us(node: Node<'_>) -> u64 {
+    let params = node.params().filter(|params| params.allows_membership_changes());
     params.map_or(0, |params| params.election_timeout_us.1.saturating_mul(10))
 }
 
@@ -433,13 +432,13 @@ fn handover_grace_us(node: &Node) -> u64 {
 type ServerSummary = (Role, u64, Option<NodeId>, Config);
 
 /// Returns a server's summary, or `None` if it is not running.
-fn server_summary(node: &Node) -> Option<ServerSummary> {
-    let server = node.machine::<Raft>().filter(|_| node.status == Status::Up)?.as_server()?;
+fn server_summary(node: Node<'_>) -> Option<ServerSummary> {
+    let server = node.machine().filter(|_| node.status == Status::Up)?.as_server()?;
     Some((server.role, server.current_term, server.leader_id, server.config))
 }
 
 /// Returns whether some leader is followed by a majority of its configuration.
-fn has_established_leader(world: &World) -> bool {
+fn has_established_leader(world: World<'_>) -> bool {
     let follows = |server: NodeId, leader: NodeId, leader_term: u64| {
         let summary = world.node(server).and_then(server_summary);
         summary.is_some_and(|(_, term, leader_id, _)| term == leader_term && leader_id == Some(leader))
@@ -452,14 +451,14 @@ fn has_established_leader(world: &World) -> bool {
 
 /// Triggers when a term has at least two candidates and no server can still win a majority. Live servers that
 /// have not voted count as potential votes; crashed ones do not.
-fn split_vote(_: &mut (), world: &World, step: &Step) -> Observation {
+fn split_vote(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     // The election is over if the server knows a leader.
     let Some((_, server)) = step_server(world, step).filter(|(_, server)| server.leader_id.is_none()) else {
         return Observation::NotApplicable;
     };
     let term = server.current_term;
-    let is_candidate = |node: &&Node| {
-        let server = node.machine::<Raft>().and_then(Raft::as_server);
+    let is_candidate = |node: &Node<'_>| {
+        let server = node.machine().and_then(Raft::as_server);
         server.is_some_and(|server| server.role == Role::Candidate && server.current_term == term)
     };
     let mut candidates = world.servers().filter(is_candidate).map(|node| node.id);
@@ -477,10 +476,10 @@ fn split_vote(_: &mut (), world: &World, step: &Step) -> Observation {
 }
 
 /// Returns whether `voter` has voted for `candidate` in `term`, or still can.
-fn may_vote_for(voter: &Node, candidate: NodeId, term: u64) -> bool {
-    let (voter_term, vote, is_up) = match voter.machine::<Raft>().and_then(Raft::as_server) {
+fn may_vote_for(voter: Node<'_>, candidate: NodeId, term: u64) -> bool {
+    let (voter_term, vote, is_up) = match voter.machine().and_then(Raft::as_server) {
         Some(server) => (server.current_term, server.voted_for, true),
-        None => match voter.durable::<Stable>() {
+        None => match voter.durable() {
             Some(stable) => (stable.current_term, stable.voted_for, false),
             None => return false,
         },
@@ -494,7 +493,7 @@ type LeaderFlags = ByServer<bool>;
 
 /// Triggers when two servers consider themselves leader at once. This is safe and expected if their terms
 /// differ.
-fn concurrent_leaders(flags: &mut LeaderFlags, world: &World, step: &Step) -> Observation {
+fn concurrent_leaders(flags: &mut LeaderFlags, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node.filter(|id| !id.is_client()) else { return Observation::NotApplicable };
     let is_leader = step_server(world, step).is_some_and(|(_, server)| server.role == Role::Leader);
     let is_new = std::mem::replace(flags.get_or_default(id), is_leader) != is_leader;
@@ -507,9 +506,9 @@ fn concurrent_leaders(flags: &mut LeaderFlags, world: &World, step: &Step) -> Ob
     })
 }
 
-fn other_leader(world: &World, id: NodeId) -> Option<NodeId> {
-    let is_other_leader = |node: &&Node| {
-        let server = node.machine::<Raft>().and_then(Raft::as_server);
+fn other_leader(world: World<'_>, id: NodeId) -> Option<NodeId> {
+    let is_other_leader = |node: &Node<'_>| {
+        let server = node.machine().and_then(Raft::as_server);
         node.id != id && server.is_some_and(|server| server.role == Role::Leader)
     };
     world.servers().find(is_other_leader).map(|node| node.id)

@@ -4,18 +4,18 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::request_liveness;
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_protocol::raft::{Command, Config, Log, Params, Raft, Role, Server, Stable};
-use faultscope_sim::{Node, PendingCommand, Status, World};
+use faultscope_protocol::raft::{Command, Config, Log, Params, Raft, Role, Server};
+use faultscope_sim::Status;
 
-use super::strings;
+use super::{Node, World, strings};
 
 /// Returns the cluster's reason for the stall, or `None` if the cause lies with the requester.
-pub(super) fn diagnose(world: &World) -> Option<StallReason> {
+pub(super) fn diagnose(world: World<'_>) -> Option<StallReason> {
     let leader = leader(world);
     if let Some(reason) = leader.and_then(|(_, server)| blocked_by_old_term(world, server)) {
         return Some(reason);
     }
-    let Some((requester, _)) = request_liveness::oldest_request(world) else { return lost_command(world) };
+    let Some((requester, _)) = request_liveness::oldest_request(&world) else { return lost_command(world) };
     let Some((id, server)) = leader else { return Some(explain_no_leader(world)) };
     isolated_leader(world, id, server)
         .or_else(|| timeout_too_short(world))
@@ -24,7 +24,7 @@ pub(super) fn diagnose(world: &World) -> Option<StallReason> {
 
 /// Detects a requester that is partitioned from, or no longer a member of, a healthy cluster.
 fn excluded_requester(
-    world: &World,
+    world: World<'_>,
     requester: NodeId,
     leader: NodeId,
     server: &Server,
@@ -44,23 +44,23 @@ fn excluded_requester(
 }
 
 /// Returns the running leader with the highest term.
-fn leader(world: &World) -> Option<(NodeId, &Server)> {
+fn leader(world: World<'_>) -> Option<(NodeId, &Server)> {
     let leaders = running_servers(world).filter(|(_, server)| server.role == Role::Leader);
     leaders.max_by_key(|(_, server)| server.current_term)
 }
 
-fn running_servers(world: &World) -> impl Iterator<Item = (NodeId, &Server)> {
+fn running_servers(world: World<'_>) -> impl Iterator<Item = (NodeId, &Server)> {
     let up = world.servers().filter(|node| node.status == Status::Up);
-    up.filter_map(|node| Some((node.id, node.machine::<Raft>()?.as_server()?)))
+    up.filter_map(|node| Some((node.id, node.machine()?.as_server()?)))
 }
 
-fn is_up(world: &World, id: NodeId) -> bool {
+fn is_up(world: World<'_>, id: NodeId) -> bool {
     world.node(id).is_some_and(|node| node.status == Status::Up)
 }
 
 /// Detects a pending command that is on a majority in an old-term entry, while the leader has no entry from
-/// its own term (§5.4.2).
-fn blocked_by_old_term(world: &World, leader: &Server) -> Option<StallReason> {
+/// its own term (5.4.2).
+fn blocked_by_old_term(world: World<'_>, leader: &Server) -> Option<StallReason> {
     let blocked_index =
         leader.blocked_commit_index().filter(|_| leader.log.last_term() < leader.current_term)?;
     let is_blocked = |index: &u64| *index > leader.commit_index && *index <= blocked_index;
@@ -79,10 +79,10 @@ fn find_command(log: &Log, server: NodeId, op: u64) -> Option<u64> {
 }
 
 /// Detects a write that is in no log after the server that received it crashed.
-fn lost_command(world: &World) -> Option<StallReason> {
-    let is_write = |pending: &PendingCommand| matches!(pending.body.get(), Some(Command::Write { .. }));
-    let (op, pending) = world.pending_commands().find(|(_, pending)| is_write(pending))?;
-    let lacks = |node: &Node| match (node.machine::<Raft>(), node.durable::<Stable>()) {
+fn lost_command(world: World<'_>) -> Option<StallReason> {
+    let (op, pending) =
+        world.pending_commands().find(|(_, pending)| matches!(pending.body, Command::Write { .. }))?;
+    let lacks = |node: Node<'_>| match (node.machine(), node.durable()) {
         (Some(Raft::Server(server)), _) => lacks_command(&server.log, pending.node, op),
         (None, Some(stable)) => lacks_command(&stable.log, pending.node, op),
         _ => true,
@@ -102,7 +102,7 @@ fn lacks_command(log: &Log, server: NodeId, op: u64) -> bool {
 }
 
 /// Detects that no majority of servers is running.
-fn majority_down(world: &World, config: &Config) -> Option<StallReason> {
+fn majority_down(world: World<'_>, config: &Config) -> Option<StallReason> {
     let voters = config.voters();
     let up = voters.iter().filter(|&server| is_up(world, server)).count();
     let text = strings::TOO_FEW;
@@ -111,7 +111,7 @@ fn majority_down(world: &World, config: &Config) -> Option<StallReason> {
 }
 
 /// Detects a leader that lacks two-way contact with a majority.
-fn isolated_leader(world: &World, leader: NodeId, server: &Server) -> Option<StallReason> {
+fn isolated_leader(world: World<'_>, leader: NodeId, server: &Server) -> Option<StallReason> {
     let can_reach =
         |from: NodeId, to: NodeId| from == to || is_up(world, to) && !world.is_partitioned(from, to);
     let text = if !server.config.is_majority(|other| can_reach(leader, other)) {
@@ -125,7 +125,7 @@ fn isolated_leader(world: &World, leader: NodeId, server: &Server) -> Option<Sta
 }
 
 /// Explains why there is no leader.
-fn explain_no_leader(world: &World) -> StallReason {
+fn explain_no_leader(world: World<'_>) -> StallReason {
     let newest = running_servers(world).map(|(_, server)| server.config).max_by_key(|config| config.index);
     let can_win = |id: NodeId, config: &Config| {
         let reaches = |other: NodeId| {
@@ -135,7 +135,7 @@ fn explain_no_leader(world: &World) -> StallReason {
     };
     let is_split = !running_servers(world).any(|(id, server)| can_win(id, &server.config));
     let wiped = world.servers().find(|node| node.has_lost_disk());
-    let params = world.servers().find_map(Node::params::<Params>);
+    let params = world.servers().find_map(Node::params);
     if let Some(reason) = newest.and_then(|config| majority_down(world, &config)) {
         reason
     } else if is_split {
@@ -154,8 +154,8 @@ fn explain_no_leader(world: &World) -> StallReason {
 }
 
 /// Detects an election timeout that can expire within one round trip at the current latency.
-fn timeout_too_short(world: &World) -> Option<StallReason> {
-    let params = world.servers().find_map(Node::params::<Params>)?;
+fn timeout_too_short(world: World<'_>) -> Option<StallReason> {
+    let params = world.servers().find_map(Node::params)?;
     let timeout_us = params.election_timeout_us.0;
     let one_way_us = world.network().latency.range_us.end.saturating_add(world.config().disk.force_us.end);
     let round_trip_us = one_way_us.saturating_mul(2);

@@ -122,16 +122,16 @@ fn with_unequal_logs_two_of_four_survivors_are_electable() {
         session.play_ahead(3_000_000, 100_000);
         let (mut first, mut first_contact_us) = (None, std::collections::BTreeMap::new());
         session.run().replay(1, session.len(), |state, step| {
-            first = first.or_else(|| elections::election_winner(&state.world, step));
-            if let Some((node, leader, term)) = elections::delivered_append_entries(step) {
+            first = first.or_else(|| elections::election_winner((&state.world).into(), step.into()));
+            if let Some((node, leader, term)) = elections::delivered_append_entries(step.into()) {
                 assert!(first.is_some_and(|(elected, first)| leader == elected || term > first));
                 first_contact_us.entry(node).or_insert(step.at_us);
             }
         });
         let (winner, term) = first.expect("a server should win an election");
         // Another server may have won a later term since.
-        let (_, last) =
-            elections::leader(&session.run().head().world).expect("the cluster should have a leader");
+        let (_, last) = elections::leader((&session.run().head().world).into())
+            .expect("the cluster should have a leader");
         assert!(term >= 2 && last >= term && first_contact_us.len() >= 3, "{first_contact_us:?}");
         winners.insert(winner.number());
     }

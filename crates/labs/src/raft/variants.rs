@@ -5,26 +5,23 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, SettingValue, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::raft::{Command, MembershipMode, Params, Raft, ReadMode, Rule};
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, argument, command, setting, variant};
-use super::{appearance, properties, stall};
+use super::{Node, World, appearance, properties, stall};
 
-/// A variant of the Raft lab.
-pub(super) struct RaftVariant {
-    info: &'static VariantInfo,
+/// The model of the Raft lab.
+pub(super) struct RaftModel {
     /// The base parameters, which select the extensions.
     base: Params,
-    /// Overrides of the default settings, in run spec syntax.
-    preset: &'static str,
 }
 
 const PRE_VOTE: Params = Params { pre_vote: true, ..Params::PAPER };
@@ -37,13 +34,13 @@ const ASSUMPTIONS: Assumptions = Assumptions {
     other: &[strings::DISKS_KEEP, strings::NO_FALSE_MESSAGES],
 };
 
-/// The timing requirement (§5.6), needed for stable leadership but not for safety.
+/// The timing requirement (5.6), needed for stable leadership but not for safety.
 const TIMING: SettingConstraint = SettingConstraint {
     description: strings::TIMING,
     holds: |settings| settings.range("election_timeout_us").0 > settings.round_trip_us(),
 };
 
-/// The safety properties of Figure 3, two supporting invariants, election liveness and linearizability (§8).
+/// The safety properties of Figure 3, two supporting invariants, election liveness and linearizability (8).
 const GUARANTEES: &[&str] = &[
     "election-safety",
     "leader-append-only",
@@ -56,19 +53,22 @@ const GUARANTEES: &[&str] = &[
     "linearizable",
 ];
 
-pub(super) static BASIC: RaftVariant =
-    RaftVariant { info: &variant::BASIC.correct(ASSUMPTIONS, GUARANTEES), base: Params::PAPER, preset: "" };
-
-pub(super) static CHECK_QUORUM: RaftVariant = RaftVariant {
-    info: &variant::CHECK_QUORUM.correct(ASSUMPTIONS, GUARANTEES),
-    base: Params { check_quorum: true, ..Params::PAPER },
+pub(super) static BASIC: VariantRow<RaftModel> = VariantRow {
+    info: &variant::BASIC.correct(ASSUMPTIONS, GUARANTEES),
     preset: "",
+    model: RaftModel { base: Params::PAPER },
 };
 
-pub(super) static CHECK_QUORUM_PREVOTE: RaftVariant = RaftVariant {
-    info: &variant::CHECK_QUORUM_PREVOTE.correct(ASSUMPTIONS, GUARANTEES),
-    base: Params { check_quorum: true, ..PRE_VOTE },
+pub(super) static CHECK_QUORUM: VariantRow<RaftModel> = VariantRow {
+    info: &variant::CHECK_QUORUM.correct(ASSUMPTIONS, GUARANTEES),
     preset: "",
+    model: RaftModel { base: Params { check_quorum: true, ..Params::PAPER } },
+};
+
+pub(super) static CHECK_QUORUM_PREVOTE: VariantRow<RaftModel> = VariantRow {
+    info: &variant::CHECK_QUORUM_PREVOTE.correct(ASSUMPTIONS, GUARANTEES),
+    preset: "",
+    model: RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } },
 };
 
 /// The run spec for Figure 8 of the paper. The paper's terms 2, 3, 4 and 5 appear as 1, 2, 3 and 5.
@@ -123,79 +123,83 @@ pub(super) const DISJOINT_MAJORITIES_RUN: &str = "raft:eager-membership;r1;s1;se
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &BASIC,
-    &RaftVariant { info: &variant::PREVOTE.correct(ASSUMPTIONS, GUARANTEES), base: PRE_VOTE, preset: "" },
+    &VariantRow {
+        info: &variant::PREVOTE.correct(ASSUMPTIONS, GUARANTEES),
+        preset: "",
+        model: RaftModel { base: PRE_VOTE },
+    },
     &CHECK_QUORUM,
     &CHECK_QUORUM_PREVOTE,
-    &RaftVariant {
+    &VariantRow {
         info: &variant::SNAPSHOT.correct(ASSUMPTIONS, GUARANTEES),
-        base: Params::PAPER,
         preset: "snapshot_after=8",
+        model: RaftModel { base: Params::PAPER },
     },
-    &RaftVariant {
+    &VariantRow {
         info: &variant::READ_INDEX.correct(ASSUMPTIONS, GUARANTEES),
-        base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER },
         preset: "",
+        model: RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } },
     },
-    &RaftVariant {
+    &VariantRow {
         info: &variant::LEASE.correct(LEASE_ASSUMPTIONS, GUARANTEES),
-        base: Params { reads: ReadMode::Lease, ..Params::PAPER },
         preset: "",
+        model: RaftModel { base: Params { reads: ReadMode::Lease, ..Params::PAPER } },
     },
-    &RaftVariant {
+    &VariantRow {
         info: &variant::MEMBERSHIP.correct(ASSUMPTIONS, GUARANTEES),
-        base: SINGLE_SERVER_CHANGES,
         preset: "",
+        model: RaftModel { base: SINGLE_SERVER_CHANGES },
     },
-    &RaftVariant {
+    &VariantRow {
         info: &variant::MEMBERSHIP_JOINT.correct(ASSUMPTIONS, GUARANTEES),
-        base: Params { changes: MembershipMode::Joint, ..PRE_VOTE },
         preset: "",
+        model: RaftModel { base: Params { changes: MembershipMode::Joint, ..PRE_VOTE } },
     },
-    &RaftVariant {
+    &VariantRow {
         info: &variant::COMMIT_BY_COUNTING.naive(
             FIGURE_8,
             ASSUMPTIONS,
             &["leader-completeness", "state-machine-safety"],
         ),
-        base: Params::PAPER,
         preset: "without=leaders-4",
+        model: RaftModel { base: Params::PAPER },
     },
-    &RaftVariant {
+    &VariantRow {
         info: &variant::FORGET_VOTE.naive(
             TWO_LEADERS_RUN,
             ASSUMPTIONS,
             &["election-safety", "one-vote-a-term", "log-matching", "state-machine-safety"],
         ),
-        base: Params::PAPER,
         preset: "without=persistent-vote",
+        model: RaftModel { base: Params::PAPER },
     },
-    &RaftVariant {
+    &VariantRow {
         info: &variant::NO_LOG_CHECK.naive(
             STALE_CANDIDATE_RUN,
             ASSUMPTIONS,
             &["leader-completeness", "state-machine-safety"],
         ),
-        base: Params::PAPER,
         preset: "without=up-to-date",
+        model: RaftModel { base: Params::PAPER },
     },
-    &RaftVariant {
+    &VariantRow {
         info: &variant::FIXED_TIMEOUT.naive("raft:fixed-timeout;r1;s1", ASSUMPTIONS, &["leader-elected"]),
-        base: Params::PAPER,
         preset: "without=random-timeout;latency_us=10000-10000;clients=0",
+        model: RaftModel { base: Params::PAPER },
     },
-    &RaftVariant {
+    &VariantRow {
         info: &variant::LOCAL_READ.naive(STALE_READ_RUN, ASSUMPTIONS, &["linearizable"]),
-        base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER },
         preset: "without=read",
+        model: RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } },
     },
-    &RaftVariant {
+    &VariantRow {
         info: &variant::EAGER_MEMBERSHIP.naive(
             DISJOINT_MAJORITIES_RUN,
             ASSUMPTIONS,
             &["leader-completeness", "state-machine-safety"],
         ),
-        base: SINGLE_SERVER_CHANGES,
         preset: "without=config-own-term",
+        model: RaftModel { base: SINGLE_SERVER_CHANGES },
     },
 ];
 
@@ -275,7 +279,7 @@ fn next_change(params: &Params, number: u64) -> Command {
     }
 }
 
-impl RaftVariant {
+impl RaftModel {
     /// Returns the settings of this variant's extensions.
     fn extension_settings(&self) -> Vec<Setting> {
         let mut settings = Vec::new();
@@ -292,10 +296,12 @@ impl RaftVariant {
     }
 }
 
-impl Variant for RaftVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.info
-    }
+impl LabModel for RaftModel {
+    type Machine = Raft;
+
+    const FORMATTERS: Formatters<Raft> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Raft> = appearance::state;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -312,7 +318,7 @@ impl Variant for RaftVariant {
         settings.push(setting::STARTING_LOGS.choice());
         settings.push(disabled_rules_setting(Rule::SWITCHABLE));
         settings.extend(engine_settings((8_000, 15_000), (1_000, 2_000)));
-        preset(settings, self.preset)
+        settings
     }
 
     fn commands(&self) -> &'static [CommandSchema] {
@@ -323,7 +329,7 @@ impl Variant for RaftVariant {
         }
     }
 
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Raft> {
         let servers = settings.number("servers") as u16;
         let clients = settings.number("clients") as u16;
         let optional = |key: &str| match settings.get(key) {
@@ -343,7 +349,7 @@ impl Variant for RaftVariant {
             change_among: servers,
             ..self.base
         };
-        let factory = TypedFactory::<Raft> {
+        let factory = TypedFactory {
             params: Arc::new(params),
             workload: (clients > 0).then(|| settings.workload(300_000..400_000, u64::MAX, next_command)),
             parse_command: match self.base.changes {
@@ -373,11 +379,11 @@ impl Variant for RaftVariant {
         settings.range("election_timeout_us").1.saturating_mul(10)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         const { &[TIMING] }
     }
 
-    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         stall::diagnose(world)
     }
 
@@ -385,23 +391,17 @@ impl Variant for RaftVariant {
         properties::all()
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        appearance::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         let members = appearance::members(world);
         let is_voter = |id: &NodeId| members.is_none_or(|members| members.contains(*id));
         all_pairs(world.servers().map(|node| node.id).filter(is_voter))
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         appearance::terms(world).max().unwrap_or(0)
     }
 

@@ -4,13 +4,12 @@
 use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::recovery::{Bank, Branch, BranchStorage, Checkpoint, Client, Order};
-use faultscope_sim::{Node, World};
 
 use super::state::{format_checkpoint, format_event, phase, storage};
-use super::strings;
+use super::{Node, World, strings};
 
-pub(super) fn appearance(node: &Node, lang: Lang) -> NodeAppearance {
-    match node.machine::<Bank>() {
+pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
+    match node.machine() {
         Some(Bank::Client(client)) => client_appearance(client, lang),
         Some(Bank::Branch(branch)) => branch_appearance(node, branch, lang),
         None => storage(node).map(storage_appearance).unwrap_or_default(),
@@ -36,7 +35,7 @@ fn checkpoint_cell(checkpoint: &Checkpoint, is_tentative: bool) -> Cell {
     Cell { label: format_checkpoint(checkpoint), epoch: u64::from(checkpoint.number), is_tentative }
 }
 
-fn branch_appearance(node: &Node, branch: &Branch, lang: Lang) -> NodeAppearance {
+fn branch_appearance(node: Node<'_>, branch: &Branch, lang: Lang) -> NodeAppearance {
     let (edge, remark) = match phase(node, branch) {
         "recording" => (Edge::Tentative, strings::RECORDS.get(lang)),
         "silent" => (Edge::Tentative, strings::SILENT.get(lang)),
@@ -71,7 +70,7 @@ fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
 }
 
 /// Returns the number of the newest permanent checkpoint.
-pub(super) fn timeline_epoch(world: &World) -> u64 {
+pub(super) fn timeline_epoch(world: World<'_>) -> u64 {
     world.servers().filter_map(storage).map(|saved| u64::from(saved.recovery_line)).max().unwrap_or(0)
 }
 

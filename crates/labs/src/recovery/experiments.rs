@@ -9,8 +9,9 @@ use faultscope_framework::lab::experiment::{
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::recovery::{Message, Note};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Payload, ScheduledAction, StepKind};
+use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, StepKind};
 
+use super::Step;
 use super::variants::COORDINATED;
 
 mod words {
@@ -155,7 +156,7 @@ fn wasted_fraction(seed: u64, interval_us: u64, cost_us: u64, mtbf_us: u64) -> S
         if step.node != Some(n2) {
             return;
         }
-        match step.body.as_ref().and_then(Payload::get::<Message>) {
+        match Step::from(step).message_body() {
             Some(&Message::TakeCheckpoint { number }) if !taken_us.contains_key(&number) => {
                 taken_us.insert(number, step.at_us);
                 blocked_since_us = Some(step.at_us);
@@ -168,7 +169,7 @@ fn wasted_fraction(seed: u64, interval_us: u64, cost_us: u64, mtbf_us: u64) -> S
         if step.kind == StepKind::Crash {
             (crashed_us, blocked_since_us) = (step.at_us, None);
         }
-        if let Some(Note::WentBack { number, .. }) = step.notes.iter().find_map(Payload::get) {
+        if let Some(Note::WentBack { number, .. }) = Step::from(step).notes().next() {
             wasted_us += crashed_us - taken_us.get(number).copied().unwrap_or(0);
         }
     });

@@ -13,6 +13,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::recovery::Bank;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Bank>;
+type Node<'a> = TypedNode<'a, Bank>;
+type Step<'a> = TypedStep<'a, Bank>;
 
 /// The recovery lab.
 pub static LAB: Lab = Lab {

@@ -4,31 +4,30 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::recovery::{
-    Account, BranchStorage, CheckpointMethod, Message, OPENING_BALANCE, Params, Reply, Stable,
+    Account, BranchStorage, CheckpointMethod, Message, OPENING_BALANCE, Reply,
 };
-use faultscope_sim::{
-    Evidence, FnMonitor, Node, Observation, Payload, Property, PropertyKind, Step, StepKind, World,
-};
+use faultscope_sim::{Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{branch, recoverable_account};
+use super::{Node, Step, World};
 
 /// Returns the properties shared by all variants.
 pub(super) fn all() -> Vec<Property> {
     vec![
-        Property::new("cut-consistent", PropertyKind::Always, FnMonitor::boxed(0, cut_consistent)),
-        Property::new("money-conserved", PropertyKind::Always, FnMonitor::boxed(0, money_conserved)),
-        Property::new("no-orphan", PropertyKind::Always, FnMonitor::boxed((), no_orphan)),
+        Property::new("cut-consistent", PropertyKind::Always, TypedMonitor::boxed(0, cut_consistent)),
+        Property::new("money-conserved", PropertyKind::Always, TypedMonitor::boxed(0, money_conserved)),
+        Property::new("no-orphan", PropertyKind::Always, TypedMonitor::boxed((), no_orphan)),
         Property::new(
             "permanent-kept",
             PropertyKind::Always,
-            FnMonitor::boxed(VecMap::new(), permanent_kept),
+            TypedMonitor::boxed(VecMap::new(), permanent_kept),
         ),
-        Property::new("answers-kept", PropertyKind::Always, FnMonitor::boxed(VecMap::new(), answers_kept)),
-        Property::new("money-moving", PropertyKind::Sometimes, FnMonitor::boxed(0, money_in_flight)),
+        Property::new("answers-kept", PropertyKind::Always, TypedMonitor::boxed(VecMap::new(), answers_kept)),
+        Property::new("money-moving", PropertyKind::Sometimes, TypedMonitor::boxed(0, money_in_flight)),
         Property::new(
             "others-go-back",
             PropertyKind::Sometimes,
-            FnMonitor::boxed(VecMap::new(), cascading_rollback),
+            TypedMonitor::boxed(VecMap::new(), cascading_rollback),
         ),
     ]
 }
@@ -45,17 +44,17 @@ struct GlobalCheckpoint {
     in_flight: u64,
 }
 
-fn durable_storage(node: &Node) -> Option<&BranchStorage> {
-    node.durable::<Stable>().map(|stable| &stable.saved).filter(|saved| !saved.checkpoints.is_empty())
+fn durable_storage(node: Node<'_>) -> Option<&BranchStorage> {
+    node.durable().map(|stable| &stable.saved).filter(|saved| !saved.checkpoints.is_empty())
 }
 
 /// Returns the cut that `step` made durable, if any.
 ///
 /// With coordination this is a new permanent checkpoint; otherwise it is the state from which each branch
 /// would recover. `line` is the number of the last checkpoint examined.
-fn completed_cut(line: &mut u32, world: &World, step: &Step) -> Option<GlobalCheckpoint> {
+fn completed_cut(line: &mut u32, world: World<'_>, step: Step<'_>) -> Option<GlobalCheckpoint> {
     let node = step.node.filter(|id| step.kind == StepKind::Durable && !id.is_client())?;
-    let params = world.node(node)?.params::<Params>()?;
+    let params = world.node(node)?.params()?;
     let mut accounts = Vec::new();
     if !params.is_coordinated() {
         for server in world.servers() {
@@ -97,7 +96,7 @@ fn channel_totals(accounts: &[(NodeId, Account)]) -> impl Iterator<Item = (NodeI
 }
 
 /// Checks that no cut records a transfer as received but not as sent.
-fn cut_consistent(line: &mut u32, world: &World, step: &Step) -> Observation {
+fn cut_consistent(line: &mut u32, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(cut) = completed_cut(line, world, step) else { return Observation::NotApplicable };
     match channel_totals(&cut.accounts).find(|(_, _, sent, received)| received > sent) {
         Some((from, to, sent, received)) => {
@@ -108,7 +107,7 @@ fn cut_consistent(line: &mut u32, world: &World, step: &Step) -> Observation {
 }
 
 /// Checks that a cut's balances, in-flight transfers and withdrawals sum to the initial total.
-fn money_conserved(line: &mut u32, world: &World, step: &Step) -> Observation {
+fn money_conserved(line: &mut u32, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(cut) = completed_cut(line, world, step) else { return Observation::NotApplicable };
     let saved = |(_, account): &(NodeId, Account)| u64::from(account.balance) + u64::from(account.paid_out);
     let sum = cut.accounts.iter().map(saved).sum::<u64>() + cut.in_flight;
@@ -122,7 +121,7 @@ fn money_conserved(line: &mut u32, world: &World, step: &Step) -> Observation {
 
 /// Checks that a branch which knows a peer's current incarnation has not received more than that peer has
 /// sent.
-fn no_orphan((): &mut (), world: &World, step: &Step) -> Observation {
+fn no_orphan((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node.filter(|id| !id.is_client()) else { return Observation::NotApplicable };
     let Some(receiver) = world.node(id).and_then(branch) else { return Observation::NotApplicable };
     for other in world.servers().filter(|other| other.id != id) {
@@ -134,7 +133,7 @@ fn no_orphan((): &mut (), world: &World, step: &Step) -> Observation {
             return triggered(&[("node", &id), ("from", &other.id), ("amount", &(received - sent))]);
         }
     }
-    let message = step.body.as_ref().and_then(Payload::get::<Message>);
+    let message = step.message_body();
     if matches!(message, Some(Message::Money { .. })) {
         Observation::Held
     } else {
@@ -143,7 +142,7 @@ fn no_orphan((): &mut (), world: &World, step: &Step) -> Observation {
 }
 
 /// Checks that no branch rolls back past a durable permanent checkpoint.
-fn permanent_kept(lines: &mut VecMap<NodeId, u32>, world: &World, step: &Step) -> Observation {
+fn permanent_kept(lines: &mut VecMap<NodeId, u32>, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(node) = step.node.filter(|id| !id.is_client()).and_then(|id| world.node(id)) else {
         return Observation::NotApplicable;
     };
@@ -161,8 +160,12 @@ fn permanent_kept(lines: &mut VecMap<NodeId, u32>, world: &World, step: &Step) -
 }
 
 /// Checks that a branch never forgets an order that it answered, which would allow double spending.
-fn answers_kept(answered: &mut VecMap<(NodeId, NodeId), u32>, world: &World, step: &Step) -> Observation {
-    let reply = step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(Payload::get::<Reply>);
+fn answers_kept(
+    answered: &mut VecMap<(NodeId, NodeId), u32>,
+    world: World<'_>,
+    step: Step<'_>,
+) -> Observation {
+    let reply = step.reply();
     if let (Some(Reply::Done { branch, number }), Some(client)) = (reply, step.node) {
         answered.insert((*branch, client), *number);
     }
@@ -185,7 +188,7 @@ fn answers_kept(answered: &mut VecMap<(NodeId, NodeId), u32>, world: &World, ste
 }
 
 /// Triggers when a cut contains money in flight.
-fn money_in_flight(line: &mut u32, world: &World, step: &Step) -> Observation {
+fn money_in_flight(line: &mut u32, world: World<'_>, step: Step<'_>) -> Observation {
     match completed_cut(line, world, step) {
         Some(cut) if cut.in_flight > 0 => triggered(&[("amount", &cut.in_flight)]),
         _ => Observation::NotApplicable,
@@ -193,7 +196,11 @@ fn money_in_flight(line: &mut u32, world: &World, step: &Step) -> Observation {
 }
 
 /// Triggers when a branch rolls back without having crashed.
-fn cascading_rollback(incarnations: &mut VecMap<NodeId, u32>, world: &World, step: &Step) -> Observation {
+fn cascading_rollback(
+    incarnations: &mut VecMap<NodeId, u32>,
+    world: World<'_>,
+    step: Step<'_>,
+) -> Observation {
     let Some(node) = step.node.and_then(|id| world.node(id)) else { return Observation::NotApplicable };
     let Some(incarnation) = branch(node).map(|branch| branch.saved.incarnation) else {
         return Observation::NotApplicable;

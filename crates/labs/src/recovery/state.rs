@@ -2,33 +2,34 @@
 
 use faultscope_framework::lab::ConservedQuantity;
 use faultscope_protocol::recovery::{
-    Account, Bank, Branch, BranchStorage, Checkpoint, CheckpointMethod, Client, Event, Params, Stable,
+    Account, Bank, Branch, BranchStorage, Checkpoint, CheckpointMethod, Client, Event,
 };
-use faultscope_sim::Node;
 use serde_json::{Map, Value, json};
 
+use super::Node;
+
 /// Returns a branch's durable state, including writes still in progress.
-pub(super) fn storage(node: &Node) -> Option<&BranchStorage> {
-    match node.machine::<Bank>() {
+pub(super) fn storage(node: Node<'_>) -> Option<&BranchStorage> {
+    match node.machine() {
         Some(Bank::Branch(branch)) => Some(&branch.saved),
         Some(Bank::Client(_)) => None,
-        None => node.durable::<Stable>().map(|stable| &stable.saved).filter(|_| !node.id.is_client()),
+        None => node.durable().map(|stable| &stable.saved).filter(|_| !node.id.is_client()),
     }
 }
 
 /// Returns the node's state if it is a running branch.
-pub(super) fn branch(node: &Node) -> Option<&Branch> {
-    match node.machine::<Bank>() {
+pub(super) fn branch(node: Node<'_>) -> Option<&Branch> {
+    match node.machine() {
         Some(Bank::Branch(branch)) => Some(branch),
         _ => None,
     }
 }
 
 /// Returns a node's state as JSON fields.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let mut state = Map::new();
     let mut put = |key: &str, value: Value| drop(state.insert(key.to_owned(), value));
-    match node.machine::<Bank>() {
+    match node.machine() {
         Some(Bank::Client(Client { orders, cash, queue })) => {
             put("role", json!("client"));
             put("cash", json!(cash));
@@ -62,9 +63,8 @@ pub(super) fn state(node: &Node) -> Map<String, Value> {
 }
 
 /// Returns the name of a branch's checkpointing phase.
-pub(super) fn phase(node: &Node, branch: &Branch) -> &'static str {
-    let is_two_phase =
-        node.params::<Params>().is_some_and(|params| params.method == CheckpointMethod::TwoPhase);
+pub(super) fn phase(node: Node<'_>, branch: &Branch) -> &'static str {
+    let is_two_phase = node.params().is_some_and(|params| params.method == CheckpointMethod::TwoPhase);
     match branch {
         Branch { recording: Some(_), .. } => "recording",
         Branch { tentative: Some(_), .. } if is_two_phase => "silent",
@@ -95,7 +95,7 @@ pub(super) fn recoverable_account(saved: &BranchStorage) -> Option<Account> {
 }
 
 /// Returns a branch's share of the conserved total: its balance plus the cash withdrawn.
-pub(super) fn conserved_quantity(node: &Node) -> Option<ConservedQuantity> {
+pub(super) fn conserved_quantity(node: Node<'_>) -> Option<ConservedQuantity> {
     let account = match branch(node) {
         Some(branch) => branch.account.clone(),
         None => recoverable_account(storage(node)?)?,

@@ -130,7 +130,8 @@ fn monitors_agree_with_oracle() {
         session.run().replay(1, session.len(), |_, step| oracle.observe(step));
         assert!(oracle.pending_orders.is_empty() && oracle.receipts.len() == 6, "{spec}");
         let world = &session.run().head().world;
-        let branches: Vec<_> = world.servers().filter_map(|node| Some((node.id, branch(node)?))).collect();
+        let branches: Vec<_> =
+            world.servers().filter_map(|node| Some((node.id, branch(node.into())?))).collect();
         let money: u32 = branches.iter().map(|(_, branch)| branch.account.balance).sum();
         let is_violated = |id: &str| {
             let found = session.properties().iter().find(|property| property.id == id);

@@ -5,26 +5,22 @@ use std::sync::Arc;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, ConservedQuantity, SettingConstraint, Variant, VariantInfo,
+    Assumptions, ClusterSpec, ConservedQuantity, Correctness, SettingConstraint, Variant,
 };
 use faultscope_protocol::recovery::{Bank, CheckpointMethod, Order, Params, Rule};
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, argument, command, setting, variant};
-use super::{appearance, properties, state};
+use super::{Node, World, appearance, properties, state};
 
-/// A preset of the rollback recovery protocol.
-pub(super) struct BankVariant {
-    about: &'static VariantInfo,
-    /// The settings that differ from the defaults.
-    preset: &'static str,
-}
+/// The model of the rollback recovery protocol.
+pub(super) struct BankModel;
 
 /// Every fault except the loss of durable state is tolerated.
 const ASSUMPTIONS: Assumptions = Assumptions {
@@ -50,20 +46,30 @@ pub(super) const DOMINO_RUN: &str = "recovery:independent;r1;s1;@1500000crash.n1
 /// n1 rolls back its transfers, but the receivers keep the money.
 pub(super) const ORPHAN_RUN: &str = "recovery:half-restored;r1;s2;@1270000crash.n1;@1370000restart.n1";
 
-pub(super) const COORDINATED: BankVariant =
-    BankVariant { about: &variant::COORDINATED.correct(ASSUMPTIONS, CLAIMS), preset: "" };
+pub(super) const COORDINATED: VariantRow<BankModel> =
+    VariantRow { info: &variant::COORDINATED.correct(ASSUMPTIONS, CLAIMS), preset: "", model: BankModel };
 
 pub(super) const ALL: &[&dyn Variant] = &[
     &COORDINATED,
-    &BankVariant { about: &variant::CHANDY_LAMPORT.correct(ASSUMPTIONS, CLAIMS), preset: "method=markers" },
-    &BankVariant { about: &variant::MESSAGE_LOG.correct(ASSUMPTIONS, CLAIMS), preset: "method=log" },
-    &BankVariant {
-        about: &variant::INDEPENDENT.naive(DOMINO_RUN, ASSUMPTIONS, CLAIMS),
-        preset: "without=together",
+    &VariantRow {
+        info: &variant::CHANDY_LAMPORT.correct(ASSUMPTIONS, CLAIMS),
+        preset: "method=markers",
+        model: BankModel,
     },
-    &BankVariant {
-        about: &variant::HALF_RESTORED.naive(ORPHAN_RUN, ASSUMPTIONS, CLAIMS),
+    &VariantRow {
+        info: &variant::MESSAGE_LOG.correct(ASSUMPTIONS, CLAIMS),
+        preset: "method=log",
+        model: BankModel,
+    },
+    &VariantRow {
+        info: &variant::INDEPENDENT.naive(DOMINO_RUN, ASSUMPTIONS, CLAIMS),
+        preset: "without=together",
+        model: BankModel,
+    },
+    &VariantRow {
+        info: &variant::HALF_RESTORED.naive(ORPHAN_RUN, ASSUMPTIONS, CLAIMS),
         preset: "without=undo-orphans",
+        model: BankModel,
     },
 ];
 
@@ -100,12 +106,13 @@ fn next_command(params: &Params, _: NodeId, _: u64, env: &mut dyn Environment) -
     Order::Transfer { from: server(from), to: server(to), amount }
 }
 
-impl Variant for BankVariant {
-    faultscope_framework::lab::impl_descriptions!();
+impl LabModel for BankModel {
+    type Machine = Bank;
 
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+    const FORMATTERS: Formatters<Bank> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Bank> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -120,14 +127,10 @@ impl Variant for BankVariant {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((3_000, 8_000), (1_000, 2_000)));
-        preset(settings, self.preset)
+        settings
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Bank> {
         let branches = settings.number("branches") as u16;
         let params = Params {
             without: settings.disabled_rule_mask(),
@@ -140,10 +143,10 @@ impl Variant for BankVariant {
             interval_us: settings.number("interval_us"),
             timeout_us: settings.number("patience_us"),
         };
-        let machine = TypedFactory::<Bank> {
+        let machine = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(5_000..15_000, settings.number("commands"), next_command)),
-            parse_command: parse_command,
+            parse_command,
         };
         ClusterSpec::new(&[(branches, 0)], settings.number("clients") as u16, machine)
     }
@@ -155,7 +158,7 @@ impl Variant for BankVariant {
         wait_us.saturating_mul(8)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         &[TIMING_CONSTRAINT]
     }
 
@@ -163,24 +166,20 @@ impl Variant for BankVariant {
         properties::all()
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    fn conserved_quantity(&self, node: &Node) -> Option<ConservedQuantity> {
+    fn conserved_quantity(&self, node: Node<'_>) -> Option<ConservedQuantity> {
         state::conserved_quantity(node)
     }
 
-    fn appearance(&self, _: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(node, lang)
     }
 
     /// Returns a full mesh of the branches.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         all_pairs(world.servers().map(|node| node.id))
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         appearance::timeline_epoch(world)
     }
 

@@ -9,20 +9,19 @@ use faultscope_framework::lab::appearance::{
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::replication::{
-    Client, Log, Manager, Params, Replication, ReplicationMode, SERVER, Server, Stable, Write,
+    Client, Log, Manager, Replication, ReplicationMode, SERVER, Server, Write,
 };
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle};
-use faultscope_sim::{Node, World};
 
 use super::state::{self, as_server, flushed_lsn, format_epoch, tracked_write};
-use super::strings;
+use super::{Node, World, strings};
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    match node.machine::<Replication>() {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    match node.machine() {
         Some(Replication::Server(server)) => server_appearance(world, node, server, lang),
         Some(Replication::Manager(manager)) => manager_appearance(manager, lang),
         Some(Replication::Client(client)) => client_appearance(client, lang),
-        None => node.durable::<Stable>().map_or_else(NodeAppearance::default, |disk| {
+        None => node.durable().map_or_else(NodeAppearance::default, |disk| {
             let bar = Some(disk.log.end() as usize);
             NodeAppearance { commit_bar: bar, ..log_appearance(&disk.log, disk.epoch, disk.log.end()) }
         }),
@@ -49,13 +48,13 @@ fn log_appearance(log: &Log, epoch: u32, flushed: u64) -> NodeAppearance {
     }
 }
 
-fn server_appearance(world: &World, node: &Node, server: &Server, lang: Lang) -> NodeAppearance {
+fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: Lang) -> NodeAppearance {
     let (edge, role) = match (&server.leading, server.primary) {
         (Some(_), _) => (Edge::Thick, strings::PRIMARY),
         (None, None) => (Edge::Tentative, strings::FENCED),
         (None, Some(_)) => (Edge::Plain, strings::STANDBY),
     };
-    let params = node.params::<Params>();
+    let params = node.params();
     let is_blocked = server.leading.as_ref().is_some_and(|leading| {
         let availability = state::standby_availability(world, node);
         !leading.is_degraded
@@ -81,7 +80,7 @@ fn server_appearance(world: &World, node: &Node, server: &Server, lang: Lang) ->
 }
 
 /// Returns a warning about the server, or else its progress on the tracked write.
-fn remark(world: &World, node: &Node, server: &Server, lang: Lang) -> (String, Severity) {
+fn remark(world: World<'_>, node: Node<'_>, server: &Server, lang: Lang) -> (String, Severity) {
     if server.has_given_up {
         return (strings::GAVE_UP.get(lang).to_owned(), Severity::Danger);
     }
@@ -148,12 +147,12 @@ const NUMBER: TextStyle = TextStyle::sans(11.0).bold();
 
 /// Draws each standby's sent, written, flushed and applied positions in a free area, highlighting those that
 /// include the tracked write.
-pub(super) fn draw_positions(world: &World, diagram: &mut Diagram<'_>) {
+pub(super) fn draw_positions(world: World<'_>, diagram: &mut Diagram<'_>) {
     let Some(primary) = state::primary(world) else { return };
     let Some(server) = as_server(primary).filter(|_| diagram.options.class != ScreenClass::Miniature) else {
         return;
     };
-    let standbys: Vec<&Node> =
+    let standbys: Vec<Node<'_>> =
         world.servers().filter(|node| node.role() == SERVER && node.id != primary.id).collect();
     let headers: [LocalizedText; 4] =
         [strings::SENT_WORD, strings::WRITTEN_WORD, strings::FLUSHED_WORD, strings::APPLIED_WORD];
@@ -201,9 +200,9 @@ pub(super) fn draw_positions(world: &World, diagram: &mut Diagram<'_>) {
 
 /// Returns a standby's actual sent, written, flushed and applied LSNs in the primary's log. A crashed standby
 /// has no written or applied position.
-fn standby_positions(primary: &Server, standby: &Node) -> [Option<u64>; 4] {
+fn standby_positions(primary: &Server, standby: Node<'_>) -> [Option<u64>; 4] {
     let sent = primary.leading.as_ref().and_then(|leading| leading.standbys.get(&standby.id));
-    let disk = standby.durable::<Stable>().map_or(0, |disk| common_prefix_end(&primary.log, &disk.log));
+    let disk = standby.durable().map_or(0, |disk| common_prefix_end(&primary.log, &disk.log));
     let written = as_server(standby).map(|server| common_prefix_end(&primary.log, &server.log));
     // Truncated records remain on disk briefly after they leave memory.
     let disk = written.map_or(disk, |written| disk.min(written));

@@ -10,8 +10,9 @@ use faultscope_framework::lab::experiment::{
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::replication::Reply;
-use faultscope_sim::{Run, Step, StepKind};
+use faultscope_sim::Run;
 
+use super::Step;
 use super::state::{self, as_server};
 use super::variants::ASYNC;
 
@@ -70,9 +71,9 @@ fn lag_series(apply_us: u64, seconds: u64) -> Series {
             let mut lag_at = |at_us: u64| {
                 run.play_with_observer(at_us, u64::MAX, |_, _| {});
                 let world = &run.head().world;
-                let end = state::primary(world).and_then(as_server)?.log.end();
+                let end = state::primary(world.into()).and_then(as_server)?.log.end();
                 let standby = world.node(NodeId::server(2))?;
-                Some(end - state::applied_lsn(standby, as_server(standby)?))
+                Some(end - state::applied_lsn(standby.into(), as_server(standby.into())?))
             };
             let (first, last) = (lag_at(START_US), lag_at(START_US + seconds * SECOND_US));
             let growth = first.zip(last).map(|(first, last)| last as f64 - first as f64);
@@ -90,7 +91,8 @@ fn latency_ratio_series(apply_us: u64, seconds: u64) -> Series {
             // Total read latency and read count, for n1 and n2.
             let mut reads = [(0_u64, 0_u64); 2];
             lag_run(apply_us, seed).play_with_observer(seconds * SECOND_US, u64::MAX, |_, step| {
-                if let (Some(Reply::Found { at, .. }), Some(called_us)) = (reply_in(step), step.called_us)
+                if let (Some(Reply::Found { at, .. }), Some(called_us)) =
+                    (reply_in(step.into()), step.called_us)
                     && let Some(read) = reads.get_mut(usize::from(at.number()) - 1)
                 {
                     *read = (read.0 + step.at_us - called_us, read.1 + 1);
@@ -102,6 +104,6 @@ fn latency_ratio_series(apply_us: u64, seconds: u64) -> Series {
     }
 }
 
-fn reply_in(step: &Step) -> Option<Reply> {
-    step.body.as_ref().filter(|_| step.kind == StepKind::Reply)?.get().copied()
+fn reply_in(step: Step<'_>) -> Option<Reply> {
+    step.reply().copied()
 }

@@ -13,6 +13,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::replication::Replication;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Replication>;
+type Node<'a> = TypedNode<'a, Replication>;
+type Step<'a> = TypedStep<'a, Replication>;
 
 /// The replication lab.
 pub static LAB: Lab = Lab {

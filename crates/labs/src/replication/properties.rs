@@ -4,10 +4,11 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentSet, VecMap, VecSet};
 use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories, KeyOperation, KeyResult};
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::replication::{Log, Message, Record, Reply, SERVER, Server, Stable, Write};
-use faultscope_sim::{Evidence, FnMonitor, Node, Observation, Property, PropertyKind, Step, StepKind, World};
+use faultscope_protocol::replication::{Log, Message, Record, Reply, SERVER, Server, Write};
+use faultscope_sim::{Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{self, as_server, record_label};
+use super::{Node, Step, World};
 
 /// Returns the lab's properties.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
@@ -17,18 +18,18 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         Property::new(
             "acknowledged-survive",
             PropertyKind::Always,
-            FnMonitor::boxed(DurabilityMonitor::default(), acknowledged_survive),
+            TypedMonitor::boxed(DurabilityMonitor::default(), acknowledged_survive),
         ),
-        Property::new("log-prefix", PropertyKind::Always, FnMonitor::boxed(VecMap::new(), log_prefix)),
-        Property::new("one-writer", PropertyKind::Always, FnMonitor::boxed(VecMap::new(), one_writer)),
+        Property::new("log-prefix", PropertyKind::Always, TypedMonitor::boxed(VecMap::new(), log_prefix)),
+        Property::new("one-writer", PropertyKind::Always, TypedMonitor::boxed(VecMap::new(), one_writer)),
         Property::new(
             "primary-reads",
             PropertyKind::Always,
-            FnMonitor::boxed(ReadMonitor::default(), primary_reads),
+            TypedMonitor::boxed(ReadMonitor::default(), primary_reads),
         ),
-        Property::new("caught-up", PropertyKind::Eventually, FnMonitor::boxed(lag, caught_up)),
-        Property::new("stale-read", PropertyKind::Sometimes, FnMonitor::boxed(VecMap::new(), stale_read)),
-        Property::new("two-primaries", PropertyKind::Sometimes, FnMonitor::boxed((), two_primaries)),
+        Property::new("caught-up", PropertyKind::Eventually, TypedMonitor::boxed(lag, caught_up)),
+        Property::new("stale-read", PropertyKind::Sometimes, TypedMonitor::boxed(VecMap::new(), stale_read)),
+        Property::new("two-primaries", PropertyKind::Sometimes, TypedMonitor::boxed((), two_primaries)),
     ]
 }
 
@@ -37,15 +38,14 @@ fn finding(facts: &[(&'static str, &dyn ToString)]) -> Observation {
 }
 
 /// Returns the data server that took this step, with its node.
-fn stepped_server<'a>(world: &'a World, step: &Step) -> Option<(&'a Node, &'a Server)> {
+fn stepped_server<'a>(world: World<'a>, step: Step<'_>) -> Option<(Node<'a>, &'a Server)> {
     let node = world.node(step.node.filter(|id| !id.is_client())?)?;
     Some((node, as_server(node)?))
 }
 
 /// Returns the client and the reply that it received in this step.
-fn client_reply(step: &Step) -> Option<(NodeId, Reply)> {
-    let body = step.body.as_ref().filter(|_| step.kind == StepKind::Reply)?;
-    Some((step.node?, *body.get::<Reply>()?))
+fn client_reply(step: Step<'_>) -> Option<(NodeId, Reply)> {
+    Some((step.node?, *step.reply()?))
 }
 
 /// The acknowledged writes and the history of primaries.
@@ -59,7 +59,7 @@ struct DurabilityMonitor {
 
 /// Checks that the latest primary has every acknowledged write: on promotion, after a restart, and whenever
 /// any server acknowledges a write.
-fn acknowledged_survive(monitor: &mut DurabilityMonitor, world: &World, step: &Step) -> Observation {
+fn acknowledged_survive(monitor: &mut DurabilityMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     if let Some((_, Reply::Written { write })) = client_reply(step) {
         monitor.acknowledged.insert(write);
         let Some(primary) = monitor.latest.and_then(|(_, id)| world.node(id)) else {
@@ -67,7 +67,7 @@ fn acknowledged_survive(monitor: &mut DurabilityMonitor, world: &World, step: &S
         };
         let has_write = match as_server(primary) {
             Some(server) => server.log.contains(write),
-            None => primary.durable::<Stable>().is_some_and(|disk| disk.log.contains(write)),
+            None => primary.durable().is_some_and(|disk| disk.log.contains(write)),
         };
         return if has_write {
             Observation::Held
@@ -101,7 +101,7 @@ fn acknowledged_survive(monitor: &mut DurabilityMonitor, world: &World, step: &S
 type CheckedPrefixes = VecMap<NodeId, (u32, NodeId, u64)>;
 
 /// Checks that the prefix that a standby considers replicated matches its primary's log.
-fn log_prefix(checked: &mut CheckedPrefixes, world: &World, step: &Step) -> Observation {
+fn log_prefix(checked: &mut CheckedPrefixes, world: World<'_>, step: Step<'_>) -> Observation {
     if step.kind != StepKind::Deliver {
         return Observation::NotApplicable;
     }
@@ -133,9 +133,8 @@ fn label_at(log: &Log, lsn: u64) -> String {
 }
 
 /// Checks that at most one server accepts writes in each epoch.
-fn one_writer(writers: &mut VecMap<u32, NodeId>, world: &World, step: &Step) -> Observation {
-    let request =
-        step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| body.get::<Message>());
+fn one_writer(writers: &mut VecMap<u32, NodeId>, world: World<'_>, step: Step<'_>) -> Observation {
+    let request = step.delivered();
     let Some(Message::Write { write }) = request else { return Observation::NotApplicable };
     let Some((node, server)) = stepped_server(world, step).filter(|(_, server)| server.leading.is_some())
     else {
@@ -166,13 +165,12 @@ struct ReadMonitor {
 ///
 /// Reads that return a cancelled write are excluded: the primary exposes a write before it is replicated, and
 /// a failover may undo it.
-fn primary_reads(monitor: &mut ReadMonitor, world: &World, step: &Step) -> Observation {
+fn primary_reads(monitor: &mut ReadMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     if let Some((_, server)) =
         stepped_server(world, step).filter(|(_, it)| it.leading.is_some() && it.epoch >= monitor.epoch)
     {
         monitor.epoch = server.epoch;
-        let request =
-            step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| body.get());
+        let request = step.delivered();
         if let (Some(&Message::Read { op }), Some(client)) = (request, step.from) {
             monitor.served.insert(client, (op, server.rows.get(&client).map(|row| row.write)));
         }
@@ -210,7 +208,7 @@ struct LagMonitor {
 }
 
 /// Checks that every standby eventually receives the primary's records.
-fn caught_up(monitor: &mut LagMonitor, world: &World, step: &Step) -> Observation {
+fn caught_up(monitor: &mut LagMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     if step.node.is_none_or(NodeId::is_client) {
         return Observation::NotApplicable;
     }
@@ -237,7 +235,7 @@ fn caught_up(monitor: &mut LagMonitor, world: &World, step: &Step) -> Observatio
 }
 
 /// Triggers when a client's read misses its own acknowledged write.
-fn stale_read(last: &mut VecMap<NodeId, Write>, _: &World, step: &Step) -> Observation {
+fn stale_read(last: &mut VecMap<NodeId, Write>, _: World<'_>, step: Step<'_>) -> Observation {
     let Some((client, reply)) = client_reply(step) else { return Observation::NotApplicable };
     match (reply, last.get(&client).copied()) {
         (Reply::Written { write }, _) => drop(last.insert(client, write)),
@@ -250,11 +248,11 @@ fn stale_read(last: &mut VecMap<NodeId, Write>, _: &World, step: &Step) -> Obser
 }
 
 /// Triggers when two servers both act as primary.
-fn two_primaries((): &mut (), world: &World, step: &Step) -> Observation {
+fn two_primaries((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if stepped_server(world, step).is_none_or(|(_, server)| server.leading.is_none()) {
         return Observation::NotApplicable;
     }
-    let is_leading = |node: &&Node| as_server(node).is_some_and(|server| server.leading.is_some());
+    let is_leading = |node: &Node<'_>| as_server(*node).is_some_and(|server| server.leading.is_some());
     let mut leading = world.servers().filter(is_leading).map(|node| node.id);
     match (leading.next(), leading.next()) {
         (Some(first), Some(second)) => finding(&[("first", &first), ("second", &second)]),

@@ -4,24 +4,26 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::replication::{
-    Client, Log, MANAGER, Manager, Params, Record, Replication, SERVER, Server, Stable, Write,
+    Client, Log, MANAGER, Manager, Record, Replication, SERVER, Server, Stable, Write,
 };
-use faultscope_sim::{Node, Status, World};
+use faultscope_sim::Status;
 use serde_json::{Map, Value, json};
 
+use super::{Node, World};
+
 /// Returns a node's state as JSON, or its durable state if it is down.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match node.machine::<Replication>() {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
         Some(Replication::Server(server)) => server_state(node, server),
         Some(Replication::Manager(manager)) => manager_state(manager),
         Some(Replication::Client(client)) => client_state(client),
-        None => node.durable::<Stable>().map_or_else(|| json!({}), disk_state),
+        None => node.durable().map_or_else(|| json!({}), disk_state),
     };
     // A node that has not booted yet has only a role.
     merge_fields([json!({ "role": role_name(node) }), value])
 }
 
-fn role_name(node: &Node) -> &'static str {
+fn role_name(node: Node<'_>) -> &'static str {
     match as_server(node) {
         _ if node.id.is_client() => "client",
         _ if node.role() == MANAGER => "manager",
@@ -32,16 +34,16 @@ fn role_name(node: &Node) -> &'static str {
 }
 
 /// Returns the node's state, if it is a live data server.
-pub(super) fn as_server(node: &Node) -> Option<&Server> {
-    match node.machine::<Replication>()? {
+pub(super) fn as_server(node: Node<'_>) -> Option<&Server> {
+    match node.machine()? {
         Replication::Server(server) => Some(server),
         Replication::Manager(_) | Replication::Client(_) => None,
     }
 }
 
 /// Returns the epoch of a live server or manager.
-pub(super) fn epoch_of(node: &Node) -> Option<u32> {
-    match node.machine::<Replication>()? {
+pub(super) fn epoch_of(node: Node<'_>) -> Option<u32> {
+    match node.machine()? {
         Replication::Server(server) => Some(server.epoch),
         Replication::Manager(manager) => Some(manager.epoch),
         Replication::Client(_) => None,
@@ -59,19 +61,19 @@ pub(super) fn record_label(record: Record) -> String {
 }
 
 /// Returns the last LSN on a server's disk.
-pub(super) fn flushed_lsn(node: &Node) -> u64 {
-    node.durable::<Stable>().map_or(0, |disk| disk.log.end())
+pub(super) fn flushed_lsn(node: Node<'_>) -> u64 {
+    node.durable().map_or(0, |disk| disk.log.end())
 }
 
 /// Returns the last LSN visible to reads. This is capped at the flushed LSN because responses wait for the
 /// disk.
-pub(super) fn applied_lsn(node: &Node, server: &Server) -> u64 {
+pub(super) fn applied_lsn(node: Node<'_>, server: &Server) -> u64 {
     server.applied.min(flushed_lsn(node))
 }
 
 /// Returns the live primary with the highest epoch, preferring the one promoted last.
-pub(super) fn primary(world: &World) -> Option<&Node> {
-    let rank = |node: &Node| {
+pub(super) fn primary(world: World<'_>) -> Option<Node<'_>> {
+    let rank = |node: Node<'_>| {
         let server = as_server(node)?;
         Some((server.epoch, server.leading.as_ref()?.epoch_start_lsn, node.id))
     };
@@ -80,9 +82,9 @@ pub(super) fn primary(world: &World) -> Option<&Node> {
 }
 
 /// Returns how many standbys a primary needs, and how many of the candidates are reachable.
-pub(super) fn standby_availability(world: &World, primary: &Node) -> Option<(usize, usize)> {
-    let params = primary.params::<Params>()?;
-    let is_reachable = |node: &&Node| {
+pub(super) fn standby_availability(world: World<'_>, primary: Node<'_>) -> Option<(usize, usize)> {
+    let params = primary.params()?;
+    let is_reachable = |node: &Node<'_>| {
         node.status == Status::Up
             && !world.is_partitioned(primary.id, node.id)
             && !world.is_partitioned(node.id, primary.id)
@@ -100,8 +102,8 @@ const LOST_WRITE_WINDOW: u32 = 20;
 ///
 /// In order of preference: an acknowledged write that the primary lacks, the last write before a failover
 /// until every live server has it, the write in progress, or the last write.
-pub(super) fn tracked_write(world: &World) -> Option<(Write, bool)> {
-    let client = world.clients().find_map(|node| match node.machine::<Replication>()? {
+pub(super) fn tracked_write(world: World<'_>) -> Option<(Write, bool)> {
+    let client = world.clients().find_map(|node| match node.machine()? {
         Replication::Client(client) => Some(client),
         Replication::Server(_) | Replication::Manager(_) => None,
     })?;
@@ -119,7 +121,7 @@ pub(super) fn tracked_write(world: &World) -> Option<(Write, bool)> {
     acked.map(|write| (write, true)).or(pending).or(last.map(|write| (write, true)))
 }
 
-fn server_state(node: &Node, server: &Server) -> Value {
+fn server_state(node: Node<'_>, server: &Server) -> Value {
     let standbys = server.leading.as_ref().map(|leading| {
         let entries =
             leading.standbys.iter().map(|(standby, progress)| (standby.to_string(), json!(progress)));

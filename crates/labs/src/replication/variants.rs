@@ -5,28 +5,22 @@ use std::sync::Arc;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::{Diagram, NodeAppearance};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
-};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::replication::{
-    Command, ConfirmLevel, MANAGER, Params, Replication, ReplicationMode, Rule, SERVER, Stable,
+    Command, ConfirmLevel, MANAGER, Params, Replication, ReplicationMode, Rule, SERVER,
 };
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, Status, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
 use super::strings::{self, argument, command, setting, variant};
-use super::{appearance, properties, state};
+use super::{Node, World, appearance, properties, state};
 
-pub(super) struct ReplicationVariant {
-    about: &'static VariantInfo,
-    /// Overrides of the default settings.
-    preset: &'static str,
-}
+pub(super) struct ReplicationModel;
 
 /// Safety depends only on durable disks, not on the network or clocks.
 const ASSUMPTIONS: Assumptions = Assumptions {
@@ -78,45 +72,52 @@ pub(super) const FALSE_SUSPICION: &str = "replication:pull-copy;r1;s1;clients=1;
     @4000000heal;@6000000crash.n1;@7000000restart.n1";
 
 /// One standby confirms each write, and a failover consults all of them.
-pub(super) static QUORUM_ACK: ReplicationVariant =
-    ReplicationVariant { about: &variant::QUORUM_ACK.correct(ASSUMPTIONS, CLAIMS), preset: "" };
+pub(super) static QUORUM_ACK: VariantRow<ReplicationModel> = VariantRow {
+    info: &variant::QUORUM_ACK.correct(ASSUMPTIONS, CLAIMS),
+    preset: "",
+    model: ReplicationModel,
+};
 
 /// Writes are acknowledged without confirmation.
-pub(super) static ASYNC: ReplicationVariant = ReplicationVariant {
-    about: &variant::ASYNC.naive(LOST_WRITE, ASSUMPTIONS, &["acknowledged-survive"]),
+pub(super) static ASYNC: VariantRow<ReplicationModel> = VariantRow {
+    info: &variant::ASYNC.naive(LOST_WRITE, ASSUMPTIONS, &["acknowledged-survive"]),
     preset: "wait_for=0",
+    model: ReplicationModel,
 };
 
 /// One standby confirms each write, unless the primary times out.
-pub(super) static SEMI_SYNC: ReplicationVariant = ReplicationVariant {
-    about: &variant::SEMI_SYNC.naive(DEGRADED, ASSUMPTIONS, &["acknowledged-survive"]),
+pub(super) static SEMI_SYNC: VariantRow<ReplicationModel> = VariantRow {
+    info: &variant::SEMI_SYNC.naive(DEGRADED, ASSUMPTIONS, &["acknowledged-survive"]),
     preset: "standbys=1;ask=1;without=keep-waiting",
+    model: ReplicationModel,
 };
 
 /// Asynchronous replication without fencing of the old primary.
-pub(super) static NO_FENCING: ReplicationVariant = ReplicationVariant {
-    about: &variant::NO_FENCING.naive(
+pub(super) static NO_FENCING: VariantRow<ReplicationModel> = VariantRow {
+    info: &variant::NO_FENCING.naive(
         TWO_WRITERS,
         ASSUMPTIONS,
         &["one-writer", "acknowledged-survive", "log-prefix"],
     ),
     preset: "wait_for=0;without=fence",
+    model: ReplicationModel,
 };
 
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &QUORUM_ACK,
-    &ReplicationVariant { about: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS), preset: "wait_for=4;ask=1" },
+    &VariantRow {
+        info: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS),
+        preset: "wait_for=4;ask=1",
+        model: ReplicationModel,
+    },
     &ASYNC,
     &SEMI_SYNC,
     &NO_FENCING,
-    &ReplicationVariant {
-        about: &variant::PULL_COPY.naive(
-            FALSE_SUSPICION,
-            ASSUMPTIONS,
-            &["caught-up", "acknowledged-survive"],
-        ),
+    &VariantRow {
+        info: &variant::PULL_COPY.naive(FALSE_SUSPICION, ASSUMPTIONS, &["caught-up", "acknowledged-survive"]),
         preset: "wait_for=0;copying=pull;without=pull-again",
+        model: ReplicationModel,
     },
 ];
 
@@ -124,7 +125,7 @@ const CLAIMS: &[&str] = &["acknowledged-survive", "log-prefix", "one-writer", "p
 
 const READ_ARGUMENTS: &[Argument] = &[argument::SERVER.argument(ArgumentKind::Server)];
 
-static COMMANDS: &[CommandSchema] = &[
+const COMMANDS: &[CommandSchema] = &[
     command::WRITE.targeting(CommandTarget::Client, &[]),
     command::READ.targeting(CommandTarget::Client, READ_ARGUMENTS),
     command::CANCEL.targeting(CommandTarget::Client, &[]),
@@ -150,10 +151,13 @@ fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Enviro
     }
 }
 
-impl Variant for ReplicationVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+impl LabModel for ReplicationModel {
+    type Machine = Replication;
+
+    const FORMATTERS: Formatters<Replication> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Replication> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -179,20 +183,16 @@ impl Variant for ReplicationVariant {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((2_000, 5_000), (1_000, 2_000)));
-        preset(settings, self.preset)
+        settings
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Replication> {
         let params = params(settings);
         let servers = params.standbys + 1;
-        let machine = TypedFactory::<Replication> {
+        let machine = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(20_000..60_000, settings.number("operations"), next_command)),
-            parse_command: parse_command,
+            parse_command,
         };
         ClusterSpec::new(&[(servers, SERVER), (1, MANAGER)], settings.number("clients") as u16, machine)
     }
@@ -203,15 +203,15 @@ impl Variant for ReplicationVariant {
         (failover_us + settings.number("resend_us") * 5).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
-        match self.about.correctness {
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
+        match correctness {
             Correctness::Correct => SETTING_CONSTRAINTS,
             Correctness::Naive { .. } => &[],
         }
     }
 
     /// Explains a stall: there is no primary, or it cannot reach enough standbys.
-    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let Some(primary) = state::primary(world) else {
             return Some(StallReason::new(strings::NO_PRIMARY, &[]));
         };
@@ -226,29 +226,23 @@ impl Variant for ReplicationVariant {
         properties::all(settings)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
         appearance::draw_positions(world, diagram);
     }
 
     /// Links the primary to its standbys, omitting the manager.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         let Some(primary) = state::primary(world) else { return Vec::new() };
         let standbys = world.servers().filter(|node| node.role() == SERVER && node.id != primary.id);
         standbys.map(|standby| (primary.id, standby.id)).collect()
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
-        let epoch = |node: &Node| state::epoch_of(node).or_else(|| Some(node.durable::<Stable>()?.epoch));
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        let epoch = |node: Node<'_>| state::epoch_of(node).or_else(|| Some(node.durable()?.epoch));
         let running = world.servers().filter(|node| node.status != Status::Absent);
         running.filter_map(epoch).max().map_or(0, u64::from)
     }

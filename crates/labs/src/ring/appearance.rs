@@ -4,24 +4,23 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::ring::{Client, Operation, Ring, Store};
-use faultscope_sim::{Node, World};
 
-use super::{MemberStatus, items_of, newest_view, strings, view_of};
+use super::{MemberStatus, Node, World, items_of, newest_view, strings, view_of};
 
 /// Returns the membership coordinator.
-pub(super) fn coordinator(world: &World) -> Option<NodeId> {
+pub(super) fn coordinator(world: World<'_>) -> Option<NodeId> {
     world.config().servers.first().copied()
 }
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    match node.machine::<Ring>().and_then(Ring::as_client) {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    match node.machine().and_then(Ring::as_client) {
         Some(client) => client_appearance(client, lang),
         None if node.id.is_client() => NodeAppearance::default(),
         None => server_appearance(world, node, lang),
     }
 }
 
-fn server_appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+fn server_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
     let (Some(own), Some(newest)) = (view_of(node), newest_view(world)) else {
         return NodeAppearance::default();
     };
@@ -56,8 +55,8 @@ fn server_appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
 }
 
 /// Returns whether a server rejected its last command.
-pub(super) fn rejected_last_command(node: &Node) -> bool {
-    node.machine::<Ring>().and_then(Ring::as_store).and_then(Store::refused).is_some()
+pub(super) fn rejected_last_command(node: Node<'_>) -> bool {
+    node.machine().and_then(Ring::as_store).and_then(Store::refused).is_some()
 }
 
 fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {

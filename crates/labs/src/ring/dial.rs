@@ -9,10 +9,9 @@ use faultscope_framework::lab::appearance::{Diagram, ScreenClass};
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Params, Phase, View};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Style, TextStyle};
-use faultscope_sim::World;
 
 use super::keys::{KeyState, KeyStates};
-use super::{appearance, items_of, newest_view, panel, read_members, strings};
+use super::{World, appearance, items_of, newest_view, panel, read_members, strings};
 
 /// The colour of migrating keys and ranges.
 pub(super) const MOVING: ColorToken = ColorToken::Kind(2);
@@ -26,8 +25,8 @@ const MIN_FORMULA_RADIUS: f64 = 80.0;
 const MIN_LABELED_ARC: f64 = 26.0;
 
 /// Draws the dial and its side panel.
-pub(super) fn draw(world: &World, diagram: &mut Diagram<'_>) {
-    let params = world.servers().next().and_then(|node| node.params::<Params>());
+pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>) {
+    let params = world.params();
     let (Some(view), Some(params)) = (newest_view(world), params) else { return };
     let keys = KeyStates::new(world, view, params);
     let dial = Dial::new(diagram);
@@ -46,7 +45,7 @@ pub(super) fn draw(world: &World, diagram: &mut Diagram<'_>) {
 
 /// Labels nodes that rejected a command or hold a manually written value. There is no space for other
 /// remarks.
-fn draw_remarks(world: &World, diagram: &mut Diagram<'_>) {
+fn draw_remarks(world: World<'_>, diagram: &mut Diagram<'_>) {
     for node in world.servers() {
         let manual = items_of(node).into_iter().flatten().find(|(_, item)| strings::is_manual_write(item));
         let (remark, ink) = match manual {

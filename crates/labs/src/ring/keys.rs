@@ -3,9 +3,8 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecSet, sort};
 use faultscope_protocol::ring::{ChangeKind, Items, Message, Params, View};
-use faultscope_sim::World;
 
-use super::{items_of, read_members};
+use super::{World, items_of, read_members};
 
 /// The migration state of a key, ordered so that its least advanced copy is the maximum.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,7 +46,7 @@ pub(super) struct KeyStates<'a> {
 }
 
 impl<'a> KeyStates<'a> {
-    pub(super) fn new(world: &World, view: &'a View, params: &Params) -> Self {
+    pub(super) fn new(world: World<'_>, view: &'a View, params: &Params) -> Self {
         let count = params.key_count();
         let mut keys = Self {
             view,
@@ -94,9 +93,9 @@ impl<'a> KeyStates<'a> {
 }
 
 /// Returns the keys in flight, with their recipients.
-fn keys_in_flight(world: &World) -> VecSet<(NodeId, u32)> {
-    let transfers = world.messages_in_flight().filter_map(|message| match message.body.get::<Message>() {
-        Some(Message::Transfer { items, .. }) => Some((message.to, items)),
+fn keys_in_flight(world: World<'_>) -> VecSet<(NodeId, u32)> {
+    let transfers = world.messages_in_flight().filter_map(|message| match message.body {
+        Message::Transfer { items, .. } => Some((message.to, items)),
         _ => None,
     });
     transfers.flat_map(|(to, items)| items.iter().map(move |&(key, _)| (to, key))).collect()

@@ -19,8 +19,12 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Lab;
-use faultscope_protocol::ring::{Items, Phase, Ring, Stable, StableStore, Store, View};
-use faultscope_sim::{Node, World};
+use faultscope_protocol::ring::{Items, Phase, Ring, StableStore, Store, View};
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Ring>;
+type Node<'a> = TypedNode<'a, Ring>;
+type Step<'a> = TypedStep<'a, Ring>;
 
 /// The hash ring lab.
 pub static LAB: Lab = Lab {
@@ -41,28 +45,28 @@ pub static LAB: Lab = Lab {
 };
 
 /// Returns a server's durable state.
-fn durable_store(node: &Node) -> Option<&StableStore> {
-    node.durable::<Stable>()?.store.as_ref()
+fn durable_store(node: Node<'_>) -> Option<&StableStore> {
+    node.durable()?.store.as_ref()
 }
 
 /// Returns a node's view, from disk if it is down.
-fn view_of(node: &Node) -> Option<&Arc<View>> {
-    match node.machine::<Ring>() {
+fn view_of(node: Node<'_>) -> Option<&Arc<View>> {
+    match node.machine() {
         Some(machine) => Some(machine.view()),
         None => durable_store(node).map(|store| &store.view),
     }
 }
 
 /// Returns a server's items, from disk if it is down.
-fn items_of(node: &Node) -> Option<&Items> {
-    match node.machine::<Ring>() {
+fn items_of(node: Node<'_>) -> Option<&Items> {
+    match node.machine() {
         Some(machine) => machine.as_store().map(Store::items),
         None => durable_store(node).map(|store| &store.items),
     }
 }
 
 /// Returns the newest view held by any server.
-fn newest_view(world: &World) -> Option<&Arc<View>> {
+fn newest_view(world: World<'_>) -> Option<&Arc<View>> {
     world.servers().filter_map(view_of).max_by_key(|view| view.version())
 }
 

@@ -6,16 +6,16 @@ use faultscope_framework::lab::appearance::Diagram;
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_protocol::ring::{ChangeKind, Params};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle};
-use faultscope_sim::{Status, World};
+use faultscope_sim::Status;
 
 use super::dial::{MOVING, dot_style};
 use super::keys::{KeyState, KeyStates, ideal_moves, modulo_moves};
 use super::strings::{self, format_thousands};
-use super::{items_of, read_members};
+use super::{World, items_of, read_members};
 
 /// Draws the panel, or a one-line summary if the diagram is narrow.
 pub(super) fn draw(
-    world: &World,
+    world: World<'_>,
     diagram: &mut Diagram<'_>,
     keys: &KeyStates<'_>,
     params: &Params,
@@ -182,7 +182,7 @@ impl Panel {
     fn draw_loads(
         &mut self,
         diagram: &mut Diagram<'_>,
-        world: &World,
+        world: World<'_>,
         keys: &KeyStates<'_>,
         params: &Params,
     ) {
@@ -276,7 +276,7 @@ struct NodeLoad {
 
 impl NodeLoad {
     /// Returns the load of every member or joining node, in ID order.
-    fn all(world: &World, keys: &KeyStates<'_>) -> Vec<Self> {
+    fn all(world: World<'_>, keys: &KeyStates<'_>) -> Vec<Self> {
         let (mut incoming, mut outgoing) = (VecMap::<NodeId, u64>::new(), VecMap::<NodeId, u64>::new());
         let pending = keys.view.change();
         for moved in keys.view.all_transfers().iter().filter(|_| pending.is_some()) {

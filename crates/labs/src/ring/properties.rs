@@ -9,21 +9,21 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_protocol::ring::placement::Algorithm;
-use faultscope_protocol::ring::{Command, Items, Params, Reply, Version, View};
-use faultscope_sim::{FnMonitor, Node, Observation, Property, PropertyKind, Step, StepKind, World};
+use faultscope_protocol::ring::{Command, Items, Reply, Version, View};
+use faultscope_sim::{NodeDigestFn, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
-use super::{durable_store, read_members};
+use super::{Node, Step, World, durable_store, read_members};
 
 /// Returns the properties that `algorithm` satisfies or claims to.
 pub(super) fn for_algorithm(algorithm: Algorithm) -> Vec<Property> {
     let mut properties = vec![
         view_property("one-owner", PropertyKind::Always, one_owner),
         view_property("distinct-replicas", PropertyKind::Always, distinct_replicas),
-        Property::new("no-miss", PropertyKind::Always, FnMonitor::boxed(ReadMonitor::default(), no_miss)),
+        Property::new("no-miss", PropertyKind::Always, TypedMonitor::boxed(ReadMonitor::default(), no_miss)),
         Property::new(
             "placed",
             PropertyKind::Eventually,
-            FnMonitor::boxed(PlacementMonitor::default(), fully_placed),
+            TypedMonitor::boxed(PlacementMonitor::default(), fully_placed),
         ),
         view_property("overloaded", PropertyKind::Sometimes, overloaded),
     ];
@@ -40,10 +40,10 @@ pub(super) fn for_algorithm(algorithm: Algorithm) -> Vec<Property> {
 fn view_property(
     id: &'static str,
     mode: PropertyKind,
-    check: fn(&mut LatestView, &World, &Step) -> Observation,
+    check: fn(&mut LatestView, World<'_>, Step<'_>) -> Observation,
 ) -> Property {
-    let version = |node: &Node| durable_store(node).map_or(0, |found| found.view.version());
-    Property::new(id, mode, FnMonitor::boxed(LatestView::default(), check)).with_digest(version)
+    let version: NodeDigestFn = |node| durable_store(node.into()).map_or(0, |found| found.view.version());
+    Property::new(id, mode, TypedMonitor::boxed(LatestView::default(), check)).with_digest(version)
 }
 
 /// The newest durable view.
@@ -56,7 +56,7 @@ struct LatestView {
 
 impl LatestView {
     /// Reads the disk of the node that stepped. If it has a newer view, returns the previous one.
-    fn update(&mut self, world: &World, step: &Step) -> Option<Option<Arc<View>>> {
+    fn update(&mut self, world: World<'_>, step: Step<'_>) -> Option<Option<Arc<View>>> {
         let found = &durable_store(step.node.and_then(|id| world.node(id))?)?.view;
         let is_newer = self.view.as_ref().is_none_or(|view| view.version() < found.version());
         is_newer.then(|| {
@@ -66,19 +66,15 @@ impl LatestView {
     }
 }
 
-fn params(world: &World) -> Option<&Params> {
-    world.servers().next()?.params::<Params>()
-}
-
 /// Returns the durable items of `nodes`, or `None` if any disk is unwritten.
-fn disks<'a>(world: &'a World, nodes: &[NodeId]) -> Option<VecMap<NodeId, &'a Items>> {
+fn disks<'a>(world: World<'a>, nodes: &[NodeId]) -> Option<VecMap<NodeId, &'a Items>> {
     let items = |&id: &NodeId| Some((id, &durable_store(world.node(id)?)?.items));
     nodes.iter().map(items).collect()
 }
 
-fn one_owner(latest: &mut LatestView, world: &World, step: &Step) -> Observation {
+fn one_owner(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Observation {
     latest.update(world, step);
-    let (Some(view), true, Some(params)) = (&latest.view, latest.is_unchecked, params(world)) else {
+    let (Some(view), true, Some(params)) = (&latest.view, latest.is_unchecked, world.params()) else {
         return Observation::NotApplicable;
     };
     let Some(disks) = disks(world, read_members(view)) else { return Observation::NotApplicable };
@@ -96,9 +92,9 @@ fn one_owner(latest: &mut LatestView, world: &World, step: &Step) -> Observation
     ])
 }
 
-fn minimal_movement(latest: &mut LatestView, world: &World, step: &Step) -> Observation {
+fn minimal_movement(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(Some(before)) = latest.update(world, step) else { return Observation::NotApplicable };
-    let (Some(after), Some(params)) = (&latest.view, params(world)) else {
+    let (Some(after), Some(params)) = (&latest.view, world.params()) else {
         return Observation::NotApplicable;
     };
     let (old, new) = (read_members(&before), read_members(after));
@@ -118,11 +114,13 @@ fn minimal_movement(latest: &mut LatestView, world: &World, step: &Step) -> Obse
     }
 }
 
-fn distinct_replicas(latest: &mut LatestView, world: &World, step: &Step) -> Observation {
+fn distinct_replicas(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Observation {
     if latest.update(world, step).is_none() {
         return Observation::NotApplicable;
     }
-    let (Some(view), Some(params)) = (&latest.view, params(world)) else { return Observation::NotApplicable };
+    let (Some(view), Some(params)) = (&latest.view, world.params()) else {
+        return Observation::NotApplicable;
+    };
     let expected = (params.replication_factor.max(1) as usize).min(view.members().len());
     for key in 0..params.key_count() {
         let nodes: VecSet<NodeId> = view.replicas(key).into_iter().collect();
@@ -150,19 +148,19 @@ struct ReadMonitor {
 
 const PRELOADED: Version = Version { serial: 0, writer: None };
 
-fn no_miss(reads: &mut ReadMonitor, world: &World, step: &Step) -> Observation {
+fn no_miss(reads: &mut ReadMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(node) = step.node else { return Observation::NotApplicable };
     if step.kind == StepKind::Crash {
         // A crashed client's reads never complete.
         reads.pending.retain(|_, (client, _)| *client != node);
     }
-    let (Some(op), Some(body)) = (step.op, &step.body) else { return Observation::NotApplicable };
-    if let (Some(&Command::Get { key }), Some(params)) = (body.get::<Command>(), params(world)) {
+    let Some(op) = step.op else { return Observation::NotApplicable };
+    if let (Some(&Command::Get { key }), Some(params)) = (step.command(), world.params()) {
         let stored = reads.acknowledged.get(&key).copied();
         let floor = stored.or_else(|| (key < params.key_count()).then_some(PRELOADED));
         reads.pending.insert(op, (node, floor));
     }
-    match body.get::<Reply>() {
+    match step.reply() {
         Some(&Reply::Stored { key, stamp }) => {
             let newest = reads.acknowledged.entry(key).or_insert(PRELOADED);
             *newest = stamp.max(*newest);
@@ -214,7 +212,7 @@ struct PlacementMonitor {
     scanned_copies: Option<u64>,
 }
 
-fn fully_placed(monitor: &mut PlacementMonitor, world: &World, step: &Step) -> Observation {
+fn fully_placed(monitor: &mut PlacementMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     if monitor.latest.update(world, step).is_some() {
         monitor.scanned_copies = None;
         if let (true, Some(view)) = (std::mem::take(&mut monitor.is_met), &monitor.latest.view) {
@@ -224,11 +222,11 @@ fn fully_placed(monitor: &mut PlacementMonitor, world: &World, step: &Step) -> O
     if monitor.is_met {
         return Observation::NotApplicable;
     }
-    let (Some(view), Some(params)) = (&monitor.latest.view, params(world)) else {
+    let (Some(view), Some(params)) = (&monitor.latest.view, world.params()) else {
         return Observation::NotApplicable;
     };
     let has_view =
-        |node: &Node| durable_store(node).is_some_and(|found| found.view.version() == view.version());
+        |node: Node<'_>| durable_store(node).is_some_and(|found| found.view.version() == view.version());
     let all_have_view = || view.members().iter().all(|&id| world.node(id).is_some_and(has_view));
     if view.change().is_some() || !all_have_view() {
         return Observation::NotApplicable;
@@ -247,9 +245,9 @@ fn fully_placed(monitor: &mut PlacementMonitor, world: &World, step: &Step) -> O
 
 /// When the set of serving members changes, returns the most loaded node, its key count, the total keys and
 /// the node count.
-fn most_loaded(latest: &mut LatestView, world: &World, step: &Step) -> Option<(NodeId, u64, u64, u64)> {
+fn most_loaded(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Option<(NodeId, u64, u64, u64)> {
     let before = latest.update(world, step)?;
-    let (view, params) = (latest.view.as_ref()?, params(world)?);
+    let (view, params) = (latest.view.as_ref()?, world.params()?);
     if before.is_some_and(|before| read_members(&before) == read_members(view)) {
         return None;
     }
@@ -261,12 +259,12 @@ fn most_loaded(latest: &mut LatestView, world: &World, step: &Step) -> Option<(N
     Some((node, max_load, u64::from(params.key_count()), read_members(view).len().max(1) as u64))
 }
 
-fn within_bound(latest: &mut LatestView, world: &World, step: &Step) -> Observation {
+fn within_bound(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((node, count, total, nodes)) = most_loaded(latest, world, step) else {
         return Observation::NotApplicable;
     };
     // Recompute the bound independently: a percentage of the mean load, rounded up.
-    let percent = params(world).map_or(0, |params| u64::from(params.bound_percent));
+    let percent = world.params().map_or(0, |params| u64::from(params.bound_percent));
     if (count - 1) * nodes * 100 < total * percent {
         return Observation::Held;
     }
@@ -279,7 +277,7 @@ fn within_bound(latest: &mut LatestView, world: &World, step: &Step) -> Observat
     ])
 }
 
-fn overloaded(latest: &mut LatestView, world: &World, step: &Step) -> Observation {
+fn overloaded(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((node, count, total, nodes)) = most_loaded(latest, world, step) else {
         return Observation::NotApplicable;
     };

@@ -3,15 +3,12 @@
 use std::sync::Arc;
 
 use faultscope_core::{NodeId, collections};
-use faultscope_protocol::ring::{
-    Client, Items, Operation, Params, Phase, RejectReason, Ring, Stable, Store, View,
-};
-use faultscope_sim::Node;
+use faultscope_protocol::ring::{Client, Items, Operation, Phase, RejectReason, Ring, Store, View};
 use serde::Serialize;
 use serde_json::{Map, Value};
 
 use super::variants::COORDINATOR;
-use super::{MemberStatus, durable_store};
+use super::{MemberStatus, Node, durable_store};
 
 /// Owned keys are listed only in runs with at most this many keys.
 const MAX_LISTED_KEYS: u32 = 300;
@@ -58,8 +55,8 @@ struct DiskFields {
 }
 
 /// Returns a node's state as JSON, or its durable state if it is down.
-pub(super) fn fields(node: &Node) -> Map<String, Value> {
-    let value = match (node.machine::<Ring>(), durable_store(node)) {
+pub(super) fn fields(node: Node<'_>) -> Map<String, Value> {
+    let value = match (node.machine(), durable_store(node)) {
         (Some(Ring::Store(store)), _) => {
             serde_json::to_value(store_fields(node, store.view(), store.items(), Some(store)))
         }
@@ -75,15 +72,15 @@ pub(super) fn fields(node: &Node) -> Map<String, Value> {
     }
 }
 
-fn disk_fields(node: &Node) -> DiskFields {
+fn disk_fields(node: Node<'_>) -> DiskFields {
     let role = if node.id.is_client() { "client" } else { "server" };
-    let durable = node.durable::<Stable>().map(|stable| stable.client).unwrap_or_default();
+    let durable = node.durable().map(|stable| stable.client).unwrap_or_default();
     DiskFields { role, boots: durable.boots, clock: durable.clock }
 }
 
-fn store_fields(node: &Node, view: &Arc<View>, items: &Items, store: Option<&Store>) -> StoreFields {
+fn store_fields(node: Node<'_>, view: &Arc<View>, items: &Items, store: Option<&Store>) -> StoreFields {
     let is_owned = |key: &u32| view.owner(*key) == Some(node.id);
-    let params = node.params::<Params>();
+    let params = node.params();
     let lists_keys = params.is_some_and(|params| params.key_count() <= MAX_LISTED_KEYS);
     let queue = store.and_then(Store::coordinator).map(|coordinator| {
         coordinator

@@ -244,11 +244,11 @@ fn migration_counts_match_node_state() {
         session.seek_time(at_us);
         let world = session.world();
         let (Some(view), Some(params)) =
-            (super::newest_view(world), world.servers().next().and_then(|node| node.params()))
+            (super::newest_view(world.into()), world.servers().next().and_then(|node| node.params()))
         else {
             continue;
         };
-        let keys = KeyStates::new(world, view, params);
+        let keys = KeyStates::new(world.into(), view, params);
         let columns = keys.columns(97);
         assert_eq!(columns.iter().map(Vec::len).sum::<usize>(), 2_000);
         seen.extend(columns.into_iter().flatten());

@@ -7,20 +7,18 @@ use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout}
 use faultscope_framework::lab::builder::parse_settings;
 use faultscope_framework::lab::experiment::ProductPreset;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant, VariantInfo};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
 use faultscope_protocol::ring::placement::{Algorithm, Placement, Proxy, Scheme};
 use faultscope_protocol::ring::{Command, Params, Ring, Rule};
-use faultscope_sim::{
-    ClientWorkload, FaultKind, MakeCommand, Node, ParseCommandError, Property, TypedFactory, World,
-};
-use serde_json::{Map, Value};
+use faultscope_sim::{ClientWorkload, FaultKind, MakeCommand, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, argument, command, setting, variant};
-use super::{appearance, dial, newest_view, properties, state};
+use super::{Node, World, appearance, dial, newest_view, properties, state};
 
 /// The role of every storage node except the first, which is the coordinator.
 const STORE: u8 = 0;
@@ -37,11 +35,8 @@ const HOT_KEY: u32 = 7;
 /// The maximum delay of a scheduled change.
 const MAX_CHANGE_DELAY_US: u64 = 60_000_000;
 
-pub(super) struct RingVariant {
-    about: &'static VariantInfo,
+pub(super) struct RingModel {
     algorithm: Algorithm,
-    /// Overrides of the default settings.
-    preset: &'static str,
 }
 
 const ASSUMPTIONS: Assumptions = Assumptions {
@@ -65,75 +60,75 @@ const SERVER_REMOVED: &str = "ring:by-position;r1;s1;join_after_us=0;leave_after
 const LAST_LEAVES_FIRST: &str = "join_after_us=4000000;leave_after_us=400000";
 
 /// A ring that identifies servers by name.
-pub(super) static RING: RingVariant = RingVariant {
-    about: &variant::RING.correct(ASSUMPTIONS, CLAIMS),
-    algorithm: Algorithm::Ring,
+pub(super) static RING: VariantRow<RingModel> = VariantRow {
+    info: &variant::RING.correct(ASSUMPTIONS, CLAIMS),
     preset: "",
+    model: RingModel { algorithm: Algorithm::Ring },
 };
 
 /// A ring that identifies servers by list position.
-pub(super) static BY_POSITION: RingVariant = RingVariant {
-    about: &variant::BY_POSITION.naive(SERVER_REMOVED, ASSUMPTIONS, VIOLATED_CLAIMS),
-    algorithm: Algorithm::ByPosition,
+pub(super) static BY_POSITION: VariantRow<RingModel> = VariantRow {
+    info: &variant::BY_POSITION.naive(SERVER_REMOVED, ASSUMPTIONS, VIOLATED_CLAIMS),
     preset: "",
+    model: RingModel { algorithm: Algorithm::ByPosition },
 };
 
 /// A ring whose unmixed hash clusters keys.
-pub(super) static UNMIXED: RingVariant = RingVariant {
-    about: &variant::UNMIXED.naive("ring:unmixed;r1;s1", ASSUMPTIONS, &["within-bound"]),
-    algorithm: Algorithm::Unmixed,
+pub(super) static UNMIXED: VariantRow<RingModel> = VariantRow {
+    info: &variant::UNMIXED.naive("ring:unmixed;r1;s1", ASSUMPTIONS, &["within-bound"]),
     preset: "bound_percent=200",
+    model: RingModel { algorithm: Algorithm::Unmixed },
 };
 
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &RING,
-    &RingVariant {
-        about: &variant::KETAMA.correct(ASSUMPTIONS, CLAIMS),
-        algorithm: Algorithm::Ketama,
+    &VariantRow {
+        info: &variant::KETAMA.correct(ASSUMPTIONS, CLAIMS),
         preset: "",
+        model: RingModel { algorithm: Algorithm::Ketama },
     },
-    &RingVariant {
-        about: &variant::JUMP.correct(ASSUMPTIONS, CLAIMS),
-        algorithm: Algorithm::Jump,
+    &VariantRow {
+        info: &variant::JUMP.correct(ASSUMPTIONS, CLAIMS),
         preset: LAST_LEAVES_FIRST,
+        model: RingModel { algorithm: Algorithm::Jump },
     },
-    &RingVariant {
-        about: &variant::RENDEZVOUS.correct(ASSUMPTIONS, CLAIMS),
-        algorithm: Algorithm::Rendezvous,
+    &VariantRow {
+        info: &variant::RENDEZVOUS.correct(ASSUMPTIONS, CLAIMS),
         preset: "",
+        model: RingModel { algorithm: Algorithm::Rendezvous },
     },
-    &RingVariant {
-        about: &variant::BOUNDED_LOAD.correct(ASSUMPTIONS, BOUNDED_CLAIMS),
-        algorithm: Algorithm::BoundedLoad,
+    &VariantRow {
+        info: &variant::BOUNDED_LOAD.correct(ASSUMPTIONS, BOUNDED_CLAIMS),
         preset: "replication_factor=1",
+        model: RingModel { algorithm: Algorithm::BoundedLoad },
     },
-    &RingVariant {
-        about: &variant::SLOTS.correct(ASSUMPTIONS, CLAIMS),
-        algorithm: Algorithm::Slots,
+    &VariantRow {
+        info: &variant::SLOTS.correct(ASSUMPTIONS, CLAIMS),
         preset: "",
+        model: RingModel { algorithm: Algorithm::Slots },
     },
-    &RingVariant {
-        about: &variant::MOD_N.naive("ring:mod-n;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
-        algorithm: Algorithm::ModN,
+    &VariantRow {
+        info: &variant::MOD_N.naive("ring:mod-n;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
         preset: "",
+        model: RingModel { algorithm: Algorithm::ModN },
     },
-    &RingVariant {
-        about: &variant::MOD_360.naive("ring:mod-360;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
-        algorithm: Algorithm::Mod360,
+    &VariantRow {
+        info: &variant::MOD_360.naive("ring:mod-360;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
         preset: "",
+        model: RingModel { algorithm: Algorithm::Mod360 },
     },
-    &RingVariant {
-        about: &variant::OFF_BY_RING.naive("ring:off-by-ring;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
-        algorithm: Algorithm::OffByRing,
+    &VariantRow {
+        info: &variant::OFF_BY_RING.naive("ring:off-by-ring;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
         preset: "",
+        model: RingModel { algorithm: Algorithm::OffByRing },
     },
     &BY_POSITION,
     &UNMIXED,
-    &RingVariant {
-        about: &variant::NEXT_POINTS.naive("ring:next-points;r1;s1", ASSUMPTIONS, &["distinct-replicas"]),
-        algorithm: Algorithm::Ring,
+    &VariantRow {
+        info: &variant::NEXT_POINTS.naive("ring:next-points;r1;s1", ASSUMPTIONS, &["distinct-replicas"]),
         preset: "without=distinct-nodes",
+        model: RingModel { algorithm: Algorithm::Ring },
     },
 ];
 
@@ -191,17 +186,9 @@ fn hot_key_workload() -> ClientWorkload<Ring> {
     ClientWorkload { think_us: 2_000..10_000, make, ..default_workload() }
 }
 
-impl RingVariant {
+impl RingModel {
     fn has_bound(&self) -> bool {
         matches!(self.algorithm, Algorithm::BoundedLoad | Algorithm::Unmixed)
-    }
-
-    /// Returns the placement scheme configured by a product's run spec.
-    pub(super) fn product_scheme(&self, product: &ProductPreset) -> Scheme {
-        let settings = parse_settings(&self.settings(), product.settings());
-        let settings =
-            settings.unwrap_or_else(|error| panic!("{}: {}", product.name, error.message(Lang::En)));
-        self.params(&settings).scheme()
     }
 
     fn params(&self, settings: &Settings) -> Params {
@@ -240,10 +227,13 @@ impl RingVariant {
     }
 }
 
-impl Variant for RingVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+impl LabModel for RingModel {
+    type Machine = Ring;
+
+    const FORMATTERS: Formatters<Ring> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Ring> = state::fields;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let mut settings = vec![setting::NODES.number(2..=8, 7)];
@@ -272,23 +262,15 @@ impl Variant for RingVariant {
         ]);
         settings.push(disabled_rules_setting(Rule::SWITCHABLE));
         settings.extend(engine_settings((8_000, 20_000), (0, 2_000)));
-        preset(settings, self.preset)
+        settings
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Ring> {
         let params = self.params(settings);
         let spares = u16::from(params.join_after_us > 0);
         let roles = [(1, COORDINATOR), (settings.number("nodes") as u16 + spares - 1, STORE)];
         let load = if settings.choice("reads") == "hot" { hot_key_workload() } else { default_workload() };
-        let machine = TypedFactory::<Ring> {
-            params: Arc::new(params),
-            workload: Some(load),
-            parse_command: parse_command,
-        };
+        let machine = TypedFactory { params: Arc::new(params), workload: Some(load), parse_command };
         let cluster = ClusterSpec::new(&roles, settings.number("clients") as u16, machine);
         ClusterSpec { max_servers: MAX_SERVERS, writeback_delay_us: 0, ..cluster }
     }
@@ -306,32 +288,22 @@ impl Variant for RingVariant {
         properties::for_algorithm(self.algorithm)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::fields(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn layout(&self, world: &World) -> NodeLayout {
+    fn layout(&self, world: World<'_>) -> NodeLayout {
         let order = dial_order(world);
         let count = order.len().max(1);
         let position = |(position, id): (usize, NodeId)| (id, (position * 1000 / count) as u16);
         NodeLayout::Ring(order.into_iter().enumerate().map(position).collect())
     }
 
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
         dial::draw(world, diagram);
     }
 
-    fn links(&self, _: &World) -> Vec<(NodeId, NodeId)> {
-        Vec::new()
-    }
-
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         newest_view(world).map_or(0, |view| view.version())
     }
 
@@ -342,13 +314,20 @@ impl Variant for RingVariant {
 
 /// Returns the order of servers around the dial. With one point per server this is ring order, so that the
 /// next node clockwise is the successor; otherwise it is ID order.
-fn dial_order(world: &World) -> Vec<NodeId> {
+fn dial_order(world: World<'_>) -> Vec<NodeId> {
     let servers: Vec<NodeId> = world.servers().map(|node| node.id).collect();
-    let params = world.servers().next().and_then(|node| node.params::<Params>());
+    let params = world.params();
     let has_one_point = |params: &&Params| {
         matches!(params.algorithm, Algorithm::Ring | Algorithm::BoundedLoad) && params.virtual_nodes == 1
     };
     let Some(params) = params.filter(has_one_point) else { return servers };
     let placement = Placement::new(params.scheme(), servers.iter().map(NodeId::to_string));
     placement.points().iter().filter_map(|point| servers.get(point.node as usize).copied()).collect()
+}
+
+/// Returns the placement scheme configured by a product's run spec.
+pub(super) fn product_scheme(variant: &VariantRow<RingModel>, product: &ProductPreset) -> Scheme {
+    let settings = parse_settings(&variant.settings(), product.settings());
+    let settings = settings.unwrap_or_else(|error| panic!("{}: {}", product.name, error.message(Lang::En)));
+    variant.model.params(&settings).scheme()
 }

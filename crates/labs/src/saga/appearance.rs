@@ -8,17 +8,17 @@ use faultscope_framework::lab::appearance::{Cell, Diagram, Edge, NodeAppearance,
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::saga::{Client, Order, OrderService, Params, Saga, Service, StepAction, Style};
 use faultscope_scene::{ColorToken, HitTarget, Point, Rect, TextStyle};
-use faultscope_sim::{Node, World};
 
 use super::state::{self, Money};
 use super::strings::{self, signed};
+use super::{Node, World};
 
 /// Maximum number of account entries drawn per service.
 const ENTRIES_SHOWN: usize = 4;
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    let Some(params) = node.params::<Params>() else { return NodeAppearance::default() };
-    match node.machine::<Saga>() {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    let Some(params) = node.params() else { return NodeAppearance::default() };
+    match node.machine() {
         Some(Saga::Orders(orders)) => order_service_appearance(params, orders, lang),
         Some(Saga::Service(service)) => service_appearance(world, (node, params), service, lang),
         Some(Saga::Client(client)) => client_appearance(client, lang),
@@ -70,8 +70,8 @@ fn order_service_appearance(params: &Params, orders: &OrderService, lang: Lang) 
 }
 
 fn service_appearance(
-    world: &World,
-    (node, params): (&Node, &Params),
+    world: World<'_>,
+    (node, params): (Node<'_>, &Params),
     service: &Service,
     lang: Lang,
 ) -> NodeAppearance {
@@ -150,13 +150,12 @@ fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
 }
 
 /// Draws the money total and its breakdown in a free corner of the diagram, or between the corners.
-pub(super) fn draw_money(world: &World, diagram: &mut Diagram<'_>) {
+pub(super) fn draw_money(world: World<'_>, diagram: &mut Diagram<'_>) {
     if diagram.options.class == ScreenClass::Miniature {
         return;
     }
     let money = Money::from_world(world);
-    let has_reservations =
-        world.servers().filter_map(|node| node.params::<Params>()).any(|it| it.style == Style::Tcc);
+    let has_reservations = world.servers().filter_map(Node::params).any(|it| it.style == Style::Tcc);
     let is_conserved = money.sum() == money.initial;
     let counts = [money.accounts, money.held, money.in_transit, money.sum(), money.initial];
     let counts = counts.map(|count| count.to_string().replace('-', "−"));

@@ -13,6 +13,12 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::saga::Saga;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+type World<'a> = TypedWorld<'a, Saga>;
+type Node<'a> = TypedNode<'a, Saga>;
+type Step<'a> = TypedStep<'a, Saga>;
 
 /// The saga lab.
 pub static LAB: Lab = Lab {

@@ -2,32 +2,33 @@
 
 use faultscope_core::NodeId;
 use faultscope_protocol::saga::{Message, Note, Order, Params, Reply, State, Style};
-use faultscope_sim::{FnMonitor, Observation, Payload, Property, PropertyKind, Step, StepKind, World};
+use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
 
 use super::state::{self, Money};
+use super::{Step, World};
 
 /// Returns the properties that apply to `style`.
 pub(super) fn all(style: Style, timeout_us: u64) -> Vec<Property> {
     let open_orders = OpenOrders { timeout_us, open: Vec::new() };
     let mut properties = vec![
-        Property::new("money-conserved", PropertyKind::Always, FnMonitor::boxed((), money_conserved)),
-        Property::new("all-or-nothing", PropertyKind::Always, FnMonitor::boxed((), all_or_nothing)),
-        Property::eventually_on_request("order-ends", FnMonitor::boxed(open_orders, order_ends)),
-        Property::new("dirty-read", PropertyKind::Sometimes, FnMonitor::boxed(Vec::new(), dirty_read)),
+        Property::new("money-conserved", PropertyKind::Always, TypedMonitor::boxed((), money_conserved)),
+        Property::new("all-or-nothing", PropertyKind::Always, TypedMonitor::boxed((), all_or_nothing)),
+        Property::eventually_on_request("order-ends", TypedMonitor::boxed(open_orders, order_ends)),
+        Property::new("dirty-read", PropertyKind::Sometimes, TypedMonitor::boxed(Vec::new(), dirty_read)),
     ];
     match style {
         Style::Tcc => {
             properties.push(Property::new(
                 "no-hold-left",
                 PropertyKind::Always,
-                FnMonitor::boxed((), no_leaked_reservation),
+                TypedMonitor::boxed((), no_leaked_reservation),
             ));
         }
         Style::Outbox => {
             properties.push(Property::new(
                 "soft-state",
                 PropertyKind::Sometimes,
-                FnMonitor::boxed((), soft_state),
+                TypedMonitor::boxed((), soft_state),
             ));
         }
         Style::Orchestrated | Style::Choreographed => {}
@@ -36,14 +37,13 @@ pub(super) fn all(style: Style, timeout_us: u64) -> Vec<Property> {
 }
 
 /// Returns the message's order if this step delivers a message to a server.
-fn delivered_order(step: &Step) -> Option<Order> {
+fn delivered_order(step: Step<'_>) -> Option<Order> {
     let is_server = step.node.is_some_and(|id| !id.is_client());
-    let body = step.body.as_ref().filter(|_| step.kind == StepKind::Deliver && is_server)?;
-    body.get::<Message>().map(Message::order)
+    step.delivered().filter(|_| is_server).map(Message::order)
 }
 
 /// Checks that balances, reservations and money in transit sum to the initial total.
-fn money_conserved((): &mut (), world: &World, step: &Step) -> Observation {
+fn money_conserved((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if step.node.is_none_or(NodeId::is_client) {
         return Observation::NotApplicable;
     }
@@ -58,7 +58,7 @@ fn money_conserved((): &mut (), world: &World, step: &Step) -> Observation {
 }
 
 /// Checks that a finished order is applied at all services or none.
-fn all_or_nothing((): &mut (), world: &World, step: &Step) -> Observation {
+fn all_or_nothing((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let Some(order) = delivered_order(step).filter(|&order| !state::is_open(world, order)) else {
         return Observation::NotApplicable;
     };
@@ -73,7 +73,7 @@ fn all_or_nothing((): &mut (), world: &World, step: &Step) -> Observation {
 }
 
 /// Checks that no reservation outlives its order.
-fn no_leaked_reservation((): &mut (), world: &World, step: &Step) -> Observation {
+fn no_leaked_reservation((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if step.node.is_none_or(NodeId::is_client) {
         return Observation::NotApplicable;
     }
@@ -100,7 +100,7 @@ struct OpenOrders {
 }
 
 /// Checks that no order stays open past the timeout. Satisfied when an order ends and none is overdue.
-fn order_ends(monitor: &mut OpenOrders, world: &World, step: &Step) -> Observation {
+fn order_ends(monitor: &mut OpenOrders, world: World<'_>, step: Step<'_>) -> Observation {
     let before = monitor.open.len();
     monitor.open.retain(|&(order, _)| state::is_open(world, order));
     let has_ended = monitor.open.len() < before;
@@ -119,7 +119,7 @@ fn order_ends(monitor: &mut OpenOrders, world: &World, step: &Step) -> Observati
 
 /// Detects a read or rejection that observed a step which is later undone. `observed` holds the observed
 /// steps of open orders.
-fn dirty_read(observed: &mut Vec<(NodeId, Order)>, world: &World, step: &Step) -> Observation {
+fn dirty_read(observed: &mut Vec<(NodeId, Order)>, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node.filter(|id| !id.is_client()) else { return Observation::NotApplicable };
     let Some((_, service)) = state::services(world).find(|(node, _)| node.id == id) else {
         return Observation::NotApplicable;
@@ -129,9 +129,8 @@ fn dirty_read(observed: &mut Vec<(NodeId, Order)>, world: &World, step: &Step) -
         return Observation::Triggered(vec![("node", id.to_string()), ("order", order.to_string())]);
     }
     observed.retain(|&(_, order)| state::is_open(world, order));
-    let is_read = step.kind == StepKind::Reply
-        && matches!(step.body.as_ref().and_then(Payload::get), Some(Reply::Balance(_)));
-    let is_refusal = step.notes.iter().any(|note| matches!(note.get(), Some(Note::Refused { .. })));
+    let is_read = matches!(step.reply(), Some(Reply::Balance(_)));
+    let is_refusal = step.notes().any(|note| matches!(note, Note::Refused { .. }));
     if is_read || is_refusal {
         let open = state::order_service(world).into_iter().flat_map(|orders| orders.open.keys());
         let unsettled = open.filter(|&&order| service.state(order) == Some(State::Done));
@@ -141,7 +140,7 @@ fn dirty_read(observed: &mut Vec<(NodeId, Order)>, world: &World, step: &Step) -
 }
 
 /// Detects a client being told of success while its order is still in progress.
-fn soft_state((): &mut (), world: &World, _: &Step) -> Observation {
+fn soft_state((): &mut (), world: World<'_>, _: Step<'_>) -> Observation {
     let Some(orders) = state::order_service(world) else { return Observation::NotApplicable };
     let is_acknowledged = |order: &&Order| {
         orders

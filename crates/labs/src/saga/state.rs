@@ -3,13 +3,13 @@
 use faultscope_protocol::saga::{
     ORDER_SERVICE, Order, OrderService, PAYMENT, PAYMENT_SERVICE, Params, Progress, Saga, Service, State,
 };
-use faultscope_sim::{Node, World};
 use serde_json::{Map, Value, json};
 
 use super::strings::signed;
+use super::{Node, World};
 
 /// Serialises a node's state, from disk if it is down.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let value = match current_state(node) {
         Some(Saga::Orders(orders)) => orders_state(orders),
         Some(Saga::Service(service)) => service_state(node, service),
@@ -33,8 +33,8 @@ fn orders_state(orders: &OrderService) -> Value {
     })
 }
 
-fn service_state(node: &Node, service: &Service) -> Value {
-    let held = node.params::<Params>().map_or(0, |params| reserved_amount(params, node, service));
+fn service_state(node: Node<'_>, service: &Service) -> Value {
+    let held = node.params().map_or(0, |params| reserved_amount(params, node, service));
     let entries = service.entries.iter().map(|entry| signed(&entry.amount));
     json!({
         "role": if node.role() == PAYMENT { "payment" } else { "seller" },
@@ -49,12 +49,12 @@ fn service_state(node: &Node, service: &Service) -> Value {
 }
 
 /// Returns a node's in-memory state, or its durable state if it is down.
-fn current_state(node: &Node) -> Option<&Saga> {
-    node.machine::<Saga>().or_else(|| node.durable::<Option<Saga>>()?.as_ref())
+fn current_state(node: Node<'_>) -> Option<&Saga> {
+    node.machine().or_else(|| node.durable()?.as_ref())
 }
 
 /// Returns the order service's state, or `None` if it is down with an empty disk.
-pub(super) fn order_service(world: &World) -> Option<&OrderService> {
+pub(super) fn order_service(world: World<'_>) -> Option<&OrderService> {
     match current_state(world.node(ORDER_SERVICE)?)? {
         Saga::Orders(orders) => Some(orders),
         _ => None,
@@ -62,7 +62,7 @@ pub(super) fn order_service(world: &World) -> Option<&OrderService> {
 }
 
 /// Returns whether `order` is still in progress.
-pub(super) fn is_open(world: &World, order: Order) -> bool {
+pub(super) fn is_open(world: World<'_>, order: Order) -> bool {
     order_service(world).is_some_and(|orders| orders.open.contains_key(&order))
 }
 
@@ -71,7 +71,7 @@ pub(super) fn newest_open_order(orders: &OrderService) -> Option<Order> {
 }
 
 /// Returns every service that is running or has durable state.
-pub(super) fn services(world: &World) -> impl Iterator<Item = (&Node, &Service)> {
+pub(super) fn services(world: World<'_>) -> impl Iterator<Item = (Node<'_>, &Service)> {
     world.servers().filter_map(|node| match current_state(node)? {
         Saga::Service(service) => Some((node, service)),
         _ => None,
@@ -79,7 +79,7 @@ pub(super) fn services(world: &World) -> impl Iterator<Item = (&Node, &Service)>
 }
 
 /// Returns the amount of money a service has reserved.
-pub(super) fn reserved_amount(params: &Params, node: &Node, service: &Service) -> i32 {
+pub(super) fn reserved_amount(params: &Params, node: Node<'_>, service: &Service) -> i32 {
     service.holds.iter().map(|&order| -params.amount(order, node.id).min(0)).sum()
 }
 
@@ -96,8 +96,8 @@ pub(super) struct Money {
 }
 
 impl Money {
-    pub(super) fn from_world(world: &World) -> Self {
-        let Some(params) = world.node(PAYMENT_SERVICE).and_then(|node| node.params::<Params>()) else {
+    pub(super) fn from_world(world: World<'_>) -> Self {
+        let Some(params) = world.node(PAYMENT_SERVICE).and_then(Node::params) else {
             return Self::default();
         };
         let mut money = Self { initial: params.money, ..Self::default() };

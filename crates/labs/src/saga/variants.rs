@@ -5,28 +5,25 @@ use std::sync::Arc;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, MIN_SETTLE_TIME_US, SettingConstraint, Variant, VariantInfo,
+    Assumptions, ClusterSpec, Correctness, MIN_SETTLE_TIME_US, SettingConstraint, Variant,
 };
 use faultscope_protocol::saga::{
     Command, ORDER_SERVICE, ORDERS, PAYMENT, Params, Rule, SELLER, Saga, Style, price,
 };
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, argument, command, setting, variant};
-use super::{appearance, properties, state};
+use super::{Node, World, appearance, properties, state};
 
-struct SagaVariant {
-    info: &'static VariantInfo,
+struct SagaModel {
     style: Style,
-    /// Overrides of the default settings.
-    preset: &'static str,
 }
 
 /// Allows every crash-recovery fault: money in transit may be delayed but eventually arrives.
@@ -53,40 +50,44 @@ const LOST_EVENT_RUN: &str = "saga:dual-write;r1;s1;@500000cut.n3;@700000heal";
 
 /// All variants, the default first.
 pub(super) static ALL: &[&dyn Variant] = &[
-    &SagaVariant {
+    &VariantRow {
         info: &variant::ORCHESTRATED.correct(ASSUMPTIONS, CLAIMS),
-        style: Style::Orchestrated,
         preset: "",
+        model: SagaModel { style: Style::Orchestrated },
     },
-    &SagaVariant {
+    &VariantRow {
         info: &variant::CHOREOGRAPHED.correct(ASSUMPTIONS, CLAIMS),
-        style: Style::Choreographed,
         preset: "",
+        model: SagaModel { style: Style::Choreographed },
     },
-    &SagaVariant { info: &variant::TCC.correct(ASSUMPTIONS, TCC_CLAIMS), style: Style::Tcc, preset: "" },
-    &SagaVariant {
+    &VariantRow {
+        info: &variant::TCC.correct(ASSUMPTIONS, TCC_CLAIMS),
+        preset: "",
+        model: SagaModel { style: Style::Tcc },
+    },
+    &VariantRow {
         info: &variant::OUTBOX.correct(OUTBOX_ASSUMPTIONS, CLAIMS),
-        style: Style::Outbox,
         preset: "rooms=3",
+        model: SagaModel { style: Style::Outbox },
     },
-    &SagaVariant {
+    &VariantRow {
         info: &variant::NO_IDEMPOTENCE.naive(
             DUPLICATE_REQUEST_RUN,
             ASSUMPTIONS,
             &["money-conserved", "all-or-nothing"],
         ),
-        style: Style::Orchestrated,
         preset: "without=idempotence",
+        model: SagaModel { style: Style::Orchestrated },
     },
-    &SagaVariant {
+    &VariantRow {
         info: &variant::DUAL_WRITE.naive(LOST_EVENT_RUN, ASSUMPTIONS, &["order-ends"]),
-        style: Style::Choreographed,
         preset: "without=outbox",
+        model: SagaModel { style: Style::Choreographed },
     },
-    &SagaVariant {
+    &VariantRow {
         info: &variant::SUSPENDED_TRY.naive(LATE_TRY_RUN, ASSUMPTIONS, &["no-hold-left"]),
-        style: Style::Tcc,
         preset: "without=late-try",
+        model: SagaModel { style: Style::Tcc },
     },
 ];
 
@@ -97,7 +98,7 @@ const STOCK_ARGUMENTS: &[Argument] =
 const FAIL_ARGUMENTS: &[Argument] =
     &[argument::COUNT.argument(ArgumentKind::Number { min: 0, max: MAX_STOCK, default: 2 })];
 
-static COMMANDS: &[CommandSchema] = &[
+const COMMANDS: &[CommandSchema] = &[
     command::BOOK.targeting(CommandTarget::Client, &[]),
     command::RETURN.targeting(CommandTarget::Client, &[]),
     command::READ.targeting(CommandTarget::Server, &[]),
@@ -121,16 +122,19 @@ fn next_command(_: &Params, _: NodeId, number: u64, _: &mut dyn Environment) -> 
     if number.is_multiple_of(2) { Command::Book } else { Command::Return }
 }
 
-impl SagaVariant {
+impl SagaModel {
     fn is_event_driven(&self) -> bool {
         matches!(self.style, Style::Choreographed | Style::Outbox)
     }
 }
 
-impl Variant for SagaVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.info
-    }
+impl LabModel for SagaModel {
+    type Machine = Saga;
+
+    const FORMATTERS: Formatters<Saga> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Saga> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -149,14 +153,10 @@ impl Variant for SagaVariant {
         }
         settings.push(disabled_rules_setting(Rule::SWITCHABLE));
         settings.extend(engine_settings((5_000, 15_000), (1_000, 3_000)));
-        preset(settings, self.preset)
+        settings
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Saga> {
         let defaults = Params::default();
         let sellers = settings.number("sellers") as u16;
         let count = |key: &str| settings.number(key) as i32;
@@ -173,10 +173,10 @@ impl Variant for SagaVariant {
                 _ => defaults.try_timeout_us,
             },
         };
-        let factory = TypedFactory::<Saga> {
+        let factory = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(5_000..25_000, settings.number("orders"), next_command)),
-            parse_command: parse_command,
+            parse_command,
         };
         let roles = [(1, ORDERS), (1, PAYMENT), (sellers, SELLER)];
         ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
@@ -188,7 +188,7 @@ impl Variant for SagaVariant {
         (2 * steps * (settings.number("retry_us") + settings.round_trip_us())).max(MIN_SETTLE_TIME_US)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         match self.style {
             Style::Tcc => &[SettingConstraint {
                 description: strings::LONG_TRY_TIMEOUT,
@@ -205,7 +205,7 @@ impl Variant for SagaVariant {
         }
     }
 
-    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let order = state::newest_open_order(state::order_service(world)?)?;
         Some(StallReason::new(strings::NOT_ENDED, &[("order", &order)]))
     }
@@ -214,26 +214,20 @@ impl Variant for SagaVariant {
         properties::all(self.style, self.settle_time_us(settings))
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn layout(&self, _: &World) -> NodeLayout {
+    fn layout(&self, _: World<'_>) -> NodeLayout {
         if self.is_event_driven() { NodeLayout::Circle } else { NodeLayout::Star(ORDER_SERVICE) }
     }
 
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
         appearance::draw_money(world, diagram);
     }
 
     /// Links the servers in a ring for event-driven styles, and in a star around the order service otherwise.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         let clients = world.nodes().map(|node| node.id).filter(|id| id.is_client());
         let servers: Vec<NodeId> = world.servers().map(|node| node.id).collect();
         let others = servers.iter().copied().skip(1);
@@ -244,7 +238,7 @@ impl Variant for SagaVariant {
         pairs.into_iter().chain(clients.map(|id| (ORDER_SERVICE, id))).collect()
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         state::order_service(world).and_then(state::newest_open_order).map_or(0, appearance::order_epoch)
     }
 

@@ -171,7 +171,7 @@ mod tests {
     use faultscope_scene::{Scene, Shape, out_of_view, overlaps};
 
     use super::*;
-    use crate::examples::benchmark::{LARGE_CLUSTER_LAB, LargeClusterVariant, cluster_with_size};
+    use crate::examples::benchmark::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, cluster_with_size};
     use crate::lab::appearance::{RenderOptions, ScreenClass};
     use crate::render::diagram::render;
 
@@ -187,7 +187,7 @@ mod tests {
         let world = &run.head().world;
         let options = RenderOptions { width, height, class, now_us: 60_000, ..RenderOptions::default() };
         (
-            render(&LARGE_CLUSTER_LAB, &LargeClusterVariant, world, &options),
+            render(&LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, world, &options),
             world.messages_in_flight().count(),
         )
     }

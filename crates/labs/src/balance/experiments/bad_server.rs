@@ -11,6 +11,7 @@ use faultscope_sim::{Action, KeyedRandom, Run};
 
 use super::products::{FLAPPING, HAPROXY, HAPROXY_LEASTCONN, NGINX_LEAST_CONN, run_from_preset};
 use super::{at, command, crash, experiment, mean_with_reference, request_counts, set_load, setting, words};
+use crate::balance::Step;
 
 /// Measures the fraction of requests that fail because of one server.
 pub(in crate::balance) static BAD_SERVER: Experiment =
@@ -93,8 +94,8 @@ pub(super) fn flapping_run(seed: u64, fall: u64, until_us: u64) -> (Run, u64) {
     let new_run = |actions| run_from_preset(FLAPPING, &[("fall", &fall)], seed, actions);
     let mut first_us = None;
     new_run(Vec::new()).play_with_observer(PASSED_CHECK_US, u64::MAX, |_, step| {
-        let is_check = |body: Option<&Message>| matches!(body, Some(Message::Check { .. }));
-        if step.sent.iter().any(|sent| sent.to == flapper && is_check(sent.body.get())) {
+        let is_check = |body: &Message| matches!(body, Message::Check { .. });
+        if Step::from(step).sent().any(|sent| sent.to == flapper && is_check(sent.body)) {
             first_us.get_or_insert(step.at_us);
         }
     });

@@ -12,6 +12,7 @@ use faultscope_sim::{Action, KeyedRandom, Run, ScheduledAction};
 use super::bad_server::flapping_run;
 use super::products::{HAPROXY, HTTP_CHECK, TCP_CHECK, run_from_preset};
 use super::{at, command, crash, experiment, mean_with_reference, set_load, setting, words};
+use crate::balance::Step;
 
 /// Measures the time until a faulty server is marked down.
 pub(in crate::balance) static DETECTION: Experiment =
@@ -80,8 +81,9 @@ fn detection_time(mut run: Run, fault_us: u64) -> Sample {
     let mut marked_us = None;
     for until_us in (fault_us..=fault_us + OBSERVATION_LIMIT_US).step_by(1_000_000) {
         run.play_with_observer(until_us, u64::MAX, |_, step| {
-            let is_marked_down = |note: Option<&Note>| matches!(note, Some(Note::MarkedDown { server: down }) if *down == server);
-            if step.notes.iter().any(|note| is_marked_down(note.get())) {
+            let is_marked_down =
+                |note: &Note| matches!(note, Note::MarkedDown { server: down } if *down == server);
+            if Step::from(step).notes().any(is_marked_down) {
                 marked_us.get_or_insert(step.at_us);
             }
         });

@@ -11,6 +11,7 @@ use faultscope_sim::{Action, KeyedRandom};
 
 use super::products::{HAPROXY, HAPROXY_LEASTCONN, SLOWSTART, run_from_preset};
 use super::{at, crash, experiment, mean_with_reference, set_load, setting, words};
+use crate::balance::Step;
 
 /// Measures the longest streak of requests to a recovered server, with a service time of two seconds.
 pub(in crate::balance) static NEWCOMER: Experiment =
@@ -58,7 +59,7 @@ fn longest_streak(seed: u64, product: ProductPreset, rate: u64) -> Sample {
         restart_us + 25_000_000,
         u64::MAX,
         |_, step| {
-            for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+            for note in Step::from(step).notes() {
                 if let Note::Picked { server, .. } = *note {
                     streak = if server == newcomer && step.at_us > restart_us { streak + 1 } else { 0 };
                     longest = longest.max(streak);

@@ -11,6 +11,7 @@ use faultscope_sim::{Action, KeyedRandom, ScheduledAction};
 
 use super::products::{NGINX, run_from_preset};
 use super::{at, command, crash, experiment, mean_with_reference, set_load, words};
+use crate::balance::Step;
 
 /// Measures how long all requests fail while every server is healthy.
 pub(in crate::balance) static OUTAGE: Experiment =
@@ -61,7 +62,7 @@ fn restarts(seed: u64) -> (Vec<ScheduledAction>, u64) {
 fn outage_duration_us(seed: u64, actions: Vec<ScheduledAction>, healthy_at_us: u64) -> Sample {
     let (mut since_us, mut duration_us) = (None, None);
     run_from_preset(NGINX, &[], seed, actions).play_with_observer(20_000_000, u64::MAX, |_, step| {
-        for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+        for note in Step::from(step).notes() {
             match (note, since_us) {
                 (Note::Ended { status: Status::Unavailable, .. }, None) if step.at_us >= healthy_at_us => {
                     since_us = Some(step.at_us);

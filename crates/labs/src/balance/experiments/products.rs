@@ -198,7 +198,8 @@ mod tests {
                 let property = session.properties().iter().find(|property| property.id == id);
                 matches!(property.expect("it").status, MonitorStatus::Triggered { .. })
             };
-            let up = active_balancer(session.world()).map_or(0, |(_, balancer)| available_count(balancer));
+            let up =
+                active_balancer(session.world().into()).map_or(0, |(_, balancer)| available_count(balancer));
             (up, is_triggered("all-out"), is_triggered("burst"))
         };
         assert_eq!(

@@ -8,9 +8,11 @@ use faultscope_framework::lab::experiment::{
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::detector::Note;
-use faultscope_protocol::detector::monitor::{Alert, AlertKind, Message, Note as MonitorNote};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, StepKind};
+use faultscope_protocol::detector::monitor::{
+    Alert, AlertKind, Message, MonitoringNode, Note as MonitorNote,
+};
+use faultscope_protocol::detector::{Member, Note};
+use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, TypedStep};
 
 use super::words::{self, experiment, setting};
 use super::{
@@ -113,7 +115,9 @@ fn correlated_failure_trial(seed: u64, product: ProductPreset, helpers: u64, dea
     let from_us = random_fault_time_us(seed);
     let victim = NodeId::server(KeyedRandom::new(seed, "which", 0, 0).below(u32::from(dead)) as u16 + 1);
     let declares_faulty = |step: &Step| {
-        step.notes.iter().any(|note| matches!(note.get(), Some(&Note::Buried { peer }) if peer == victim))
+        TypedStep::<Member>::from(step)
+            .notes()
+            .any(|note| matches!(note, &Note::Buried { peer } if peer == victim))
     };
     let settings = preset_settings(product, &[("helpers", &helpers.to_string())]);
     time_until(&SWIM, &settings, seed, (from_us, crash_all(from_us, 1..=dead)), declares_faulty)
@@ -133,9 +137,9 @@ fn is_reported(seed: u64, is_paused: bool, outage_us: u64) -> Sample {
     let mut reported = false;
     // An unconfirmed suspicion lasts 24 s.
     run.play_with_observer(from_us + outage_us + 25 * SECOND_US, u64::MAX, |_, step| {
-        reported |= step.notes.iter().any(|note| {
-            matches!(note.get(), Some(Note::Buried { peer } | Note::Restarted { peer }) if *peer == victim)
-        });
+        reported |= TypedStep::<Member>::from(step)
+            .notes()
+            .any(|note| matches!(note, Note::Buried { peer } | Note::Restarted { peer } if *peer == victim));
     });
     Sample::Value(f64::from(u8::from(reported)))
 }
@@ -166,7 +170,7 @@ fn missing_target_series() -> Vec<Series> {
         new_series(name.to_owned(), Measure::Time, statistic, move |seed| {
             // Choose a time that is independent of the scrape phase.
             let from_us = WARM_UP_US + KeyedRandom::new(seed, "moment", 0, 0).in_range(&(0..5 * SECOND_US));
-            let predicate = |step: &Step| step.notes.iter().filter_map(|note| note.get()).any(predicate);
+            let predicate = |step: &Step| TypedStep::<MonitoringNode>::from(step).notes().any(predicate);
             time_until(&SCRAPE, &settings, seed, (from_us, vec![at(from_us, action.clone())]), predicate)
         })
     };
@@ -249,8 +253,7 @@ impl PageLog {
             trial_run(&SCRAPE, &with_base_settings(&preset_settings(ALERTMANAGER, &[])), seed, actions);
         let mut log = Self { first_alert_us: None, pages: Vec::new() };
         run.play_with_observer(from_us + 340 * SECOND_US, u64::MAX, |_, step| {
-            let delivered =
-                step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| body.get());
+            let delivered = TypedStep::<MonitoringNode>::from(step).delivered();
             if matches!(delivered, Some(Message::Alarms { firing, .. }) if !firing.is_empty()) {
                 log.first_alert_us.get_or_insert(step.at_us);
             }
@@ -271,8 +274,8 @@ impl PageLog {
 
 /// Returns the alerts of each page sent in `step`, excluding dead man's switch pages.
 fn pages(step: &Step) -> impl Iterator<Item = &Vec<Alert>> {
-    step.sent.iter().filter_map(|sent| match sent.body.get() {
-        Some(Message::Page { firing, is_watched: true, .. }) => Some(firing),
+    TypedStep::<MonitoringNode>::from(step).sent().filter_map(|sent| match sent.body {
+        Message::Page { firing, is_watched: true, .. } => Some(firing),
         _ => None,
     })
 }

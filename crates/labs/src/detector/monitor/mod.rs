@@ -11,26 +11,29 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant, VariantInfo, merge_fields};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, merge_fields};
 use faultscope_protocol::detector::monitor::{
     Command, Localization, MONITOR, Monitor, MonitoringNode, NOTIFIER, Notifier, OnCall, Params, Rule,
     SERVICE, SERVICE_COUNT, SHOP, SampleStatus as Seen, Service,
 };
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, TypedFactory, World};
+use faultscope_sim::{
+    FaultKind, ParseCommandError, Property, TypedFactory, TypedNode, TypedStep, TypedWorld,
+};
 use serde_json::{Map, Value, json};
 
 use self::strings::{argument, command, setting, variant};
 
-/// A preset of the monitoring protocol.
-pub(super) struct MonitorVariant {
-    about: &'static VariantInfo,
-    /// The settings that differ from the defaults.
-    preset: &'static str,
-}
+type World<'a> = TypedWorld<'a, MonitoringNode>;
+type Node<'a> = TypedNode<'a, MonitoringNode>;
+type Step<'a> = TypedStep<'a, MonitoringNode>;
+
+/// The model of the monitoring protocol.
+pub(super) struct MonitorModel;
 
 const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
@@ -46,23 +49,29 @@ const ROOT_CAUSE: &str = "root-cause";
 
 const DEAD_DATABASE_RUN: &str = "detector:locate-by-count;r1;s1;@1000000crash.n6";
 
-pub(super) static SCRAPE: MonitorVariant =
-    MonitorVariant { about: &variant::SCRAPE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS]), preset: "" };
-pub(super) static BY_TRACE: MonitorVariant = MonitorVariant {
-    about: &variant::LOCATE_BY_TRACE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE]),
+pub(super) static SCRAPE: VariantRow<MonitorModel> = VariantRow {
+    info: &variant::SCRAPE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS]),
+    preset: "",
+    model: MonitorModel,
+};
+pub(super) static BY_TRACE: VariantRow<MonitorModel> = VariantRow {
+    info: &variant::LOCATE_BY_TRACE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE]),
     preset: "locate=trace",
+    model: MonitorModel,
 };
-pub(super) static BY_SUSPICION: MonitorVariant = MonitorVariant {
-    about: &variant::SUSPICION.correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE]),
+pub(super) static BY_SUSPICION: VariantRow<MonitorModel> = VariantRow {
+    info: &variant::SUSPICION.correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE]),
     preset: "locate=suspicion",
+    model: MonitorModel,
 };
-pub(super) static BY_COUNT: MonitorVariant = MonitorVariant {
-    about: &variant::LOCATE_BY_COUNT.naive(DEAD_DATABASE_RUN, ASSUMPTIONS, &[ROOT_CAUSE]),
+pub(super) static BY_COUNT: VariantRow<MonitorModel> = VariantRow {
+    info: &variant::LOCATE_BY_COUNT.naive(DEAD_DATABASE_RUN, ASSUMPTIONS, &[ROOT_CAUSE]),
     preset: "locate=trace;without=trace-calls",
+    model: MonitorModel,
 };
 
 const TARGET_ARGUMENT: &[Argument] = &[argument::TARGET.argument(ArgumentKind::Role(SERVICE))];
-static COMMANDS: &[CommandSchema] = &[
+const COMMANDS: &[CommandSchema] = &[
     command::SLOW.targeting(CommandTarget::Role(SERVICE), &[]),
     command::USUAL.targeting(CommandTarget::Role(SERVICE), &[]),
     command::REMOVE.targeting(CommandTarget::Role(MONITOR), TARGET_ARGUMENT),
@@ -79,10 +88,13 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     })
 }
 
-impl Variant for MonitorVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+impl LabModel for MonitorModel {
+    type Machine = MonitoringNode;
+
+    const FORMATTERS: Formatters<MonitoringNode> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<MonitoringNode> = state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -102,14 +114,10 @@ impl Variant for MonitorVariant {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 4_000), (0, 1_000)));
-        preset(settings, self.preset)
+        settings
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<MonitoringNode> {
         let params = Params {
             without: settings.disabled_rule_mask(),
             locate: match settings.choice("locate") {
@@ -130,11 +138,7 @@ impl Variant for MonitorVariant {
             call_us: settings.number("call_us"),
             ..Params::default()
         };
-        let machine = TypedFactory::<MonitoringNode> {
-            params: Arc::new(params),
-            workload: None,
-            parse_command: parse_command,
-        };
+        let machine = TypedFactory { params: Arc::new(params), workload: None, parse_command };
         ClusterSpec::new(&[(1, MONITOR), (1, NOTIFIER), (SERVICE_COUNT, SERVICE)], 1, machine)
     }
 
@@ -142,38 +146,8 @@ impl Variant for MonitorVariant {
         properties::all(settings)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        let value = match node.machine::<MonitoringNode>() {
-            Some(MonitoringNode::Monitor(monitor)) => monitor_state(monitor),
-            Some(MonitoringNode::Notifier(notifier)) => json!({
-                "role": "notifier",
-                "firing": notifier.firing.iter().map(|alert| strings::format_alerts(&[*alert])).collect::<Vec<_>>(),
-                "unwatched": notifier.is_unwatched,
-            }),
-            Some(MonitoringNode::Service(service)) => json!({
-                "role": service_name(node.id, Lang::En),
-                "life": service.generation,
-                "slow": service.is_slow,
-                "ok": service.ok,
-                "failed": service.failed,
-                "open": service.open.len() as u64,
-            }),
-            Some(MonitoringNode::OnCall(on_call)) => json!({
-                "role": "on call",
-                "pages": on_call.pages,
-                "firing": on_call.firing.iter().map(|alert| strings::format_alerts(&[*alert])).collect::<Vec<_>>(),
-                "culprit": on_call.culprit,
-                "unwatched": on_call.is_unwatched,
-            }),
-            None => json!({}),
-        };
-        merge_fields([value])
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn appearance(&self, _: &World, node: &Node, lang: Lang) -> NodeAppearance {
-        match node.machine::<MonitoringNode>() {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        match node.machine() {
             Some(MonitoringNode::Monitor(monitor)) => monitor_appearance(monitor, lang),
             Some(MonitoringNode::Notifier(notifier)) => notifier_appearance(notifier, lang),
             Some(MonitoringNode::Service(service)) => service_appearance(node.id, service, lang),
@@ -183,7 +157,7 @@ impl Variant for MonitorVariant {
     }
 
     /// Returns the service call graph and the path from the monitor to the on-call engineer.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         let [monitor, notifier] = [1, 2].map(NodeId::server);
         let n = NodeId::server;
         let calls = [(SHOP, n(4)), (SHOP, n(5)), (n(4), n(6)), (n(5), n(6)), (monitor, notifier)];
@@ -192,14 +166,42 @@ impl Variant for MonitorVariant {
     }
 
     /// Returns the number of firing alerts.
-    fn timeline_epoch(&self, world: &World) -> u64 {
-        let notifier = world.node(NodeId::server(2)).and_then(|node| node.machine::<MonitoringNode>());
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        let notifier = world.node(NodeId::server(2)).and_then(Node::machine);
         if let Some(MonitoringNode::Notifier(notifier)) = notifier { notifier.firing.len() as u64 } else { 0 }
     }
 
     fn epoch_label(&self, epoch: u64) -> String {
         format!("{epoch} !")
     }
+}
+
+fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
+        Some(MonitoringNode::Monitor(monitor)) => monitor_state(monitor),
+        Some(MonitoringNode::Notifier(notifier)) => json!({
+            "role": "notifier",
+            "firing": notifier.firing.iter().map(|alert| strings::format_alerts(&[*alert])).collect::<Vec<_>>(),
+            "unwatched": notifier.is_unwatched,
+        }),
+        Some(MonitoringNode::Service(service)) => json!({
+            "role": service_name(node.id, Lang::En),
+            "life": service.generation,
+            "slow": service.is_slow,
+            "ok": service.ok,
+            "failed": service.failed,
+            "open": service.open.len() as u64,
+        }),
+        Some(MonitoringNode::OnCall(on_call)) => json!({
+            "role": "on call",
+            "pages": on_call.pages,
+            "firing": on_call.firing.iter().map(|alert| strings::format_alerts(&[*alert])).collect::<Vec<_>>(),
+            "culprit": on_call.culprit,
+            "unwatched": on_call.is_unwatched,
+        }),
+        None => json!({}),
+    };
+    merge_fields([value])
 }
 
 const fn sample_status_name(value: Seen) -> &'static str {

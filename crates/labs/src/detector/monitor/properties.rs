@@ -3,11 +3,10 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::detector::monitor::{AlertKind, Message, MonitoringNode, Note};
-use faultscope_sim::{
-    ActiveFault, FnMonitor, Node, Observation, Property, PropertyKind, Status, Step, World,
-};
+use faultscope_sim::{ActiveFault, Observation, Property, PropertyKind, Status, TypedMonitor};
 
 use super::super::properties::LastFault;
+use super::{Node, Step, World};
 
 /// Returns all properties of the monitoring variants.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
@@ -27,16 +26,20 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         Property::new(
             "on-call-knows",
             PropertyKind::Always,
-            FnMonitor::boxed((page_deadline_us, LastFault::default()), on_call_knows),
+            TypedMonitor::boxed((page_deadline_us, LastFault::default()), on_call_knows),
         ),
-        Property::new("false-all-clear", PropertyKind::Sometimes, FnMonitor::boxed((), false_all_clear)),
-        Property::new("three-alarms", PropertyKind::Sometimes, FnMonitor::boxed(Vec::new(), all_alert_kinds)),
+        Property::new("false-all-clear", PropertyKind::Sometimes, TypedMonitor::boxed((), false_all_clear)),
+        Property::new(
+            "three-alarms",
+            PropertyKind::Sometimes,
+            TypedMonitor::boxed(Vec::new(), all_alert_kinds),
+        ),
     ];
     if settings.choice("locate") != "none" {
         properties.push(Property::new(
             "root-cause",
             PropertyKind::Always,
-            FnMonitor::boxed((blame_deadline_us, LastFault::default()), root_cause),
+            TypedMonitor::boxed((blame_deadline_us, LastFault::default()), root_cause),
         ));
     }
     properties
@@ -47,24 +50,24 @@ const fn is_service(id: NodeId) -> bool {
 }
 
 /// Returns whether no fault was injected for `needed_us` and the only active faults are crashed nodes.
-fn is_steady(world: &World, (needed_us, last_fault): &(u64, LastFault)) -> bool {
+fn is_steady(world: World<'_>, (needed_us, last_fault): &(u64, LastFault)) -> bool {
     world.now_us() > last_fault.0 + needed_us
         && world.active_faults().iter().all(|fault| matches!(fault, ActiveFault::Down(_)))
 }
 
-fn on_call_state(world: &World) -> Option<&faultscope_protocol::detector::monitor::OnCall> {
-    let on_call = world.clients().next()?.machine::<MonitoringNode>()?;
+fn on_call_state(world: World<'_>) -> Option<&faultscope_protocol::detector::monitor::OnCall> {
+    let on_call = world.clients().next()?.machine()?;
     if let MonitoringNode::OnCall(on_call) = on_call { Some(on_call) } else { None }
 }
 
 /// Checks that the on-call engineer learns by the deadline that a service is dead, or that monitoring is
 /// down.
-fn on_call_knows(quiet: &mut (u64, LastFault), world: &World, step: &Step) -> Observation {
-    quiet.1.observe(step);
+fn on_call_knows(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>) -> Observation {
+    quiet.1.observe(&step);
     if !matches!(step.timer, Some("group" | "next scrape" | "next request")) {
         return Observation::NotApplicable;
     }
-    let dead = |node: &&Node| is_service(node.id) && node.status == Status::Down;
+    let dead = |node: &Node<'_>| is_service(node.id) && node.status == Status::Down;
     let Some(dead) = world.servers().find(dead) else { return Observation::Held };
     let notifier_is_up = world.node(NodeId::server(2)).is_some_and(|node| node.status == Status::Up);
     let Some(on_call) = on_call_state(world).filter(|_| notifier_is_up && is_steady(world, quiet)) else {
@@ -78,8 +81,8 @@ fn on_call_knows(quiet: &mut (u64, LastFault), world: &World, step: &Step) -> Ob
 }
 
 /// Returns the services that are down or slower than their callers' timeout.
-fn faulty_services(world: &World) -> Vec<NodeId> {
-    let is_faulty = |node: &&Node| match node.machine::<MonitoringNode>() {
+fn faulty_services(world: World<'_>) -> Vec<NodeId> {
+    let is_faulty = |node: &Node<'_>| match node.machine() {
         Some(MonitoringNode::Service(service)) => service.is_slow,
         _ => is_service(node.id),
     };
@@ -87,12 +90,12 @@ fn faulty_services(world: &World) -> Vec<NodeId> {
 }
 
 /// Checks that the monitor blames no other service when exactly one is faulty.
-fn root_cause(quiet: &mut (u64, LastFault), world: &World, step: &Step) -> Observation {
-    quiet.1.observe(step);
+fn root_cause(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>) -> Observation {
+    quiet.1.observe(&step);
     if step.timer != Some("scrape timeout") {
         return Observation::NotApplicable;
     }
-    let monitor = step.node.and_then(|id| world.node(id)).and_then(|node| node.machine::<MonitoringNode>());
+    let monitor = step.node.and_then(|id| world.node(id)).and_then(Node::machine);
     let Some(MonitoringNode::Monitor(monitor)) = monitor else { return Observation::NotApplicable };
     match (&faulty_services(world)[..], monitor.culprit) {
         ([], None) => Observation::Held,
@@ -107,9 +110,9 @@ fn root_cause(quiet: &mut (u64, LastFault), world: &World, step: &Step) -> Obser
 }
 
 /// Triggers when a page resolves the alert for a service that is still down.
-fn false_all_clear((): &mut (), world: &World, step: &Step) -> Observation {
-    let paged = step.sent.iter().find_map(|sent| match sent.body.get() {
-        Some(Message::Page { firing, is_watched: true, .. }) => Some(firing),
+fn false_all_clear((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let paged = step.sent().find_map(|sent| match sent.body {
+        Message::Page { firing, is_watched: true, .. } => Some(firing),
         _ => None,
     });
     let Some((paged, on_call)) = paged.zip(on_call_state(world)) else { return Observation::NotApplicable };
@@ -122,8 +125,8 @@ fn false_all_clear((): &mut (), world: &World, step: &Step) -> Observation {
 }
 
 /// Triggers once alerts of all three kinds have fired.
-fn all_alert_kinds(kinds: &mut Vec<AlertKind>, _: &World, step: &Step) -> Observation {
-    for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+fn all_alert_kinds(kinds: &mut Vec<AlertKind>, _: World<'_>, step: Step<'_>) -> Observation {
+    for note in step.notes() {
         if let Note::Fires { cause, .. } = *note
             && !kinds.contains(&cause)
         {

@@ -12,6 +12,7 @@ use faultscope_protocol::election::Note;
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
 
 use super::strings::{self, experiment};
+use crate::election::Step;
 use crate::election::variants::ZNODE;
 
 /// The time from the fault until another server is established as leader.
@@ -73,7 +74,7 @@ fn measure_takeover(seed: u64, is_killed: bool) -> Sample {
         let played = run.play_with_observer(fault_us + TRIAL_TIMEOUT_US, 64, |_, step| {
             let is_established =
                 |note: &Note| matches!(note, Note::Service(coordination::Note::Established { .. }));
-            if step.notes.iter().any(|note| note.get().is_some_and(is_established)) {
+            if Step::from(step).notes().any(is_established) {
                 elected_at_us.get_or_insert(step.at_us);
             }
         });

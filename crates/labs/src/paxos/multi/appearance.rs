@@ -5,16 +5,15 @@ use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeA
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::paxos::Ballot;
 use faultscope_protocol::paxos::multi::{
-    BySlot, Client, Entry, Learner, MultiPaxosNode, Params, Phase, Proposer, Replica, Stable, Vote,
+    BySlot, Client, Entry, Learner, MultiPaxosNode, Phase, Proposer, Replica, Vote,
 };
-use faultscope_sim::{Node, World};
 
-use super::state;
 use super::strings::{self, format_entry};
+use super::{Node, World, state};
 use crate::paxos::state::ballot_epoch;
 
-pub(super) fn appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-    match node.machine::<MultiPaxosNode>() {
+pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    match node.machine() {
         Some(MultiPaxosNode::Proposer(proposer)) => proposer_appearance(node, proposer, lang),
         Some(MultiPaxosNode::Acceptor(_)) => acceptor_appearance(world, node, lang),
         Some(MultiPaxosNode::Learner(learner)) => learner_appearance(learner, lang),
@@ -34,8 +33,8 @@ fn ballot_appearance(ballot: Ballot) -> NodeAppearance {
     }
 }
 
-fn proposer_appearance(node: &Node, proposer: &Proposer, lang: Lang) -> NodeAppearance {
-    let majority = node.params::<Params>().map_or(0, |params| params.acceptors / 2 + 1);
+fn proposer_appearance(node: Node<'_>, proposer: &Proposer, lang: Lang) -> NodeAppearance {
+    let majority = node.params().map_or(0, |params| params.acceptors / 2 + 1);
     let (edge, arc, severity) = match proposer.phase {
         Phase::Following => (Edge::Plain, "suspicion", Severity::Normal),
         Phase::Preparing => (Edge::Tentative, "phase timeout", Severity::Normal),
@@ -94,7 +93,7 @@ fn with_log(log: &BySlot<Entry>, base: NodeAppearance) -> NodeAppearance {
     }
 }
 
-fn acceptor_appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+fn acceptor_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
     let role = strings::ACCEPTOR.get(lang).to_owned();
     let Some((Some(promised), accepted)) = state::durable_acceptor_state(node) else {
         return NodeAppearance { role, ..NodeAppearance::default() };
@@ -109,7 +108,7 @@ fn acceptor_appearance(world: &World, node: &Node, lang: Lang) -> NodeAppearance
     NodeAppearance { role, edge, remark, ..with_votes(world, accepted, ballot_appearance(promised)) }
 }
 
-fn with_votes(world: &World, accepted: &BySlot<Vote>, base: NodeAppearance) -> NodeAppearance {
+fn with_votes(world: World<'_>, accepted: &BySlot<Vote>, base: NodeAppearance) -> NodeAppearance {
     let newest = accepted.iter().rev().take(MAX_VISIBLE_CELLS);
     let mut cells: Vec<Cell> = newest
         .map(|(&slot, vote)| Cell {
@@ -129,9 +128,9 @@ fn with_votes(world: &World, accepted: &BySlot<Vote>, base: NodeAppearance) -> N
 }
 
 /// Returns whether any live node has learned `slot`.
-fn is_learned(world: &World, slot: u64) -> bool {
+fn is_learned(world: World<'_>, slot: u64) -> bool {
     let has_learned = |replica: &Replica| replica.log.contains_key(&slot);
-    world.servers().filter_map(|node| node.machine::<MultiPaxosNode>()?.replica()).any(has_learned)
+    world.servers().filter_map(|node| node.machine()?.replica()).any(has_learned)
 }
 
 fn learner_appearance(learner: &Learner, lang: Lang) -> NodeAppearance {
@@ -164,8 +163,8 @@ fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
     }
 }
 
-fn crashed_appearance(world: &World, node: &Node) -> NodeAppearance {
-    let Some(stable) = node.durable::<Stable>() else { return NodeAppearance::default() };
+fn crashed_appearance(world: World<'_>, node: Node<'_>) -> NodeAppearance {
+    let Some(stable) = node.durable() else { return NodeAppearance::default() };
     if stable.accepted.is_empty() {
         with_log(&stable.log, NodeAppearance::default())
     } else {
@@ -174,7 +173,7 @@ fn crashed_appearance(world: &World, node: &Node) -> NodeAppearance {
 }
 
 /// Returns the epoch of the highest ballot that any acceptor has promised.
-pub(super) fn timeline_epoch(world: &World) -> u64 {
+pub(super) fn timeline_epoch(world: World<'_>) -> u64 {
     let promised = world.servers().filter_map(|node| state::durable_acceptor_state(node)?.0);
     promised.max().map_or(0, ballot_epoch)
 }

@@ -1,9 +1,10 @@
 //! A global record of accepted and chosen entries, built from the acceptors' messages and from acceptances
 //! that a crash left on disk unannounced.
 
-use faultscope_protocol::paxos::multi::{Entry, Message, Params, Stable, Vote};
-use faultscope_sim::{Step, StepKind, World};
+use faultscope_protocol::paxos::multi::{Entry, Message, Vote};
+use faultscope_sim::StepKind;
 
+use super::{Step, World};
 use crate::paxos::votes::{self, Votes};
 
 /// The votes and chosen entries of a run, by slot.
@@ -15,15 +16,15 @@ pub(super) type Choice = votes::Choice<Vote, Entry>;
 
 impl Ledger {
     /// Records the acceptances in `step` and returns the entry that they chose, if any.
-    pub(super) fn observe(&mut self, world: &World, step: &Step) -> Option<Choice> {
+    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Option<Choice> {
         let is_crash = step.kind == StepKind::Crash;
         let node = step.node.filter(|_| is_crash || !step.sent.is_empty()).and_then(|id| world.node(id))?;
-        let params = node.params::<Params>()?;
-        let announced = step.sent.iter().filter_map(|sent| match sent.body.get::<Message>() {
-            Some(&Message::Accepted { slot, ballot, entry }) => Some((slot, Vote { ballot, entry })),
+        let params = node.params()?;
+        let announced = step.sent().filter_map(|sent| match sent.body {
+            &Message::Accepted { slot, ballot, entry } => Some((slot, Vote { ballot, entry })),
             _ => None,
         });
-        let disk = node.durable::<Stable>().filter(|_| is_crash);
+        let disk = node.durable().filter(|_| is_crash);
         let persisted =
             disk.into_iter().flat_map(|disk| disk.accepted.iter()).map(|(&slot, &vote)| (slot, vote));
         let votes = announced.chain(persisted).map(|(slot, vote)| (slot, vote, vote.entry));

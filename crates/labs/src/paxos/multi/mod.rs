@@ -13,28 +13,33 @@ use std::sync::Arc;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
     disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{ClusterSpec, SettingConstraint, Variant, VariantInfo};
+use faultscope_framework::lab::{ClusterSpec, Correctness, SettingConstraint};
 use faultscope_protocol::paxos::multi::{Command, MultiPaxosNode, Params, Rule, key_name};
 use faultscope_protocol::paxos::{ACCEPTOR, LEARNER, PROPOSER};
-use faultscope_sim::{Node, ParseCommandError, Property, TypedFactory, World};
-use serde_json::{Map, Value};
+use faultscope_sim::{ParseCommandError, Property, TypedFactory, TypedNode, TypedStep, TypedWorld};
 
 use self::strings::{argument, command, setting, variant};
 use super::state::MAX_PROPOSERS;
 use super::strings::setting as shared;
 use super::variants::{ASSUMPTIONS, SETTING_CONSTRAINTS, backoff_strategy, stall_reason};
 
-/// The Multi-Paxos variant.
-pub(super) struct MultiPaxos;
+type World<'a> = TypedWorld<'a, MultiPaxosNode>;
+type Node<'a> = TypedNode<'a, MultiPaxosNode>;
+type Step<'a> = TypedStep<'a, MultiPaxosNode>;
+
+/// The model of Multi-Paxos.
+pub(super) struct MultiPaxosModel;
 
 const GUARANTEES: &[&str] = &["agreement", "validity", "learned-is-chosen", "promise-kept", "linearizable"];
 
-static INFO: VariantInfo = variant::MULTI.correct(ASSUMPTIONS, GUARANTEES);
+pub(super) static MULTI_PAXOS: VariantRow<MultiPaxosModel> =
+    VariantRow { info: &variant::MULTI.correct(ASSUMPTIONS, GUARANTEES), preset: "", model: MultiPaxosModel };
 
 /// The keys of the replicated map.
 const KEYS: &[&str] = &["x", "y", "z"];
@@ -43,7 +48,7 @@ const MAX_COMMANDS: u64 = 1_000_000;
 
 const KEY: Argument = argument::KEY.argument(ArgumentKind::Choice(KEYS));
 
-static COMMANDS: &[CommandSchema] = &[
+const COMMANDS: &[CommandSchema] = &[
     command::WRITE.targeting(
         CommandTarget::Client,
         &[KEY, argument::VALUE.argument(ArgumentKind::Number { min: 0, max: 999, default: 7 })],
@@ -68,10 +73,13 @@ fn next_command(_: &Params, client: NodeId, number: u64, env: &mut dyn Environme
     }
 }
 
-impl Variant for MultiPaxos {
-    fn info(&self) -> &'static VariantInfo {
-        &INFO
-    }
+impl LabModel for MultiPaxosModel {
+    type Machine = MultiPaxosNode;
+
+    const FORMATTERS: Formatters<MultiPaxosNode> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<MultiPaxosNode> = state::state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -95,17 +103,13 @@ impl Variant for MultiPaxos {
         settings
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<MultiPaxosNode> {
         let params = build_params(settings);
         let roles = [(params.proposers, PROPOSER), (params.acceptors, ACCEPTOR), (params.learners, LEARNER)];
-        let factory = TypedFactory::<MultiPaxosNode> {
+        let factory = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(5_000..15_000, settings.number("commands"), next_command)),
-            parse_command: parse_command,
+            parse_command,
         };
         ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
     }
@@ -118,33 +122,27 @@ impl Variant for MultiPaxos {
             .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         SETTING_CONSTRAINTS
     }
 
-    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
-        stall_reason(world)
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
+        stall_reason(&world)
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {
         properties::all()
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        state::state(node)
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
 
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
-        super::variants::links(world)
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
+        super::variants::links(&world)
     }
 
-    fn timeline_epoch(&self, world: &World) -> u64 {
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
         appearance::timeline_epoch(world)
     }
 

@@ -7,30 +7,34 @@ use faultscope_framework::lab::linearizability::{HistoryAdapter, KeyOperation, K
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::paxos::Ballot;
 use faultscope_protocol::paxos::multi::{Command, Entry, Message, MultiPaxosNode, Note, Phase, Reply, Value};
-use faultscope_sim::{FnMonitor, Observation, Payload, Property, PropertyKind, Step, StepKind, World};
+use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
 
-use super::key_name;
 use super::ledger::Ledger;
 use super::strings::format_entry;
+use super::{Step, World, key_name};
 
 /// Returns the variant's properties.
 pub(super) fn all() -> Vec<Property> {
     vec![
-        Property::new("agreement", PropertyKind::Always, FnMonitor::boxed(Ledger::default(), agreement)),
-        Property::new("validity", PropertyKind::Always, FnMonitor::boxed(ValidityState::default(), validity)),
+        Property::new("agreement", PropertyKind::Always, TypedMonitor::boxed(Ledger::default(), agreement)),
+        Property::new(
+            "validity",
+            PropertyKind::Always,
+            TypedMonitor::boxed(ValidityState::default(), validity),
+        ),
         Property::new(
             "learned-is-chosen",
             PropertyKind::Always,
-            FnMonitor::boxed(Ledger::default(), learned_is_chosen),
+            TypedMonitor::boxed(Ledger::default(), learned_is_chosen),
         ),
         Property::new(
             "promise-kept",
             PropertyKind::Always,
-            FnMonitor::boxed(Promises::default(), promise_kept),
+            TypedMonitor::boxed(Promises::default(), promise_kept),
         ),
         linearizability::property(HISTORY_ADAPTER),
-        Property::new("two-leaders", PropertyKind::Sometimes, FnMonitor::boxed((), two_leaders)),
-        Property::new("gap-filled", PropertyKind::Sometimes, FnMonitor::boxed((), gap_filled)),
+        Property::new("two-leaders", PropertyKind::Sometimes, TypedMonitor::boxed((), two_leaders)),
+        Property::new("gap-filled", PropertyKind::Sometimes, TypedMonitor::boxed((), gap_filled)),
     ]
 }
 
@@ -44,24 +48,25 @@ pub(super) fn progress_timeout_us(settings: &Settings) -> u64 {
 }
 
 /// Maps commands and replies to operations on one register per key.
-const HISTORY_ADAPTER: HistoryAdapter = HistoryAdapter { operation: key_operation, result: key_result };
+const HISTORY_ADAPTER: HistoryAdapter<MultiPaxosNode> =
+    HistoryAdapter { operation: key_operation, result: key_result };
 
-fn key_operation(command: &Payload) -> Option<(String, KeyOperation)> {
-    Some(match *command.get::<Command>()? {
+fn key_operation(command: &Command) -> Option<(String, KeyOperation)> {
+    Some(match *command {
         Command::Write { key, value } => (key_name(key), KeyOperation::Write(u64::from(value))),
         Command::Read { key } => (key_name(key), KeyOperation::Read),
     })
 }
 
-fn key_result(reply: &Payload) -> Option<KeyResult> {
-    match *reply.get::<Reply>()? {
+fn key_result(reply: &Reply) -> Option<KeyResult> {
+    match *reply {
         Reply::Done(Value::Written) => Some(KeyResult::Written),
         Reply::Done(Value::Read(found)) => Some(KeyResult::Found(found.map(u64::from))),
         Reply::WrongRole => None,
     }
 }
 
-fn agreement(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(choice) = ledger.observe(world, step) else { return Observation::NotApplicable };
     match choice.previous.filter(|&previous| previous != choice.vote.entry) {
         Some(previous) => Observation::Triggered(vec![
@@ -82,11 +87,8 @@ struct ValidityState {
 }
 
 /// Checks that every chosen entry is a submitted command or a no-op.
-fn validity(state: &mut ValidityState, world: &World, step: &Step) -> Observation {
-    let body = step.body.as_ref().filter(|_| step.kind == StepKind::Command);
-    if let (Some(node), Some(op), Some(&command)) =
-        (step.node, step.op, body.and_then(|body| body.get::<Command>()))
-    {
+fn validity(state: &mut ValidityState, world: World<'_>, step: Step<'_>) -> Observation {
+    if let (Some(node), Some(op), Some(&command)) = (step.node, step.op, step.command()) {
         state.commands.insert((node, op, command));
     }
     let Some(choice) = state.ledger.observe(world, step) else { return Observation::NotApplicable };
@@ -102,15 +104,11 @@ fn validity(state: &mut ValidityState, world: &World, step: &Step) -> Observatio
     }
 }
 
-fn notes(step: &Step) -> impl Iterator<Item = Note> + '_ {
-    step.notes.iter().filter_map(|note| note.get::<Note>().copied())
-}
-
 /// Checks that nodes learn only chosen entries.
-fn learned_is_chosen(ledger: &mut Ledger, world: &World, step: &Step) -> Observation {
+fn learned_is_chosen(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     ledger.observe(world, step);
     let mut signal = Observation::NotApplicable;
-    for note in notes(step) {
+    for note in step.notes().copied() {
         let Note::Learned { slot, entry } = note else { continue };
         if ledger.chosen(slot) != Some(entry) {
             let node = step.node.map(|id| id.to_string()).unwrap_or_default();
@@ -129,10 +127,10 @@ struct Promises {
 }
 
 /// Checks that no acceptor accepts a ballot below its promise.
-fn promise_kept(state: &mut Promises, _: &World, step: &Step) -> Observation {
+fn promise_kept(state: &mut Promises, _: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node else { return Observation::NotApplicable };
     let mut signal = Observation::NotApplicable;
-    for note in notes(step) {
+    for note in step.notes().copied() {
         let Note::Accepted { slot, ballot } = note else { continue };
         if let Some(promised) = state.promised.get(&id).filter(|promised| **promised > ballot) {
             return Observation::Triggered(vec![
@@ -144,8 +142,8 @@ fn promise_kept(state: &mut Promises, _: &World, step: &Step) -> Observation {
         }
         signal = Observation::Held;
     }
-    for sent in &step.sent {
-        if let Some(&Message::Promise { ballot, .. }) = sent.body.get::<Message>() {
+    for sent in step.sent() {
+        if let &Message::Promise { ballot, .. } = sent.body {
             let promised = state.promised.get(&id).copied();
             state.promised.insert(id, promised.map_or(ballot, |promised| promised.max(ballot)));
         }
@@ -154,11 +152,11 @@ fn promise_kept(state: &mut Promises, _: &World, step: &Step) -> Observation {
 }
 
 /// Triggers when two proposers lead at once. Such a leader detector error affects only liveness.
-fn two_leaders(_: &mut (), world: &World, step: &Step) -> Observation {
-    if !notes(step).any(|note| matches!(note, Note::BecameLeader { .. })) {
+fn two_leaders(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    if !step.notes().copied().any(|note| matches!(note, Note::BecameLeader { .. })) {
         return Observation::NotApplicable;
     }
-    let as_leader = |id: NodeId| match world.node(id)?.machine::<MultiPaxosNode>()? {
+    let as_leader = |id: NodeId| match world.node(id)?.machine()? {
         MultiPaxosNode::Proposer(proposer) if proposer.phase == Phase::Leading => Some(id),
         _ => None,
     };
@@ -172,8 +170,8 @@ fn two_leaders(_: &mut (), world: &World, step: &Step) -> Observation {
 }
 
 /// Triggers when a new leader fills a gap with a no-op.
-fn gap_filled(_: &mut (), _: &World, step: &Step) -> Observation {
-    let gap = notes(step).find_map(|note| match note {
+fn gap_filled(_: &mut (), _: World<'_>, step: Step<'_>) -> Observation {
+    let gap = step.notes().copied().find_map(|note| match note {
         Note::FilledGap { slot } => Some(slot),
         _ => None,
     });

@@ -8,26 +8,25 @@ use faultscope_protocol::paxos::multi::{
     Acceptor, BySlot, Client, Command, Entry, Learner, MultiPaxosNode, Proposer, Replica, Stable, Vote,
 };
 use faultscope_protocol::paxos::{Ballot, LEARNER, PROPOSER};
-use faultscope_sim::Node;
 use serde_json::{Map, Value, json};
 
-use super::key_name;
+use super::{Node, key_name};
 
 const MAX_LISTED_SLOTS: usize = 24;
 
 /// Returns a node's state as JSON fields.
-pub(super) fn state(node: &Node) -> Map<String, Value> {
-    let value = match node.machine::<MultiPaxosNode>() {
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
         Some(MultiPaxosNode::Proposer(proposer)) => proposer_state(node, proposer),
         Some(MultiPaxosNode::Acceptor(acceptor)) => acceptor_state(node, acceptor),
         Some(MultiPaxosNode::Learner(learner)) => replica_state(&learner.replica, Some(learner)),
         Some(MultiPaxosNode::Client(client)) => client_state(client),
-        None => node.durable::<Stable>().map_or_else(|| json!({}), |stable| disk_state(node, stable)),
+        None => node.durable().map_or_else(|| json!({}), |stable| disk_state(node, stable)),
     };
     merge_fields([json!({ "role": role_name(node) }), value])
 }
 
-fn role_name(node: &Node) -> &'static str {
+fn role_name(node: Node<'_>) -> &'static str {
     match node.role() {
         _ if node.id.is_client() => "client",
         PROPOSER => "proposer",
@@ -37,20 +36,20 @@ fn role_name(node: &Node) -> &'static str {
 }
 
 /// Returns an acceptor's promise and votes, taken from disk while it is down or a forced write is pending.
-pub(super) fn durable_acceptor_state(node: &Node) -> Option<(Option<Ballot>, &BySlot<Vote>)> {
+pub(super) fn durable_acceptor_state(node: Node<'_>) -> Option<(Option<Ballot>, &BySlot<Vote>)> {
     let is_writing = node.pending_writes().any(|write| write.force);
-    match node.machine::<MultiPaxosNode>() {
+    match node.machine() {
         Some(MultiPaxosNode::Acceptor(acceptor)) if !is_writing => {
             Some((acceptor.promised, &acceptor.accepted))
         }
         Some(MultiPaxosNode::Acceptor(_)) | None => {
-            node.durable::<Stable>().map(|stable| (stable.promised, &stable.accepted))
+            node.durable().map(|stable| (stable.promised, &stable.accepted))
         }
         Some(_) => None,
     }
 }
 
-fn proposer_state(node: &Node, proposer: &Proposer) -> Value {
+fn proposer_state(node: Node<'_>, proposer: &Proposer) -> Value {
     let mut state = replica_state(&proposer.replica, None);
     let proposer_fields = json!({
         "phase": proposer.phase,
@@ -85,7 +84,7 @@ fn log_json(log: &BySlot<Entry>) -> Value {
     newest.map(|(slot, &entry)| (slot.to_string(), entry_json(entry))).collect::<Map<_, _>>().into()
 }
 
-fn acceptor_state(node: &Node, acceptor: &Acceptor) -> Value {
+fn acceptor_state(node: Node<'_>, acceptor: &Acceptor) -> Value {
     let (promised, accepted) =
         durable_acceptor_state(node).unwrap_or((acceptor.promised, &acceptor.accepted));
     accepted_json(promised, accepted)
@@ -124,7 +123,7 @@ fn client_state(client: &Client) -> Value {
     })
 }
 
-fn disk_state(node: &Node, stable: &Stable) -> Value {
+fn disk_state(node: Node<'_>, stable: &Stable) -> Value {
     match node.role() {
         PROPOSER => json!({ "round": stable.round, "log": log_json(&stable.log) }),
         LEARNER => json!({ "log": log_json(&stable.log) }),

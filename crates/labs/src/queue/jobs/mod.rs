@@ -9,27 +9,31 @@ use faultscope_core::collections::PersistentMap;
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, NodeLayout, Severity};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
     disabled_rules_setting, engine_settings, preset,
 };
 use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, SettingConstraint, Variant, VariantInfo, merge_fields,
+    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, merge_fields,
 };
 use faultscope_protocol::queue::jobs::{
     BROKER, Command, Params, QueuedMessage, Rule, Stable, WORKER, WorkQueueNode,
 };
-use faultscope_sim::{FaultKind, Node, ParseCommandError, Property, Status, TypedFactory, World};
+use faultscope_sim::{
+    FaultKind, ParseCommandError, Property, Status, TypedFactory, TypedNode, TypedStep, TypedWorld,
+};
 use serde_json::{Map, Value, json};
 
 use self::strings::{argument, command, setting, variant};
 use super::strings::{DISKS_KEEP, setting as shared};
 
-pub(super) struct WorkQueueVariant {
-    about: &'static VariantInfo,
-    /// Overrides of the default settings.
-    preset: &'static str,
+pub(super) type World<'a> = TypedWorld<'a, WorkQueueNode>;
+pub(super) type Node<'a> = TypedNode<'a, WorkQueueNode>;
+pub(super) type Step<'a> = TypedStep<'a, WorkQueueNode>;
+
+pub(super) struct WorkQueueModel {
     setting_constraints: &'static [SettingConstraint],
 }
 
@@ -47,29 +51,33 @@ const LOST_BEFORE_FLUSH: &str = "queue:persistent-only;r1;s1;publishes=0;latency
 const CONFIRMED_KEPT: &str = "confirmed-kept";
 const WORK_DONE: &str = "work-done";
 
-pub(super) static WORK_QUEUE: WorkQueueVariant = WorkQueueVariant {
-    about: &variant::WORK_QUEUE.correct(ASSUMPTIONS, &[CONFIRMED_KEPT, WORK_DONE]),
+pub(super) static WORK_QUEUE: VariantRow<WorkQueueModel> = VariantRow {
+    info: &variant::WORK_QUEUE.correct(ASSUMPTIONS, &[CONFIRMED_KEPT, WORK_DONE]),
     preset: "",
-    setting_constraints: &[SettingConstraint {
-        description: strings::NEVER_DROPPED,
-        holds: |settings| settings.number("delivery_limit") == 0,
-    }],
+    model: WorkQueueModel {
+        setting_constraints: &[SettingConstraint {
+            description: strings::NEVER_DROPPED,
+            holds: |settings| settings.number("delivery_limit") == 0,
+        }],
+    },
 };
-pub(super) static AUTO_ACK: WorkQueueVariant = WorkQueueVariant {
-    about: &variant::AUTO_ACK.naive(LOST_AFTER_AUTO_ACK, ASSUMPTIONS, &[WORK_DONE]),
+pub(super) static AUTO_ACK: VariantRow<WorkQueueModel> = VariantRow {
+    info: &variant::AUTO_ACK.naive(LOST_AFTER_AUTO_ACK, ASSUMPTIONS, &[WORK_DONE]),
     preset: "without=acknowledge",
-    setting_constraints: &[],
+    model: WorkQueueModel { setting_constraints: &[] },
 };
-pub(super) static CONFIRMS: WorkQueueVariant = WorkQueueVariant {
-    about: &variant::CONFIRMS.correct(ASSUMPTIONS, &[CONFIRMED_KEPT]),
+pub(super) static CONFIRMS: VariantRow<WorkQueueModel> = VariantRow {
+    info: &variant::CONFIRMS.correct(ASSUMPTIONS, &[CONFIRMED_KEPT]),
     preset: "workers=1;publishers=2;work_us=200000",
-    // A delivery limit is allowed, since this variant does not claim `work-done`.
-    setting_constraints: &[],
+    model: WorkQueueModel {
+        // A delivery limit is allowed, since this variant does not claim `work-done`.
+        setting_constraints: &[],
+    },
 };
-pub(super) static PERSISTENT_ONLY: WorkQueueVariant = WorkQueueVariant {
-    about: &variant::PERSISTENT_ONLY.naive(LOST_BEFORE_FLUSH, ASSUMPTIONS, &[CONFIRMED_KEPT]),
+pub(super) static PERSISTENT_ONLY: VariantRow<WorkQueueModel> = VariantRow {
+    info: &variant::PERSISTENT_ONLY.naive(LOST_BEFORE_FLUSH, ASSUMPTIONS, &[CONFIRMED_KEPT]),
     preset: "workers=1;publishers=2;work_us=200000;without=confirm;flush_us=1000000",
-    setting_constraints: &[],
+    model: WorkQueueModel { setting_constraints: &[] },
 };
 
 const MAX_VALUE: u64 = 999_999;
@@ -79,7 +87,7 @@ const ARGUMENTS: &[Argument] = &[
     argument::VALUE.argument(ArgumentKind::Number { min: 1, max: MAX_VALUE, default: 1 }),
     argument::COUNT.argument(ArgumentKind::Number { min: 1, max: MAX_COUNT, default: 1 }),
 ];
-static COMMANDS: &[CommandSchema] = &[command::PUBLISH.targeting(CommandTarget::Client, ARGUMENTS)];
+const COMMANDS: &[CommandSchema] = &[command::PUBLISH.targeting(CommandTarget::Client, ARGUMENTS)];
 
 fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
     let parsed = ParsedCommand::parse(COMMANDS, args)?;
@@ -91,18 +99,21 @@ fn next_command(_: &Params, _: NodeId, number: u64, _: &mut dyn Environment) -> 
 }
 
 /// Returns the broker's queue, from disk if the broker is down.
-fn queued_messages(node: &Node) -> Option<&PersistentMap<u64, QueuedMessage>> {
-    match (node.machine::<WorkQueueNode>(), node.durable::<Stable>()) {
+fn queued_messages(node: Node<'_>) -> Option<&PersistentMap<u64, QueuedMessage>> {
+    match (node.machine(), node.durable()) {
         (Some(WorkQueueNode::Broker(broker)), _) => Some(&broker.items),
         (None, Some(Stable::Broker(items, _))) => Some(items),
         _ => None,
     }
 }
 
-impl Variant for WorkQueueVariant {
-    fn info(&self) -> &'static VariantInfo {
-        self.about
-    }
+impl LabModel for WorkQueueModel {
+    type Machine = WorkQueueNode;
+
+    const FORMATTERS: Formatters<WorkQueueNode> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<WorkQueueNode> = state;
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -124,14 +135,10 @@ impl Variant for WorkQueueVariant {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (500, 1_500)));
-        preset(preset(settings, "fifo=kept"), self.preset)
+        preset(settings, "fifo=kept")
     }
 
-    fn commands(&self) -> &'static [CommandSchema] {
-        COMMANDS
-    }
-
-    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<WorkQueueNode> {
         let params = Params {
             without: settings.disabled_rule_mask(),
             prefetch: settings.number("prefetch") as u16,
@@ -144,10 +151,10 @@ impl Variant for WorkQueueVariant {
             session_us: settings.number("session_us"),
             request_us: settings.number("request_us"),
         };
-        let machine = TypedFactory::<WorkQueueNode> {
+        let machine = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(5_000..15_000, settings.number("publishes"), next_command)),
-            parse_command: parse_command,
+            parse_command,
         };
         let roles = [(1, BROKER), (settings.number("workers") as u16, WORKER)];
         let clients = settings.number("publishers") as u16;
@@ -157,11 +164,11 @@ impl Variant for WorkQueueVariant {
         }
     }
 
-    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         self.setting_constraints
     }
 
-    fn stall_reason(&self, world: &World, _: &Settings) -> Option<StallReason> {
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let is_up = world.servers().next()?.status == Status::Up;
         (!is_up).then(|| StallReason::new(strings::BROKER_DOWN, &[]))
     }
@@ -170,49 +177,39 @@ impl Variant for WorkQueueVariant {
         properties::all(settings)
     }
 
-    fn state(&self, node: &Node) -> Map<String, Value> {
-        let value = match node.machine::<WorkQueueNode>() {
-            Some(WorkQueueNode::Worker(worker)) => json!({
-                "role": "worker",
-                "held": worker.held.iter().map(|it| it.2).collect::<Vec<_>>(),
-                "processed": worker.processed,
-                "connection": worker.connection,
-            }),
-            Some(WorkQueueNode::Publisher(publisher)) => json!({
-                "role": "publisher",
-                "unconfirmed": publisher.unconfirmed.iter().map(|it| it.1).collect::<Vec<_>>(),
-            }),
-            broker => json!({
-                "role": "broker",
-                "queue": queued_messages(node).map(|items| items.values().map(|item| item.value).collect::<Vec<_>>()),
-                "dropped": if let Some(WorkQueueNode::Broker(broker)) = broker { broker.dropped } else { 0 },
-            }),
-        };
-        merge_fields([value])
-    }
-
-    faultscope_framework::lab::impl_descriptions!();
-
-    fn layout(&self, world: &World) -> NodeLayout {
+    fn layout(&self, world: World<'_>) -> NodeLayout {
         NodeLayout::Star(world.servers().next().map_or(NodeId::server(1), |node| node.id))
     }
 
-    fn appearance(&self, _: &World, node: &Node, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance(node, lang)
     }
 
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
         let ids: Vec<NodeId> = world.servers().map(|node| node.id).collect();
         ids.iter().skip(1).map(|worker| (ids[0], *worker)).collect()
     }
+}
 
-    fn timeline_epoch(&self, _: &World) -> u64 {
-        0
-    }
-
-    fn epoch_label(&self, _: u64) -> String {
-        String::new()
-    }
+fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
+        Some(WorkQueueNode::Worker(worker)) => json!({
+            "role": "worker",
+            "held": worker.held.iter().map(|it| it.2).collect::<Vec<_>>(),
+            "processed": worker.processed,
+            "connection": worker.connection,
+        }),
+        Some(WorkQueueNode::Publisher(publisher)) => json!({
+            "role": "publisher",
+            "unconfirmed": publisher.unconfirmed.iter().map(|it| it.1).collect::<Vec<_>>(),
+        }),
+        broker => json!({
+            "role": "broker",
+            "queue": queued_messages(node).map(|items| items.values().map(|item| item.value).collect::<Vec<_>>()),
+            "dropped": if let Some(WorkQueueNode::Broker(broker)) = broker { broker.dropped } else { 0 },
+        }),
+    };
+    merge_fields([value])
 }
 
 /// Returns at most `max_cells` cells: the first ones and the last, with an ellipsis for any omitted.
@@ -229,13 +226,13 @@ fn elide_middle(mut all: impl DoubleEndedIterator<Item = Cell>, max_cells: usize
 
 /// Shows the broker's queue, with unacknowledged deliveries dashed, or the messages that a worker or
 /// publisher holds.
-fn appearance(node: &Node, lang: Lang) -> NodeAppearance {
+fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
     let cell = |value: u32, is_tentative| Cell { label: value.to_string(), epoch: 0, is_tentative };
     let count_label = |text: faultscope_framework::lab::i18n::LocalizedText, count: u64| match count {
         0 => String::new(),
         count => text.fill(lang, &[("count", &count.to_string())]),
     };
-    match node.machine::<WorkQueueNode>() {
+    match node.machine() {
         Some(WorkQueueNode::Worker(worker)) => NodeAppearance {
             role: strings::WORKER.get(lang).to_owned(),
             remark: count_label(strings::IN_HAND, worker.held.len() as u64),

@@ -5,34 +5,33 @@ use faultscope_core::collections::{PersistentMap, PersistentSet, VecMap};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::queue::RecordId;
 use faultscope_protocol::queue::jobs::{BROKER, Message, Note};
-use faultscope_sim::{FnMonitor, Observation, Property, PropertyKind, Step, StepKind, World};
+use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
-use super::queued_messages;
+use super::{Step, World, queued_messages};
 
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let uses_confirms = !settings.disabled_rules().any(|rule| rule == "confirm");
     let stored = StoredMessages { uses_confirms, ..StoredMessages::default() };
-    let mut all =
-        vec![Property::new("confirmed-kept", PropertyKind::Always, FnMonitor::boxed(stored, confirmed_kept))];
+    let mut all = vec![Property::new(
+        "confirmed-kept",
+        PropertyKind::Always,
+        TypedMonitor::boxed(stored, confirmed_kept),
+    )];
     if settings.number("workers") > 0 {
         all.extend([
             Property::new(
                 "work-done",
                 PropertyKind::Always,
-                FnMonitor::boxed(Deliveries::default(), work_done),
+                TypedMonitor::boxed(Deliveries::default(), work_done),
             ),
             Property::new(
                 "processed-twice",
                 PropertyKind::Sometimes,
-                FnMonitor::boxed(PersistentSet::default(), processed_twice),
+                TypedMonitor::boxed(PersistentSet::default(), processed_twice),
             ),
         ]);
     }
     all
-}
-
-fn notes(step: &Step) -> impl Iterator<Item = &Note> {
-    step.notes.iter().filter_map(|note| note.get::<Note>())
 }
 
 fn triggered_by(value: u32) -> Observation {
@@ -47,9 +46,9 @@ struct StoredMessages {
 }
 
 /// Checks that every such message survives a broker restart.
-fn confirmed_kept(monitor: &mut StoredMessages, world: &World, step: &Step) -> Observation {
+fn confirmed_kept(monitor: &mut StoredMessages, world: World<'_>, step: Step<'_>) -> Observation {
     let mut observation = Observation::NotApplicable;
-    for note in notes(step) {
+    for note in step.notes() {
         match note {
             // Also use the worker's note: a crash can lose the broker's note but keep its write.
             Note::Processed { stamp, .. } | Note::Removed { stamp, .. } | Note::Dropped { stamp, .. } => {
@@ -58,13 +57,13 @@ fn confirmed_kept(monitor: &mut StoredMessages, world: &World, step: &Step) -> O
             _ => {}
         }
     }
-    for sent in &step.sent {
-        match sent.body.get::<Message>() {
-            Some(Message::Publish { stamp, value }) if !monitor.uses_confirms => {
+    for sent in step.sent() {
+        match sent.body {
+            Message::Publish { stamp, value } if !monitor.uses_confirms => {
                 monitor.pending.insert(*stamp, *value);
                 observation = Observation::Held;
             }
-            Some(Message::Confirm { stamp }) => {
+            Message::Confirm { stamp } => {
                 let node = step.node.and_then(|id| world.node(id)).and_then(queued_messages);
                 let item = node.and_then(|items| items.values().rev().find(|item| item.stamp == *stamp));
                 // A message that was already processed need not be retained.
@@ -92,9 +91,9 @@ struct Deliveries {
 }
 
 /// Checks that no message is lost before it is processed.
-fn work_done(monitor: &mut Deliveries, _: &World, step: &Step) -> Observation {
+fn work_done(monitor: &mut Deliveries, _: World<'_>, step: Step<'_>) -> Observation {
     let mut observation = Observation::NotApplicable;
-    for note in notes(step) {
+    for note in step.notes() {
         match *note {
             Note::Processed { stamp, .. } => {
                 monitor.done.insert(stamp);
@@ -110,7 +109,7 @@ fn work_done(monitor: &mut Deliveries, _: &World, step: &Step) -> Observation {
             _ => {}
         }
     }
-    let lost = match (step.kind, step.body.as_ref().and_then(|body| body.get::<Message>())) {
+    let lost = match (step.kind, step.message_body()) {
         (StepKind::Crash, _) => monitor.pending.values().find(|(worker, _)| Some(*worker) == step.node),
         (StepKind::Lost, Some(Message::Deliver { stamp, .. })) => monitor.pending.get(stamp),
         _ => None,
@@ -118,8 +117,8 @@ fn work_done(monitor: &mut Deliveries, _: &World, step: &Step) -> Observation {
     lost.map_or(observation, |(_, value)| triggered_by(*value))
 }
 
-fn processed_twice(done: &mut PersistentSet<RecordId>, _: &World, step: &Step) -> Observation {
-    let mut duplicates = notes(step).filter_map(|note| match *note {
+fn processed_twice(done: &mut PersistentSet<RecordId>, _: World<'_>, step: Step<'_>) -> Observation {
+    let mut duplicates = step.notes().filter_map(|note| match *note {
         Note::Processed { stamp, value, .. } if !done.insert(stamp) => Some(value),
         _ => None,
     });

@@ -124,7 +124,7 @@ fn measure_outage(seed: u64, product: ProductPreset, fault: Fault) -> (Sample, S
     let mut run = trial_run(variant, &overrides, seed, actions);
     run.play_until(from_us, u64::MAX);
     let outage = first_outage(&mut run, from_us);
-    let terms = elections::leader(&run.head().world).map_or(Sample::Discarded, |(_, term)| {
+    let terms = elections::leader((&run.head().world).into()).map_or(Sample::Discarded, |(_, term)| {
         // n1 led term 1.
         Sample::Value(term.saturating_sub(1) as f64)
     });

@@ -10,10 +10,11 @@ use faultscope_framework::lab::experiment::{
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::replication::{Note, Reply, Write};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, Step};
+use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
 use super::words::{self, experiment};
 use super::{SECOND_US, reply_in};
+use crate::replication::Step;
 use crate::replication::state::{self, as_server};
 use crate::replication::variants::{NO_FENCING, QUORUM_ACK, SEMI_SYNC};
 
@@ -135,7 +136,7 @@ fn commit_latencies(seed: u64) -> Option<(f64, f64)> {
     let mut run = product_run(&SEMI_SYNC, &MARIADB, &[], seed, &actions);
     let mut latencies: Vec<u64> = Vec::new();
     run.play_with_observer(crash_us + 12 * SECOND_US, u64::MAX, |_, step| {
-        if let (Some(Reply::Written { .. }), Some(called_us)) = (reply_in(step), step.called_us) {
+        if let (Some(Reply::Written { .. }), Some(called_us)) = (reply_in(step.into()), step.called_us) {
             latencies.push(step.at_us - called_us);
         }
     });
@@ -179,7 +180,7 @@ fn stale_read_rate(seed: u64, product: &'static ProductPreset, standbys: &[u16])
     let commands: Vec<(u64, &str)> = commands.collect();
     let mut run = product_run(&QUORUM_ACK, product, &[("operations", "0")], seed, &commands);
     let (mut last, mut missed) = (None, 0);
-    run.play_with_observer(SECOND_US / 5, u64::MAX, |_, step| match reply_in(step) {
+    run.play_with_observer(SECOND_US / 5, u64::MAX, |_, step| match reply_in(step.into()) {
         Some(Reply::Written { write }) => last = Some(write),
         Some(Reply::Found { write, .. }) => missed += u32::from(write != last),
         _ => {}
@@ -220,19 +221,15 @@ fn lost_writes(seed: u64, ask: &str) -> Option<usize> {
     let mut acknowledged: Vec<Write> = Vec::new();
     let mut lost = None;
     run.play_with_observer(2 * SECOND_US, u64::MAX, |state, step| {
-        if let Some(Reply::Written { write }) = reply_in(step).filter(|_| lost.is_none()) {
+        if let Some(Reply::Written { write }) = reply_in(step.into()).filter(|_| lost.is_none()) {
             acknowledged.push(write);
         }
-        if lost.is_none() && notes(step).any(|note| matches!(note, Note::Promoted { .. })) {
-            let primary = step.node.and_then(|id| state.world.node(id)).and_then(as_server);
+        if lost.is_none() && Step::from(step).notes().any(|note| matches!(note, Note::Promoted { .. })) {
+            let primary = step.node.and_then(|id| as_server(state.world.node(id)?.into()));
             lost = primary.map(|it| acknowledged.iter().filter(|write| !it.log.contains(**write)).count());
         }
     });
     lost
-}
-
-fn notes(step: &Step) -> impl Iterator<Item = &Note> {
-    step.notes.iter().filter_map(|note| note.get::<Note>())
 }
 
 /// The old primary's behaviour after a planned handover with no faults.
@@ -267,7 +264,7 @@ fn run_handover(seed: u64, product: &ProductPreset) -> Option<HandoverResult> {
     let (mut promoted_us, mut last_us, mut has_stepped_down) = (None, None, false);
     let mut acknowledged: Vec<Write> = Vec::new();
     run.play_with_observer(begun_us + 12 * SECOND_US, u64::MAX, |_, step| {
-        for note in notes(step) {
+        for note in Step::from(step).notes() {
             match note {
                 Note::Promoted { .. } => promoted_us = promoted_us.or(Some(step.at_us)),
                 Note::Acknowledged { .. } if step.node == Some(old) => last_us = Some(step.at_us),
@@ -276,12 +273,12 @@ fn run_handover(seed: u64, product: &ProductPreset) -> Option<HandoverResult> {
             }
         }
         if let Some(Reply::Written { write }) =
-            reply_in(step).filter(|_| promoted_us.is_some() && !has_stepped_down)
+            reply_in(step.into()).filter(|_| promoted_us.is_some() && !has_stepped_down)
         {
             acknowledged.push(write);
         }
     });
-    let log = &as_server(state::primary(&run.head().world)?)?.log;
+    let log = &as_server(state::primary((&run.head().world).into())?)?.log;
     let lost = acknowledged.iter().filter(|write| !log.contains(**write)).count();
     let lasted_us = last_us?.saturating_sub(promoted_us?);
     has_stepped_down

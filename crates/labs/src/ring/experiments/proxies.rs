@@ -5,12 +5,13 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::ring::placement::{Placement, Scheme, moved};
 use faultscope_sim::KeyedRandom;
 
 use super::words::{self, experiment};
-use crate::ring::variants::{BY_POSITION, RING, RingVariant, UNMIXED};
+use crate::ring::variants::{BY_POSITION, RING, RingModel, UNMIXED, product_scheme};
 
 /// A typical HAProxy config without server IDs, from which the second server is removed.
 const HAPROXY: ProductPreset = ProductPreset {
@@ -77,7 +78,7 @@ pub(in crate::ring) static CONFIGURATION: Experiment =
     experiment::RING_CONFIGURATION.build(100, Vec::new, configuration_series);
 
 fn configuration_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let (by_position, by_id) = (BY_POSITION.product_scheme(&HAPROXY), RING.product_scheme(&HAPROXY_ID));
+    let (by_position, by_id) = (product_scheme(&BY_POSITION, &HAPROXY), product_scheme(&RING, &HAPROXY_ID));
     let series = |name, reference, scheme, later: &'static [&str]| {
         series(name, Measure::Fraction, (reference, words::HAPROXY), move |seed| {
             moved_fraction(seed, scheme, later, None)
@@ -113,8 +114,8 @@ pub(in crate::ring) static NUMBERED_KEYS: Experiment =
     experiment::RING_NUMBERED_KEYS.build(200, Vec::new, numbered_key_series);
 
 fn numbered_key_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let series = |name, value, source, variant: &RingVariant, product: &ProductPreset| {
-        let scheme = variant.product_scheme(product);
+    let series = |name, value, source, variant: &VariantRow<RingModel>, product: &ProductPreset| {
+        let scheme = product_scheme(variant, product);
         series(name, Measure::Count, (value, source), move |seed| max_to_mean_load(seed, scheme))
     };
     Ok(vec![

@@ -1,0 +1,264 @@
+//! The typed interface that labs implement, and its adapter to the type-erased [`Variant`].
+
+use faultscope_core::{NodeId, Protocol, Uninhabited};
+use faultscope_sim::{Node, Payload, Property, TypedFactory, TypedNode, TypedWorld, World};
+use serde_json::{Map, Value};
+
+use crate::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
+use crate::lab::console::Console;
+use crate::lab::i18n::Lang;
+use crate::lab::request_liveness::StallReason;
+use crate::lab::schema::{CommandSchema, Setting, Settings, preset};
+use crate::lab::{
+    ClusterSpec, ConservedQuantity, Correctness, MIN_SETTLE_TIME_US, SettingConstraint, Variant, VariantInfo,
+};
+
+/// A cluster whose nodes all run the protocol `P`.
+pub type TypedCluster<P> = ClusterSpec<TypedFactory<P>>;
+
+/// A function that returns a node's state as JSON fields. See [`Variant::state`].
+pub type StateFn<P> = fn(TypedNode<'_, P>) -> Map<String, Value>;
+
+/// The functions that describe a protocol's values, usually generated from the lab's `.i18n` file.
+pub struct Formatters<P: Protocol> {
+    message: fn(&P::Message, bool) -> String,
+    note: fn(&P::Note, Lang) -> String,
+    command: fn(&P::Command, Lang) -> String,
+    reply: fn(&P::Reply, Lang) -> String,
+}
+
+impl<P: Protocol> Formatters<P> {
+    /// Creates the formatters behind [`Variant::describe_message`], [`Variant::describe_note`] and
+    /// [`Variant::describe_command`].
+    pub const fn new(
+        message: fn(&P::Message, bool) -> String,
+        note: fn(&P::Note, Lang) -> String,
+        command: fn(&P::Command, Lang) -> String,
+        reply: fn(&P::Reply, Lang) -> String,
+    ) -> Self {
+        Self { message, note, command, reply }
+    }
+}
+
+impl<P: Protocol<Command = Uninhabited, Reply = Uninhabited>> Formatters<P> {
+    /// Creates the formatters of a protocol that has no commands.
+    pub const fn without_commands(
+        message: fn(&P::Message, bool) -> String,
+        note: fn(&P::Note, Lang) -> String,
+    ) -> Self {
+        Self::new(message, note, |command, _| match *command {}, |reply, _| match *reply {})
+    }
+}
+
+/// The code shared by the variants that run one protocol: settings, cluster, properties and appearance.
+///
+/// Each method has the contract of the [`Variant`] method of the same name. A [`VariantRow`] turns a model
+/// into a variant; see [`crate::examples::ball`] for a complete lab.
+pub trait LabModel: Sync {
+    /// The state machine that every node runs.
+    type Machine: Protocol;
+
+    /// The descriptions of messages, notes, commands and replies.
+    const FORMATTERS: Formatters<Self::Machine>;
+    /// The function that returns a node's state for traces and the inspector.
+    const STATE: StateFn<Self::Machine>;
+    /// The commands of every variant. Override [`LabModel::commands`] instead if they differ by variant.
+    const COMMANDS: &'static [CommandSchema] = &[];
+
+    /// Returns the variant's own settings, followed by [`crate::lab::schema::engine_settings`].
+    fn settings(&self) -> Vec<Setting>;
+
+    /// Returns the commands that clients or the user can issue.
+    fn commands(&self) -> &'static [CommandSchema] {
+        Self::COMMANDS
+    }
+
+    /// Returns the cluster to simulate under `settings`.
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Self::Machine>;
+
+    /// Creates the properties to check, each in its initial state.
+    fn properties(&self, settings: &Settings) -> Vec<Property>;
+
+    /// Returns groups of interchangeable nodes for symmetry reduction.
+    fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
+        let _ = settings;
+        Vec::new()
+    }
+
+    /// Returns the time that a healed world may need to satisfy its liveness properties, in microseconds.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let _ = settings;
+        MIN_SETTLE_TIME_US
+    }
+
+    /// Returns the constraints assumed of the settings.
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
+        let _ = correctness;
+        &[]
+    }
+
+    /// Returns a protocol-specific reason why requests are stalled, such as a leader without a majority or a
+    /// crashed lock holder.
+    fn stall_reason(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Option<StallReason> {
+        let _ = (world, settings);
+        None
+    }
+
+    /// Returns a node's share of a conserved quantity, such as money, so that it can be summed over a cut.
+    fn conserved_quantity(&self, node: TypedNode<'_, Self::Machine>) -> Option<ConservedQuantity> {
+        let _ = node;
+        None
+    }
+
+    /// Returns the on-call console, built from the data that one node has received, if the lab has one.
+    fn console(&self, world: TypedWorld<'_, Self::Machine>, lang: Lang) -> Option<Console> {
+        let _ = (world, lang);
+        None
+    }
+
+    /// Returns the layout of nodes in the diagram.
+    fn layout(&self, world: TypedWorld<'_, Self::Machine>) -> NodeLayout {
+        let _ = world;
+        NodeLayout::Circle
+    }
+
+    /// Returns a node's appearance in the diagram.
+    fn appearance(
+        &self,
+        world: TypedWorld<'_, Self::Machine>,
+        node: TypedNode<'_, Self::Machine>,
+        lang: Lang,
+    ) -> NodeAppearance;
+
+    /// Returns the height reserved for the lab's overlay at the bottom of a large diagram, in pixels.
+    fn overlay_height(&self) -> f64 {
+        0.0
+    }
+
+    /// Draws lab-specific content in addition to nodes, links and messages.
+    fn draw_overlay(&self, world: TypedWorld<'_, Self::Machine>, diagram: &mut Diagram<'_>) {
+        let _ = (world, diagram);
+    }
+
+    /// Returns the node pairs that are joined by a faint line even when no message is in flight.
+    fn links(&self, world: TypedWorld<'_, Self::Machine>) -> Vec<(NodeId, NodeId)> {
+        let _ = world;
+        Vec::new()
+    }
+
+    /// Returns the term, ballot or view that tints the timeline, or 0 before the first.
+    fn timeline_epoch(&self, world: TypedWorld<'_, Self::Machine>) -> u64 {
+        let _ = world;
+        0
+    }
+
+    /// Returns the label of an epoch, such as `T3`.
+    fn epoch_label(&self, epoch: u64) -> String {
+        let _ = epoch;
+        String::new()
+    }
+}
+
+/// One row of a lab's table of variants.
+pub struct VariantRow<M> {
+    /// The description, assumptions and claims.
+    pub info: &'static VariantInfo,
+    /// The settings whose defaults differ from the model's. See [`preset`].
+    pub preset: &'static str,
+    /// The protocol-specific code and data.
+    pub model: M,
+}
+
+impl<M: LabModel> Variant for VariantRow<M> {
+    fn info(&self) -> &'static VariantInfo {
+        self.info
+    }
+
+    fn settings(&self) -> Vec<Setting> {
+        preset(self.model.settings(), self.preset)
+    }
+
+    fn commands(&self) -> &'static [CommandSchema] {
+        self.model.commands()
+    }
+
+    fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
+        let ClusterSpec { nodes, max_servers, factory, writeback_delay_us } =
+            self.model.cluster_spec(settings);
+        ClusterSpec { nodes, max_servers, factory, writeback_delay_us }
+    }
+
+    fn properties(&self, settings: &Settings) -> Vec<Property> {
+        self.model.properties(settings)
+    }
+
+    fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
+        self.model.symmetry(settings)
+    }
+
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        self.model.settle_time_us(settings)
+    }
+
+    fn setting_constraints(&self) -> &'static [SettingConstraint] {
+        self.model.setting_constraints(self.info.correctness)
+    }
+
+    fn stall_reason(&self, world: &World, settings: &Settings) -> Option<StallReason> {
+        self.model.stall_reason(world.into(), settings)
+    }
+
+    fn state(&self, node: &Node) -> Map<String, Value> {
+        (M::STATE)(node.into())
+    }
+
+    fn describe_message(&self, body: &Payload, verbose: bool) -> String {
+        body.get().map_or_else(|| body.name().to_owned(), |message| (M::FORMATTERS.message)(message, verbose))
+    }
+
+    fn describe_note(&self, note: &Payload, lang: Lang) -> String {
+        note.get().map_or_else(|| note.name().to_owned(), |note| (M::FORMATTERS.note)(note, lang))
+    }
+
+    fn describe_command(&self, body: &Payload, lang: Lang) -> String {
+        let command = body.get().map(|command| (M::FORMATTERS.command)(command, lang));
+        let text = command.or_else(|| body.get().map(|reply| (M::FORMATTERS.reply)(reply, lang)));
+        text.unwrap_or_else(|| body.name().to_owned())
+    }
+
+    fn conserved_quantity(&self, node: &Node) -> Option<ConservedQuantity> {
+        self.model.conserved_quantity(node.into())
+    }
+
+    fn console(&self, world: &World, lang: Lang) -> Option<Console> {
+        self.model.console(world.into(), lang)
+    }
+
+    fn layout(&self, world: &World) -> NodeLayout {
+        self.model.layout(world.into())
+    }
+
+    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
+        self.model.appearance(world.into(), node.into(), lang)
+    }
+
+    fn overlay_height(&self) -> f64 {
+        self.model.overlay_height()
+    }
+
+    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
+        self.model.draw_overlay(world.into(), diagram)
+    }
+
+    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
+        self.model.links(world.into())
+    }
+
+    fn timeline_epoch(&self, world: &World) -> u64 {
+        self.model.timeline_epoch(world.into())
+    }
+
+    fn epoch_label(&self, epoch: u64) -> String {
+        self.model.epoch_label(epoch)
+    }
+}

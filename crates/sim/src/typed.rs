@@ -1,0 +1,225 @@
+//! Typed views of a world in which every node runs the protocol `P`.
+//!
+//! A view is a `Copy` wrapper around a reference. It dereferences to the type-erased value and adds accessors
+//! that return `P`'s own types. In a world that runs another protocol, those accessors find nothing.
+
+use std::hash::Hash;
+use std::marker::PhantomData;
+use std::ops::Deref;
+
+use faultscope_core::{NodeId, Protocol};
+use serde::Serialize;
+use serde_json::Value;
+
+use crate::erased::SYMMETRY_SUPPORTED;
+use crate::hash::StableHasher;
+use crate::monitor::{Monitor, Observation};
+use crate::network::InFlightMessage;
+use crate::node::Node;
+use crate::world::{PendingCommand, SentMessage, Step, StepKind, World};
+
+/// A reference to a type-erased `T` that belongs to a run of the protocol `P`.
+pub struct Typed<'a, T, P> {
+    erased: &'a T,
+    protocol: PhantomData<fn() -> P>,
+}
+
+/// A [`World`] whose nodes run `P`.
+pub type TypedWorld<'a, P> = Typed<'a, World, P>;
+/// A [`Node`] that runs `P`.
+pub type TypedNode<'a, P> = Typed<'a, Node, P>;
+/// A [`Step`] of a world whose nodes run `P`.
+pub type TypedStep<'a, P> = Typed<'a, Step, P>;
+
+impl<'a, T, P> From<&'a T> for Typed<'a, T, P> {
+    fn from(erased: &'a T) -> Self {
+        Self { erased, protocol: PhantomData }
+    }
+}
+
+impl<T, P> Clone for Typed<'_, T, P> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+impl<T, P> Copy for Typed<'_, T, P> {}
+
+impl<'a, T, P> Deref for Typed<'a, T, P> {
+    // The target is the reference, so that borrows of `T` can outlive the view.
+    type Target = &'a T;
+
+    fn deref(&self) -> &&'a T {
+        &self.erased
+    }
+}
+
+/// A message or command with its typed body. Dereferences to the envelope `T`.
+pub struct WithBody<'a, T, B> {
+    envelope: &'a T,
+    /// The protocol's message or command.
+    pub body: &'a B,
+}
+
+impl<T, B> Deref for WithBody<'_, T, B> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        self.envelope
+    }
+}
+
+impl<'a, P: Protocol> TypedWorld<'a, P> {
+    /// Returns the servers, then the clients.
+    pub fn nodes(self) -> impl Iterator<Item = TypedNode<'a, P>> {
+        self.erased.nodes().map(Typed::from)
+    }
+
+    /// Returns the servers in numeric order.
+    pub fn servers(self) -> impl ExactSizeIterator<Item = TypedNode<'a, P>> {
+        self.erased.servers().map(Typed::from)
+    }
+
+    /// Returns the clients in numeric order.
+    pub fn clients(self) -> impl ExactSizeIterator<Item = TypedNode<'a, P>> {
+        self.erased.clients().map(Typed::from)
+    }
+
+    /// Looks up a node by id.
+    pub fn node(self, id: NodeId) -> Option<TypedNode<'a, P>> {
+        self.erased.node(id).map(Typed::from)
+    }
+
+    /// Returns the protocol parameters, or `None` if there is no server.
+    pub fn params(self) -> Option<&'a P::Params> {
+        self.servers().next()?.params()
+    }
+
+    /// Returns the messages in flight.
+    pub fn messages_in_flight(self) -> impl Iterator<Item = WithBody<'a, InFlightMessage, P::Message>> {
+        self.erased
+            .messages_in_flight()
+            .filter_map(|envelope| Some(WithBody { envelope, body: envelope.body.get()? }))
+    }
+
+    /// Returns the commands that await a reply, with their operation ids.
+    pub fn pending_commands(self) -> impl Iterator<Item = (u64, WithBody<'a, PendingCommand, P::Command>)> {
+        let pending = self.erased.pending_commands();
+        pending.filter_map(|(op, envelope)| Some((op, WithBody { envelope, body: envelope.body.get()? })))
+    }
+}
+
+impl<'a, P: Protocol> TypedNode<'a, P> {
+    /// Returns the volatile protocol state, or `None` while the node is down.
+    pub fn machine(self) -> Option<&'a P> {
+        self.erased.machine()
+    }
+
+    /// Returns the protocol parameters.
+    pub fn params(self) -> Option<&'a P::Params> {
+        self.erased.params()
+    }
+
+    /// Returns the state that would survive a crash, if any.
+    pub fn durable(self) -> Option<&'a P::Stable> {
+        self.erased.durable()
+    }
+
+    /// Returns the most recently written stable state, which may not be durable yet.
+    pub fn newest_stable(self) -> Option<&'a P::Stable> {
+        self.erased.newest_stable()
+    }
+}
+
+impl<'a, P: Protocol> TypedStep<'a, P> {
+    /// Returns the notes that the step emitted.
+    pub fn notes(self) -> impl DoubleEndedIterator<Item = &'a P::Note> {
+        self.erased.notes.iter().filter_map(|note| note.get())
+    }
+
+    /// Returns the messages that the step sent.
+    pub fn sent(self) -> impl Iterator<Item = WithBody<'a, SentMessage, P::Message>> {
+        self.erased.sent.iter().filter_map(|envelope| Some(WithBody { envelope, body: envelope.body.get()? }))
+    }
+
+    /// Returns the message that the step concerns, whether or not it was delivered.
+    pub fn message_body(self) -> Option<&'a P::Message> {
+        self.erased.body.as_ref()?.get()
+    }
+
+    /// Returns the message of a [`StepKind::Deliver`] step.
+    pub fn delivered(self) -> Option<&'a P::Message> {
+        self.body_if(StepKind::Deliver)
+    }
+
+    /// Returns the command of a [`StepKind::Command`] step.
+    pub fn command(self) -> Option<&'a P::Command> {
+        self.body_if(StepKind::Command)
+    }
+
+    /// Returns the reply of a [`StepKind::Reply`] step.
+    pub fn reply(self) -> Option<&'a P::Reply> {
+        self.body_if(StepKind::Reply)
+    }
+
+    fn body_if<B: 'static>(self, kind: StepKind) -> Option<&'a B> {
+        self.erased.body.as_ref().filter(|_| self.kind == kind)?.get()
+    }
+}
+
+/// A function that updates a monitor's state `S` after a step of the protocol `P`.
+pub type ObserveFn<S, P> = fn(&mut S, TypedWorld<'_, P>, TypedStep<'_, P>) -> Observation;
+
+/// A monitor of the protocol `P`, built from a state and an observation function.
+#[derive(Clone)]
+pub struct TypedMonitor<S, P> {
+    state: S,
+    observe_fn: ObserveFn<S, P>,
+    serializer: Option<fn(&S) -> Value>,
+}
+
+impl<S: Clone + Hash + Send + Sync + 'static, P: Protocol> TypedMonitor<S, P> {
+    /// Creates a monitor with the given initial state.
+    pub fn boxed(state: S, observe_fn: ObserveFn<S, P>) -> Box<dyn Monitor> {
+        Box::new(Self { state, observe_fn, serializer: None })
+    }
+
+    /// Creates a monitor that supports symmetry reduction. The serialiser must emit the entire state, with
+    /// each node id as a standalone string.
+    pub fn with_serializer(
+        state: S,
+        observe_fn: ObserveFn<S, P>,
+        serializer: fn(&S) -> Value,
+    ) -> Box<dyn Monitor> {
+        Box::new(Self { state, observe_fn, serializer: SYMMETRY_SUPPORTED.then_some(serializer) })
+    }
+}
+
+impl<S: Clone + Hash + Serialize + Send + Sync + 'static, P: Protocol> TypedMonitor<S, P> {
+    /// Creates a monitor that supports symmetry reduction through its state's `Serialize` impl, which must
+    /// emit the entire state, with each node id as a standalone string.
+    pub fn serializable(state: S, observe_fn: ObserveFn<S, P>) -> Box<dyn Monitor> {
+        Self::with_serializer(state, observe_fn, |state| match serde_json::to_value(state) {
+            Ok(value) => value,
+            Err(error) => unreachable!("monitor state should serialise to JSON: {error}"),
+        })
+    }
+}
+
+impl<S: Clone + Hash + Send + Sync + 'static, P: Protocol> Monitor for TypedMonitor<S, P> {
+    fn observe(&mut self, world: &World, step: &Step) -> Observation {
+        (self.observe_fn)(&mut self.state, world.into(), step.into())
+    }
+
+    fn clone_box(&self) -> Box<dyn Monitor> {
+        Box::new(self.clone())
+    }
+
+    fn hash_into(&self, hasher: &mut StableHasher) {
+        self.state.hash(hasher);
+    }
+
+    fn symmetry_json(&self) -> Option<Value> {
+        Some(self.serializer?(&self.state))
+    }
+}
