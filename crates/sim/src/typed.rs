@@ -11,7 +11,7 @@ use faultscope_core::{NodeId, Protocol};
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::erased::SYMMETRY_SUPPORTED;
+use crate::erased::{Payload, SYMMETRY_SUPPORTED};
 use crate::hash::StableHasher;
 use crate::monitor::{Monitor, Observation};
 use crate::network::InFlightMessage;
@@ -134,7 +134,7 @@ impl<'a, P: Protocol> TypedNode<'a, P> {
 impl<'a, P: Protocol> TypedStep<'a, P> {
     /// Returns the notes that the step emitted.
     pub fn notes(self) -> impl DoubleEndedIterator<Item = &'a P::Note> {
-        self.erased.notes.iter().filter_map(|note| note.get())
+        self.erased.notes.iter().filter_map(Payload::get)
     }
 
     /// Returns the messages that the step sent.

@@ -13,7 +13,7 @@ use serde_json::json;
 use super::properties::sequential_counts;
 use super::state::{master, output_lines, parse_counts};
 use super::variants::MAPREDUCE;
-use super::{Node, World, strings};
+use super::{World, strings};
 
 pub(super) const TOOL: Tool = Tool {
     name: "mapreduce",
