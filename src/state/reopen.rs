@@ -94,7 +94,10 @@ mod tests {
     fn setting_is_applied_or_rejected() {
         for session in sessions() {
             let reopened = with_setting(&session, "loss_ppm", "1000").unwrap();
-            assert_eq!(reopened.session.settings().number("loss_ppm"), 1_000);
+            assert_eq!(
+                reopened.session.settings().number(faultscope_framework::lab::schema::engine::LOSS_PPM),
+                1_000
+            );
             assert_eq!(reopened.session.run().actions(), session.run().actions());
             assert!(matches!(with_setting(&session, "loss_ppm", "lots"), Err(OpenError::BadSetting(..))));
             assert!(matches!(with_setting(&session, "no_such", "1"), Err(OpenError::UnknownSetting(..))));

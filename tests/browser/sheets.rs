@@ -35,7 +35,12 @@ fn settings_are_validated_and_stored_in_url() {
         fill_and_submit(&mut page, "#set-loss_ppm", "2.5");
         wait_for_url(&mut page, "loss_ppm=25000", true);
         page.wait_for("!document.querySelector('.setting.wrong')");
-        assert_eq!(native_session(&mut page).settings().number("loss_ppm"), 25_000, "{}", lab.id);
+        assert_eq!(
+            native_session(&mut page).settings().number(faultscope_framework::lab::schema::engine::LOSS_PPM),
+            25_000,
+            "{}",
+            lab.id
+        );
 
         fill_and_submit(&mut page, "#set-seed", "x");
         page.wait_for("document.querySelector('#set-seed-help[role=alert]')");

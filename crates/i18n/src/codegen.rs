@@ -6,6 +6,7 @@
 
 pub(crate) mod error;
 mod formatter;
+mod setting;
 pub(crate) mod text;
 
 use std::path::{Path, PathBuf};
@@ -123,6 +124,7 @@ struct Generator {
     experiments: String,
     settings: String,
     commands: String,
+    command_names: String,
     arguments: String,
     functions: String,
 }
@@ -226,18 +228,12 @@ impl Generator {
                      method: {method}, source: {source} }};\n"
                 );
             }
-            "setting" => {
-                let (title, [help]) = (text_expr(entry)?, text_exprs(entry, ["help"])?);
-                let mut options = String::new();
-                for option in entry.children.iter().filter(|child| child.keyword == "option") {
-                    options += &format!("({:?}, {}),", heading(option), text_expr(option)?);
-                }
-                self.settings += &format!(
-                    "{location}pub(crate) const {name}: faultscope_framework::lab::schema::SettingStrings =\n\
-                     faultscope_framework::lab::schema::SettingStrings {{ key: {id:?}, title: {title}, help: {help}, options: &[{options}] }};\n"
-                );
-            }
+            "setting" => self.settings += &setting::items(entry, id, &name, &location)?,
             "command" | "argument" => {
+                if entry.keyword == "command" {
+                    self.command_names +=
+                        &format!("#[allow(dead_code)] pub(crate) const {name}: &str = {id:?};\n");
+                }
                 let list = if entry.keyword == "command" { &mut self.commands } else { &mut self.arguments };
                 *list += &format!(
                     "{location}pub(crate) const {name}: faultscope_framework::lab::schema::CommandStrings =\n\
@@ -263,6 +259,7 @@ impl Generator {
             ("experiment", &self.experiments),
             ("setting", &self.settings),
             ("command", &self.commands),
+            ("command_name", &self.command_names),
             ("argument", &self.arguments),
         ] {
             if !list.is_empty() {
@@ -329,7 +326,7 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
         "property" => &["en:", "zh:", "description", "evidence"],
         "term" => &["en:", "zh:", "legend"],
         "variant" => &["en:", "zh:", "description", "flaw", "code"],
-        "setting" => &["en:", "zh:", "help", "option"],
+        "setting" => &["en:", "zh:", "help", "kind", "option"],
         "experiment" => &["en:", "zh:", "question", "method", "source"],
         "scope" => &["modelled", "omitted"],
         "metric" => &["expression", "en:", "zh:"],

@@ -38,8 +38,8 @@
 //! | `text ID`† | the constant `ID` | |
 //! | `format NAME TYPE` | the function `NAME` | see below |
 //! | `variant ID`† | `variant::ID` | `description`†, (`flaw`†, `code`) |
-//! | `setting KEY`† | `setting::KEY` | `help`†, (`option VALUE`† for each choice) |
-//! | `command ID`†, `argument ID`† | `command::ID`, `argument::ID` | |
+//! | `setting KEY`† | `setting::KEY`; for a choice, also the enum `setting::Key` | `help`†, (`kind range` or `kind text`), (`option VALUE`† for each choice) |
+//! | `command ID`†, `argument ID`† | `command::ID` and the pattern `command_name::ID`, `argument::ID` | |
 //! | `experiment ID`† | `experiment::ID` | `question`†, `method`†, `source`† |
 //! | `lab ID` | `LAB` | `family NAME`, `title`†, `description`†, `problem`†, `broken-by`† |
 //!

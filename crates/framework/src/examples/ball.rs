@@ -134,12 +134,12 @@ pub static LAB: Lab = Lab {
     variants: &[
         &VariantRow {
             info: &variant::AGAIN.correct(ASSUMPTIONS, &["goes-on"]),
-            preset: "",
+            preset: &[],
             model: BallModel { retries: true },
         },
         &VariantRow {
             info: &variant::ONCE.naive(COUNTEREXAMPLE, ASSUMPTIONS, &["goes-on"]),
-            preset: "",
+            preset: &[],
             model: BallModel { retries: false },
         },
     ],
@@ -183,11 +183,11 @@ impl LabModel for BallModel {
     }
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Player> {
         let params = Params {
-            hold_us: settings.number("hold_us"),
+            hold_us: settings.number(setting::HOLD_US),
             retry_timeout_us: self.retries.then(|| settings.round_trip_us() + 1_000),
         };
         let factory = TypedFactory::without_commands(params);
-        ClusterSpec::new(&[(settings.number("players") as u16, 0)], 0, factory)
+        ClusterSpec::new(&[(settings.number(setting::PLAYERS) as u16, 0)], 0, factory)
     }
     fn properties(&self, _: &Settings) -> Vec<Property> {
         vec![Property::new("goes-on", PropertyKind::Eventually, TypedMonitor::boxed((), observe_progress))]

@@ -200,7 +200,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
 
 /// The only variant of the large-cluster lab.
 pub static LARGE_CLUSTER_VARIANT: &dyn Variant =
-    &VariantRow { info: &INFO, preset: "", model: LargeClusterModel };
+    &VariantRow { info: &INFO, preset: &[], model: LargeClusterModel };
 
 struct LargeClusterModel;
 

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    Action, ActionTime, DiskConfig, FaultKind, Latency, LatencyDistribution, Nemesis, NetworkConfig,
-    NodeSpec, Run, ScheduledAction, SimConfig,
+    Action, ActionTime, DiskConfig, FaultKind, Latency, Nemesis, NetworkConfig, NodeSpec, Run,
+    ScheduledAction, SimConfig,
 };
 
 use crate::lab::i18n::Lang;
 use crate::lab::open_error::OpenError;
-use crate::lab::schema::{Setting, SettingValue, Settings};
+use crate::lab::schema::{Setting, SettingValue, Settings, engine};
 use crate::lab::{Lab, Variant, properties};
 
 /// Returns whether `key` belongs only to other variants of the lab. A run spec that sets it still opens, and
@@ -47,7 +47,7 @@ pub fn parse_settings<'a>(
     }
     for setting in schema {
         let Some(limit) = setting.limit else { continue };
-        let (value, max) = (settings.number(setting.key), settings.number(limit));
+        let (value, max) = (settings.number_by_name(setting.key), settings.number_by_name(limit));
         if value > max && explicit_keys.contains(&setting.key) {
             return Err(OpenError::BadSetting(
                 setting.key,
@@ -71,8 +71,8 @@ pub fn build_config(variant: &dyn Variant, settings: &Settings, seed: u64, manua
             .filter(|id| id.is_client() == clients)
             .collect()
     };
-    let (latency_low, latency_high) = settings.range("latency_us");
-    let (disk_low, disk_high) = settings.range("disk_us");
+    let (latency_low, latency_high) = settings.range(engine::LATENCY_US);
+    let (disk_low, disk_high) = settings.range(engine::DISK_US);
     SimConfig {
         seed,
         servers: ids(false),
@@ -80,23 +80,21 @@ pub fn build_config(variant: &dyn Variant, settings: &Settings, seed: u64, manua
         max_servers: cluster.max_servers,
         factory: cluster.factory,
         network: NetworkConfig {
-            latency: Latency { distribution: latency_shape(settings), range_us: latency_low..latency_high },
-            loss_ppm: settings.number("loss_ppm") as u32,
-            duplicate_ppm: settings.number("duplicate_ppm") as u32,
-            reorder_ppm: settings.number("reorder_ppm") as u32,
-            fifo: settings.choice("fifo") == "kept",
+            latency: Latency {
+                distribution: settings.choice(engine::LATENCY_SHAPE),
+                range_us: latency_low..latency_high,
+            },
+            loss_ppm: settings.number(engine::LOSS_PPM) as u32,
+            duplicate_ppm: settings.number(engine::DUPLICATE_PPM) as u32,
+            reorder_ppm: settings.number(engine::REORDER_PPM) as u32,
+            fifo: settings.choice(engine::FIFO) == engine::Fifo::Kept,
         },
         disk: DiskConfig { force_us: disk_low..disk_high, lazy_us: cluster.writeback_delay_us },
         manual,
         properties: properties(variant, settings),
         symmetry: variant.symmetry(settings),
-        nodes: assign_zones(cluster.nodes, settings.number("zones")),
+        nodes: assign_zones(cluster.nodes, settings.number(engine::ZONES)),
     }
-}
-
-fn latency_shape(settings: &Settings) -> LatencyDistribution {
-    let word = settings.choice("latency_shape");
-    LatencyDistribution::ALL.into_iter().find(|shape| shape.name() == word).unwrap_or_default()
 }
 
 /// Divides servers, and separately clients, into contiguous zones of near-equal size. With one zone, the

@@ -164,7 +164,7 @@ pub struct VariantRow<M> {
     /// The description, assumptions and claims.
     pub info: &'static VariantInfo,
     /// The settings whose defaults differ from the model's. See [`preset`].
-    pub preset: &'static str,
+    pub preset: &'static [(&'static str, &'static str)],
     /// The protocol-specific code and data.
     pub model: M,
 }

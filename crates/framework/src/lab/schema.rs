@@ -1,7 +1,10 @@
 //! Schemas for settings and commands, used to generate page controls and CLI flags and to validate links.
 
+pub mod engine;
+
 use std::borrow::Cow;
 use std::fmt::{self, Display};
+use std::marker::PhantomData;
 use std::ops::{Range, RangeInclusive};
 
 use faultscope_core::collections::VecMap;
@@ -106,9 +109,39 @@ pub struct Setting {
     pub limit: Option<&'static str>,
 }
 
-/// A setting's strings, generated from the lab's `.i18n` file.
+/// The options of a choice setting. Implemented by the enums generated from a lab's `.i18n` file.
+pub trait Choice: Copy {
+    /// Looks up an option by the id used in run specs.
+    fn from_id(id: &str) -> Option<Self>;
+}
+
+/// The key and strings of a setting with values of type `T`, generated from the lab's `.i18n` file.
+///
+/// `T` is `u64` for a number, `(u64, u64)` for a range, `&str` for free text, or a [`Choice`].
+///
+/// ```
+/// # use faultscope_framework::lab::schema::{Settings, engine, engine_settings};
+/// let settings = Settings::defaults(&engine_settings((1_000, 5_000), (0, 0)));
+/// assert_eq!(settings.number(engine::ZONES), 1);
+/// ```
+///
+/// A mistyped key does not compile:
+///
+/// ```compile_fail,E0425
+/// # use faultscope_framework::lab::schema::{Settings, engine, engine_settings};
+/// # let settings = Settings::defaults(&engine_settings((1_000, 5_000), (0, 0)));
+/// settings.number(engine::ZONE);
+/// ```
+///
+/// Neither does a key of another kind:
+///
+/// ```compile_fail,E0308
+/// # use faultscope_framework::lab::schema::{Settings, engine, engine_settings};
+/// # let settings = Settings::defaults(&engine_settings((1_000, 5_000), (0, 0)));
+/// settings.number(engine::LATENCY_US);
+/// ```
 #[derive(Clone, Copy, Debug)]
-pub struct SettingStrings {
+pub struct SettingKey<T> {
     /// The key used in links and flags.
     pub key: &'static str,
     /// The display name.
@@ -117,13 +150,26 @@ pub struct SettingStrings {
     pub help: LocalizedText,
     /// The options of a choice. The first is the default.
     pub options: &'static [(&'static str, LocalizedText)],
+    value: PhantomData<T>,
 }
 
-impl SettingStrings {
+impl<T: Copy> SettingKey<T> {
+    /// Creates a key. `options` is empty unless `T` is a [`Choice`].
+    pub const fn new(
+        key: &'static str,
+        title: LocalizedText,
+        help: LocalizedText,
+        options: &'static [(&'static str, LocalizedText)],
+    ) -> Self {
+        Self { key, title, help, options, value: PhantomData }
+    }
+
     const fn build(self, unit: Unit, kind: SettingKind) -> Setting {
         Setting { key: self.key, title: self.title, help: self.help, unit, kind, preset: None, limit: None }
     }
+}
 
+impl SettingKey<u64> {
     /// Creates a count setting.
     pub const fn number(self, bounds: RangeInclusive<u64>, default: u64) -> Setting {
         self.build(Unit::Count, SettingKind::Number { min: *bounds.start(), max: *bounds.end(), default })
@@ -138,73 +184,26 @@ impl SettingStrings {
     pub const fn micros(self, default: u64) -> Setting {
         self.build(Unit::Micros, SettingKind::Number { min: 1_000, max: 10_000_000, default })
     }
+}
 
+impl SettingKey<(u64, u64)> {
     /// Creates a duration range setting in microseconds, from 1 ms to 10 s.
     pub const fn range(self, default: (u64, u64)) -> Setting {
         self.build(Unit::Micros, SettingKind::Range { min: 1_000, max: 10_000_000, default })
     }
+}
 
+impl<C: Choice> SettingKey<C> {
     /// Creates a choice among the declared options.
     pub const fn choice(self) -> Setting {
         self.build(Unit::Count, SettingKind::Choice { options: self.options })
     }
+}
 
+impl SettingKey<&str> {
     /// Creates a free-text setting.
     pub const fn free_text(self, max_words: u64, default: &'static str) -> Setting {
         self.build(Unit::Count, SettingKind::FreeText { max_words, default })
-    }
-}
-
-/// Creates a count setting from `(min, max, default)`.
-pub const fn number(
-    key: &'static str,
-    title: LocalizedText,
-    help: LocalizedText,
-    (min, max, default): (u64, u64, u64),
-) -> Setting {
-    Setting {
-        preset: None,
-        limit: None,
-        key,
-        title,
-        help,
-        unit: Unit::Count,
-        kind: SettingKind::Number { min, max, default },
-    }
-}
-
-/// Creates a duration setting in microseconds, from 1 ms to 10 s.
-pub const fn micros(key: &'static str, title: LocalizedText, help: LocalizedText, default: u64) -> Setting {
-    let kind = SettingKind::Number { min: 1_000, max: 10_000_000, default };
-    Setting { preset: None, limit: None, key, title, help, unit: Unit::Micros, kind }
-}
-
-/// Creates a duration range setting in microseconds, from 1 ms to 10 s.
-pub const fn range(
-    key: &'static str,
-    title: LocalizedText,
-    help: LocalizedText,
-    default: (u64, u64),
-) -> Setting {
-    let kind = SettingKind::Range { min: 1_000, max: 10_000_000, default };
-    Setting { preset: None, limit: None, key, title, help, unit: Unit::Micros, kind }
-}
-
-/// Creates a choice setting. The first option is the default.
-pub const fn choice(
-    key: &'static str,
-    title: LocalizedText,
-    help: LocalizedText,
-    options: &'static [(&'static str, LocalizedText)],
-) -> Setting {
-    Setting {
-        preset: None,
-        limit: None,
-        key,
-        title,
-        help,
-        unit: Unit::Count,
-        kind: SettingKind::Choice { options },
     }
 }
 
@@ -254,8 +253,8 @@ impl Setting {
     }
 
     /// Caps this setting at the value of `limit`, which must precede it in the schema.
-    pub const fn at_most(mut self, limit: &'static str) -> Self {
-        self.limit = Some(limit);
+    pub const fn at_most(mut self, limit: SettingKey<u64>) -> Self {
+        self.limit = Some(limit.key);
         self
     }
 
@@ -400,12 +399,12 @@ fn inherit_unit<'a>(low: &'a str, high: &str) -> Cow<'a, str> {
 /// The value that stands for an empty set of disabled rules.
 const NO_RULE: &str = "none";
 
-/// Overrides defaults in `schema` from a string of the form `key=value;key=value`.
+/// Overrides defaults in `schema` with pairs of a key and a value in run spec syntax.
 ///
 /// # Panics
 /// If a key is unknown or a value is invalid.
-pub fn preset(mut schema: Vec<Setting>, preset: &str) -> Vec<Setting> {
-    for (key, value) in preset.split(';').filter_map(|pair| pair.split_once('=')) {
+pub fn preset(mut schema: Vec<Setting>, preset: &[(&str, &str)]) -> Vec<Setting> {
+    for &(key, value) in preset {
         let setting = schema.iter_mut().find(|setting| setting.key == key);
         let setting = setting.unwrap_or_else(|| panic!("there is no setting {key:?} to preset"));
         let parsed = setting.parse(value).unwrap_or_else(|| panic!("{key} cannot be {value:?}"));
@@ -437,19 +436,35 @@ impl Settings {
     /// Returns the value of a number setting.
     ///
     /// # Panics
-    /// If `key` is not a number setting.
-    pub fn number(&self, key: &str) -> u64 {
+    /// If the schema does not include `setting`.
+    #[inline]
+    pub fn number(&self, setting: SettingKey<u64>) -> u64 {
+        self.number_by_name(setting.key)
+    }
+
+    pub(super) fn number_by_name(&self, key: &str) -> u64 {
         match self.get(key) {
             Some(SettingValue::Number(number)) => number,
             other => panic!("the schema has no number {key:?}: {other:?}"),
         }
     }
 
+    /// Returns the value of a number setting, or `None` if the schema does not include it.
+    #[inline]
+    pub fn optional_number(&self, setting: SettingKey<u64>) -> Option<u64> {
+        if let SettingValue::Number(number) = self.get(setting.key)? { Some(number) } else { None }
+    }
+
     /// Returns the half-open bounds of a range setting.
     ///
     /// # Panics
-    /// If `key` is not a range setting.
-    pub fn range(&self, key: &str) -> (u64, u64) {
+    /// If the schema does not include `setting`.
+    #[inline]
+    pub fn range(&self, setting: SettingKey<(u64, u64)>) -> (u64, u64) {
+        self.range_by_name(setting.key)
+    }
+
+    fn range_by_name(&self, key: &str) -> (u64, u64) {
         match self.get(key) {
             Some(SettingValue::Range(low, high)) => (low, high),
             other => panic!("the schema has no range {key:?}: {other:?}"),
@@ -460,14 +475,16 @@ impl Settings {
     /// `think_us` between them.
     ///
     /// # Panics
-    /// If there is no range setting `think_us`.
+    /// If the schema does not include `think_us`.
+    #[inline]
     pub fn workload<P: Protocol>(
         &self,
         start_us: Range<u64>,
+        think_us: SettingKey<(u64, u64)>,
         count: u64,
         make: MakeCommand<P>,
     ) -> ClientWorkload<P> {
-        let (low_us, high_us) = self.range("think_us");
+        let (low_us, high_us) = self.range(think_us);
         ClientWorkload { start_us, think_us: low_us..high_us, count, make }
     }
 
@@ -485,7 +502,7 @@ impl Settings {
     /// Returns the time to allow for a request and its response, each preceded by a forced write, in
     /// microseconds.
     pub fn round_trip_us(&self) -> u64 {
-        self.range("latency_us").1.saturating_add(self.range("disk_us").1).saturating_mul(2)
+        self.range(engine::LATENCY_US).1.saturating_add(self.range(engine::DISK_US).1).saturating_mul(2)
     }
 
     /// Returns the ids of the disabled rules.
@@ -502,11 +519,22 @@ impl Settings {
         }
     }
 
-    /// Returns the id of the chosen option.
+    /// Returns the chosen option, or `None` if the schema does not include `setting`.
+    #[inline]
+    pub fn optional_choice<C: Choice>(&self, setting: SettingKey<C>) -> Option<C> {
+        if let SettingValue::Choice(_, id) = self.get(setting.key)? { C::from_id(id) } else { None }
+    }
+
+    /// Returns the chosen option.
     ///
     /// # Panics
-    /// If `key` is not a choice setting.
-    pub fn choice(&self, key: &str) -> &'static str {
+    /// If the schema does not include `setting`.
+    #[inline]
+    pub fn choice<C: Choice>(&self, setting: SettingKey<C>) -> C {
+        C::from_id(self.choice_by_name(setting.key)).expect("the value should be an option of the setting")
+    }
+
+    fn choice_by_name(&self, key: &str) -> &'static str {
         match self.get(key) {
             Some(SettingValue::Choice(_, word)) => word,
             other => panic!("the schema has no choice {key:?}: {other:?}"),
@@ -516,8 +544,13 @@ impl Settings {
     /// Returns the normalised value of a text setting.
     ///
     /// # Panics
-    /// If `key` is not a text setting.
-    pub fn free_text(&self, key: &str) -> &'static str {
+    /// If the schema does not include `setting`.
+    #[inline]
+    pub fn free_text(&self, setting: SettingKey<&'static str>) -> &'static str {
+        self.free_text_by_name(setting.key)
+    }
+
+    fn free_text_by_name(&self, key: &str) -> &'static str {
         match self.get(key) {
             Some(SettingValue::FreeText(text)) => text,
             other => panic!("the schema has no text {key:?}: {other:?}"),
@@ -531,88 +564,14 @@ pub const MAX_ZONES: u64 = 9;
 /// Returns the network and disk settings common to all variants, with the given defaults.
 pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting; 8] {
     [
-        Setting {
-            preset: None,
-            limit: None,
-            key: "latency_us",
-            title: strings::SETTING_LATENCY,
-            help: strings::SETTING_LATENCY_HELP,
-            unit: Unit::Micros,
-            kind: SettingKind::Range { min: 0, max: 10_000_000, default: latency_us },
-        },
-        Setting {
-            preset: None,
-            limit: None,
-            key: "latency_shape",
-            title: strings::SETTING_DISTRIBUTION,
-            help: strings::SETTING_DISTRIBUTION_HELP,
-            unit: Unit::Count,
-            kind: SettingKind::Choice {
-                options: const {
-                    &[
-                        ("uniform", strings::SETTING_UNIFORM),
-                        ("exponential", strings::SETTING_EXPONENTIAL),
-                        ("heavy", strings::SETTING_HEAVY_TAILED),
-                    ]
-                },
-            },
-        },
-        Setting {
-            preset: None,
-            limit: None,
-            key: "loss_ppm",
-            title: strings::SETTING_LOSS,
-            help: strings::SETTING_LOSS_HELP,
-            unit: Unit::Ppm,
-            kind: SettingKind::Number { min: 0, max: 1_000_000, default: 0 },
-        },
-        Setting {
-            preset: None,
-            limit: None,
-            key: "duplicate_ppm",
-            title: strings::SETTING_DUPLICATION,
-            help: strings::SETTING_DUPLICATION_HELP,
-            unit: Unit::Ppm,
-            kind: SettingKind::Number { min: 0, max: 1_000_000, default: 0 },
-        },
-        Setting {
-            preset: None,
-            limit: None,
-            key: "reorder_ppm",
-            title: strings::SETTING_REORDERING,
-            help: strings::SETTING_REORDERING_HELP,
-            unit: Unit::Ppm,
-            kind: SettingKind::Number { min: 0, max: 1_000_000, default: 0 },
-        },
-        Setting {
-            preset: None,
-            limit: None,
-            key: "disk_us",
-            title: strings::SETTING_DISK,
-            help: strings::SETTING_DISK_HELP,
-            unit: Unit::Micros,
-            kind: SettingKind::Range { min: 0, max: 10_000_000, default: disk_us },
-        },
-        Setting {
-            preset: None,
-            limit: None,
-            key: "fifo",
-            title: strings::SETTING_ORDER,
-            help: strings::SETTING_ORDER_HELP,
-            unit: Unit::Count,
-            kind: SettingKind::Choice {
-                options: const { &[("free", strings::SETTING_UNORDERED), ("kept", strings::SETTING_FIFO)] },
-            },
-        },
-        Setting {
-            preset: None,
-            limit: None,
-            key: "zones",
-            title: strings::SETTING_ZONES,
-            help: strings::SETTING_ZONES_HELP,
-            unit: Unit::Count,
-            kind: SettingKind::Number { min: 1, max: MAX_ZONES, default: 1 },
-        },
+        engine::LATENCY_US.range(latency_us).within(0..=10_000_000),
+        engine::LATENCY_SHAPE.choice(),
+        engine::LOSS_PPM.ppm(0..=1_000_000, 0),
+        engine::DUPLICATE_PPM.ppm(0..=1_000_000, 0),
+        engine::REORDER_PPM.ppm(0..=1_000_000, 0),
+        engine::DISK_US.range(disk_us).within(0..=10_000_000),
+        engine::FIFO.choice(),
+        engine::ZONES.number(1..=MAX_ZONES, 1),
     ]
 }
 
@@ -815,22 +774,22 @@ mod tests {
 
     #[test]
     fn durations_accept_units_and_default_to_microseconds() {
-        let timeout = range("timeout_us", NAME, NAME, (150_000, 300_000));
+        let timeout = SettingKey::new("timeout_us", NAME, NAME, &[]).range((150_000, 300_000));
         for text in ["150000-300000", "150ms-300ms", "150-300ms", "150000us-300ms"] {
             assert_eq!(timeout.parse(text), Some(SettingValue::Range(150_000, 300_000)), "{text}");
         }
         for text in ["150-300", "300ms-150ms", "150ms", "150ms-", "-300ms", "150ms-300", "a-b", ""] {
             assert_eq!(timeout.parse(text), None, "{text}");
         }
-        let wait = micros("wait_us", NAME, NAME, 50_000);
+        let wait = SettingKey::new("wait_us", NAME, NAME, &[]).micros(50_000);
         assert_eq!((wait.parse("50ms"), wait.parse("50000")), (wait.parse("50000us"), wait.parse("50ms")));
-        let loss = Setting { unit: Unit::Ppm, ..number("loss_ppm", NAME, NAME, (0, 1_000_000, 0)) };
+        let loss = engine::LOSS_PPM.ppm(0..=1_000_000, 0);
         assert_eq!((loss.parse("5%"), loss.parse("101%")), (Some(SettingValue::Number(50_000)), None));
     }
 
     #[test]
     fn suggests_missing_unit() {
-        let timeout = range("timeout_us", NAME, NAME, (150_000, 300_000));
+        let timeout = SettingKey::new("timeout_us", NAME, NAME, &[]).range((150_000, 300_000));
         assert_eq!(timeout.suggestion("150-300").as_deref(), Some("150ms-300ms"));
         assert_eq!(timeout.suggestion("200").as_deref(), Some("200ms-200ms"));
         assert_eq!(timeout.suggestion("200ms").as_deref(), Some("200ms-200ms"));
@@ -854,10 +813,7 @@ mod tests {
 
     #[test]
     fn text_error_names_the_exceeded_limit() {
-        let text = Setting {
-            kind: SettingKind::FreeText { max_words: 2, default: "" },
-            ..number("text", NAME, NAME, (0, 0, 0))
-        };
+        let text = SettingKey::new("text", NAME, NAME, &[]).free_text(2, "");
         let long = "a".repeat(text_setting::MAX_WORD_LEN + 1);
         assert!(text.parse(&long[1..]).is_some());
         for (invalid, expected) in

@@ -8,10 +8,11 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ProductPreset, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_protocol::balance::{Algorithm, Backend, Balance, Message, pick};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
+use super::strings::setting as lab_setting;
 use super::variants::ROUND_ROBIN;
 use super::{Node, Step, World};
 
@@ -47,7 +48,7 @@ pub(super) static MAX_LOAD: Experiment =
     experiment::BALANCE_MAX_LOAD.build(100, || vec![setting::MOST.number(2..=1_000, 1_000)], max_load_series);
 
 fn max_load_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let max = settings.number("most");
+    let max = settings.number(setting::MOST);
     let sizes = [10, 100].into_iter().filter(|&servers| servers < max).chain([max]);
     let series = |servers: u64, (name, algorithm, choices): (&str, Algorithm, u32)| Series {
         name: format!("n = {servers}, {name}"),
@@ -112,7 +113,7 @@ const SERVICE_US: u64 = 100_000;
 const WARM_UP_US: u64 = 100_000_000;
 
 fn sojourn_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let (load, servers) = (settings.number("load"), settings.number("servers"));
+    let (load, servers) = (settings.number(setting::LOAD), settings.number(setting::SERVERS));
     let utilization = load as f64 / 100.0;
     // Sum λ to the powers 0, 1, 2, … for one choice, and 0, 2, 6, 14, … for two.
     let expected_sojourn = |choices: u32| {
@@ -135,17 +136,17 @@ fn sojourn_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 
 fn sojourn(seed: u64, algorithm: &str, rate: u64, servers: u64) -> Sample {
     let overrides = with_base_settings(&[
-        ("algorithm", algorithm),
-        ("checks", "none"),
-        ("servers", &servers.to_string()),
-        ("workers", "1"),
-        ("queue", "10000"),
-        ("service_us", &SERVICE_US.to_string()),
-        ("times", "exponential"),
-        ("retries", "0"),
-        ("server_timeout_us", "10000000"),
-        ("client_timeout_us", "10000000"),
-        ("latency_us", "0-0"),
+        (lab_setting::ALGORITHM.key, algorithm),
+        (lab_setting::CHECKS.key, lab_setting::Checks::None.id()),
+        (lab_setting::SERVERS.key, &servers.to_string()),
+        (lab_setting::WORKERS.key, "1"),
+        (lab_setting::QUEUE.key, "10000"),
+        (lab_setting::SERVICE_US.key, &SERVICE_US.to_string()),
+        (lab_setting::TIMES.key, lab_setting::Times::Exponential.id()),
+        (lab_setting::RETRIES.key, "0"),
+        (lab_setting::SERVER_TIMEOUT_US.key, "10000000"),
+        (lab_setting::CLIENT_TIMEOUT_US.key, "10000000"),
+        (engine::LATENCY_US.key, "0-0"),
     ]);
     let mut run = trial_run(&ROUND_ROBIN, &overrides, seed, vec![at(1_000, set_load("rate", rate))]);
     let (mut open, mut total_sojourn_us, mut count) = (VecMap::new(), 0_u64, 0_u32);
@@ -168,7 +169,8 @@ fn sojourn(seed: u64, algorithm: &str, rate: u64, servers: u64) -> Sample {
 }
 
 fn with_base_settings(overrides: &[(&'static str, &str)]) -> SettingOverrides {
-    let base = [("requests", "0"), ("clients", "1"), ("disk_us", "0-0")];
+    let base =
+        [(lab_setting::REQUESTS.key, "0"), (lab_setting::CLIENTS.key, "1"), (engine::DISK_US.key, "0-0")];
     base.iter().chain(overrides).map(|&(key, value)| (key, value.to_owned())).collect()
 }
 
@@ -198,7 +200,7 @@ const MEAN_DETECTION_S: f64 = 5.0;
 const CRASH_US: u64 = 10_000_000;
 
 fn failover_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let rate = settings.number("rate");
+    let rate = settings.number(setting::RATE);
     let measured =
         |value: f64, source: LocalizedText| ReferenceValue { value: value * rate as f64 / 200.0, source };
     let series = |name: &str, statistics, product, command, count| Series {
@@ -265,7 +267,7 @@ mod tests {
     fn max_load_matches_fluid_limit() {
         for servers in [20, 60, 200] {
             let mut settings = Settings::defaults(&(MAX_LOAD.settings)());
-            settings.set("most", faultscope_framework::lab::schema::SettingValue::Number(servers));
+            settings.set(setting::MOST.key, faultscope_framework::lab::schema::SettingValue::Number(servers));
             for series in max_load_series(&settings).unwrap().into_iter().rev().take(2) {
                 let samples: Vec<f64> =
                     (0..300).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();

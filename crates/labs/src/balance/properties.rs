@@ -7,13 +7,14 @@ use faultscope_sim::{
     Action, ActiveFault, Observation, Property, PropertyKind, Status as Is, StepKind, TypedMonitor,
 };
 
+use super::strings::setting;
 use super::{Node, Step, World, state};
 
 /// Returns all properties of the lab.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     // Network faults cannot hide a dead server from direct checks, but they can make the registry
     // unreachable.
-    let has_registry = settings.choice("checks") == "registry";
+    let has_registry = settings.choice(setting::CHECKS) == setting::Checks::Registry;
     let scope = if has_registry { FaultScope::All } else { FaultScope::Balancers };
     let detected = QuietPeriod { required_us: detection_deadline_us(settings), last_fault_us: None, scope };
     let settled =
@@ -54,20 +55,27 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
 /// Returns the deadline for marking a dead server down: `fall` failed checks, or lease expiry plus registry
 /// polling.
 fn detection_deadline_us(settings: &Settings) -> u64 {
-    let detection_us = match settings.choice("checks") {
-        "registry" => settings.number("lease_us") + 2 * settings.number("fetch_us"),
-        _ => settings.number("fall") * (settings.number("check_us") + settings.number("check_timeout_us")),
+    let detection_us = match settings.choice(setting::CHECKS) {
+        setting::Checks::Registry => {
+            settings.number(setting::LEASE_US) + 2 * settings.number(setting::FETCH_US)
+        }
+        _ => {
+            settings.number(setting::FALL)
+                * (settings.number(setting::CHECK_US) + settings.number(setting::CHECK_TIMEOUT_US))
+        }
     };
     detection_us + 2 * settings.round_trip_us()
 }
 
 /// Returns the time after which a healed fault has no remaining effect.
 pub(super) fn settle_us(settings: &Settings) -> u64 {
-    let readmission_us =
-        (settings.number("rise") + 1) * settings.number("check_us") + settings.number("eject_us");
-    let timeouts_us = 2 * settings.number("client_timeout_us") + settings.number("server_timeout_us");
+    let readmission_us = (settings.number(setting::RISE) + 1) * settings.number(setting::CHECK_US)
+        + settings.number(setting::EJECT_US);
+    let timeouts_us =
+        2 * settings.number(setting::CLIENT_TIMEOUT_US) + settings.number(setting::SERVER_TIMEOUT_US);
     // The time to drain full queues with only a sixth of the servers' capacity to spare.
-    let drain_us = 6 * settings.number("queue") * settings.number("service_us") / settings.number("workers");
+    let drain_us = 6 * settings.number(setting::QUEUE) * settings.number(setting::SERVICE_US)
+        / settings.number(setting::WORKERS);
     (detection_deadline_us(settings) + readmission_us + timeouts_us + drain_us)
         .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
 }

@@ -8,8 +8,8 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::balance::{
@@ -17,7 +17,7 @@ use faultscope_protocol::balance::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, setting, variant};
+use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{Node, World, appearance, properties, state};
 
 /// The model of the load balancing protocol.
@@ -46,32 +46,32 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &ROUND_ROBIN,
     &VariantRow {
         info: &variant::RANDOM.correct(ASSUMPTIONS, CLAIMS),
-        preset: "algorithm=random",
+        preset: &[(setting::ALGORITHM.key, setting::Algorithm::Random.id())],
         model: BalanceModel,
     },
     &VariantRow {
         info: &variant::WEIGHTED.correct(ASSUMPTIONS, CLAIMS),
-        preset: "first_weight=5",
+        preset: &[(setting::FIRST_WEIGHT.key, "5")],
         model: BalanceModel,
     },
     &VariantRow {
         info: &variant::LEAST_CONNECTIONS.correct(ASSUMPTIONS, CLAIMS),
-        preset: "algorithm=least-connections",
+        preset: &[(setting::ALGORITHM.key, setting::Algorithm::LeastConnections.id())],
         model: BalanceModel,
     },
     &VariantRow {
         info: &variant::TWO_CHOICES.correct(ASSUMPTIONS, CLAIMS),
-        preset: "algorithm=two-choices",
+        preset: &[(setting::ALGORITHM.key, setting::Algorithm::TwoChoices.id())],
         model: BalanceModel,
     },
     &VariantRow {
         info: &variant::REGISTRY.correct(ASSUMPTIONS, CLAIMS),
-        preset: "checks=registry",
+        preset: &[(setting::CHECKS.key, setting::Checks::Registry.id())],
         model: BalanceModel,
     },
     &VariantRow {
         info: &variant::NO_CHECKS.naive(DEAD_SERVER_RUN, ASSUMPTIONS, &["dead-left-out"]),
-        preset: "checks=none",
+        preset: &[(setting::CHECKS.key, setting::Checks::None.id())],
         model: BalanceModel,
     },
     &VariantRow {
@@ -80,18 +80,28 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["healthy-answers", "dead-left-out"],
         ),
-        preset: "checks=passive;max_fails=1;retries=2;without=ejection-limit",
+        preset: &[
+            (setting::CHECKS.key, setting::Checks::Passive.id()),
+            (setting::MAX_FAILS.key, "1"),
+            (setting::RETRIES.key, "2"),
+            (DISABLED_RULES_KEY, "ejection-limit"),
+        ],
         model: BalanceModel,
     },
     &VariantRow {
         info: &variant::RETRY_STORM.naive(RETRY_STORM_RUN, ASSUMPTIONS, &["healthy-answers"]),
-        preset: "workers=1;service_us=50000;retries=2;without=retry-budget",
+        preset: &[
+            (setting::WORKERS.key, "1"),
+            (setting::SERVICE_US.key, "50000"),
+            (setting::RETRIES.key, "2"),
+            (DISABLED_RULES_KEY, "retry-budget"),
+        ],
         model: BalanceModel,
     },
 ];
 
 pub(super) static ROUND_ROBIN: VariantRow<BalanceModel> =
-    VariantRow { info: &variant::ROUND_ROBIN.correct(ASSUMPTIONS, CLAIMS), preset: "", model: BalanceModel };
+    VariantRow { info: &variant::ROUND_ROBIN.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: BalanceModel };
 
 /// The maximum request rate per second, or number of users, of a client.
 const MAX_LOAD: u64 = 1_000;
@@ -114,9 +124,9 @@ const COMMANDS: &[CommandSchema] = &[
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
     Ok(match parsed.name {
-        "get" => Command::Get { is_slow: REQUEST_KINDS[parsed.number(0) as usize] == "slow" },
-        "users" => Command::Users { count: parsed.number(0) as u32 },
-        "rate" => Command::Rate { per_second: parsed.number(0) as u32 },
+        command_name::GET => Command::Get { is_slow: REQUEST_KINDS[parsed.number(0) as usize] == "slow" },
+        command_name::USERS => Command::Users { count: parsed.number(0) as u32 },
+        command_name::RATE => Command::Rate { per_second: parsed.number(0) as u32 },
         _ => match RESPONSE_MODES[parsed.number(0) as usize] {
             "never" => Command::Hang,
             mode => Command::Answer { errors: mode == "errors" },
@@ -179,10 +189,15 @@ impl LabModel for BalanceModel {
         let roles = [(params.balancers, BALANCER), (registries, REGISTRY), (params.servers, SERVER)];
         let machine = TypedFactory {
             params: Arc::new(params),
-            workload: Some(settings.workload(5_000..25_000, settings.number("requests"), next_command)),
+            workload: Some(settings.workload(
+                5_000..25_000,
+                setting::THINK_US,
+                settings.number(setting::REQUESTS),
+                next_command,
+            )),
             parse_command,
         };
-        ClusterSpec::new(&roles, settings.number("clients") as u16, machine)
+        ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, machine)
     }
 
     fn settle_time_us(&self, settings: &Settings) -> u64 {
@@ -194,17 +209,22 @@ impl LabModel for BalanceModel {
             SettingConstraint {
                 description: strings::PATIENCE,
                 holds: |settings| {
-                    let attempts = settings.number("retries") + 1;
-                    let server_us = settings.number("server_timeout_us");
-                    settings.number("client_timeout_us") > attempts * server_us
-                        && server_us > settings.number("service_us") + settings.round_trip_us()
-                        && settings.number("check_timeout_us") > settings.round_trip_us()
-                        && settings.number("lease_us") > 3 * settings.round_trip_us()
+                    let attempts = settings.number(setting::RETRIES) + 1;
+                    let server_us = settings.number(setting::SERVER_TIMEOUT_US);
+                    settings.number(setting::CLIENT_TIMEOUT_US) > attempts * server_us
+                        && server_us > settings.number(setting::SERVICE_US) + settings.round_trip_us()
+                        && settings.number(setting::CHECK_TIMEOUT_US) > settings.round_trip_us()
+                        && settings.number(setting::LEASE_US) > 3 * settings.round_trip_us()
                 },
             },
             SettingConstraint {
                 description: strings::CHECKED,
-                holds: |settings| !matches!(settings.choice("checks"), "none" | "passive"),
+                holds: |settings| {
+                    !matches!(
+                        settings.choice(setting::CHECKS),
+                        setting::Checks::None | setting::Checks::Passive
+                    )
+                },
             },
         ];
         // Two naive variants exist to show what happens without active checks.
@@ -246,45 +266,44 @@ impl LabModel for BalanceModel {
 }
 
 fn params(settings: &Settings) -> Params {
-    let count = |key: &str| settings.number(key) as u32;
     Params {
-        algorithm: match settings.choice("algorithm") {
-            "random" => Algorithm::Random,
-            "least-connections" => Algorithm::LeastConnections,
-            "two-choices" => Algorithm::TwoChoices,
+        algorithm: match settings.choice(setting::ALGORITHM) {
+            setting::Algorithm::Random => Algorithm::Random,
+            setting::Algorithm::LeastConnections => Algorithm::LeastConnections,
+            setting::Algorithm::TwoChoices => Algorithm::TwoChoices,
             _ => Algorithm::RoundRobin,
         },
-        checks: match settings.choice("checks") {
-            "passive" => Checks::Passive,
-            "both" => Checks::Both,
-            "registry" => Checks::Registry,
-            "none" => Checks::None,
+        checks: match settings.choice(setting::CHECKS) {
+            setting::Checks::Passive => Checks::Passive,
+            setting::Checks::Both => Checks::Both,
+            setting::Checks::Registry => Checks::Registry,
+            setting::Checks::None => Checks::None,
             _ => Checks::Active,
         },
         without: settings.disabled_rule_mask(),
-        balancers: settings.number("balancers") as u16,
-        servers: settings.number("servers") as u16,
-        first_weight: count("first_weight"),
-        check_us: settings.number("check_us"),
-        check_timeout_us: settings.number("check_timeout_us"),
-        connect_only_checks: settings.choice("check_for") == "connection",
-        fall: count("fall"),
-        rise: count("rise"),
-        max_fails: count("max_fails"),
-        eject_us: settings.number("eject_us"),
-        ejects_for_errors: settings.choice("eject_on") != "no-answer",
-        slow_start_us: settings.number("slow_start_us"),
-        server_timeout_us: settings.number("server_timeout_us"),
-        connect_us: settings.number("connect_timeout_us"),
-        retries: count("retries"),
-        retries_accepted: settings.choice("retry_on") != "conn-failure",
-        client_timeout_us: settings.number("client_timeout_us"),
-        workers: count("workers"),
-        queue: count("queue"),
-        service_us: settings.number("service_us"),
-        is_exponential: settings.choice("times") == "exponential",
-        lease_us: settings.number("lease_us"),
-        fetch_us: settings.number("fetch_us"),
+        balancers: settings.number(setting::BALANCERS) as u16,
+        servers: settings.number(setting::SERVERS) as u16,
+        first_weight: settings.number(setting::FIRST_WEIGHT) as u32,
+        check_us: settings.number(setting::CHECK_US),
+        check_timeout_us: settings.number(setting::CHECK_TIMEOUT_US),
+        connect_only_checks: settings.choice(setting::CHECK_FOR) == setting::CheckFor::Connection,
+        fall: settings.number(setting::FALL) as u32,
+        rise: settings.number(setting::RISE) as u32,
+        max_fails: settings.number(setting::MAX_FAILS) as u32,
+        eject_us: settings.number(setting::EJECT_US),
+        ejects_for_errors: settings.choice(setting::EJECT_ON) != setting::EjectOn::NoAnswer,
+        slow_start_us: settings.number(setting::SLOW_START_US),
+        server_timeout_us: settings.number(setting::SERVER_TIMEOUT_US),
+        connect_us: settings.number(setting::CONNECT_TIMEOUT_US),
+        retries: settings.number(setting::RETRIES) as u32,
+        retries_accepted: settings.choice(setting::RETRY_ON) != setting::RetryOn::ConnFailure,
+        client_timeout_us: settings.number(setting::CLIENT_TIMEOUT_US),
+        workers: settings.number(setting::WORKERS) as u32,
+        queue: settings.number(setting::QUEUE) as u32,
+        service_us: settings.number(setting::SERVICE_US),
+        is_exponential: settings.choice(setting::TIMES) == setting::Times::Exponential,
+        lease_us: settings.number(setting::LEASE_US),
+        fetch_us: settings.number(setting::FETCH_US),
         ..Params::default()
     }
 }

@@ -27,7 +27,7 @@ pub(super) static COMMIT_COSTS: Experiment = experiment::COMMIT_COSTS.build(
 );
 
 fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let (participants, faults) = (settings.number("participants"), settings.number("faults"));
+    let (participants, faults) = (settings.number(setting::PARTICIPANTS), settings.number(setting::FAULTS));
     let out_of_range = words::DO_NOT_FIT;
     let table = costs(participants, faults).map_err(|_| out_of_range)?;
     let series = |(index, cost): (usize, CostLine)| Series {

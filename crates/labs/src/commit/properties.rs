@@ -3,7 +3,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_protocol::commit::{Decision, Note, Participant, Stable, TransactionId};
 use faultscope_sim::{
     Action, ActiveFault, Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor,
@@ -12,6 +12,7 @@ use serde::Serialize;
 
 use super::ledger::{Event, Ledger, TransactionHistory};
 use super::node_view::{blocked_totals, decision_name};
+use super::strings::setting;
 use super::{Node, Step, World};
 
 /// Minimum hold time that the `long-locks` property reports.
@@ -67,19 +68,23 @@ pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
 /// Returns the time within which a 3PC participant that stays up must decide, allowing each peer in turn to
 /// become the backup and crash.
 fn termination_bound_us(settings: &Settings) -> u64 {
-    let [vote_us, inquiry_us] = ["vote_timeout_us", "inquiry_us"].map(|key| settings.number(key));
+    let [vote_us, inquiry_us] =
+        [setting::VOTE_TIMEOUT_US, setting::INQUIRY_US].map(|key| settings.number(key));
     let round_us = vote_us.saturating_add(inquiry_us.saturating_mul(3)).saturating_mul(2);
-    round_us.saturating_mul(settings.number("participants") + 1).saturating_add(decision_timeout_us(settings))
+    round_us
+        .saturating_mul(settings.number(setting::PARTICIPANTS) + 1)
+        .saturating_add(decision_timeout_us(settings))
 }
 
 /// Returns the time after which an undecided process is overdue, allowing two expiries of each timer plus
 /// message and disk latency.
 fn decision_timeout_us(settings: &Settings) -> u64 {
-    let timers_us = ["vote_timeout_us", "retry_us", "inquiry_us"].map(|key| settings.number(key));
-    let latencies_us = ["latency_us", "disk_us"].map(|key| settings.range(key).1);
+    let timers_us =
+        [setting::VOTE_TIMEOUT_US, setting::RETRY_US, setting::INQUIRY_US].map(|key| settings.number(key));
+    let latencies_us = [engine::LATENCY_US, engine::DISK_US].map(|key| settings.range(key).1);
     2 * timers_us.iter().sum::<u64>()
         + 10 * latencies_us.iter().sum::<u64>()
-        + settings.number("prepare_work_us")
+        + settings.number(setting::PREPARE_WORK_US)
 }
 
 // ---------------------------------------------------------------------------------------------------------------

@@ -15,6 +15,7 @@ use serde_json::Value;
 
 use super::LAB;
 use super::node_view::{epoch_to_transaction, transaction_to_epoch};
+use super::strings::setting;
 use crate::testing::{observe, oracle_seeds, random_trial};
 
 /// Checks one run with default settings and faults generated from `seed`.
@@ -282,7 +283,7 @@ fn monitors_agree_with_disk_oracle() {
     for variant in LAB.variants {
         let mut settings = Settings::defaults(&variant.settings());
         // Limit the workload so that the run ends quiescent.
-        settings.set("transfers", SettingValue::Number(60));
+        settings.set(setting::TRANSFERS.key, SettingValue::Number(60));
         for seed in oracle_seeds(8) {
             let (settings, faults) = (settings.clone(), Faults::Random(seed));
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 14_000_000 };

@@ -8,8 +8,8 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting,
-    engine_settings,
+    ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::commit::{
@@ -17,7 +17,7 @@ use faultscope_protocol::commit::{
 };
 use faultscope_sim::{FaultKind, MakeCommand, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, setting, variant};
+use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{Node, World, appearance, node_view, properties, state};
 
 /// The balance of every account when a run begins.
@@ -55,8 +55,8 @@ const SYNCHRONOUS_ASSUMPTIONS: Assumptions = Assumptions {
 const SETTING_CONSTRAINTS: &[SettingConstraint] = &[SettingConstraint {
     description: strings::LONG_VOTE_TIMEOUT,
     holds: |settings| {
-        settings.number("vote_timeout_us")
-            > settings.round_trip_us().saturating_add(settings.number("prepare_work_us"))
+        settings.number(setting::VOTE_TIMEOUT_US)
+            > settings.round_trip_us().saturating_add(settings.number(setting::PREPARE_WORK_US))
     },
 }];
 
@@ -73,22 +73,22 @@ const FORGETFUL_COUNTEREXAMPLE: &str =
 pub(super) static ALL: &[&dyn Variant] = &[
     &VariantRow {
         info: &variant::TWO_PHASE.correct(ASSUMPTIONS, CLAIMS),
-        preset: "",
+        preset: &[],
         model: CommitModel { protocol: Protocol::TwoPhase },
     },
     &VariantRow {
         info: &variant::COOPERATIVE.correct(ASSUMPTIONS, CLAIMS),
-        preset: "",
+        preset: &[],
         model: CommitModel { protocol: Protocol::Cooperative },
     },
     &VariantRow {
         info: &variant::THREE_PHASE.correct(SYNCHRONOUS_ASSUMPTIONS, NONBLOCKING_CLAIMS),
-        preset: "",
+        preset: &[],
         model: CommitModel { protocol: Protocol::ThreePhase },
     },
     &VariantRow {
         info: &variant::PAXOS_COMMIT.correct(ASSUMPTIONS, CLAIMS),
-        preset: "",
+        preset: &[],
         model: CommitModel { protocol: Protocol::PaxosCommit },
     },
     &VariantRow {
@@ -97,12 +97,12 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["ac1", "money-conserved"],
         ),
-        preset: "without=uncertain-asks",
+        preset: &[(DISABLED_RULES_KEY, "uncertain-asks")],
         model: CommitModel { protocol: Protocol::TwoPhase },
     },
     &VariantRow {
         info: &variant::FORGETFUL_COORDINATOR.naive(FORGETFUL_COUNTEREXAMPLE, ASSUMPTIONS, &["ac1", "ac2"]),
-        preset: "without=force-commit",
+        preset: &[(DISABLED_RULES_KEY, "force-commit")],
         model: CommitModel { protocol: Protocol::TwoPhase },
     },
     &VariantRow {
@@ -111,7 +111,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["ac3", "money-conserved"],
         ),
-        preset: "without=commit-on-all-yes",
+        preset: &[(DISABLED_RULES_KEY, "commit-on-all-yes")],
         model: CommitModel { protocol: Protocol::TwoPhase },
     },
 ];
@@ -132,18 +132,23 @@ impl LabModel for CommitModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Commit> {
-        let participants = settings.number("participants");
+        let participants = settings.number(setting::PARTICIPANTS);
         let params = self.params(settings);
         let roles = [(1, COORDINATOR), (participants as u16, PARTICIPANT), (2 * params.faults, ACCEPTOR)];
         let generator = transfer_generator(participants);
         let factory = TypedFactory {
             params: Arc::new(params),
-            workload: Some(settings.workload(5_000..25_000, settings.number("transfers"), generator)),
+            workload: Some(settings.workload(
+                5_000..25_000,
+                setting::THINK_US,
+                settings.number(setting::TRANSFERS),
+                generator,
+            )),
             parse_command,
         };
         ClusterSpec {
             writeback_delay_us: LAZY_WRITE_US,
-            ..ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
+            ..ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, factory)
         }
     }
 
@@ -153,13 +158,14 @@ impl LabModel for CommitModel {
         if self.protocol == Protocol::ThreePhase {
             return Vec::new();
         }
-        let participants = settings.number("participants") as u16;
+        let participants = settings.number(setting::PARTICIPANTS) as u16;
         vec![(2..=participants + 1).map(NodeId::server).collect()]
     }
 
     /// Allows ten periods of the slowest timer, and at least enough time for a client to exhaust its retries.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let timers = ["vote_timeout_us", "retry_us", "inquiry_us"].map(|key| settings.number(key));
+        let timers = [setting::VOTE_TIMEOUT_US, setting::RETRY_US, setting::INQUIRY_US]
+            .map(|key| settings.number(key));
         let slowest_us = timers.into_iter().max().unwrap_or_default();
         let Params { begin_retry_us, begin_attempts, .. } = self.params(settings);
         slowest_us.saturating_mul(10).max(begin_retry_us.saturating_mul(u64::from(begin_attempts) + 1))
@@ -210,13 +216,17 @@ impl CommitModel {
         Params {
             variant: self.protocol,
             without: settings.disabled_rule_mask(),
-            vote_timeout_us: settings.number("vote_timeout_us"),
-            retry_us: settings.number("retry_us"),
-            inquiry_us: settings.number("inquiry_us"),
-            prepare_work_us: settings.number("prepare_work_us"),
-            accounts: settings.number("accounts") as u32,
+            vote_timeout_us: settings.number(setting::VOTE_TIMEOUT_US),
+            retry_us: settings.number(setting::RETRY_US),
+            inquiry_us: settings.number(setting::INQUIRY_US),
+            prepare_work_us: settings.number(setting::PREPARE_WORK_US),
+            accounts: settings.number(setting::ACCOUNTS) as u32,
             initial_balance: INITIAL_BALANCE,
-            faults: if self.protocol == Protocol::PaxosCommit { settings.number("faults") as u16 } else { 0 },
+            faults: if self.protocol == Protocol::PaxosCommit {
+                settings.number(setting::FAULTS) as u16
+            } else {
+                0
+            },
             ..Params::default()
         }
     }
@@ -263,7 +273,7 @@ const AMOUNT_LIMIT: u64 = 1_000_000_000;
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     let parsed = ParsedCommand::parse_variadic(COMMANDS, tokens, PARTICIPANTS_MAX as usize - 1)?;
     Ok(match parsed.name {
-        "refuse" => Command::RefuseNext,
+        command_name::REFUSE => Command::RefuseNext,
         _ => Command::Transfer {
             parts: transfer_parts(parsed.node(1), &parsed.nodes_from(2), parsed.number(0) as i64, |_| 1),
         },

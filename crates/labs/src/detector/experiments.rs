@@ -7,10 +7,11 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings, engine};
 use faultscope_protocol::detector::{Member, Note};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, TypedStep};
 
+use super::strings::setting as lab_setting;
 use super::variants::{HEARTBEAT, PHI, SWIM};
 
 mod products;
@@ -37,7 +38,7 @@ fn new_series(
 }
 
 fn with_base_settings(overrides: &[(&'static str, String)]) -> SettingOverrides {
-    let base = [("disk_us", "0-0".to_owned())];
+    let base = [(engine::DISK_US.key, "0-0".to_owned())];
     base.iter().chain(overrides).cloned().collect()
 }
 
@@ -91,7 +92,7 @@ const INTERVAL_US: u64 = 200_000;
 const ONE_WAY_US: u64 = 5_000;
 
 fn timeout_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    Ok((1..=4).flat_map(|missing| series_for_timeout(missing, settings.number("loss"))).collect())
+    Ok((1..=4).flat_map(|missing| series_for_timeout(missing, settings.number(setting::LOSS))).collect())
 }
 
 /// Returns the series for a timeout that expires after `missing` lost heartbeats.
@@ -99,11 +100,11 @@ fn series_for_timeout(missing: u32, loss: u64) -> Vec<Series> {
     let timeout_us = INTERVAL_US * u64::from(missing) + INTERVAL_US / 2;
     let overrides = move |loss_ppm: u64| {
         vec![
-            ("members", "2".to_owned()),
-            ("timeout_us", timeout_us.to_string()),
-            ("latency_us", format!("{ONE_WAY_US}-{ONE_WAY_US}")),
-            ("loss_ppm", loss_ppm.to_string()),
-            ("without", "learn-timeout".to_owned()),
+            (lab_setting::MEMBERS.key, "2".to_owned()),
+            (lab_setting::TIMEOUT_US.key, timeout_us.to_string()),
+            (engine::LATENCY_US.key, format!("{ONE_WAY_US}-{ONE_WAY_US}")),
+            (engine::LOSS_PPM.key, loss_ppm.to_string()),
+            (DISABLED_RULES_KEY, "learn-timeout".to_owned()),
         ]
     };
     let mean_us = (timeout_us - INTERVAL_US / 2 + ONE_WAY_US) as f64;
@@ -162,16 +163,16 @@ pub(super) static PHI_SILENCE: Experiment =
 const THRESHOLDS: [(u64, f64); 5] = [(1, 1.2816), (3, 3.0902), (5, 4.2649), (8, 5.6120), (12, 7.0345)];
 
 fn phi_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let deviation_ms = settings.number("deviation");
+    let deviation_ms = settings.number(setting::DEVIATION);
     let series = THRESHOLDS.map(|(phi, deviations)| {
         let overrides = vec![
-            ("members", "2".to_owned()),
-            ("interval_us", SECOND_US.to_string()),
-            ("threshold", (10 * phi).to_string()),
-            ("deviation_us", (deviation_ms * 1_000).to_string()),
-            ("pause_us", "0".to_owned()),
-            ("look_us", "2000".to_owned()),
-            ("latency_us", "1000-1000".to_owned()),
+            (lab_setting::MEMBERS.key, "2".to_owned()),
+            (lab_setting::INTERVAL_US.key, SECOND_US.to_string()),
+            (lab_setting::THRESHOLD.key, (10 * phi).to_string()),
+            (lab_setting::DEVIATION_US.key, (deviation_ms * 1_000).to_string()),
+            (lab_setting::PAUSE_US.key, "0".to_owned()),
+            (lab_setting::LOOK_US.key, "2000".to_owned()),
+            (engine::LATENCY_US.key, "1000-1000".to_owned()),
         ];
         let mean_us = SECOND_US as f64 + deviations * deviation_ms as f64 * 1_000.0;
         let statistic = ReportedStatistic::with_reference(Statistic::Mean, mean_us, words::NORMAL);
@@ -197,7 +198,7 @@ pub(super) static PERIODS: Experiment =
     experiment::DETECTOR_SWIM.build(200, || vec![setting::MOST.number(3..=100, 50)], swim_series);
 
 fn swim_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let max_members = settings.number("most");
+    let max_members = settings.number(setting::MOST);
     let sizes = [5, 10].into_iter().filter(|&members| members < max_members).chain([max_members]);
     let series = sizes.flat_map(|members| {
         let others = members as f64 - 1.0;
@@ -221,10 +222,10 @@ fn swim_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 
 fn cluster_settings(members: u64) -> SettingOverrides {
     vec![
-        ("members", members.to_string()),
-        ("latency_us", "1000-1000".to_owned()),
+        (lab_setting::MEMBERS.key, members.to_string()),
+        (engine::LATENCY_US.key, "1000-1000".to_owned()),
         // Pick targets uniformly at random and keep the period constant.
-        ("without", "round-robin+local-health".to_owned()),
+        (DISABLED_RULES_KEY, "round-robin+local-health".to_owned()),
     ]
 }
 

@@ -8,13 +8,14 @@ use faultscope_protocol::detector::{
 use faultscope_sim::{Action, Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
 use super::state::healthy_members;
+use super::strings::setting;
 use super::{Node, Step, World};
 
 /// Returns all properties of the lab.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let dead = DeadMembers { deadline_us: detection_deadline_us(settings), ..DeadMembers::default() };
     let tracker = AccuracyState {
-        needed_us: 3 * settings.number("interval_us"),
+        needed_us: 3 * settings.number(setting::INTERVAL_US),
         since_us: 0,
         has_false_suspicion: false,
     };
@@ -30,7 +31,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         Property::new("mistake", PropertyKind::Sometimes, TypedMonitor::boxed((), false_suspicion)),
         Property::new("disagreement", PropertyKind::Sometimes, TypedMonitor::boxed((), disagreement)),
     ];
-    if settings.choice("method") == "ping" {
+    if settings.choice(setting::METHOD) == setting::Method::Ping {
         properties.push(Property::new(
             "flapping-seen",
             PropertyKind::Always,
@@ -42,16 +43,18 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
 
 /// Returns the deadline for suspecting a silent member. Phi may adapt to tolerate a longer silence.
 fn detection_deadline_us(settings: &Settings) -> u64 {
-    let interval_us = settings.number("interval_us");
-    let timeout_us = match settings.choice("method") {
-        "heartbeat" => 4 * settings.number("timeout_us"),
-        "ping" => (settings.number("misses") + 1) * interval_us + settings.number("ack_us"),
-        "phi" => {
-            let threshold = settings.number("threshold") as u32 * 100;
-            let margin_us = margin_us(threshold, settings.number("deviation_us"));
-            20 * interval_us + settings.number("pause_us") + margin_us
+    let interval_us = settings.number(setting::INTERVAL_US);
+    let timeout_us = match settings.choice(setting::METHOD) {
+        setting::Method::Heartbeat => 4 * settings.number(setting::TIMEOUT_US),
+        setting::Method::Ping => {
+            (settings.number(setting::MISSES) + 1) * interval_us + settings.number(setting::ACK_US)
         }
-        _ => 2 * settings.number("members") * interval_us * u64::from(MAX_HEALTH_MULTIPLIER),
+        setting::Method::Phi => {
+            let threshold = settings.number(setting::THRESHOLD) as u32 * 100;
+            let margin_us = margin_us(threshold, settings.number(setting::DEVIATION_US));
+            20 * interval_us + settings.number(setting::PAUSE_US) + margin_us
+        }
+        _ => 2 * settings.number(setting::MEMBERS) * interval_us * u64::from(MAX_HEALTH_MULTIPLIER),
     };
     timeout_us + settings.round_trip_us()
 }
@@ -60,8 +63,12 @@ fn detection_deadline_us(settings: &Settings) -> u64 {
 pub(super) fn settle_us(settings: &Settings) -> u64 {
     // Ping needs ten good results. In SWIM, local health recovers over 8 + 7 + … + 1 rounds, and then every
     // pair must probe.
-    let rounds = if settings.choice("method") == "swim" { 39 + 2 * settings.number("members") } else { 16 };
-    (rounds * settings.number("interval_us") + 2 * settings.round_trip_us())
+    let rounds = if settings.choice(setting::METHOD) == setting::Method::Swim {
+        39 + 2 * settings.number(setting::MEMBERS)
+    } else {
+        16
+    };
+    (rounds * settings.number(setting::INTERVAL_US) + 2 * settings.round_trip_us())
         .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
 }
 

@@ -7,13 +7,14 @@ use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
-    CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
+    CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::detector::{Command, DetectionMethod, Member, Params, Rule, margin_us};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, command, setting, variant};
+use super::strings::{self, command, command_name, setting, variant};
 use super::{Node, World, appearance, monitor, properties, state};
 
 /// The model of the failure detector.
@@ -42,29 +43,29 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &HEARTBEAT,
     &VariantRow {
         info: &variant::PING.correct(ASSUMPTIONS, &[COMPLETENESS, ACCURACY, RESTART_NOTICED, FLAPPING_SEEN]),
-        preset: "method=ping",
+        preset: &[(setting::METHOD.key, setting::Method::Ping.id())],
         model: DetectorModel,
     },
     &PHI,
     &SWIM,
     &VariantRow {
         info: &variant::EAGER.naive(EAGER_TIMEOUT_RUN, ASSUMPTIONS, &[ACCURACY]),
-        preset: "timeout_us=202000;without=learn-timeout",
+        preset: &[(setting::TIMEOUT_US.key, "202000"), (DISABLED_RULES_KEY, "learn-timeout")],
         model: DetectorModel,
     },
     &VariantRow {
         info: &variant::TCP_CHECK.naive(HUNG_PROCESS_RUN, ASSUMPTIONS, &[COMPLETENESS]),
-        preset: "method=ping;without=process-answers",
+        preset: &[(setting::METHOD.key, setting::Method::Ping.id()), (DISABLED_RULES_KEY, "process-answers")],
         model: DetectorModel,
     },
     &VariantRow {
         info: &variant::N_IN_A_ROW.naive(FLAPPING_RUN, ASSUMPTIONS, &[FLAPPING_SEEN]),
-        preset: "method=ping;without=count-all",
+        preset: &[(setting::METHOD.key, setting::Method::Ping.id()), (DISABLED_RULES_KEY, "count-all")],
         model: DetectorModel,
     },
     &VariantRow {
         info: &variant::SEND_ONLY.naive(DEAD_MEMBER_RUN, ASSUMPTIONS, &[COMPLETENESS]),
-        preset: "method=ping;without=await-ack",
+        preset: &[(setting::METHOD.key, setting::Method::Ping.id()), (DISABLED_RULES_KEY, "await-ack")],
         model: DetectorModel,
     },
     &monitor::SCRAPE,
@@ -74,15 +75,15 @@ pub(super) static ALL: &[&dyn Variant] = &[
 ];
 
 pub(super) static HEARTBEAT: VariantRow<DetectorModel> =
-    VariantRow { info: &variant::HEARTBEAT.correct(ASSUMPTIONS, CLAIMS), preset: "", model: DetectorModel };
+    VariantRow { info: &variant::HEARTBEAT.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: DetectorModel };
 pub(super) static PHI: VariantRow<DetectorModel> = VariantRow {
     info: &variant::PHI.correct(ASSUMPTIONS, CLAIMS),
-    preset: "method=phi",
+    preset: &[(setting::METHOD.key, setting::Method::Phi.id())],
     model: DetectorModel,
 };
 pub(super) static SWIM: VariantRow<DetectorModel> = VariantRow {
     info: &variant::SWIM.correct(ASSUMPTIONS, CLAIMS),
-    preset: "method=swim;members=5",
+    preset: &[(setting::METHOD.key, setting::Method::Swim.id()), (setting::MEMBERS.key, "5")],
     model: DetectorModel,
 };
 
@@ -95,9 +96,9 @@ const COMMANDS: &[CommandSchema] = &[
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     Ok(match ParsedCommand::parse(COMMANDS, tokens)?.name {
-        "hang" => Command::Hang,
-        "wake" => Command::Wake,
-        "unplug" => Command::Unplug,
+        command_name::HANG => Command::Hang,
+        command_name::WAKE => Command::Wake,
+        command_name::UNPLUG => Command::Unplug,
         _ => Command::Plug,
     })
 }
@@ -135,7 +136,7 @@ impl LabModel for DetectorModel {
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Member> {
         let machine = TypedFactory { params: Arc::new(params(settings)), workload: None, parse_command };
-        ClusterSpec::new(&[(settings.number("members") as u16, 0)], 0, machine)
+        ClusterSpec::new(&[(settings.number(setting::MEMBERS) as u16, 0)], 0, machine)
     }
 
     fn settle_time_us(&self, settings: &Settings) -> u64 {
@@ -145,19 +146,21 @@ impl LabModel for DetectorModel {
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         &[SettingConstraint {
             description: strings::PATIENCE,
-            holds: |settings| match settings.choice("method") {
-                "heartbeat" => settings.number("timeout_us") > settings.number("interval_us"),
+            holds: |settings| match settings.choice(setting::METHOD) {
+                setting::Method::Heartbeat => {
+                    settings.number(setting::TIMEOUT_US) > settings.number(setting::INTERVAL_US)
+                }
                 // A burst can drive the estimated interval to zero, leaving only the pause and the margin.
-                "phi" => {
-                    let (min_latency_us, max_latency_us) = settings.range("latency_us");
-                    let silence_us = settings.number("interval_us") + max_latency_us - min_latency_us;
+                setting::Method::Phi => {
+                    let (min_latency_us, max_latency_us) = settings.range(engine::LATENCY_US);
+                    let silence_us = settings.number(setting::INTERVAL_US) + max_latency_us - min_latency_us;
                     let params = params(settings);
                     silence_us + params.tick_us
                         < params.pause_us + margin_us(params.threshold * 100, params.deviation_us)
                 }
                 _ => {
-                    let ack_us = settings.number("ack_us");
-                    ack_us > settings.round_trip_us() && settings.number("interval_us") > 2 * ack_us
+                    let ack_us = settings.number(setting::ACK_US);
+                    ack_us > settings.round_trip_us() && settings.number(setting::INTERVAL_US) > 2 * ack_us
                 }
             },
         }]
@@ -191,26 +194,25 @@ impl LabModel for DetectorModel {
 }
 
 fn params(settings: &Settings) -> Params {
-    let count = |key: &str| settings.number(key) as u32;
     Params {
-        method: match settings.choice("method") {
-            "ping" => DetectionMethod::Ping,
-            "phi" => DetectionMethod::Phi,
-            "swim" => DetectionMethod::Swim,
+        method: match settings.choice(setting::METHOD) {
+            setting::Method::Ping => DetectionMethod::Ping,
+            setting::Method::Phi => DetectionMethod::Phi,
+            setting::Method::Swim => DetectionMethod::Swim,
             _ => DetectionMethod::Heartbeat,
         },
         without: settings.disabled_rule_mask(),
-        interval_us: settings.number("interval_us"),
-        timeout_us: settings.number("timeout_us"),
-        ack_us: settings.number("ack_us"),
-        misses: count("misses"),
-        threshold: count("threshold"),
-        tick_us: settings.number("look_us"),
-        deviation_us: settings.number("deviation_us"),
-        pause_us: settings.number("pause_us"),
-        indirect_probes: count("helpers"),
-        suspicion_us: settings.number("suspicion_us"),
-        max_suspicion_us: settings.number("alone_us"),
-        gossip_us: settings.number("gossip_us"),
+        interval_us: settings.number(setting::INTERVAL_US),
+        timeout_us: settings.number(setting::TIMEOUT_US),
+        ack_us: settings.number(setting::ACK_US),
+        misses: settings.number(setting::MISSES) as u32,
+        threshold: settings.number(setting::THRESHOLD) as u32,
+        tick_us: settings.number(setting::LOOK_US),
+        deviation_us: settings.number(setting::DEVIATION_US),
+        pause_us: settings.number(setting::PAUSE_US),
+        indirect_probes: settings.number(setting::HELPERS) as u32,
+        suspicion_us: settings.number(setting::SUSPICION_US),
+        max_suspicion_us: settings.number(setting::ALONE_US),
+        gossip_us: settings.number(setting::GOSSIP_US),
     }
 }

@@ -7,10 +7,11 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Setting, Settings};
+use faultscope_framework::lab::schema::{Setting, Settings, engine};
 use faultscope_sim::Action;
 
 use super::state;
+use super::strings::setting as lab_setting;
 use super::variants::{BULLY, RANDOM_MAX, RING};
 
 pub(super) mod takeover;
@@ -49,11 +50,11 @@ fn mean_with_reference(value: f64) -> Vec<ReportedStatistic> {
 /// Returns settings that leave the algorithm as the only source of randomness.
 fn deterministic_settings(nodes: u64) -> SettingOverrides {
     vec![
-        ("participants", nodes.to_string()),
-        ("latency_us", format!("{LATENCY_US}-{LATENCY_US}")),
-        ("disk_us", "0-0".to_owned()),
-        ("heartbeat_us", NEVER_US.to_string()),
-        ("detect_us", NEVER_US.to_string()),
+        (lab_setting::PARTICIPANTS.key, nodes.to_string()),
+        (engine::LATENCY_US.key, format!("{LATENCY_US}-{LATENCY_US}")),
+        (engine::DISK_US.key, "0-0".to_owned()),
+        (lab_setting::HEARTBEAT_US.key, NEVER_US.to_string()),
+        (lab_setting::DETECT_US.key, NEVER_US.to_string()),
     ]
 }
 
@@ -74,7 +75,7 @@ pub(super) static BULLY_MESSAGES: Experiment =
 
 fn all_bully_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     let mut all_series = Vec::new();
-    for nodes in cluster_sizes(settings.number("nodes")) {
+    for nodes in cluster_sizes(settings.number(setting::NODES)) {
         let n = nodes as f64;
         let lowest = [
             ("ELECTION", n * (n - 1.0) / 2.0),
@@ -95,8 +96,8 @@ fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> S
         statistics: mean_with_reference(value),
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
-            overrides.push(("start", "settled".to_owned()));
-            overrides.push(("coordinator_us", NEVER_US.to_string()));
+            overrides.push((lab_setting::START.key, lab_setting::Start::Settled.id().to_owned()));
+            overrides.push((lab_setting::COORDINATOR_US.key, NEVER_US.to_string()));
             let node = |number: u64| NodeId::server(number as u16);
             let crash = Action::Crash { node: node(nodes), keep: 0 };
             let elect = Action::Command { node: node(initiator), tokens: vec!["elect".to_owned()] };
@@ -112,7 +113,7 @@ pub(super) static RING_ELECTION_MESSAGES: Experiment =
 
 fn all_ring_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     let mut all_series = Vec::new();
-    for nodes in cluster_sizes(settings.number("nodes")) {
+    for nodes in cluster_sizes(settings.number(setting::NODES)) {
         let n = nodes as f64;
         let harmonic: f64 = (1..=nodes).map(|k| 1.0 / k as f64).sum();
         let orders =
@@ -129,7 +130,7 @@ fn ring_series(nodes: u64, order: &'static str, value: f64) -> Series {
         statistics: mean_with_reference(value),
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
-            overrides.push(("order", order.to_owned()));
+            overrides.push((lab_setting::ORDER.key, order.to_owned()));
             count_messages(trial_run(&RING, &overrides, seed, Vec::new()), &["ELECTION"])
         }),
     }
@@ -143,14 +144,14 @@ pub(super) static RANDOM_MAX_TIES: Experiment = experiment::RANDOM_MAX_TIES.buil
 );
 
 fn all_tie_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let numbers = settings.number("numbers");
+    let numbers = settings.number(setting::NUMBERS);
     let series = |nodes: u64| Series {
         name: format!("n = {nodes}, M = {numbers}"),
         measure: Measure::Fraction,
         statistics: mean_with_reference(tie_probability(nodes, numbers)),
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
-            overrides.push(("numbers", numbers.to_string()));
+            overrides.push((lab_setting::NUMBERS.key, numbers.to_string()));
             let mut run = trial_run(&RANDOM_MAX, &overrides, seed, Vec::new());
             run.play_until(TRIAL_DURATION_US, u64::MAX);
             let participants = state::participants((&run.head().world).into());
@@ -187,7 +188,7 @@ mod tests {
     fn deterministic_counts_match_formulas() {
         for nodes in [4, 7, 13, 31, 60] {
             let mut settings = Settings::defaults(&[max_nodes_setting(7)]);
-            settings.set("nodes", faultscope_framework::lab::schema::SettingValue::Number(nodes));
+            settings.set(setting::NODES.key, faultscope_framework::lab::schema::SettingValue::Number(nodes));
             let exact = all_bully_series(&settings).unwrap().into_iter();
             let ring = all_ring_series(&settings)
                 .unwrap()
@@ -205,7 +206,8 @@ mod tests {
     fn random_results_match_formulas() {
         let ties = [1, 2, 7, 33, 150].map(|numbers| {
             let mut settings = Settings::defaults(&(RANDOM_MAX_TIES.settings)());
-            settings.set("numbers", faultscope_framework::lab::schema::SettingValue::Number(numbers));
+            settings
+                .set(setting::NUMBERS.key, faultscope_framework::lab::schema::SettingValue::Number(numbers));
             all_tie_series(&settings).unwrap()
         });
         let rings = [4, 6, 9, 15, 24].map(|nodes| {

@@ -7,7 +7,8 @@ use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
-    CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
+    CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
 use faultscope_protocol::coordination;
@@ -79,26 +80,26 @@ pub(super) const HERD_RUN: &str = "election:znode-herd;r1;s1;@1500000crash.n3";
 
 pub(super) static BULLY: VariantRow<ElectionModel> = VariantRow {
     info: &variant::BULLY.correct(BULLY_ASSUMPTIONS, GUARANTEES),
-    preset: "",
+    preset: &[],
     model: ElectionModel { algorithm: Algorithm::Bully },
 };
 
 pub(super) static RING: VariantRow<ElectionModel> = VariantRow {
     info: &variant::RING.correct(RING_ASSUMPTIONS, GUARANTEES),
-    preset: "",
+    preset: &[],
     model: ElectionModel { algorithm: Algorithm::Ring },
 };
 
 pub(super) static ZNODE: VariantRow<ElectionModel> = VariantRow {
     info: &variant::ZNODE
         .correct(SERVICE_ASSUMPTIONS, &["one-leader-an-epoch", "same-leader", "leader-elected", "wakes-one"]),
-    preset: "",
+    preset: &[],
     model: ElectionModel { algorithm: Algorithm::Znode },
 };
 
 pub(super) static RANDOM_MAX: VariantRow<ElectionModel> = VariantRow {
     info: &variant::RANDOM_MAX.naive(TIE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-    preset: "without=ties-by-id",
+    preset: &[(DISABLED_RULES_KEY, "ties-by-id")],
     model: ElectionModel { algorithm: Algorithm::RandomMax },
 };
 
@@ -110,22 +111,22 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &RANDOM_MAX,
     &VariantRow {
         info: &variant::RANDOM_PAIRWISE.naive(PAIRWISE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-        preset: "without=greatest-leads",
+        preset: &[(DISABLED_RULES_KEY, "greatest-leads")],
         model: ElectionModel { algorithm: Algorithm::RandomMax },
     },
     &VariantRow {
         info: &variant::UNIQUE_MAX.naive(PARTITION_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-        preset: "",
+        preset: &[],
         model: ElectionModel { algorithm: Algorithm::RandomMax },
     },
     &VariantRow {
         info: &variant::ZNODE_SAME_WORD.naive(SINGLE_ZNODE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-        preset: "",
+        preset: &[],
         model: ElectionModel { algorithm: Algorithm::ZnodeSameWord },
     },
     &VariantRow {
         info: &variant::ZNODE_HERD.naive(HERD_RUN, TUTORIAL_ASSUMPTIONS, &["wakes-one"]),
-        preset: "without=znode-watch",
+        preset: &[(DISABLED_RULES_KEY, "znode-watch")],
         model: ElectionModel { algorithm: Algorithm::Znode },
     },
 ];
@@ -183,7 +184,8 @@ impl LabModel for ElectionModel {
                 + service.ping_us
                 + service.retry_us * 4
         } else {
-            timeouts_us + settings.range("latency_us").1.saturating_mul(2 * u64::from(params.participants))
+            timeouts_us
+                + settings.range(engine::LATENCY_US).1.saturating_mul(2 * u64::from(params.participants))
         };
         waits_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
@@ -241,26 +243,26 @@ impl ElectionModel {
         let mut params = Params {
             variant: self.algorithm,
             without: settings.disabled_rule_mask(),
-            participants: settings.number("participants") as u16,
+            participants: settings.number(setting::PARTICIPANTS) as u16,
             ..Params::default()
         };
         match self.algorithm {
             Algorithm::RandomMax => {
-                params.numbers = settings.number("numbers") as u32;
-                params.collect_us = settings.number("collect_us");
+                params.numbers = settings.number(setting::NUMBERS) as u32;
+                params.collect_us = settings.number(setting::COLLECT_US);
                 apply_heartbeat_settings(&mut params, settings);
             }
             Algorithm::Bully => {
                 params.start = start_mode(settings);
-                params.answer_us = settings.number("answer_us");
-                params.coordinator_us = settings.number("coordinator_us");
+                params.answer_us = settings.number(setting::ANSWER_US);
+                params.coordinator_us = settings.number(setting::COORDINATOR_US);
                 apply_heartbeat_settings(&mut params, settings);
             }
             Algorithm::Ring => {
                 params.start = start_mode(settings);
-                params.order = match settings.choice("order") {
-                    "ascending" => RingOrder::Ascending,
-                    "descending" => RingOrder::Descending,
+                params.order = match settings.choice(setting::ORDER) {
+                    setting::Order::Ascending => RingOrder::Ascending,
+                    setting::Order::Descending => RingOrder::Descending,
                     _ => RingOrder::Random,
                 };
                 apply_heartbeat_settings(&mut params, settings);
@@ -302,29 +304,29 @@ impl ElectionModel {
 }
 
 fn start_mode(settings: &Settings) -> StartMode {
-    match settings.choice("start") {
-        "settled" => StartMode::Settled,
-        "idle" => StartMode::Idle,
+    match settings.choice(setting::START) {
+        setting::Start::Settled => StartMode::Settled,
+        setting::Start::Idle => StartMode::Idle,
         _ => StartMode::Elect,
     }
 }
 
 fn apply_heartbeat_settings(params: &mut Params, settings: &Settings) {
-    params.heartbeat_us = settings.number("heartbeat_us");
-    params.detect_us = settings.number("detect_us");
+    params.heartbeat_us = settings.number(setting::HEARTBEAT_US);
+    params.detect_us = settings.number(setting::DETECT_US);
 }
 
 fn service_params(participants: u16, settings: &Settings) -> coordination::Params {
     coordination::Params {
         without: settings.disabled_rule_mask().for_inner(Rule::SWITCHABLE),
         first: participants + 1,
-        count: settings.number("service_servers") as u16,
+        count: settings.number(setting::SERVICE_SERVERS) as u16,
         roots: &[PARENT_PATH],
-        election_timeout_us: settings.range("service_election_us"),
-        heartbeat_us: settings.number("service_heartbeat_us"),
-        session_timeout_us: settings.number("session_timeout_us"),
-        ping_us: settings.number("ping_us"),
-        retry_us: settings.number("retry_us"),
+        election_timeout_us: settings.range(setting::SERVICE_ELECTION_US),
+        heartbeat_us: settings.number(setting::SERVICE_HEARTBEAT_US),
+        session_timeout_us: settings.number(setting::SESSION_TIMEOUT_US),
+        ping_us: settings.number(setting::PING_US),
+        retry_us: settings.number(setting::RETRY_US),
         ..coordination::Params::default()
     }
 }

@@ -7,12 +7,13 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{SettingKey, Settings, engine};
 use faultscope_protocol::failover::{Note, Reply, SITES};
 use faultscope_protocol::replication::Write;
 use faultscope_sim::{Action, ActionTime, NodeAction, Run, ScheduledAction};
 
 use super::state::site_of;
+use super::strings::setting as lab_setting;
 use super::variants::{ASYNC, FailoverModel, WITH_WITNESS};
 use super::{Step, World};
 
@@ -85,7 +86,8 @@ pub(super) static RTO: Experiment = experiment::FAILOVER_RTO
     )
     .sharing_trials();
 
-const PHASE_SETTINGS: [&str; 4] = ["detect_us", "decide_us", "start_us", "ttl_us"];
+const PHASE_SETTINGS: [SettingKey<u64>; 4] =
+    [setting::DETECT_US, setting::DECIDE_US, setting::START_US, setting::TTL_US];
 /// The one-way message latency.
 const LATENCY_US: u64 = 1_000;
 /// Replicated writes also reset site 2's timer. Heartbeats this frequent make that negligible.
@@ -95,14 +97,16 @@ const RETRY_US: u64 = 10_000;
 /// Crashes site 1 and returns the duration of phase `phase`, or of the whole outage if it is 4.
 fn outage_trial(phases_us: [u64; 4], seed: u64, phase: usize) -> Sample {
     let mut overrides = to_overrides(&[
-        ("clients", "1"),
-        ("latency_us", &format!("{LATENCY_US}-{LATENCY_US}")),
-        ("disk_us", "0-0"),
-        ("think_us", "10000-10000"),
-        ("beat_us", &HEARTBEAT_US.to_string()),
-        ("client_retry_us", &RETRY_US.to_string()),
+        (lab_setting::CLIENTS.key, "1"),
+        (engine::LATENCY_US.key, &format!("{LATENCY_US}-{LATENCY_US}")),
+        (engine::DISK_US.key, "0-0"),
+        (lab_setting::THINK_US.key, "10000-10000"),
+        (lab_setting::BEAT_US.key, &HEARTBEAT_US.to_string()),
+        (lab_setting::CLIENT_RETRY_US.key, &RETRY_US.to_string()),
     ]);
-    overrides.extend(PHASE_SETTINGS.into_iter().zip(phases_us.map(|duration| duration.to_string())));
+    overrides.extend(
+        PHASE_SETTINGS.iter().map(|setting| setting.key).zip(phases_us.map(|duration| duration.to_string())),
+    );
     // Vary both the age of the cached address and the phase of the heartbeats.
     let crash_us = spread_time_us(seed, SECOND_US, phases_us[3] + HEARTBEAT_US);
     let crash = Action::Zone { zone: 0, node_action: NodeAction::Crash };
@@ -172,11 +176,11 @@ const WRITE_PERIOD_US: u64 = 20_000;
 
 fn unreplicated_writes(variant: &VariantRow<FailoverModel>, site_latency_us: u64, seed: u64) -> Sample {
     let overrides = to_overrides(&[
-        ("clients", "3"),
-        ("latency_us", "1000-1000"),
-        ("disk_us", "0-0"),
-        ("think_us", "18000-18000"),
-        ("ttl_us", "10000000"),
+        (lab_setting::CLIENTS.key, "3"),
+        (engine::LATENCY_US.key, "1000-1000"),
+        (engine::DISK_US.key, "0-0"),
+        (lab_setting::THINK_US.key, "18000-18000"),
+        (lab_setting::TTL_US.key, "10000000"),
     ]);
     let mut run = run_with_site_latency(variant, &overrides, site_latency_us, seed);
     let mut acknowledged: VecSet<Write> = VecSet::default();
@@ -212,10 +216,10 @@ pub(super) static SYNC_LATENCY: Experiment = experiment::FAILOVER_SYNC_PRICE.bui
 
 fn write_latency(variant: &VariantRow<FailoverModel>, site_latency_us: u64, seed: u64) -> Sample {
     let overrides = to_overrides(&[
-        ("clients", "1"),
-        ("latency_us", "1000-1000"),
-        ("disk_us", "0-0"),
-        ("ttl_us", "10000000"),
+        (lab_setting::CLIENTS.key, "1"),
+        (engine::LATENCY_US.key, "1000-1000"),
+        (engine::DISK_US.key, "0-0"),
+        (lab_setting::TTL_US.key, "10000000"),
     ]);
     let (mut sum_us, mut count) = (0, 0);
     run_with_site_latency(variant, &overrides, site_latency_us, seed).play_with_observer(

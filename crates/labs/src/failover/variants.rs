@@ -8,7 +8,8 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
+    CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::failover::{
@@ -16,7 +17,7 @@ use faultscope_protocol::failover::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, command, setting, variant};
+use super::strings::{self, command, command_name, setting, variant};
 use super::{Node, World, appearance, properties, state};
 
 /// The model of the failover protocol.
@@ -31,7 +32,9 @@ const ASSUMPTIONS: Assumptions = Assumptions {
 
 const SETTING_CONSTRAINTS: &[SettingConstraint] = &[SettingConstraint {
     description: strings::TIMING,
-    holds: |settings| settings.number("detect_us") > settings.number("beat_us") + settings.round_trip_us(),
+    holds: |settings| {
+        settings.number(setting::DETECT_US) > settings.number(setting::BEAT_US) + settings.round_trip_us()
+    },
 }];
 
 /// Write a1 has not been replicated when site 1 and its link fail.
@@ -44,12 +47,12 @@ pub(super) const SPLIT_BRAIN_RUN: &str = "failover:two-sites;r1;s1;clients=2;ope
 
 /// Automatic failover arbitrated by the witness.
 pub(super) static WITH_WITNESS: VariantRow<FailoverModel> =
-    VariantRow { info: &variant::WITNESS.correct(ASSUMPTIONS, CLAIMS), preset: "", model: FailoverModel };
+    VariantRow { info: &variant::WITNESS.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: FailoverModel };
 
 /// Asynchronous replication: the active site acknowledges before the standby has the write.
 pub(super) static ASYNC: VariantRow<FailoverModel> = VariantRow {
     info: &variant::ACTIVE_PASSIVE_ASYNC.naive(LOST_WRITE_RUN, ASSUMPTIONS, &["acknowledged-survive"]),
-    preset: "without=both-sites",
+    preset: &[(DISABLED_RULES_KEY, "both-sites")],
     model: FailoverModel,
 };
 
@@ -58,7 +61,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &WITH_WITNESS,
     &VariantRow {
         info: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS),
-        preset: "decider=person",
+        preset: &[(setting::DECIDER.key, setting::Decider::Person.id())],
         model: FailoverModel,
     },
     &ASYNC,
@@ -68,7 +71,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["one-active", "acknowledged-survive"],
         ),
-        preset: "without=ask-witness",
+        preset: &[(DISABLED_RULES_KEY, "ask-witness")],
         model: FailoverModel,
     },
 ];
@@ -82,7 +85,7 @@ const COMMANDS: &[CommandSchema] = &[
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     Ok(match ParsedCommand::parse(COMMANDS, tokens)?.name {
-        "write" => Command::Write,
+        command_name::WRITE => Command::Write,
         _ => Command::Activate,
     })
 }
@@ -122,10 +125,15 @@ impl LabModel for FailoverModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Failover> {
         let machine = TypedFactory {
             params: Arc::new(params(settings)),
-            workload: Some(settings.workload(20_000..60_000, settings.number("operations"), next_command)),
+            workload: Some(settings.workload(
+                20_000..60_000,
+                setting::THINK_US,
+                settings.number(setting::OPERATIONS),
+                next_command,
+            )),
             parse_command,
         };
-        let clients = settings.number("clients") as u16;
+        let clients = settings.number(setting::CLIENTS) as u16;
         let mut cluster = ClusterSpec::new(&[(SITES.len() as u16, SITE), (1, WITNESS)], clients, machine);
         for node in &mut cluster.nodes {
             node.zone = SITES.iter().position(|site| *site == node.id).unwrap_or(SITES.len()) as u16;
@@ -135,9 +143,10 @@ impl LabModel for FailoverModel {
 
     /// Returns the time for the standby to take over and for clients to find it.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let phases = ["detect_us", "detect_us", "decide_us", "start_us", "ttl_us"];
+        let phases =
+            [setting::DETECT_US, setting::DETECT_US, setting::DECIDE_US, setting::START_US, setting::TTL_US];
         let failover_us: u64 = phases.into_iter().map(|phase| settings.number(phase)).sum();
-        (failover_us + settings.number("client_retry_us") * 5)
+        (failover_us + settings.number(setting::CLIENT_RETRY_US) * 5)
             .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
@@ -184,16 +193,16 @@ impl LabModel for FailoverModel {
 fn params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        decider: if settings.choice("decider") == "person" {
+        decider: if settings.choice(setting::DECIDER) == setting::Decider::Person {
             FailoverTrigger::Person
         } else {
             FailoverTrigger::Machine
         },
-        heartbeat_us: settings.number("beat_us"),
-        detect_us: settings.number("detect_us"),
-        decide_us: settings.number("decide_us"),
-        start_us: settings.number("start_us"),
-        ttl_us: settings.number("ttl_us"),
-        client_retry_us: settings.number("client_retry_us"),
+        heartbeat_us: settings.number(setting::BEAT_US),
+        detect_us: settings.number(setting::DETECT_US),
+        decide_us: settings.number(setting::DECIDE_US),
+        start_us: settings.number(setting::START_US),
+        ttl_us: settings.number(setting::TTL_US),
+        client_retry_us: settings.number(setting::CLIENT_RETRY_US),
     }
 }

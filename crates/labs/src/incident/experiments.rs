@@ -5,11 +5,12 @@ use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
 };
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings, engine};
 use faultscope_protocol::incident::{Note, Params, Reply, Service};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, NodeAction, ScheduledAction};
 
 use super::Step;
+use super::strings::setting as lab_setting;
 use super::variants::COMPLETE;
 
 mod words {
@@ -40,7 +41,7 @@ pub(super) static AVAILABILITY: Experiment = experiment::INCIDENT_AVAILABILITY.b
     150,
     || vec![setting::UP.number(50..=99, 90)],
     |settings: &Settings| {
-        let uptime_percent = settings.number("up");
+        let uptime_percent = settings.number(setting::UP);
         let down = 1.0 - uptime_percent as f64 / 100.0;
         let series = |name: String, replicas: u32, is_correlated: bool| Series {
             name,
@@ -61,16 +62,16 @@ const PROBE_INTERVAL_US: u64 = SECOND_US;
 fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlated: bool) -> Sample {
     // Disable automatic remediation so that hosts recover only on schedule, and make start-up negligible.
     let overrides = to_overrides(&[
-        ("redundancy", &replicas.to_string()),
-        ("stocks", "1"),
-        ("requests", "0"),
-        ("latency_us", "100-100"),
-        ("disk_us", "0-0"),
-        ("call_us", "10000"),
-        ("start_us", "1000"),
-        ("check_us", &(10 * SECOND_US).to_string()),
-        ("healer", "person"),
-        ("without", if is_correlated { "spread" } else { "none" }),
+        (lab_setting::REDUNDANCY.key, &replicas.to_string()),
+        (lab_setting::STOCKS.key, "1"),
+        (lab_setting::REQUESTS.key, "0"),
+        (engine::LATENCY_US.key, "100-100"),
+        (engine::DISK_US.key, "0-0"),
+        (lab_setting::CALL_US.key, "10000"),
+        (lab_setting::START_US.key, "1000"),
+        (lab_setting::CHECK_US.key, &(10 * SECOND_US).to_string()),
+        (lab_setting::HEALER.key, lab_setting::Healer::Person.id()),
+        (DISABLED_RULES_KEY, if is_correlated { "spread" } else { "none" }),
     ]);
     let failure_domains: Vec<(Action, Action)> = if is_correlated {
         vec![(
@@ -126,7 +127,8 @@ pub(super) static STAGES: Experiment = experiment::INCIDENT_STAGES
             ]
         },
         |settings: &Settings| {
-            let [check, hold, start] = ["check_us", "hold", "start_us"].map(|key| settings.number(key));
+            let [check, hold, start] =
+                [setting::CHECK_US, setting::HOLD, setting::START_US].map(|key| settings.number(key));
             // A new replica is seen at the first check after it starts, and must then pass `hold` checks in
             // total.
             let confirmed_us = (start + CHECK_TIMEOUT_US).div_ceil(check) * check + (hold - 1) * check;
@@ -152,11 +154,11 @@ const CHECK_TIMEOUT_US: u64 = 60_000;
 /// Crashes a shop host and returns the duration of stage `stage_index`, or of the whole incident if it is 4.
 fn stage_trial([check_us, hold, start_us]: [u64; 3], seed: u64, stage_index: usize) -> Sample {
     let overrides = to_overrides(&[
-        ("check_us", &check_us.to_string()),
-        ("hold", &hold.to_string()),
-        ("start_us", &start_us.to_string()),
-        ("latency_us", "1000-1000"),
-        ("disk_us", "0-0"),
+        (lab_setting::CHECK_US.key, &check_us.to_string()),
+        (lab_setting::HOLD.key, &hold.to_string()),
+        (lab_setting::START_US.key, &start_us.to_string()),
+        (engine::LATENCY_US.key, "1000-1000"),
+        (engine::DISK_US.key, "0-0"),
     ]);
     // Spread the crash evenly over the check interval, even with few seeds.
     let crash_us = 5 * check_us + seed % 1_000 * 618 % 1_000 * check_us / 1_000;

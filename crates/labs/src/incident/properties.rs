@@ -9,11 +9,12 @@ use faultscope_sim::{
 };
 
 use super::state::{host, responsive_replicas, running_hosts};
+use super::strings::setting;
 use super::{Node, Step, World};
 
 /// Returns all properties of the lab.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
-    let replicas = settings.number("redundancy") + settings.number("stocks");
+    let replicas = settings.number(setting::REDUNDANCY) + settings.number(setting::STOCKS);
     let tracker = FaultModelTracker {
         quiet_us: settle_us(settings),
         replicas: replicas as usize,
@@ -43,8 +44,8 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
 
 /// Returns the time needed to detect and locate a fault, restart the replica and then move it.
 pub(super) fn settle_us(settings: &Settings) -> u64 {
-    let checks_us = (4 * settings.number("hold") + 4) * settings.number("check_us");
-    (checks_us + 3 * settings.number("start_us")).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+    let checks_us = (4 * settings.number(setting::HOLD) + 4) * settings.number(setting::CHECK_US);
+    (checks_us + 3 * settings.number(setting::START_US)).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
 }
 
 /// A tracker of the last disturbance and of whether it fits the fault model: one host failing after a quiet

@@ -9,8 +9,8 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::incident::{
@@ -19,7 +19,7 @@ use faultscope_protocol::incident::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, setting, variant};
+use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{Node, World, appearance, console, properties, state};
 
 /// The model of the incident response protocol.
@@ -35,15 +35,15 @@ const ASSUMPTIONS: Assumptions = Assumptions {
 const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::TWO_OF_EACH,
-        holds: |settings| settings.number("redundancy") > 1 && settings.number("stocks") > 1,
+        holds: |settings| settings.number(setting::REDUNDANCY) > 1 && settings.number(setting::STOCKS) > 1,
     },
     SettingConstraint {
         description: strings::TIMING,
         holds: |settings| {
             let round_us = settings.round_trip_us();
-            settings.number("call_us") > 2 * round_us
-                && settings.number("check_timeout_us") > round_us
-                && settings.number("check_us") > settings.number("check_timeout_us")
+            settings.number(setting::CALL_US) > 2 * round_us
+                && settings.number(setting::CHECK_TIMEOUT_US) > round_us
+                && settings.number(setting::CHECK_US) > settings.number(setting::CHECK_TIMEOUT_US)
         },
     },
 ];
@@ -57,19 +57,19 @@ pub(super) const WRONG_BLAME_RUN: &str = "incident:blames-the-victim;r1;s1;@1000
 
 /// The variant with redundancy and all rules enabled.
 pub(super) static COMPLETE: VariantRow<IncidentModel> =
-    VariantRow { info: &variant::WHOLE.correct(ASSUMPTIONS, CLAIMS), preset: "", model: IncidentModel };
+    VariantRow { info: &variant::WHOLE.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: IncidentModel };
 
 /// All variants. The first is the default.
 pub(super) static ALL: &[&dyn Variant] = &[
     &COMPLETE,
     &VariantRow {
         info: &variant::NO_REDUNDANCY.naive(NO_REDUNDANCY_RUN, ASSUMPTIONS, &["no-last-one", "masked"]),
-        preset: "redundancy=1;stocks=1",
+        preset: &[(setting::REDUNDANCY.key, "1"), (setting::STOCKS.key, "1")],
         model: IncidentModel,
     },
     &VariantRow {
         info: &variant::BLAMES_THE_VICTIM.naive(WRONG_BLAME_RUN, ASSUMPTIONS, &["right-one"]),
-        preset: "without=follow-traces",
+        preset: &[(DISABLED_RULES_KEY, "follow-traces")],
         model: IncidentModel,
     },
 ];
@@ -92,16 +92,16 @@ const COMMANDS: &[CommandSchema] = &[
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
     Ok(match parsed.name {
-        "buy" => Command::Buy,
-        "hang" => Command::Hang,
-        "deploy" => Command::Deploy,
-        "restart" => Command::Order(OperatorAction::Restart(parsed.node(0))),
-        "drain" => Command::Order(OperatorAction::Drain(parsed.node(0))),
-        "rollback" => Command::Order(OperatorAction::Rollback),
-        "add" if SERVICES[parsed.number(0) as usize] == "stock" => {
+        command_name::BUY => Command::Buy,
+        command_name::HANG => Command::Hang,
+        command_name::DEPLOY => Command::Deploy,
+        command_name::RESTART => Command::Order(OperatorAction::Restart(parsed.node(0))),
+        command_name::DRAIN => Command::Order(OperatorAction::Drain(parsed.node(0))),
+        command_name::ROLLBACK => Command::Order(OperatorAction::Rollback),
+        command_name::ADD if SERVICES[parsed.number(0) as usize] == "stock" => {
             Command::Order(OperatorAction::Add(Service::Stock))
         }
-        "add" => Command::Order(OperatorAction::Add(Service::Shop)),
+        command_name::ADD => Command::Order(OperatorAction::Add(Service::Shop)),
         _ => Command::Order(OperatorAction::Dismiss),
     })
 }
@@ -143,10 +143,15 @@ impl LabModel for IncidentModel {
     /// Gives each machine its own zone, the console another, and all remaining nodes a shared one.
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<IncidentNode> {
         let params = params(settings);
-        let (console, clients) = (params.console, settings.number("clients") as u16);
+        let (console, clients) = (params.console, settings.number(setting::CLIENTS) as u16);
         let machine = TypedFactory {
             params: Arc::new(params),
-            workload: Some(settings.workload(5_000..25_000, settings.number("requests"), next_command)),
+            workload: Some(settings.workload(
+                5_000..25_000,
+                setting::THINK_US,
+                settings.number(setting::REQUESTS),
+                next_command,
+            )),
             parse_command,
         };
         let roles = [(1, BALANCER), (1, MONITOR), (hosts().count() as u16, HOST)];
@@ -208,18 +213,17 @@ impl LabModel for IncidentModel {
 }
 
 fn params(settings: &Settings) -> Params {
-    let count = |key: &str| settings.number(key) as u32;
-    let is_manual = settings.choice("healer") == "person";
+    let is_manual = settings.choice(setting::HEALER) == setting::Healer::Person;
     Params {
         without: settings.disabled_rule_mask(),
-        console: is_manual.then(|| NodeId::client(settings.number("clients") as u16 + 1)),
-        shops: count("redundancy"),
-        stocks: count("stocks"),
-        check_us: settings.number("check_us"),
-        check_timeout_us: settings.number("check_timeout_us"),
-        hold: count("hold"),
-        start_us: settings.number("start_us"),
-        backoff_us: settings.number("backoff_us"),
-        call_us: settings.number("call_us"),
+        console: is_manual.then(|| NodeId::client(settings.number(setting::CLIENTS) as u16 + 1)),
+        shops: settings.number(setting::REDUNDANCY) as u32,
+        stocks: settings.number(setting::STOCKS) as u32,
+        check_us: settings.number(setting::CHECK_US),
+        check_timeout_us: settings.number(setting::CHECK_TIMEOUT_US),
+        hold: settings.number(setting::HOLD) as u32,
+        start_us: settings.number(setting::START_US),
+        backoff_us: settings.number(setting::BACKOFF_US),
+        call_us: settings.number(setting::CALL_US),
     }
 }

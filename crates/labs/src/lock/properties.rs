@@ -6,6 +6,7 @@ use faultscope_protocol::lock::{Message, Note, Owner, Phase, Stable, Variant};
 use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
 use super::ledger::{Event, Ledger};
+use super::strings::setting;
 use super::{Node, Step, World, state};
 
 /// Returns the properties that apply to a lock implementation.
@@ -69,17 +70,16 @@ pub(super) fn all(protocol: Variant, settings: &Settings) -> Vec<Property> {
 /// Returns the longest acceptable wait for a grant, allowing for retries and for the leases of crashed
 /// clients.
 pub(super) fn grant_timeout_us(settings: &Settings) -> u64 {
-    let number = |key| match settings.get(key) {
-        Some(faultscope_framework::lab::schema::SettingValue::Number(number)) => number,
-        _ => 0,
-    };
+    let number = |key| settings.optional_number(key).unwrap_or(0);
     let expires = !settings.disabled_rules().any(|rule| rule == "expiry");
-    let lease_us = if expires { number("ttl_us").saturating_mul(3) } else { 0 };
-    let retries_us = number("retry_us").saturating_add(settings.range("backoff_us").1).saturating_mul(10);
-    let session_us = number("session_timeout_us").max(number("session_least_us"));
-    let session_us = session_us.saturating_add(number("session_tick_us")).saturating_mul(3);
-    let chubby_us = number("grace_us").saturating_add(number("lock_delay_us")).saturating_mul(2);
-    let times_us = [lease_us, retries_us, session_us, chubby_us, number("work_us").saturating_mul(2)];
+    let lease_us = if expires { number(setting::TTL_US).saturating_mul(3) } else { 0 };
+    let retries_us =
+        number(setting::RETRY_US).saturating_add(settings.range(setting::BACKOFF_US).1).saturating_mul(10);
+    let session_us = number(setting::SESSION_TIMEOUT_US).max(number(setting::SESSION_LEAST_US));
+    let session_us = session_us.saturating_add(number(setting::SESSION_TICK_US)).saturating_mul(3);
+    let chubby_us =
+        number(setting::GRACE_US).saturating_add(number(setting::LOCK_DELAY_US)).saturating_mul(2);
+    let times_us = [lease_us, retries_us, session_us, chubby_us, number(setting::WORK_US).saturating_mul(2)];
     times_us.into_iter().fold(0, u64::saturating_add)
 }
 

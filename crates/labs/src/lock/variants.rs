@@ -8,7 +8,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    CommandSchema, CommandTarget, ParsedCommand, Setting, SettingStrings, SettingValue, Settings,
+    CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting, SettingKey, Settings,
     disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
@@ -19,7 +19,7 @@ use faultscope_protocol::lock::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, command, setting, variant};
+use super::strings::{self, command, command_name, setting, variant};
 use super::{Node, World, appearance, properties, state};
 
 pub(super) struct LockModel {
@@ -92,13 +92,13 @@ const GRANTED: &str = "lock-granted";
 
 pub(super) static ZNODE: VariantRow<LockModel> = VariantRow {
     info: &variant::ZNODE.correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, "fifo", GRANTED]),
-    preset: "",
+    preset: &[],
     model: LockModel { protocol: LockKind::Znode },
 };
 
 pub(super) static TTL: VariantRow<LockModel> = VariantRow {
     info: &variant::TTL.naive(TTL_PAUSE_RUN, ASSUMPTIONS, &[COUNTER, STALE]),
-    preset: "without=fence",
+    preset: &[(DISABLED_RULES_KEY, "fence")],
     model: LockModel { protocol: LockKind::Store },
 };
 
@@ -106,24 +106,24 @@ pub(super) static TTL: VariantRow<LockModel> = VariantRow {
 pub(super) static ALL: &[&dyn Variant] = &[
     &VariantRow {
         info: &variant::TTL_FENCED.correct(FENCED_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
-        preset: "",
+        preset: &[],
         model: LockModel { protocol: LockKind::Store },
     },
     &ZNODE,
     &VariantRow {
         info: &variant::CHUBBY.correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
-        preset: "",
+        preset: &[],
         model: LockModel { protocol: LockKind::Chubby },
     },
     &TTL,
     &VariantRow {
         info: &variant::TTL_PLAIN_DEL.naive(UNSAFE_DELETE_RUN, ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE]),
-        preset: "without=release+fence",
+        preset: &[(DISABLED_RULES_KEY, "release+fence")],
         model: LockModel { protocol: LockKind::Store },
     },
     &VariantRow {
         info: &variant::REDLOCK.naive(REDLOCK_PAUSE_RUN, REDLOCK_ASSUMPTIONS, &[COUNTER, STALE]),
-        preset: "fsync=everysec",
+        preset: &[(setting::FSYNC.key, setting::Fsync::Everysec.id())],
         model: LockModel { protocol: LockKind::Redlock },
     },
     &VariantRow {
@@ -132,27 +132,27 @@ pub(super) static ALL: &[&dyn Variant] = &[
             SERVICE_ASSUMPTIONS,
             &[GRANTED, EXCLUSIVE],
         ),
-        preset: "",
+        preset: &[],
         model: LockModel { protocol: LockKind::ZnodePersistent },
     },
     &VariantRow {
         info: &variant::SETNX.naive(ORPHANED_KEY_RUN, ASSUMPTIONS, &[GRANTED]),
-        preset: "without=release+expiry+fence",
+        preset: &[(DISABLED_RULES_KEY, "release+expiry+fence")],
         model: LockModel { protocol: LockKind::Store },
     },
     &VariantRow {
         info: &variant::SETEX_FIRST.naive("lock:setex-first;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER]),
-        preset: "",
+        preset: &[],
         model: LockModel { protocol: LockKind::SetExFirst },
     },
     &VariantRow {
         info: &variant::LOCAL_MUTEX.naive("lock:local-mutex;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER]),
-        preset: "",
+        preset: &[],
         model: LockModel { protocol: LockKind::LocalMutex },
     },
     &VariantRow {
         info: &variant::NONE.naive("lock:none;r1;s0", ASSUMPTIONS, &[COUNTER]),
-        preset: "",
+        preset: &[],
         model: LockModel { protocol: LockKind::None },
     },
 ];
@@ -165,8 +165,8 @@ const RELEASE: CommandSchema = command::RELEASE.targeting(CommandTarget::Client,
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     Ok(match ParsedCommand::parse(&[INCREMENT, PROMOTE, RELEASE], tokens)?.name {
-        "increment" => Command::Increment,
-        "promote" => Command::Promote,
+        command_name::INCREMENT => Command::Increment,
+        command_name::PROMOTE => Command::Promote,
         _ => Command::Release,
     })
 }
@@ -209,12 +209,17 @@ impl LabModel for LockModel {
         let roles = [(1, RESOURCE), (params.stores, STORE), (params.machines, MUTEX), (servers, SERVICE)];
         let factory = TypedFactory {
             params: Arc::new(params),
-            workload: Some(settings.workload(2_000..12_000, settings.number("increments"), next_command)),
+            workload: Some(settings.workload(
+                2_000..12_000,
+                setting::THINK_US,
+                settings.number(setting::INCREMENTS),
+                next_command,
+            )),
             parse_command,
         };
         ClusterSpec {
             writeback_delay_us: LAZY_WRITE_US,
-            ..ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
+            ..ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, factory)
         }
     }
 
@@ -279,44 +284,44 @@ impl LockModel {
     }
 
     fn params(&self, settings: &Settings) -> Params {
-        let number = |key: &str| match settings.get(key) {
-            Some(SettingValue::Number(number)) => Some(number),
-            _ => None,
-        };
-        let choice = |key: &str| match settings.get(key) {
-            Some(SettingValue::Choice(_, choice)) => Some(choice),
-            _ => None,
-        };
         let defaults = Params::default();
-        let stores = number("masters").or(number("replicas").map(|replicas| replicas + 1));
+        let stores = settings
+            .optional_number(setting::MASTERS)
+            .or(settings.optional_number(setting::REPLICAS).map(|replicas| replicas + 1));
         // Keep an unused store in the no-lock variant so that its diagram matches the others.
         let stores = stores.unwrap_or(u64::from(self.protocol == LockKind::None));
         Params {
             variant: self.protocol,
             without: settings.disabled_rule_mask(),
             stores: stores as u16,
-            machines: number("machines").unwrap_or(0) as u16,
-            ttl_us: number("ttl_us").unwrap_or(defaults.ttl_us),
-            drift_ppm: number("drift_ppm").unwrap_or(defaults.drift_ppm),
-            node_timeout_us: number("node_timeout_us").unwrap_or(defaults.node_timeout_us),
-            retry_us: settings.number("retry_us"),
-            backoff_us: settings.range("backoff_us"),
-            work_us: settings.number("work_us"),
-            fences_reads: choice("fencing") != Some("writes"),
-            fsync: if choice("fsync") == Some("everysec") { Fsync::EverySecond } else { Fsync::Always },
-            watches_all: choice("watches") == Some("all"),
-            grace_us: number("grace_us").unwrap_or(defaults.grace_us),
-            lock_delay_us: number("lock_delay_us").unwrap_or(defaults.lock_delay_us),
+            machines: settings.optional_number(setting::MACHINES).unwrap_or(0) as u16,
+            ttl_us: settings.optional_number(setting::TTL_US).unwrap_or(defaults.ttl_us),
+            drift_ppm: settings.optional_number(setting::DRIFT_PPM).unwrap_or(defaults.drift_ppm),
+            node_timeout_us: settings
+                .optional_number(setting::NODE_TIMEOUT_US)
+                .unwrap_or(defaults.node_timeout_us),
+            retry_us: settings.number(setting::RETRY_US),
+            backoff_us: settings.range(setting::BACKOFF_US),
+            work_us: settings.number(setting::WORK_US),
+            fences_reads: settings.optional_choice(setting::FENCING) != Some(setting::Fencing::Writes),
+            fsync: if settings.optional_choice(setting::FSYNC) == Some(setting::Fsync::Everysec) {
+                Fsync::EverySecond
+            } else {
+                Fsync::Always
+            },
+            watches_all: settings.optional_choice(setting::WATCHES) == Some(setting::Watches::All),
+            grace_us: settings.optional_number(setting::GRACE_US).unwrap_or(defaults.grace_us),
+            lock_delay_us: settings.optional_number(setting::LOCK_DELAY_US).unwrap_or(defaults.lock_delay_us),
             service: Arc::new(coordination::Params {
                 without: settings.disabled_rule_mask().for_inner(Rule::SWITCHABLE),
                 first: 2,
-                count: number("servers").unwrap_or(0) as u16,
+                count: settings.optional_number(setting::SERVERS).unwrap_or(0) as u16,
                 roots: &[LOCK_ROOT],
-                session_timeout_us: number("session_timeout_us").unwrap_or(0),
-                min_session_timeout_us: number("session_least_us").unwrap_or(0),
-                session_tick_us: number("session_tick_us").unwrap_or(0),
-                ping_us: number("ping_us").unwrap_or(0),
-                retry_us: settings.number("retry_us"),
+                session_timeout_us: settings.optional_number(setting::SESSION_TIMEOUT_US).unwrap_or(0),
+                min_session_timeout_us: settings.optional_number(setting::SESSION_LEAST_US).unwrap_or(0),
+                session_tick_us: settings.optional_number(setting::SESSION_TICK_US).unwrap_or(0),
+                ping_us: settings.optional_number(setting::PING_US).unwrap_or(0),
+                retry_us: settings.number(setting::RETRY_US),
                 ..coordination::Params::default()
             }),
         }
@@ -344,7 +349,7 @@ fn protocol_settings(protocol: LockKind) -> Vec<Setting> {
 
 /// Returns the settings specific to a lock implementation.
 fn service_settings(protocol: LockKind, defaults: &Params) -> Vec<Setting> {
-    let micros = |labels: SettingStrings, default| labels.micros(default).within(1_000..=MINUTE_US);
+    let micros = |key: SettingKey<u64>, default| key.micros(default).within(1_000..=MINUTE_US);
     let ttl = micros(setting::TTL_US, defaults.ttl_us);
     let replicas = setting::REPLICAS.number(0..=4, 0);
     let fsync = setting::FSYNC.choice();

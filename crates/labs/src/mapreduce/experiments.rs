@@ -6,12 +6,14 @@ use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
 };
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_protocol::mapreduce::{BlockId, Params, Stable};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
 use super::World;
 use super::properties::sequential_counts;
 use super::state::{master, output_lines, parse_counts};
+use super::strings::setting as lab_setting;
 use super::variants::{LINEAGE, MAPREDUCE};
 
 mod words {
@@ -56,7 +58,12 @@ fn block_loss_series(wiped: u64) -> Series {
                 actions.push(at(WIPE_AT_US, Action::Crash { node, keep: 0 }));
                 actions.push(at(WIPE_AT_US, Action::Wipe(node)));
             }
-            let mut run = trial_run(&MAPREDUCE, &overrides(&[("jobs", "0"), ("blocks", "1")]), seed, actions);
+            let mut run = trial_run(
+                &MAPREDUCE,
+                &overrides(&[(lab_setting::JOBS.key, "0"), (lab_setting::BLOCKS.key, "1")]),
+                seed,
+                actions,
+            );
             run.play_with_observer(WIPE_AT_US + 1, u64::MAX, |_, _| {});
             let world = World::from(&run.head().world);
             if !master(world).is_some_and(|master| master.is_placed) {
@@ -95,7 +102,11 @@ fn job_duration_us(without: &str, slow_us: u64, seed: u64) -> Option<u64> {
     let node = NodeId::server(2 + KeyedRandom::new(seed, "slow", 0, 0).below(WORKERS as u32) as u16);
     let slow = at(BEGIN_US, Action::Processor { node, low_us: slow_us, high_us: slow_us });
     // The long timeout keeps the slow worker from being presumed dead.
-    let set = overrides(&[("jobs", "1"), ("without", without), ("dead_us", "10000000")]);
+    let set = overrides(&[
+        (lab_setting::JOBS.key, "1"),
+        (DISABLED_RULES_KEY, without),
+        (lab_setting::DEAD_US.key, "10000000"),
+    ]);
     let mut run: Run = trial_run(&MAPREDUCE, &set, seed, vec![slow]);
     let mut ended_us = None;
     run.play_with_observer(60_000_000, 200_000, |moment, step| {

@@ -12,6 +12,7 @@ use serde_json::json;
 
 use super::properties::sequential_counts;
 use super::state::{master, output_lines, parse_counts};
+use super::strings::setting;
 use super::variants::MAPREDUCE;
 use super::{World, strings};
 
@@ -78,8 +79,9 @@ struct CountReport {
 /// Runs until all faults have healed and a job has completed. Returns `None` on reaching the time limit.
 fn simulate_count(text: &str, faults: Option<u64>) -> Option<CountReport> {
     let mut settings = Settings::defaults(&MAPREDUCE.settings());
-    settings.set("text", SettingValue::FreeText(text_setting::intern(text_setting::normalize(text))));
-    settings.set("map_us", SettingValue::Number(1_000));
+    settings
+        .set(setting::TEXT.key, SettingValue::FreeText(text_setting::intern(text_setting::normalize(text))));
+    settings.set(setting::MAP_US.key, SettingValue::Number(1_000));
     let mut plan = build_config(&MAPREDUCE, &settings, faults.unwrap_or(1), false);
     let actions = faults
         .map_or(Vec::new(), |seed| nemesis(&MAPREDUCE, &settings, &plan, seed, FAULTS_END_US).actions(&plan));

@@ -7,7 +7,8 @@ use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout}
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
-    CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
+    CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::mapreduce::{Command, Lines, MASTER, MapReduce, Output, Params, Rule, WORKER};
@@ -29,12 +30,13 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::TIMING,
         holds: |settings| {
-            settings.number("dead_us") > settings.number("heartbeat_us") + settings.round_trip_us()
+            settings.number(setting::DEAD_US)
+                > settings.number(setting::HEARTBEAT_US) + settings.round_trip_us()
         },
     },
     SettingConstraint {
         description: strings::TWO_RACKS,
-        holds: |settings| settings.number("zones") > 1 && settings.number("replicas") > 1,
+        holds: |settings| settings.number(engine::ZONES) > 1 && settings.number(setting::REPLICAS) > 1,
     },
 ];
 
@@ -56,13 +58,13 @@ const CLAIMS: &[&str] = &["sequential", "counted-once", "text-kept", "racks", "c
 
 pub(super) static MAPREDUCE: VariantRow<MapReduceModel> = VariantRow {
     info: &variant::MAPREDUCE.correct(ASSUMPTIONS, CLAIMS),
-    preset: "zones=2",
+    preset: &[(engine::ZONES.key, "2")],
     model: MapReduceModel,
 };
 
 pub(super) static LINEAGE: VariantRow<MapReduceModel> = VariantRow {
     info: &variant::LINEAGE.correct(ASSUMPTIONS, CLAIMS),
-    preset: "zones=2;output=memory",
+    preset: &[(engine::ZONES.key, "2"), (setting::OUTPUT.key, setting::Output::Memory.id())],
     model: MapReduceModel,
 };
 
@@ -72,22 +74,22 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &LINEAGE,
     &VariantRow {
         info: &variant::KEEP_DEAD_MAPS.naive(LOST_MAP_OUTPUT, ASSUMPTIONS, &["finishes"]),
-        preset: "zones=2;without=map-again",
+        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "map-again")],
         model: MapReduceModel,
     },
     &VariantRow {
         info: &variant::NO_ATOMIC_RENAME.naive(TWO_WRITERS, ASSUMPTIONS, &["sequential", "counted-once"]),
-        preset: "zones=2;without=atomic-rename",
+        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "atomic-rename")],
         model: MapReduceModel,
     },
     &VariantRow {
         info: &variant::ONE_RACK.naive(ONE_RACK, ASSUMPTIONS, &["racks"]),
-        preset: "zones=2;without=two-racks",
+        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "two-racks")],
         model: MapReduceModel,
     },
     &VariantRow {
         info: &variant::LINES_NOT_WORDS.naive(LINES_NOT_WORDS, ASSUMPTIONS, &["sequential", "counted-once"]),
-        preset: "zones=2;without=flat-map",
+        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "flat-map")],
         model: MapReduceModel,
     },
 ];
@@ -118,7 +120,7 @@ impl LabModel for MapReduceModel {
             setting::TEXT.free_text(MAX_WORDS, DEFAULT_TEXT),
             setting::BLOCKS.number(1..=8, 4),
             setting::WORKERS.number(2..=8, 6),
-            setting::REPLICAS.number(1..=5, 3).at_most("workers"),
+            setting::REPLICAS.number(1..=5, 3).at_most(setting::WORKERS),
             setting::REDUCERS.number(1..=4, 3),
             setting::OUTPUT.choice(),
             setting::MAX_FAILURES.number(0..=10, 0),
@@ -194,24 +196,27 @@ impl LabModel for MapReduceModel {
 }
 
 fn params(settings: &Settings) -> Params {
-    let get_u16 = |key: &str| settings.number(key) as u16;
     Params {
         without: settings.disabled_rule_mask(),
-        text: split_into_blocks(settings.free_text("text"), get_u16("blocks")),
-        workers: get_u16("workers"),
-        racks: get_u16("zones"),
-        replicas: get_u16("replicas"),
-        reducers: get_u16("reducers"),
-        output: if settings.choice("output") == "memory" { Output::Memory } else { Output::Files },
-        max_failures: get_u16("max_failures"),
-        jobs: settings.number("jobs") as u32,
-        pause_us: settings.number("pause_us"),
-        map_us: settings.number("map_us"),
-        reduce_us: settings.number("reduce_us"),
-        heartbeat_us: settings.number("heartbeat_us"),
-        dead_us: settings.number("dead_us"),
-        backup_us: settings.number("backup_us"),
-        retry_us: settings.number("retry_us"),
+        text: split_into_blocks(settings.free_text(setting::TEXT), settings.number(setting::BLOCKS) as u16),
+        workers: settings.number(setting::WORKERS) as u16,
+        racks: settings.number(engine::ZONES) as u16,
+        replicas: settings.number(setting::REPLICAS) as u16,
+        reducers: settings.number(setting::REDUCERS) as u16,
+        output: if settings.choice(setting::OUTPUT) == setting::Output::Memory {
+            Output::Memory
+        } else {
+            Output::Files
+        },
+        max_failures: settings.number(setting::MAX_FAILURES) as u16,
+        jobs: settings.number(setting::JOBS) as u32,
+        pause_us: settings.number(setting::PAUSE_US),
+        map_us: settings.number(setting::MAP_US),
+        reduce_us: settings.number(setting::REDUCE_US),
+        heartbeat_us: settings.number(setting::HEARTBEAT_US),
+        dead_us: settings.number(setting::DEAD_US),
+        backup_us: settings.number(setting::BACKUP_US),
+        retry_us: settings.number(setting::RETRY_US),
     }
 }
 

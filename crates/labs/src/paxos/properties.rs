@@ -7,6 +7,7 @@ use faultscope_protocol::paxos::{Acceptor, Ballot, ByInstance, Command, Message,
 use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
 use super::ledger::{Ledger, delivered_message, learned_vote, step_machine};
+use super::strings::setting;
 use super::{Node, Step, World};
 
 /// Returns the lab's properties.
@@ -37,8 +38,8 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
 
 /// Returns the time after which an unfinished attempt is overdue: ten phase timeouts, each with a backoff.
 pub(super) fn progress_timeout_us(settings: &Settings) -> u64 {
-    let timeout_us = settings.number("phase_timeout_us");
-    (timeout_us.saturating_add(settings.range("backoff_us").1)).saturating_mul(10)
+    let timeout_us = settings.number(setting::PHASE_TIMEOUT_US);
+    (timeout_us.saturating_add(settings.range(setting::BACKOFF_US).1)).saturating_mul(10)
 }
 
 fn triggered(evidence: &[(&'static str, String)]) -> Observation {

@@ -8,8 +8,8 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::paxos::{ACCEPTOR, Backoff, Command, LEARNER, PROPOSER, Params, Paxos, Rule};
@@ -40,7 +40,7 @@ pub(super) fn stall_reason(world: &faultscope_sim::World) -> Option<StallReason>
 /// The timing requirement, needed for liveness but not for safety.
 pub(super) const SETTING_CONSTRAINTS: &[SettingConstraint] = &[SettingConstraint {
     description: strings::TIMING,
-    holds: |settings| settings.number("phase_timeout_us") > settings.round_trip_us(),
+    holds: |settings| settings.number(setting::PHASE_TIMEOUT_US) > settings.round_trip_us(),
 }];
 
 /// A run in which n3 and n4 choose 7, n4 forgets it in a crash, and n4 and n5 then choose 8.
@@ -62,7 +62,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["agreement", "validity", "learned-is-chosen", "promise-kept", "value-learned"],
         ),
-        preset: "",
+        preset: &[],
         model: PaxosModel,
     },
     &MULTI_PAXOS,
@@ -72,12 +72,12 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["agreement", "promise-kept"],
         ),
-        preset: "without=stable-storage",
+        preset: &[(DISABLED_RULES_KEY, "stable-storage")],
         model: PaxosModel,
     },
     &VariantRow {
         info: &variant::IGNORES_ACCEPTED.naive("paxos:ignores-accepted;r1;s0", ASSUMPTIONS, &["agreement"]),
-        preset: "without=phase-2a-bound",
+        preset: &[(DISABLED_RULES_KEY, "phase-2a-bound")],
         model: PaxosModel,
     },
     &VariantRow {
@@ -86,7 +86,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["learned-is-chosen"],
         ),
-        preset: "without=chosen",
+        preset: &[(DISABLED_RULES_KEY, "chosen")],
         model: PaxosModel,
     },
 ];
@@ -153,16 +153,24 @@ impl LabModel for PaxosModel {
         let roles = [(params.proposers, PROPOSER), (params.acceptors, ACCEPTOR), (params.learners, LEARNER)];
         let factory = TypedFactory {
             params: Arc::new(params),
-            workload: Some(settings.workload(5_000..15_000, settings.number("proposals"), next_command)),
+            workload: Some(settings.workload(
+                5_000..15_000,
+                setting::THINK_US,
+                settings.number(setting::PROPOSALS),
+                next_command,
+            )),
             parse_command,
         };
-        ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
+        ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, factory)
     }
 
     /// Allows twice the progress timeout, because an attempt started before the faults healed may already be
     /// overdue.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let waits_us = settings.number("client_retry_us").max(settings.number("query_us")).saturating_mul(4);
+        let waits_us = settings
+            .number(setting::CLIENT_RETRY_US)
+            .max(settings.number(setting::QUERY_US))
+            .saturating_mul(4);
         properties::progress_timeout_us(settings)
             .saturating_mul(2)
             .max(waits_us)
@@ -211,22 +219,22 @@ pub(super) fn links(world: &faultscope_sim::World) -> Vec<(NodeId, NodeId)> {
 fn build_params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        proposers: settings.number("proposers") as u16,
-        acceptors: settings.number("acceptors") as u16,
-        learners: settings.number("learners") as u16,
-        phase_timeout_us: settings.number("phase_timeout_us"),
+        proposers: settings.number(setting::PROPOSERS) as u16,
+        acceptors: settings.number(setting::ACCEPTORS) as u16,
+        learners: settings.number(setting::LEARNERS) as u16,
+        phase_timeout_us: settings.number(setting::PHASE_TIMEOUT_US),
         backoff: backoff_strategy(settings),
-        backoff_us: settings.range("backoff_us"),
-        query_us: settings.number("query_us"),
-        client_retry_us: settings.number("client_retry_us"),
+        backoff_us: settings.range(setting::BACKOFF_US),
+        query_us: settings.number(setting::QUERY_US),
+        client_retry_us: settings.number(setting::CLIENT_RETRY_US),
     }
 }
 
 /// Returns the backoff strategy selected in `settings`.
 pub(super) fn backoff_strategy(settings: &Settings) -> Backoff {
-    match settings.choice("backoff") {
-        "none" => Backoff::None,
-        "symmetric" => Backoff::Symmetric,
+    match settings.choice(setting::BACKOFF) {
+        setting::Backoff::None => Backoff::None,
+        setting::Backoff::Symmetric => Backoff::Symmetric,
         _ => Backoff::Random,
     }
 }

@@ -14,7 +14,9 @@ use faultscope_protocol::queue::{RecordId, TopicPartition};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
 use super::jobs::{Node, Step, World};
+use super::strings::setting as lab_setting;
 use super::{state, variants};
+use crate::queue::jobs::strings::setting as jobs_setting;
 
 mod words {
     include!(concat!(env!("OUT_DIR"), "/queue/experiments.rs"));
@@ -115,7 +117,7 @@ fn redelivery_settings() -> Vec<Setting> {
 }
 
 fn redelivery_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let prefetch = settings.number("prefetch");
+    let prefetch = settings.number(setting::PREFETCH);
     // Reference measurements exist only for a prefetch of 10.
     let statistic = |value: f64| match prefetch {
         10 => vec![ReportedStatistic::with_reference(Statistic::Mean, value, words::RABBITMQ)],
@@ -151,7 +153,7 @@ fn count_events(
         actions.push(at(SPAN_US / 2, Action::Restart(worker)));
     }
     let prefetch = prefetch.to_string();
-    let Some(mut run) = run_with(product, &[("prefetch", &prefetch)], seed, actions) else {
+    let Some(mut run) = run_with(product, &[(jobs_setting::PREFETCH.key, &prefetch)], seed, actions) else {
         return Sample::Discarded;
     };
     let mut sum = 0;
@@ -182,7 +184,7 @@ pub(super) static RESTARTS: Experiment =
     experiment::BROKER_RESTART.build(10, || vec![setting::SECONDS.number(1..=60, 60)], restart_series);
 
 fn restart_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let seconds = settings.number("seconds");
+    let seconds = settings.number(setting::SECONDS);
     let series = |name: &str, statistic, trial: Box<dyn Fn(u64) -> Sample + Send + Sync>| Series {
         name: name.to_owned(),
         measure: Measure::Fraction,
@@ -223,7 +225,8 @@ fn surviving_messages(product: &ProductPreset, seconds: u64, idle_us: u64, seed:
     let crash = at(killed_us, Action::Crash { node: BROKER, keep: 0 });
     // Each command publishes two messages, and the next one comes after 10 ms.
     let commands = (seconds * 100).to_string();
-    let Some(mut run) = run_with(product, &[("publishes", &commands)], seed, vec![crash]) else {
+    let Some(mut run) = run_with(product, &[(jobs_setting::PUBLISHES.key, &commands)], seed, vec![crash])
+    else {
         return Sample::Discarded;
     };
     let (mut published, mut confirmed) = (VecSet::new(), VecSet::new());
@@ -255,7 +258,11 @@ fn surviving_ids(workers: &str, seed: u64) -> Sample {
         at(RESTART_US, Action::Crash { node: BROKER, keep: 0 }),
         at(RESTART_US + 1_000, Action::Restart(BROKER)),
     ];
-    let overrides = [("workers", workers), ("work_us", "1000"), ("prefetch", "10")];
+    let overrides = [
+        (jobs_setting::WORKERS.key, workers),
+        (lab_setting::WORK_US.key, "1000"),
+        (jobs_setting::PREFETCH.key, "10"),
+    ];
     let Some(mut run) = run_with(&NATS, &overrides, seed, actions) else { return Sample::Discarded };
     let mut duplicates = 0;
     run.play_with_observer(2 * RESTART_US, u64::MAX, |_, step| {
@@ -276,9 +283,15 @@ pub(super) static ORDER: Experiment = experiment::PARTITION_ORDER.build(20, Vec:
             trial: Box::new(move |seed| is_out_of_order(product, set, seed)),
         };
     Ok(vec![
-        series("librdkafka, 5 in flight", &LIBRDKAFKA, &[("in_flight", "5")], 1.0, words::LIBRDKAFKA),
+        series(
+            "librdkafka, 5 in flight",
+            &LIBRDKAFKA,
+            &[(lab_setting::IN_FLIGHT.key, "5")],
+            1.0,
+            words::LIBRDKAFKA,
+        ),
         series("librdkafka, 1 in flight", &LIBRDKAFKA, &[], 1.0, words::LIBRDKAFKA),
-        series("Java, 1 in flight", &LIBRDKAFKA, &[("ahead", "0")], 0.0, words::DOCUMENTED),
+        series("Java, 1 in flight", &LIBRDKAFKA, &[(lab_setting::AHEAD.key, "0")], 0.0, words::DOCUMENTED),
         series("librdkafka, idempotent", &LIBRDKAFKA_IDEMPOTENT, &[], 0.0, words::LIBRDKAFKA),
     ])
 });
@@ -287,7 +300,7 @@ pub(super) static ORDER: Experiment = experiment::PARTITION_ORDER.build(20, Vec:
 fn is_out_of_order(product: &ProductPreset, set: &[(&'static str, &str)], seed: u64) -> Sample {
     // Records are sent in pairs. Reject the first of a pair so that the second can overtake it.
     let rejected = (2 * KeyedRandom::new(seed, "refused", 0, 0).below(10) + 1).to_string();
-    let set: Vec<_> = set.iter().copied().chain([("refused", &*rejected)]).collect();
+    let set: Vec<_> = set.iter().copied().chain([(lab_setting::REFUSED.key, &*rejected)]).collect();
     let Some(mut run) = run_with(product, &set, seed, Vec::new()) else { return Sample::Discarded };
     run.play_until(1_000_000, u64::MAX);
     let Some(replica) = state::leader_replica((&run.head().world).into(), TopicPartition::new(0, 1)) else {

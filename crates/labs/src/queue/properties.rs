@@ -7,11 +7,12 @@ use faultscope_protocol::queue::{Message, Note, Queue, RecordId, TopicPartition,
 use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
 
 use super::ledger::{RequiredRecords, StableCursor, acknowledged};
+use super::strings::setting;
 use super::{Node, Step, World, state, strings};
 
 /// Returns the properties that apply under these settings.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
-    let has_transactions = settings.choice("transactions") == "on";
+    let has_transactions = settings.choice(setting::TRANSACTIONS) == setting::Transactions::On;
     let mut all = vec![
         Property::new(
             "committed-kept",
@@ -37,7 +38,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
             TypedMonitor::boxed(GapMonitor::default(), no_gap),
         ));
     }
-    if settings.number("consumers") > 0 {
+    if settings.number(setting::CONSUMERS) > 0 {
         all.extend([
             Property::new("one-owner", PropertyKind::Always, TypedMonitor::boxed((), one_owner)),
             Property::new(
@@ -65,7 +66,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
                 TypedMonitor::boxed((), no_hanging_transaction),
             ),
         ]);
-        if settings.number("consumers") > 0 {
+        if settings.number(setting::CONSUMERS) > 0 {
             all.push(Property::new(
                 "aborted-unread",
                 PropertyKind::Always,

@@ -15,6 +15,7 @@ use faultscope_sim::{Payload, StepKind};
 use serde_json::Value;
 
 use super::LAB;
+use super::strings::setting;
 use crate::testing::oracle_seeds;
 
 const UNTIL_US: u64 = 14_000_000;
@@ -36,7 +37,7 @@ fn state(session: &Session, node: &str) -> Value {
 fn bounded_trial(variant: &str, overrides: &[(&'static str, SettingValue)], seed: u64) -> Trial {
     let variant = LAB.variant(variant).expect("the variant should exist");
     let mut settings = Settings::defaults(&variant.settings());
-    settings.set("sends", SettingValue::Number(100));
+    settings.set(setting::SENDS.key, SettingValue::Number(100));
     overrides.iter().for_each(|&(key, value)| settings.set(key, value));
     Trial { lab: &LAB, variant, settings, seed, faults: Faults::Random(seed), until_us: UNTIL_US }
 }
@@ -182,7 +183,8 @@ fn commit_mode_determines_delivery_semantics() {
         for (index, mode) in [(1, "before"), (0, "after"), (2, "together")] {
             let commit = SettingValue::Choice(index, mode);
             let mut run =
-                bounded_trial("eligible-leader-replicas", &[("offset_commit", commit)], seed).spec();
+                bounded_trial("eligible-leader-replicas", &[(setting::OFFSET_COMMIT.key, commit)], seed)
+                    .spec();
             // Keep polling until the consumer catches up.
             let polls = (0..30).map(|poll| format!(";@{}do.c2.poll", 10_000_000 + poll * 100_000));
             run = (run.to_string() + &polls.collect::<String>()).parse().expect("the run spec should parse");

@@ -8,8 +8,8 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine, engine_settings, preset,
 };
 use faultscope_framework::lab::{
     Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
@@ -19,7 +19,7 @@ use faultscope_protocol::queue::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, setting, variant};
+use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{Node, World, appearance, jobs, properties, state};
 
 struct QueueModel {
@@ -42,37 +42,41 @@ const ONE_CRASH_AT_A_TIME: Assumptions = Assumptions {
 
 const ACKS_ALL: SettingConstraint = SettingConstraint {
     description: strings::ALL_HAVE_IT,
-    holds: |settings| settings.choice("acks") == "all",
+    holds: |settings| settings.choice(setting::ACKS) == setting::Acks::All,
 };
 const MIN_ISR_TWO: SettingConstraint = SettingConstraint {
     description: strings::TWO_HAVE_IT,
-    holds: |settings| settings.number("min_isr") >= 2,
+    holds: |settings| settings.number(setting::MIN_ISR) >= 2,
 };
 const FLUSH_EACH: SettingConstraint = SettingConstraint {
     description: strings::EACH_IS_FLUSHED,
-    holds: |settings| settings.choice("flush") == "each",
+    holds: |settings| settings.choice(setting::FLUSH) == setting::Flush::Each,
 };
 const CLEAN_ELECTION: SettingConstraint = SettingConstraint {
     description: strings::CLEAN,
-    holds: |settings| settings.choice("unclean") == "false",
+    holds: |settings| settings.choice(setting::UNCLEAN) == setting::Unclean::False,
 };
 /// Transactions imply idempotence, whatever the `idempotence` setting.
 const IDEMPOTENT: SettingConstraint = SettingConstraint {
     description: strings::NUMBERED,
-    holds: |settings| settings.choice("idempotence") == "true" || settings.choice("transactions") == "on",
+    holds: |settings| {
+        settings.choice(setting::IDEMPOTENCE) == setting::Idempotence::True
+            || settings.choice(setting::TRANSACTIONS) == setting::Transactions::On
+    },
 };
 const FROM_EARLIEST: SettingConstraint = SettingConstraint {
     description: strings::FROM_THE_FIRST,
-    holds: |settings| settings.choice("offset_reset") == "earliest",
+    holds: |settings| settings.choice(setting::OFFSET_RESET) == setting::OffsetReset::Earliest,
 };
 const COMMIT_AFTER_PROCESSING: SettingConstraint = SettingConstraint {
     description: strings::PROCESSED_FIRST,
-    holds: |settings| settings.choice("offset_commit") != "before",
+    holds: |settings| settings.choice(setting::OFFSET_COMMIT) != setting::OffsetCommit::Before,
 };
 const READS_COMMITTED: SettingConstraint = SettingConstraint {
     description: strings::READS_COMMITTED,
     holds: |settings| {
-        settings.choice("isolation") == "read_committed" || settings.choice("transactions") == "off"
+        settings.choice(setting::ISOLATION) == setting::Isolation::ReadCommitted
+            || settings.choice(setting::TRANSACTIONS) == setting::Transactions::Off
     },
 };
 
@@ -131,7 +135,10 @@ const ATOMIC: &str = "atomic";
 const NO_HANGING: &str = "no-hanging-transaction";
 const ABORTED_UNREAD: &str = "aborted-unread";
 
-const fn naive(info: &'static VariantInfo, preset: &'static str) -> VariantRow<QueueModel> {
+const fn naive(
+    info: &'static VariantInfo,
+    preset: &'static [(&'static str, &'static str)],
+) -> VariantRow<QueueModel> {
     VariantRow { info, preset, model: QueueModel { setting_constraints: &[] } }
 }
 
@@ -142,13 +149,13 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ONE_CRASH_AT_A_TIME,
             &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED],
         ),
-        preset: "",
+        preset: &[],
         model: QueueModel { setting_constraints: REPLICATED_CONSTRAINTS },
     },
     &VariantRow {
         info: &variant::ACKS_ALL
             .correct(ANY_CRASHES, &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED]),
-        preset: "flush=each;without=eligible-leader",
+        preset: &[(setting::FLUSH.key, setting::Flush::Each.id()), (DISABLED_RULES_KEY, "eligible-leader")],
         model: QueueModel { setting_constraints: FLUSHED_CONSTRAINTS },
     },
     &VariantRow {
@@ -165,26 +172,40 @@ pub(super) static ALL: &[&dyn Variant] = &[
                 ABORTED_UNREAD,
             ],
         ),
-        preset: "transactions=on;isolation=read_committed;topics=2;partitions=2",
+        preset: &[
+            (setting::TRANSACTIONS.key, setting::Transactions::On.id()),
+            (setting::ISOLATION.key, setting::Isolation::ReadCommitted.id()),
+            (setting::TOPICS.key, "2"),
+            (setting::PARTITIONS.key, "2"),
+        ],
         model: QueueModel { setting_constraints: TRANSACTIONAL_CONSTRAINTS },
     },
-    &naive(&variant::ACKS_1.naive(UNREPLICATED_ACK, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]), "acks=1"),
-    &naive(&variant::MIN_ISR_1.naive(SOLE_REPLICA_LOST, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]), "min_isr=1"),
+    &naive(
+        &variant::ACKS_1.naive(UNREPLICATED_ACK, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]),
+        &[(setting::ACKS.key, setting::Acks::Value1.id())],
+    ),
+    &naive(
+        &variant::MIN_ISR_1.naive(SOLE_REPLICA_LOST, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]),
+        &[(setting::MIN_ISR.key, "1")],
+    ),
     &naive(
         &variant::UNCLEAN_ELECTION.naive(LAGGING_LEADER, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]),
-        "unclean=true;without=eligible-leader",
+        &[(setting::UNCLEAN.key, setting::Unclean::True.id()), (DISABLED_RULES_KEY, "eligible-leader")],
     ),
     &naive(
         &variant::NO_IDEMPOTENCE.naive(SENT_TWICE, ONE_CRASH_AT_A_TIME, &[IN_ORDER, NO_DUPLICATE]),
-        "idempotence=false",
+        &[(setting::IDEMPOTENCE.key, setting::Idempotence::False.id())],
     ),
     &naive(
         &variant::FIRE_AND_FORGET.naive(LOST_SEND, ONE_CRASH_AT_A_TIME, &[NO_GAP]),
-        "acks=0;idempotence=false",
+        &[
+            (setting::ACKS.key, setting::Acks::Value0.id()),
+            (setting::IDEMPOTENCE.key, setting::Idempotence::False.id()),
+        ],
     ),
     &naive(
         &variant::JOINS_LATE.naive(LATE_JOIN, ONE_CRASH_AT_A_TIME, &[NONE_SKIPPED]),
-        "offset_reset=latest",
+        &[(setting::OFFSET_RESET.key, setting::OffsetReset::Latest.id())],
     ),
     &naive(
         &variant::READ_UNCOMMITTED.naive(
@@ -192,11 +213,22 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ONE_CRASH_AT_A_TIME,
             &[ABORTED_UNREAD],
         ),
-        "transactions=on;isolation=read_uncommitted;topics=2;partitions=2",
+        &[
+            (setting::TRANSACTIONS.key, setting::Transactions::On.id()),
+            (setting::ISOLATION.key, setting::Isolation::ReadUncommitted.id()),
+            (setting::TOPICS.key, "2"),
+            (setting::PARTITIONS.key, "2"),
+        ],
     ),
     &naive(
         &variant::COMMIT_THEN_ABORT.naive(COMMITTED_TWICE, ONE_CRASH_AT_A_TIME, &[NO_DUPLICATE]),
-        "transactions=on;isolation=read_committed;topics=2;partitions=2;without=commit-is-retried",
+        &[
+            (setting::TRANSACTIONS.key, setting::Transactions::On.id()),
+            (setting::ISOLATION.key, setting::Isolation::ReadCommitted.id()),
+            (setting::TOPICS.key, "2"),
+            (setting::PARTITIONS.key, "2"),
+            (DISABLED_RULES_KEY, "commit-is-retried"),
+        ],
     ),
     &jobs::WORK_QUEUE,
     &jobs::CONFIRMS,
@@ -227,9 +259,13 @@ const COMMANDS: &[CommandSchema] = &[
 fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
     let parsed = ParsedCommand::parse(COMMANDS, args)?;
     Ok(match parsed.name {
-        "send" => Command::Send { value: parsed.number(0) as u32, count: parsed.number(1) as u32 },
-        "abort" => Command::Abort { value: parsed.number(0) as u32, count: parsed.number(1) as u32 },
-        "poll" => Command::Poll,
+        command_name::SEND => {
+            Command::Send { value: parsed.number(0) as u32, count: parsed.number(1) as u32 }
+        }
+        command_name::ABORT => {
+            Command::Abort { value: parsed.number(0) as u32, count: parsed.number(1) as u32 }
+        }
+        command_name::POLL => Command::Poll,
         _ => Command::Seek { offset: parsed.number(0) },
     })
 }
@@ -260,13 +296,13 @@ impl LabModel for QueueModel {
         let mut settings = vec![
             setting::BROKERS.number(1..=5, 3),
             setting::PARTITIONS.number(1..=4, 1),
-            setting::TOPICS.number(1..=TOPICS.len() as u64, 1).at_most("partitions"),
+            setting::TOPICS.number(1..=TOPICS.len() as u64, 1).at_most(setting::PARTITIONS),
             setting::PRODUCERS.number(0..=3, 1),
             setting::CONSUMERS.number(0..=4, 1),
             setting::SUBSCRIPTION.choice(),
             setting::SENDS.number(0..=1_000_000, 1_000_000),
             setting::ACKS.choice(),
-            setting::MIN_ISR.number(1..=5, 2).at_most("brokers"),
+            setting::MIN_ISR.number(1..=5, 2).at_most(setting::BROKERS),
             setting::UNCLEAN.choice(),
             setting::FLUSH.choice(),
             setting::FLUSH_US.micros(10_000).within(0..=60_000_000),
@@ -292,29 +328,40 @@ impl LabModel for QueueModel {
         ];
         settings.extend(engine_settings((1_000, 3_000), (500, 1_500)));
         // Connections deliver in order.
-        preset(settings, "fifo=kept")
+        preset(settings, &[(engine::FIFO.key, engine::Fifo::Kept.id())])
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Queue> {
         let params = params(settings);
         let producers = params.producers;
-        let clients = producers + settings.number("consumers") as u16;
+        let clients = producers + settings.number(setting::CONSUMERS) as u16;
         let roles = [(1, CONTROLLER), (params.brokers, BROKER)];
         let machine = TypedFactory {
             params: Arc::new(params),
-            workload: Some(settings.workload(5_000..15_000, settings.number("sends"), next_command)),
+            workload: Some(settings.workload(
+                5_000..15_000,
+                setting::THINK_US,
+                settings.number(setting::SENDS),
+                next_command,
+            )),
             parse_command,
         };
         let mut cluster = ClusterSpec::new(&roles, clients, machine);
         for node in cluster.nodes.iter_mut().filter(|node| node.id.is_client()) {
             node.role = if node.id.number() <= producers { PRODUCER } else { CONSUMER };
         }
-        ClusterSpec { writeback_delay_us: settings.number("flush_us"), ..cluster }
+        ClusterSpec { writeback_delay_us: settings.number(setting::FLUSH_US), ..cluster }
     }
 
     /// Allows time for sessions to expire, leaders to be elected and clients to retry.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let timeouts = ["session_us", "lag_us", "delivery_us", "transaction_us", "poll_interval_us"];
+        let timeouts = [
+            setting::SESSION_US,
+            setting::LAG_US,
+            setting::DELIVERY_US,
+            setting::TRANSACTION_US,
+            setting::POLL_INTERVAL_US,
+        ];
         let longest_us = timeouts.into_iter().map(|key| settings.number(key)).max().unwrap_or(0);
         longest_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
@@ -324,7 +371,7 @@ impl LabModel for QueueModel {
     }
 
     fn stall_reason(&self, world: World<'_>, settings: &Settings) -> Option<StallReason> {
-        state::stall_reason(world, settings.number("min_isr"))
+        state::stall_reason(world, settings.number(setting::MIN_ISR))
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -354,39 +401,40 @@ impl LabModel for QueueModel {
 fn params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        brokers: settings.number("brokers") as u16,
-        topics: settings.number("topics").min(settings.number("partitions")) as u8,
-        partitions: settings.number("partitions") as u8,
-        one_topic_each: settings.choice("subscription") == "one",
-        producers: settings.number("producers") as u16,
-        acks: match settings.choice("acks") {
-            "1" => Acks::One,
-            "0" => Acks::Zero,
+        brokers: settings.number(setting::BROKERS) as u16,
+        topics: settings.number(setting::TOPICS).min(settings.number(setting::PARTITIONS)) as u8,
+        partitions: settings.number(setting::PARTITIONS) as u8,
+        one_topic_each: settings.choice(setting::SUBSCRIPTION) == setting::Subscription::One,
+        producers: settings.number(setting::PRODUCERS) as u16,
+        acks: match settings.choice(setting::ACKS) {
+            setting::Acks::Value1 => Acks::One,
+            setting::Acks::Value0 => Acks::Zero,
             _ => Acks::All,
         },
-        min_isr: settings.number("min_isr") as u8,
-        unclean: settings.choice("unclean") == "true",
-        flushes: settings.choice("flush") == "each",
-        idempotence: settings.choice("idempotence") == "true" || settings.choice("transactions") == "on",
-        in_flight: settings.number("in_flight") as u8,
-        prepared_requests: settings.number("ahead") as u8,
-        rejected_value: settings.number("refused") as u32,
-        transactions: settings.choice("transactions") == "on",
-        read_committed: settings.choice("isolation") == "read_committed",
-        from_latest: settings.choice("offset_reset") == "latest",
-        commits: match settings.choice("offset_commit") {
-            "before" => CommitMode::Before,
-            "together" => CommitMode::Together,
+        min_isr: settings.number(setting::MIN_ISR) as u8,
+        unclean: settings.choice(setting::UNCLEAN) == setting::Unclean::True,
+        flushes: settings.choice(setting::FLUSH) == setting::Flush::Each,
+        idempotence: settings.choice(setting::IDEMPOTENCE) == setting::Idempotence::True
+            || settings.choice(setting::TRANSACTIONS) == setting::Transactions::On,
+        in_flight: settings.number(setting::IN_FLIGHT) as u8,
+        prepared_requests: settings.number(setting::AHEAD) as u8,
+        rejected_value: settings.number(setting::REFUSED) as u32,
+        transactions: settings.choice(setting::TRANSACTIONS) == setting::Transactions::On,
+        read_committed: settings.choice(setting::ISOLATION) == setting::Isolation::ReadCommitted,
+        from_latest: settings.choice(setting::OFFSET_RESET) == setting::OffsetReset::Latest,
+        commits: match settings.choice(setting::OFFSET_COMMIT) {
+            setting::OffsetCommit::Before => CommitMode::Before,
+            setting::OffsetCommit::Together => CommitMode::Together,
             _ => CommitMode::After,
         },
-        heartbeat_us: settings.number("heartbeat_us"),
-        session_us: settings.number("session_us"),
-        lag_us: settings.number("lag_us"),
-        fetch_us: settings.number("fetch_us"),
-        request_us: settings.number("request_us"),
-        delivery_us: settings.number("delivery_us"),
-        transaction_us: settings.number("transaction_us"),
-        poll_interval_us: settings.number("poll_interval_us"),
-        work_us: settings.number("work_us"),
+        heartbeat_us: settings.number(setting::HEARTBEAT_US),
+        session_us: settings.number(setting::SESSION_US),
+        lag_us: settings.number(setting::LAG_US),
+        fetch_us: settings.number(setting::FETCH_US),
+        request_us: settings.number(setting::REQUEST_US),
+        delivery_us: settings.number(setting::DELIVERY_US),
+        transaction_us: settings.number(setting::TRANSACTION_US),
+        poll_interval_us: settings.number(setting::POLL_INTERVAL_US),
+        work_us: settings.number(setting::WORK_US),
     }
 }

@@ -6,11 +6,12 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Setting, Settings};
+use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Setting, Settings, engine};
 use faultscope_protocol::quorum::Reply;
 use faultscope_sim::{Action, Latency, LatencyDistribution, Links, Run};
 
 use super::Step;
+use super::strings::setting as lab_setting;
 use super::variants::STRICT;
 
 mod words {
@@ -43,8 +44,14 @@ fn settings() -> Vec<Setting> {
 }
 
 fn staleness_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let [replicas, read_quorum, write_quorum, writes_us, others_us] =
-        ["replicas", "read_quorum", "write_quorum", "writes_us", "others_us"].map(|key| settings.number(key));
+    let [replicas, read_quorum, write_quorum, writes_us, others_us] = [
+        setting::REPLICAS,
+        setting::READ_QUORUM,
+        setting::WRITE_QUORUM,
+        setting::WRITES_US,
+        setting::OTHERS_US,
+    ]
+    .map(|key| settings.number(key));
     if read_quorum.max(write_quorum) > replicas {
         return Err(words::TOO_FEW_REPLICAS);
     }
@@ -101,17 +108,17 @@ impl WriteThenRead {
     /// replicas are never repaired.
     fn start_write(self, seed: u64, writer: NodeId) -> Run {
         let set: SettingOverrides = vec![
-            ("servers", self.replicas.to_string()),
-            ("replicas", self.replicas.to_string()),
-            ("read_quorum", self.read_quorum.to_string()),
-            ("write_quorum", self.write_quorum.to_string()),
-            ("commands", "0".to_owned()),
-            ("patience_us", NEVER_US.to_string()),
-            ("timeout_us", NEVER_US.to_string()),
-            ("without", "write-back+read-repair+anti-entropy".to_owned()),
-            ("latency_us", format!("0-{}", self.others_us)),
-            ("latency_shape", "exponential".to_owned()),
-            ("disk_us", "0-0".to_owned()),
+            (lab_setting::SERVERS.key, self.replicas.to_string()),
+            (lab_setting::REPLICAS.key, self.replicas.to_string()),
+            (lab_setting::READ_QUORUM.key, self.read_quorum.to_string()),
+            (lab_setting::WRITE_QUORUM.key, self.write_quorum.to_string()),
+            (lab_setting::COMMANDS.key, "0".to_owned()),
+            (lab_setting::PATIENCE_US.key, NEVER_US.to_string()),
+            (lab_setting::TIMEOUT_US.key, NEVER_US.to_string()),
+            (DISABLED_RULES_KEY, "write-back+read-repair+anti-entropy".to_owned()),
+            (engine::LATENCY_US.key, format!("0-{}", self.others_us)),
+            (engine::LATENCY_SHAPE.key, "exponential".to_owned()),
+            (engine::DISK_US.key, "0-0".to_owned()),
         ];
         let slow = |server: u64| {
             let links = Links::One { from: writer, to: NodeId::server(server as u16) };
@@ -173,8 +180,8 @@ mod tests {
             published += 1;
         }
         assert_eq!(published, PUBLISHED.len());
-        settings.set("read_quorum", faultscope_framework::lab::schema::SettingValue::Number(2));
-        settings.set("write_quorum", faultscope_framework::lab::schema::SettingValue::Number(2));
+        settings.set(setting::READ_QUORUM.key, faultscope_framework::lab::schema::SettingValue::Number(2));
+        settings.set(setting::WRITE_QUORUM.key, faultscope_framework::lab::schema::SettingValue::Number(2));
         assert!(staleness_series(&settings).expect("lines").iter().all(|series| stale(series) == 0.0));
     }
 }

@@ -9,6 +9,7 @@ use faultscope_protocol::quorum::{Command, Note, Quorum, Records, Reply, dominat
 use faultscope_sim::{Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{Hints, Store, format_items, format_value, replicas, storage};
+use super::strings::setting;
 use super::{Step, World};
 
 /// The consistency guarantee that a variant is checked for.
@@ -47,7 +48,8 @@ pub(super) fn for_guarantee(guarantee: Guarantee, settings: &Settings) -> Vec<Pr
     if guarantee == Guarantee::Linearizable {
         all.insert(0, linearizability::property(REGISTER_ADAPTER));
     }
-    if guarantee == Guarantee::NoLostUpdates || settings.choice("versions") == "clock" {
+    if guarantee == Guarantee::NoLostUpdates || settings.choice(setting::VERSIONS) == setting::Versions::Clock
+    {
         all.insert(
             0,
             Property::new(
@@ -63,8 +65,8 @@ pub(super) fn for_guarantee(guarantee: Guarantee, settings: &Settings) -> Vec<Pr
 /// Returns how long replicas may diverge: enough for every pair to run anti-entropy and every hinted handoff
 /// to be attempted.
 pub(super) fn convergence_timeout_us(settings: &Settings) -> u64 {
-    let rounds = settings.number("servers").saturating_add(1);
-    let waits_us = settings.number("anti_entropy_us").max(settings.number("handoff_us"));
+    let rounds = settings.number(setting::SERVERS).saturating_add(1);
+    let waits_us = settings.number(setting::ANTI_ENTROPY_US).max(settings.number(setting::HANDOFF_US));
     waits_us.saturating_mul(rounds).saturating_add(settings.round_trip_us().saturating_mul(4))
 }
 

@@ -7,15 +7,15 @@ use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, all_pairs};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::quorum::{Command, MAX_KEYS, Params, Quorum, Rule, Versioning};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::properties::Guarantee;
-use super::strings::{self, argument, command, setting, variant};
+use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{Node, World, appearance, merkle_tree, properties, state};
 
 pub(super) struct QuorumModel {
@@ -32,21 +32,22 @@ const ASSUMPTIONS: Assumptions = Assumptions {
 
 const SUFFICIENT_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::TIMING,
-    holds: |settings| settings.number("timeout_us") > settings.round_trip_us().saturating_mul(2),
+    holds: |settings| settings.number(setting::TIMEOUT_US) > settings.round_trip_us().saturating_mul(2),
 };
 const OVERLAP: SettingConstraint = SettingConstraint {
     description: strings::QUORUMS_OVERLAP,
     holds: |settings| {
-        settings.number("read_quorum") + settings.number("write_quorum") > settings.number("replicas")
+        settings.number(setting::READ_QUORUM) + settings.number(setting::WRITE_QUORUM)
+            > settings.number(setting::REPLICAS)
     },
 };
 const COUNTER_VERSIONS: SettingConstraint = SettingConstraint {
     description: strings::NUMBERED,
-    holds: |settings| settings.choice("versions") == "number",
+    holds: |settings| settings.choice(setting::VERSIONS) == setting::Versions::Number,
 };
 const VECTOR_VERSIONS: SettingConstraint = SettingConstraint {
     description: strings::CLOCKED,
-    holds: |settings| settings.choice("versions") == "vector",
+    holds: |settings| settings.choice(setting::VERSIONS) == setting::Versions::Vector,
 };
 
 /// Counterexample: only n1 has the second write, and n2 answers the read first.
@@ -69,32 +70,40 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &STRICT,
     &VariantRow {
         info: &variant::WEAK.naive(DISJOINT_QUORUMS, ASSUMPTIONS, &["fresh"]),
-        preset: "without=write-back;read_quorum=1;write_quorum=1",
+        preset: &[
+            (DISABLED_RULES_KEY, "write-back"),
+            (setting::READ_QUORUM.key, "1"),
+            (setting::WRITE_QUORUM.key, "1"),
+        ],
         model: STRICT.model,
     },
     &VariantRow {
         info: &variant::NO_VERSIONS.naive(MISSED_WRITE, ASSUMPTIONS, &["fresh"]),
-        preset: "without=newest-version",
+        preset: &[(DISABLED_RULES_KEY, "newest-version")],
         model: STRICT.model,
     },
     &VariantRow {
         info: &variant::ABD.correct(ASSUMPTIONS, &["linearizable", "fresh", "converges"]),
-        preset: "",
+        preset: &[],
         model: QuorumModel { guarantee: Guarantee::Linearizable, ..STRICT.model },
     },
     &VariantRow {
         info: &variant::SLOPPY.naive(SLOPPY_WRITE, ASSUMPTIONS, &["fresh"]),
-        preset: "servers=5;without=own-replicas+write-back",
+        preset: &[(setting::SERVERS.key, "5"), (DISABLED_RULES_KEY, "own-replicas+write-back")],
         model: STRICT.model,
     },
     &VariantRow {
         info: &variant::LWW.naive(SKEWED_CLOCK, ASSUMPTIONS, &["fresh", "no-update-lost"]),
-        preset: "versions=clock;without=write-back",
+        preset: &[(setting::VERSIONS.key, setting::Versions::Clock.id()), (DISABLED_RULES_KEY, "write-back")],
         model: QuorumModel { commands: CART_COMMANDS, ..STRICT.model },
     },
     &VariantRow {
         info: &variant::SIBLINGS.correct(ASSUMPTIONS, &["no-update-lost", "converges"]),
-        preset: "servers=5;versions=vector;without=own-replicas+write-back",
+        preset: &[
+            (setting::SERVERS.key, "5"),
+            (setting::VERSIONS.key, setting::Versions::Vector.id()),
+            (DISABLED_RULES_KEY, "own-replicas+write-back"),
+        ],
         model: QuorumModel { guarantee: Guarantee::NoLostUpdates, commands: CART_COMMANDS },
     },
 ];
@@ -102,7 +111,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
 /// Strict quorums (R + W > N) without write-back.
 pub(super) const STRICT: VariantRow<QuorumModel> = VariantRow {
     info: &variant::STRICT.correct(ASSUMPTIONS, &["fresh", "converges"]),
-    preset: "without=write-back",
+    preset: &[(DISABLED_RULES_KEY, "write-back")],
     model: QuorumModel { guarantee: Guarantee::Fresh, commands: REGISTER_COMMANDS },
 };
 
@@ -127,9 +136,9 @@ fn parse_command(commands: &[CommandSchema], args: &[&str]) -> Result<Command, P
     let parsed = ParsedCommand::parse(commands, args)?;
     let key = parsed.number(0) as u8;
     Ok(match parsed.name {
-        "write" => Command::Write { key, value: parsed.number(1) as u32 },
-        "add" => Command::Add { key, value: parsed.number(1) as u32 },
-        "delete" => Command::Delete { key },
+        command_name::WRITE => Command::Write { key, value: parsed.number(1) as u32 },
+        command_name::ADD => Command::Add { key, value: parsed.number(1) as u32 },
+        command_name::DELETE => Command::Delete { key },
         _ => Command::Read { key },
     })
 }
@@ -153,9 +162,9 @@ impl LabModel for QuorumModel {
         let defaults = Params::default();
         let mut settings = vec![
             setting::SERVERS.number(1..=9, 3),
-            setting::REPLICAS.number(1..=9, u64::from(defaults.replicas)).at_most("servers"),
-            setting::READ_QUORUM.number(1..=9, u64::from(defaults.read_quorum)).at_most("replicas"),
-            setting::WRITE_QUORUM.number(1..=9, u64::from(defaults.write_quorum)).at_most("replicas"),
+            setting::REPLICAS.number(1..=9, u64::from(defaults.replicas)).at_most(setting::SERVERS),
+            setting::READ_QUORUM.number(1..=9, u64::from(defaults.read_quorum)).at_most(setting::REPLICAS),
+            setting::WRITE_QUORUM.number(1..=9, u64::from(defaults.write_quorum)).at_most(setting::REPLICAS),
             setting::VERSIONS.choice(),
             setting::CLIENTS.number(0..=5, 2),
             setting::COMMANDS.number(0..=MAX_COMMANDS, MAX_COMMANDS),
@@ -178,7 +187,12 @@ impl LabModel for QuorumModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Quorum> {
         let machine = TypedFactory {
             params: Arc::new(params(settings)),
-            workload: Some(settings.workload(5_000..15_000, settings.number("commands"), next_command)),
+            workload: Some(settings.workload(
+                5_000..15_000,
+                setting::THINK_US,
+                settings.number(setting::COMMANDS),
+                next_command,
+            )),
             parse_command: if self.commands.len() == CART_COMMANDS.len() {
                 |args| parse_command(CART_COMMANDS, args)
             } else {
@@ -186,8 +200,8 @@ impl LabModel for QuorumModel {
             },
         };
         ClusterSpec::new(
-            &[(settings.number("servers") as u16, 0)],
-            settings.number("clients") as u16,
+            &[(settings.number(setting::SERVERS) as u16, 0)],
+            settings.number(setting::CLIENTS) as u16,
             machine,
         )
     }
@@ -196,7 +210,7 @@ impl LabModel for QuorumModel {
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         properties::convergence_timeout_us(settings)
             .saturating_mul(2)
-            .max(settings.number("timeout_us").saturating_mul(4))
+            .max(settings.number(setting::TIMEOUT_US).saturating_mul(4))
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
@@ -233,21 +247,20 @@ impl LabModel for QuorumModel {
 }
 
 fn params(settings: &Settings) -> Params {
-    let get_u8 = |key| settings.number(key) as u8;
     Params {
         without: settings.disabled_rule_mask(),
-        versions: match settings.choice("versions") {
-            "clock" => Versioning::Clock,
-            "vector" => Versioning::Vector,
+        versions: match settings.choice(setting::VERSIONS) {
+            setting::Versions::Clock => Versioning::Clock,
+            setting::Versions::Vector => Versioning::Vector,
             _ => Versioning::Number,
         },
-        replicas: get_u8("replicas"),
-        read_quorum: get_u8("read_quorum"),
-        write_quorum: get_u8("write_quorum"),
-        keys: get_u8("keys"),
-        retry_us: settings.number("patience_us"),
-        timeout_us: settings.number("timeout_us"),
-        handoff_us: settings.number("handoff_us"),
-        anti_entropy_us: settings.number("anti_entropy_us"),
+        replicas: settings.number(setting::REPLICAS) as u8,
+        read_quorum: settings.number(setting::READ_QUORUM) as u8,
+        write_quorum: settings.number(setting::WRITE_QUORUM) as u8,
+        keys: settings.number(setting::KEYS) as u8,
+        retry_us: settings.number(setting::PATIENCE_US),
+        timeout_us: settings.number(setting::TIMEOUT_US),
+        handoff_us: settings.number(setting::HANDOFF_US),
+        anti_entropy_us: settings.number(setting::ANTI_ENTROPY_US),
     }
 }

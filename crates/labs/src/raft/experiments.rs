@@ -6,10 +6,11 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Setting, Settings};
+use faultscope_framework::lab::schema::{Setting, Settings, engine};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, SimState, Step};
 
 use super::elections;
+use super::strings::setting as lab_setting;
 use super::variants::BASIC;
 
 pub(super) mod etcd;
@@ -76,11 +77,16 @@ fn downtime_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
             settings,
             (low_us, high_us),
             vec![
-                ("heartbeat_us", heartbeat_us.to_string()),
-                ("disk_us", format_range(settings.range("disk_us"))),
+                (lab_setting::HEARTBEAT_US.key, heartbeat_us.to_string()),
+                (engine::DISK_US.key, format_range(settings.range(setting::DISK_US))),
                 (
-                    "starting_logs",
-                    (if settings.choice("logs") == "equal" { "empty" } else { "unequal" }).to_owned(),
+                    lab_setting::STARTING_LOGS.key,
+                    (if settings.choice(setting::LOGS) == setting::Logs::Equal {
+                        "empty"
+                    } else {
+                        "unequal"
+                    })
+                    .to_owned(),
                 ),
             ],
         );
@@ -97,8 +103,8 @@ fn downtime_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
             trial: Box::new(move |seed| cluster.downtime(seed, heartbeat_us)),
         }
     };
-    let max_latency_us = settings.range("latency_us").1;
-    match settings.range("election_timeout_us") {
+    let max_latency_us = settings.range(setting::LATENCY_US).1;
+    match settings.range(setting::ELECTION_TIMEOUT_US) {
         (0, 0) if max_latency_us > MIN_PUBLISHED_TIMEOUT_US => Err(strings::SLOWER_THAN_PRINTED),
         (0, 0) => Ok((PUBLISHED.iter())
             .map(|&((low, high), published)| series((low * 1_000, high * 1_000), published))
@@ -140,14 +146,14 @@ fn timeouts_setting(default: (u64, u64)) -> Setting {
 }
 
 fn wan_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let servers = settings.number("servers");
+    let servers = settings.number(setting::SERVERS);
     let series = |down: u64| {
-        let cluster = Cluster::new(settings, settings.range("election_timeout_us"), Vec::new());
+        let cluster = Cluster::new(settings, settings.range(setting::ELECTION_TIMEOUT_US), Vec::new());
         // The published value applies only to this configuration.
         let is_published = down == 1
             && servers == 5
-            && settings.range("latency_us") == (30_000, 40_000)
-            && settings.range("election_timeout_us") == (300_000, 600_000);
+            && settings.range(setting::LATENCY_US) == (30_000, 40_000)
+            && settings.range(setting::ELECTION_TIMEOUT_US) == (300_000, 600_000);
         let published = ReportedStatistic::with_reference(Statistic::Mean, 475_000.0, strings::CHAPTER_9);
         Series {
             name: format!("{down} / {servers} down"),
@@ -180,18 +186,18 @@ pub(super) static SPLIT_VOTES: Experiment = experiment::RAFT_SPLIT_VOTES.build(
 const LATENCY_STEPS: u64 = 6;
 
 fn split_vote_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let (servers, down) = (settings.number("servers"), settings.number("down"));
+    let (servers, down) = (settings.number(setting::SERVERS), settings.number(setting::DOWN));
     if down > (servers - 1) / 2 {
         return Err(strings::NO_MAJORITY);
     }
-    let (low_us, high_us) = settings.range("election_timeout_us");
-    let (min_us, max_us) = settings.range("latency_us");
+    let (low_us, high_us) = settings.range(setting::ELECTION_TIMEOUT_US);
+    let (min_us, max_us) = settings.range(setting::LATENCY_US);
     if low_us >= high_us || max_us > low_us {
         return Err(strings::NO_RANGE);
     }
     let series = |index: u64| {
         let latency_us = min_us + (max_us - min_us) * index / (LATENCY_STEPS - 1);
-        let latency = ("latency_us", format_range((latency_us, latency_us)));
+        let latency = (engine::LATENCY_US.key, format_range((latency_us, latency_us)));
         let cluster = Cluster::new(settings, (low_us, high_us), vec![latency]);
         let fraction = latency_us as f64 / (high_us - low_us) as f64;
         let reference = ReferenceValue {
@@ -238,15 +244,15 @@ struct Cluster {
 
 impl Cluster {
     fn new(settings: &Settings, timeout_us: (u64, u64), overrides: SettingOverrides) -> Self {
-        let servers = settings.number("servers");
+        let servers = settings.number(setting::SERVERS);
         let base = [
-            ("servers", servers.to_string()),
-            ("clients", "0".to_owned()),
-            ("latency_us", format_range(settings.range("latency_us"))),
-            ("disk_us", format_range((0, 0))),
-            ("election_timeout_us", format_range(timeout_us)),
+            (lab_setting::SERVERS.key, servers.to_string()),
+            (lab_setting::CLIENTS.key, "0".to_owned()),
+            (engine::LATENCY_US.key, format_range(settings.range(setting::LATENCY_US))),
+            (engine::DISK_US.key, format_range((0, 0))),
+            (lab_setting::ELECTION_TIMEOUT_US.key, format_range(timeout_us)),
         ];
-        let latency_us = settings.range("latency_us");
+        let latency_us = settings.range(setting::LATENCY_US);
         let trial_limit_us = TRIAL_LIMIT_US.max(timeout_us.1.saturating_mul(TRIAL_LIMIT_TIMEOUTS));
         Self { servers, latency_us, trial_limit_us, overrides: base.into_iter().chain(overrides).collect() }
     }
@@ -344,7 +350,7 @@ mod tests {
     #[test]
     fn fixed_timeout_never_elects_leader() {
         let mut settings = Settings::defaults(&downtime_settings());
-        settings.set("election_timeout_us", SettingValue::Range(150_000, 150_000));
+        settings.set(setting::ELECTION_TIMEOUT_US.key, SettingValue::Range(150_000, 150_000));
         let series = &downtime_series(&settings).unwrap()[0];
         // Downtime is measured from the crash, which happens within one heartbeat interval.
         let min_us = (TRIAL_LIMIT_US - 75_000) as f64;
@@ -553,9 +559,9 @@ mod tests {
         latency_us: (u64, u64),
     ) -> Settings {
         let mut settings = Settings::defaults(&schema());
-        settings.set("servers", SettingValue::Number(servers as u64));
-        settings.set("election_timeout_us", SettingValue::Range(timeout_us.0, timeout_us.1));
-        settings.set("latency_us", SettingValue::Range(latency_us.0, latency_us.1));
+        settings.set(setting::SERVERS.key, SettingValue::Number(servers as u64));
+        settings.set(setting::ELECTION_TIMEOUT_US.key, SettingValue::Range(timeout_us.0, timeout_us.1));
+        settings.set(setting::LATENCY_US.key, SettingValue::Range(latency_us.0, latency_us.1));
         settings
     }
 
@@ -577,7 +583,7 @@ mod tests {
         for (servers, timeout_us, latency_us, unequal_logs) in SETTINGS {
             let mut settings = settings(downtime_settings, servers, timeout_us, latency_us);
             if !unequal_logs {
-                settings.set("logs", SettingValue::Choice(1, "equal"));
+                settings.set(setting::LOGS.key, SettingValue::Choice(1, "equal"));
             }
             let model_mean = |errors: InjectedErrors| {
                 let trials = (1..=1_500).map(|seed| {
@@ -627,7 +633,7 @@ mod tests {
         ] {
             let latency_us = (latency_us, latency_us);
             let mut settings = settings(SPLIT_VOTES.settings, servers, timeout_us, latency_us);
-            settings.set("down", SettingValue::Number(down as u64));
+            settings.set(setting::DOWN.key, SettingValue::Number(down as u64));
             let trials = (1..=2_000).map(|seed| {
                 let (_, term) = Model::new(seed, servers, timeout_us, latency_us).first_leader(down);
                 f64::from(u8::from(term != 1))

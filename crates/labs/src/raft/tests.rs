@@ -5,10 +5,11 @@ mod reports;
 use std::sync::Arc;
 
 use faultscope_framework::lab::builder::{build_config, nemesis};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_protocol::raft::{Op, Raft};
 use faultscope_sim::{MonitorStatus, Run};
 
+use super::strings::setting;
 use super::{LAB, elections};
 use crate::testing::violated_invariants;
 
@@ -302,8 +303,9 @@ fn exported_states_never_revert_committed_entries() {
     for (variant, seed) in (0..24).map(|seed| (["snapshot", "membership", "lease"][seed % 3], seed as u64)) {
         let variant = LAB.variant(variant).expect("the variant should exist");
         let mut settings = Settings::defaults(&variant.settings());
-        settings.set("snapshot_after", faultscope_framework::lab::schema::SettingValue::Number(3));
-        settings.set("disk_us", faultscope_framework::lab::schema::SettingValue::Range(1_000, 30_000));
+        settings.set(setting::SNAPSHOT_AFTER.key, faultscope_framework::lab::schema::SettingValue::Number(3));
+        settings
+            .set(engine::DISK_US.key, faultscope_framework::lab::schema::SettingValue::Range(1_000, 30_000));
         let faults = faultscope_framework::analysis::check::Faults::Random(seed);
         let trial = faultscope_framework::analysis::check::Trial {
             lab: &LAB,

@@ -8,14 +8,14 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, SettingValue, Settings,
-    disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::raft::{Command, MembershipMode, Params, Raft, ReadMode, Rule};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, setting, variant};
+use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{Node, World, appearance, properties, stall};
 
 /// The model of the Raft lab.
@@ -37,7 +37,7 @@ const ASSUMPTIONS: Assumptions = Assumptions {
 /// The timing requirement (5.6), needed for stable leadership but not for safety.
 const TIMING: SettingConstraint = SettingConstraint {
     description: strings::TIMING,
-    holds: |settings| settings.range("election_timeout_us").0 > settings.round_trip_us(),
+    holds: |settings| settings.range(setting::ELECTION_TIMEOUT_US).0 > settings.round_trip_us(),
 };
 
 /// The safety properties of Figure 3, two supporting invariants, election liveness and linearizability (8).
@@ -55,19 +55,19 @@ const GUARANTEES: &[&str] = &[
 
 pub(super) static BASIC: VariantRow<RaftModel> = VariantRow {
     info: &variant::BASIC.correct(ASSUMPTIONS, GUARANTEES),
-    preset: "",
+    preset: &[],
     model: RaftModel { base: Params::PAPER },
 };
 
 pub(super) static CHECK_QUORUM: VariantRow<RaftModel> = VariantRow {
     info: &variant::CHECK_QUORUM.correct(ASSUMPTIONS, GUARANTEES),
-    preset: "",
+    preset: &[],
     model: RaftModel { base: Params { check_quorum: true, ..Params::PAPER } },
 };
 
 pub(super) static CHECK_QUORUM_PREVOTE: VariantRow<RaftModel> = VariantRow {
     info: &variant::CHECK_QUORUM_PREVOTE.correct(ASSUMPTIONS, GUARANTEES),
-    preset: "",
+    preset: &[],
     model: RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } },
 };
 
@@ -125,34 +125,34 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &BASIC,
     &VariantRow {
         info: &variant::PREVOTE.correct(ASSUMPTIONS, GUARANTEES),
-        preset: "",
+        preset: &[],
         model: RaftModel { base: PRE_VOTE },
     },
     &CHECK_QUORUM,
     &CHECK_QUORUM_PREVOTE,
     &VariantRow {
         info: &variant::SNAPSHOT.correct(ASSUMPTIONS, GUARANTEES),
-        preset: "snapshot_after=8",
+        preset: &[(setting::SNAPSHOT_AFTER.key, "8")],
         model: RaftModel { base: Params::PAPER },
     },
     &VariantRow {
         info: &variant::READ_INDEX.correct(ASSUMPTIONS, GUARANTEES),
-        preset: "",
+        preset: &[],
         model: RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } },
     },
     &VariantRow {
         info: &variant::LEASE.correct(LEASE_ASSUMPTIONS, GUARANTEES),
-        preset: "",
+        preset: &[],
         model: RaftModel { base: Params { reads: ReadMode::Lease, ..Params::PAPER } },
     },
     &VariantRow {
         info: &variant::MEMBERSHIP.correct(ASSUMPTIONS, GUARANTEES),
-        preset: "",
+        preset: &[],
         model: RaftModel { base: SINGLE_SERVER_CHANGES },
     },
     &VariantRow {
         info: &variant::MEMBERSHIP_JOINT.correct(ASSUMPTIONS, GUARANTEES),
-        preset: "",
+        preset: &[],
         model: RaftModel { base: Params { changes: MembershipMode::Joint, ..PRE_VOTE } },
     },
     &VariantRow {
@@ -161,7 +161,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["leader-completeness", "state-machine-safety"],
         ),
-        preset: "without=leaders-4",
+        preset: &[(DISABLED_RULES_KEY, "leaders-4")],
         model: RaftModel { base: Params::PAPER },
     },
     &VariantRow {
@@ -170,7 +170,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["election-safety", "one-vote-a-term", "log-matching", "state-machine-safety"],
         ),
-        preset: "without=persistent-vote",
+        preset: &[(DISABLED_RULES_KEY, "persistent-vote")],
         model: RaftModel { base: Params::PAPER },
     },
     &VariantRow {
@@ -179,17 +179,21 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["leader-completeness", "state-machine-safety"],
         ),
-        preset: "without=up-to-date",
+        preset: &[(DISABLED_RULES_KEY, "up-to-date")],
         model: RaftModel { base: Params::PAPER },
     },
     &VariantRow {
         info: &variant::FIXED_TIMEOUT.naive("raft:fixed-timeout;r1;s1", ASSUMPTIONS, &["leader-elected"]),
-        preset: "without=random-timeout;latency_us=10000-10000;clients=0",
+        preset: &[
+            (DISABLED_RULES_KEY, "random-timeout"),
+            (engine::LATENCY_US.key, "10000-10000"),
+            (setting::CLIENTS.key, "0"),
+        ],
         model: RaftModel { base: Params::PAPER },
     },
     &VariantRow {
         info: &variant::LOCAL_READ.naive(STALE_READ_RUN, ASSUMPTIONS, &["linearizable"]),
-        preset: "without=read",
+        preset: &[(DISABLED_RULES_KEY, "read")],
         model: RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } },
     },
     &VariantRow {
@@ -198,7 +202,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["leader-completeness", "state-machine-safety"],
         ),
-        preset: "without=config-own-term",
+        preset: &[(DISABLED_RULES_KEY, "config-own-term")],
         model: RaftModel { base: SINGLE_SERVER_CHANGES },
     },
 ];
@@ -233,11 +237,11 @@ const KEY: Argument = argument::KEY.argument(ArgumentKind::Choice(KEYS));
 fn parse_command(command_count: usize, tokens: &[&str]) -> Result<Command, ParseCommandError> {
     let parsed = ParsedCommand::parse(&COMMANDS[..command_count], tokens)?;
     Ok(match parsed.name {
-        "write" => Command::Write { key: parsed.number(0) as u8, value: parsed.number(1) as u32 },
-        "add" => Command::Add { server: parsed.node(0) },
-        "remove" => Command::Remove { server: parsed.node(0) },
-        "enter" => Command::Enter,
-        "replace" => Command::Replace { old: parsed.node(0), new: parsed.node(1) },
+        command_name::WRITE => Command::Write { key: parsed.number(0) as u8, value: parsed.number(1) as u32 },
+        command_name::ADD => Command::Add { server: parsed.node(0) },
+        command_name::REMOVE => Command::Remove { server: parsed.node(0) },
+        command_name::ENTER => Command::Enter,
+        command_name::REPLACE => Command::Replace { old: parsed.node(0), new: parsed.node(1) },
         _ => Command::Read { key: parsed.number(0) as u8 },
     })
 }
@@ -330,28 +334,26 @@ impl LabModel for RaftModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Raft> {
-        let servers = settings.number("servers") as u16;
-        let clients = settings.number("clients") as u16;
-        let optional = |key: &str| match settings.get(key) {
-            Some(SettingValue::Number(number)) => number,
-            _ => 0,
-        };
+        let servers = settings.number(setting::SERVERS) as u16;
+        let clients = settings.number(setting::CLIENTS) as u16;
         let params = Params {
             without: settings.disabled_rule_mask(),
-            election_timeout_us: settings.range("election_timeout_us"),
-            restarts_by_term: matches!(settings.get("newer_term"), Some(SettingValue::Choice(_, "restarts"))),
-            heartbeat_us: settings.number("heartbeat_us"),
-            client_retry_us: settings.number("client_retry_us"),
-            unequal_logs: settings.choice("starting_logs") == "unequal",
-            snapshot_after: settings.number("snapshot_after") as u32,
-            drift_bound_ppm: optional("drift_bound_ppm") as u32,
-            change_every: optional("change_every"),
+            election_timeout_us: settings.range(setting::ELECTION_TIMEOUT_US),
+            restarts_by_term: settings.optional_choice(setting::NEWER_TERM)
+                == Some(setting::NewerTerm::Restarts),
+            heartbeat_us: settings.number(setting::HEARTBEAT_US),
+            client_retry_us: settings.number(setting::CLIENT_RETRY_US),
+            unequal_logs: settings.choice(setting::STARTING_LOGS) == setting::StartingLogs::Unequal,
+            snapshot_after: settings.number(setting::SNAPSHOT_AFTER) as u32,
+            drift_bound_ppm: settings.optional_number(setting::DRIFT_BOUND_PPM).unwrap_or(0) as u32,
+            change_every: settings.optional_number(setting::CHANGE_EVERY).unwrap_or(0),
             change_among: servers,
             ..self.base
         };
         let factory = TypedFactory {
             params: Arc::new(params),
-            workload: (clients > 0).then(|| settings.workload(300_000..400_000, u64::MAX, next_command)),
+            workload: (clients > 0)
+                .then(|| settings.workload(300_000..400_000, setting::THINK_US, u64::MAX, next_command)),
             parse_command: match self.base.changes {
                 MembershipMode::Joint => |tokens| parse_command(COMMANDS.len(), tokens),
                 MembershipMode::Single => |tokens| parse_command(SINGLE_CHANGE_COMMAND_COUNT, tokens),
@@ -366,9 +368,9 @@ impl LabModel for RaftModel {
     /// Returns the interchangeable servers. There are none with clients, which try servers in order, or with
     /// unequal initial logs.
     fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
-        match settings.number("clients") {
-            0 if settings.choice("starting_logs") == "empty" => {
-                vec![(1..=settings.number("servers") as u16).map(NodeId::server).collect()]
+        match settings.number(setting::CLIENTS) {
+            0 if settings.choice(setting::STARTING_LOGS) == setting::StartingLogs::Empty => {
+                vec![(1..=settings.number(setting::SERVERS) as u16).map(NodeId::server).collect()]
             }
             _ => Vec::new(),
         }
@@ -376,7 +378,7 @@ impl LabModel for RaftModel {
 
     /// Allows ten election timeouts, because more than nine consecutive split votes are unlikely.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        settings.range("election_timeout_us").1.saturating_mul(10)
+        settings.range(setting::ELECTION_TIMEOUT_US).1.saturating_mul(10)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {

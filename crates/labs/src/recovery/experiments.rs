@@ -7,11 +7,12 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_protocol::recovery::{Message, Note};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, StepKind};
 
 use super::Step;
+use super::strings::setting as lab_setting;
 use super::variants::COORDINATED;
 
 mod words {
@@ -39,7 +40,7 @@ pub(super) static RESPONSE_LATENCY: Experiment = experiment::RECOVERY_ANSWER.bui
 
 #[expect(clippy::unnecessary_wraps, reason = "all experiments share this signature")]
 fn latency_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let [latency_us, disk_us] = ["latency_us", "disk_us"].map(|key| settings.number(key));
+    let [latency_us, disk_us] = [setting::LATENCY_US, setting::DISK_US].map(|key| settings.number(key));
     let series = |name: String, method: &'static str, interval_us: u64, expected_us: u64| Series {
         name,
         measure: Measure::Time,
@@ -62,13 +63,13 @@ fn latency_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 /// Returns the latency of an order from c1 to n2, issued at a random point between two checkpoints.
 fn latency_trial(seed: u64, method: &str, interval_us: u64, latency_us: u64, disk_us: u64) -> Sample {
     let overrides = vec![
-        ("method", method.to_owned()),
-        ("clients", "1".to_owned()),
-        ("commands", "0".to_owned()),
-        ("interval_us", interval_us.to_string()),
-        ("patience_us", (interval_us - 1).to_string()),
-        ("latency_us", format!("{latency_us}-{latency_us}")),
-        ("disk_us", format!("{disk_us}-{disk_us}")),
+        (lab_setting::METHOD.key, method.to_owned()),
+        (lab_setting::CLIENTS.key, "1".to_owned()),
+        (lab_setting::COMMANDS.key, "0".to_owned()),
+        (lab_setting::INTERVAL_US.key, interval_us.to_string()),
+        (lab_setting::PATIENCE_US.key, (interval_us - 1).to_string()),
+        (engine::LATENCY_US.key, format!("{latency_us}-{latency_us}")),
+        (engine::DISK_US.key, format!("{disk_us}-{disk_us}")),
     ];
     let phase_us = KeyedRandom::new(seed, "phase", 0, 0).in_range(&(0..interval_us));
     let tokens = ["transfer", "n2", "n3", "10"].map(str::to_owned).to_vec();
@@ -102,7 +103,7 @@ const MAX_INTERVAL_US: u64 = 10_000_000;
 const CRASHES_PER_TRIAL: u64 = 10;
 
 fn interval_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let (cost_us, mtbf_us) = (settings.number("cost_us"), settings.number("mtbf_us"));
+    let (cost_us, mtbf_us) = (settings.number(setting::COST_US), settings.number(setting::MTBF_US));
     // Compare Young's optimal interval with shorter and longer ones.
     let best_us = (2 * cost_us * mtbf_us).isqrt();
     let intervals = [best_us / 4, best_us / 2, best_us, best_us * 2, best_us * 4];
@@ -127,11 +128,11 @@ fn interval_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 fn wasted_fraction(seed: u64, interval_us: u64, cost_us: u64, mtbf_us: u64) -> Sample {
     let disk_us = cost_us / 2;
     let overrides = vec![
-        ("clients", "0".to_owned()),
-        ("interval_us", interval_us.to_string()),
-        ("patience_us", (interval_us - 1).to_string()),
-        ("latency_us", "0-0".to_owned()),
-        ("disk_us", format!("{disk_us}-{disk_us}")),
+        (lab_setting::CLIENTS.key, "0".to_owned()),
+        (lab_setting::INTERVAL_US.key, interval_us.to_string()),
+        (lab_setting::PATIENCE_US.key, (interval_us - 1).to_string()),
+        (engine::LATENCY_US.key, "0-0".to_owned()),
+        (engine::DISK_US.key, format!("{disk_us}-{disk_us}")),
     ];
     let (n2, until_us) = (NodeId::server(2), CRASHES_PER_TRIAL * mtbf_us);
     let (mut crashes, mut at_us) = (Vec::new(), WARM_UP_US);

@@ -7,8 +7,8 @@ use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{
     Assumptions, ClusterSpec, ConservedQuantity, Correctness, SettingConstraint, Variant,
@@ -16,7 +16,7 @@ use faultscope_framework::lab::{
 use faultscope_protocol::recovery::{Bank, CheckpointMethod, Order, Params, Rule};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, setting, variant};
+use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{Node, World, appearance, properties, state};
 
 /// The model of the rollback recovery protocol.
@@ -32,9 +32,9 @@ const ASSUMPTIONS: Assumptions = Assumptions {
 const TIMING_CONSTRAINT: SettingConstraint = SettingConstraint {
     description: strings::TIMING,
     holds: |settings| {
-        let timeout_us = settings.number("patience_us");
+        let timeout_us = settings.number(setting::PATIENCE_US);
         timeout_us >= settings.round_trip_us().saturating_mul(2)
-            && settings.number("interval_us") > timeout_us
+            && settings.number(setting::INTERVAL_US) > timeout_us
     },
 };
 
@@ -47,28 +47,28 @@ pub(super) const DOMINO_RUN: &str = "recovery:independent;r1;s1;@1500000crash.n1
 pub(super) const ORPHAN_RUN: &str = "recovery:half-restored;r1;s2;@1270000crash.n1;@1370000restart.n1";
 
 pub(super) const COORDINATED: VariantRow<BankModel> =
-    VariantRow { info: &variant::COORDINATED.correct(ASSUMPTIONS, CLAIMS), preset: "", model: BankModel };
+    VariantRow { info: &variant::COORDINATED.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: BankModel };
 
 pub(super) const ALL: &[&dyn Variant] = &[
     &COORDINATED,
     &VariantRow {
         info: &variant::CHANDY_LAMPORT.correct(ASSUMPTIONS, CLAIMS),
-        preset: "method=markers",
+        preset: &[(setting::METHOD.key, setting::Method::Markers.id())],
         model: BankModel,
     },
     &VariantRow {
         info: &variant::MESSAGE_LOG.correct(ASSUMPTIONS, CLAIMS),
-        preset: "method=log",
+        preset: &[(setting::METHOD.key, setting::Method::Log.id())],
         model: BankModel,
     },
     &VariantRow {
         info: &variant::INDEPENDENT.naive(DOMINO_RUN, ASSUMPTIONS, CLAIMS),
-        preset: "without=together",
+        preset: &[(DISABLED_RULES_KEY, "together")],
         model: BankModel,
     },
     &VariantRow {
         info: &variant::HALF_RESTORED.naive(ORPHAN_RUN, ASSUMPTIONS, CLAIMS),
-        preset: "without=undo-orphans",
+        preset: &[(DISABLED_RULES_KEY, "undo-orphans")],
         model: BankModel,
     },
 ];
@@ -89,7 +89,7 @@ const COMMANDS: &[CommandSchema] = &[
 fn parse_command(tokens: &[&str]) -> Result<Order, ParseCommandError> {
     let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
     Ok(match parsed.name {
-        "transfer" => {
+        command_name::TRANSFER => {
             Order::Transfer { from: parsed.node(0), to: parsed.node(1), amount: parsed.number(2) as u32 }
         }
         _ => Order::Withdraw { from: parsed.node(0), amount: parsed.number(1) as u32 },
@@ -131,30 +131,36 @@ impl LabModel for BankModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Bank> {
-        let branches = settings.number("branches") as u16;
+        let branches = settings.number(setting::BRANCHES) as u16;
         let params = Params {
             without: settings.disabled_rule_mask(),
-            method: match settings.choice("method") {
-                "markers" => CheckpointMethod::Markers,
-                "log" => CheckpointMethod::Log,
+            method: match settings.choice(setting::METHOD) {
+                setting::Method::Markers => CheckpointMethod::Markers,
+                setting::Method::Log => CheckpointMethod::Log,
                 _ => CheckpointMethod::TwoPhase,
             },
             branches,
-            interval_us: settings.number("interval_us"),
-            timeout_us: settings.number("patience_us"),
+            interval_us: settings.number(setting::INTERVAL_US),
+            timeout_us: settings.number(setting::PATIENCE_US),
         };
         let machine = TypedFactory {
             params: Arc::new(params),
-            workload: Some(settings.workload(5_000..15_000, settings.number("commands"), next_command)),
+            workload: Some(settings.workload(
+                5_000..15_000,
+                setting::THINK_US,
+                settings.number(setting::COMMANDS),
+                next_command,
+            )),
             parse_command,
         };
-        ClusterSpec::new(&[(branches, 0)], settings.number("clients") as u16, machine)
+        ClusterSpec::new(&[(branches, 0)], settings.number(setting::CLIENTS) as u16, machine)
     }
 
     /// Allows an interval to retry a lost order, another for its response, and time for a rollback in
     /// between.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let wait_us = settings.number("interval_us").saturating_add(settings.number("patience_us"));
+        let wait_us =
+            settings.number(setting::INTERVAL_US).saturating_add(settings.number(setting::PATIENCE_US));
         wait_us.saturating_mul(8)
     }
 

@@ -8,12 +8,13 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_protocol::replication::Reply;
 use faultscope_sim::Run;
 
 use super::Step;
 use super::state::{self, as_server};
+use super::strings::setting as lab_setting;
 use super::variants::ASYNC;
 
 mod words {
@@ -44,7 +45,7 @@ pub(super) static REPLICA_LAG: Experiment = experiment::REPLICA_LAG.build(
     5,
     || vec![setting::APPLY_US.micros(100_000)],
     |settings: &Settings| {
-        let apply_us = settings.number("apply_us");
+        let apply_us = settings.number(setting::APPLY_US);
         let mut series: Vec<Series> = [15, 30, 60].map(|seconds| lag_series(apply_us, seconds)).into();
         series.push(latency_ratio_series(apply_us, 60));
         Ok(series)
@@ -52,9 +53,13 @@ pub(super) static REPLICA_LAG: Experiment = experiment::REPLICA_LAG.build(
 );
 
 fn lag_run(apply_us: u64, seed: u64) -> Run {
-    let mut set = overrides(&[("clients", "1"), ("latency_us", "1000-1000"), ("disk_us", "0-0")]);
-    set.push(("think_us", format!("{0}-{0}", PERIOD_US - 2_000)));
-    set.push(("apply_us", apply_us.to_string()));
+    let mut set = overrides(&[
+        (lab_setting::CLIENTS.key, "1"),
+        (engine::LATENCY_US.key, "1000-1000"),
+        (engine::DISK_US.key, "0-0"),
+    ]);
+    set.push((lab_setting::THINK_US.key, format!("{0}-{0}", PERIOD_US - 2_000)));
+    set.push((lab_setting::APPLY_US.key, apply_us.to_string()));
     trial_run(&ASYNC, &set, seed, Vec::new())
 }
 

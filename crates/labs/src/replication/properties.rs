@@ -8,11 +8,12 @@ use faultscope_protocol::replication::{Log, Message, Record, Reply, SERVER, Serv
 use faultscope_sim::{Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{self, as_server, record_label};
+use super::strings::setting;
 use super::{Node, Step, World};
 
 /// Returns the lab's properties.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
-    let timeout_us = settings.number("pull_us") * 2 + settings.number("resend_us") * 5;
+    let timeout_us = settings.number(setting::PULL_US) * 2 + settings.number(setting::RESEND_US) * 5;
     let lag = LagMonitor { timeout_us, targets: VecMap::new() };
     vec![
         Property::new(

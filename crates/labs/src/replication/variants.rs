@@ -8,8 +8,8 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::replication::{
@@ -17,7 +17,7 @@ use faultscope_protocol::replication::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
-use super::strings::{self, argument, command, setting, variant};
+use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{Node, World, appearance, properties, state};
 
 pub(super) struct ReplicationModel;
@@ -33,24 +33,25 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::OVERLAP,
         holds: |settings| {
-            let standbys = settings.number("standbys");
-            let confirmed = settings.number("wait_for").min(settings.number("named")).min(standbys);
-            confirmed + settings.number("ask").min(standbys) > standbys
+            let standbys = settings.number(setting::STANDBYS);
+            let confirmed =
+                settings.number(setting::WAIT_FOR).min(settings.number(setting::NAMED)).min(standbys);
+            confirmed + settings.number(setting::ASK).min(standbys) > standbys
         },
     },
     SettingConstraint {
         description: strings::ON_DISK,
-        holds: |settings| settings.choice("confirm") != "written",
+        holds: |settings| settings.choice(setting::CONFIRM) != setting::Confirm::Written,
     },
     SettingConstraint {
         description: strings::TIMING,
         holds: |settings| {
-            settings.number("detect_us") > settings.number("ping_us") + settings.round_trip_us()
+            settings.number(setting::DETECT_US) > settings.number(setting::PING_US) + settings.round_trip_us()
         },
     },
     SettingConstraint {
         description: strings::STREAMED,
-        holds: |settings| settings.choice("copying") == "stream",
+        holds: |settings| settings.choice(setting::COPYING) == setting::Copying::Stream,
     },
 ];
 
@@ -74,21 +75,21 @@ pub(super) const FALSE_SUSPICION: &str = "replication:pull-copy;r1;s1;clients=1;
 /// One standby confirms each write, and a failover consults all of them.
 pub(super) static QUORUM_ACK: VariantRow<ReplicationModel> = VariantRow {
     info: &variant::QUORUM_ACK.correct(ASSUMPTIONS, CLAIMS),
-    preset: "",
+    preset: &[],
     model: ReplicationModel,
 };
 
 /// Writes are acknowledged without confirmation.
 pub(super) static ASYNC: VariantRow<ReplicationModel> = VariantRow {
     info: &variant::ASYNC.naive(LOST_WRITE, ASSUMPTIONS, &["acknowledged-survive"]),
-    preset: "wait_for=0",
+    preset: &[(setting::WAIT_FOR.key, "0")],
     model: ReplicationModel,
 };
 
 /// One standby confirms each write, unless the primary times out.
 pub(super) static SEMI_SYNC: VariantRow<ReplicationModel> = VariantRow {
     info: &variant::SEMI_SYNC.naive(DEGRADED, ASSUMPTIONS, &["acknowledged-survive"]),
-    preset: "standbys=1;ask=1;without=keep-waiting",
+    preset: &[(setting::STANDBYS.key, "1"), (setting::ASK.key, "1"), (DISABLED_RULES_KEY, "keep-waiting")],
     model: ReplicationModel,
 };
 
@@ -99,7 +100,7 @@ pub(super) static NO_FENCING: VariantRow<ReplicationModel> = VariantRow {
         ASSUMPTIONS,
         &["one-writer", "acknowledged-survive", "log-prefix"],
     ),
-    preset: "wait_for=0;without=fence",
+    preset: &[(setting::WAIT_FOR.key, "0"), (DISABLED_RULES_KEY, "fence")],
     model: ReplicationModel,
 };
 
@@ -108,7 +109,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &QUORUM_ACK,
     &VariantRow {
         info: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS),
-        preset: "wait_for=4;ask=1",
+        preset: &[(setting::WAIT_FOR.key, "4"), (setting::ASK.key, "1")],
         model: ReplicationModel,
     },
     &ASYNC,
@@ -116,7 +117,11 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &NO_FENCING,
     &VariantRow {
         info: &variant::PULL_COPY.naive(FALSE_SUSPICION, ASSUMPTIONS, &["caught-up", "acknowledged-survive"]),
-        preset: "wait_for=0;copying=pull;without=pull-again",
+        preset: &[
+            (setting::WAIT_FOR.key, "0"),
+            (setting::COPYING.key, setting::Copying::Pull.id()),
+            (DISABLED_RULES_KEY, "pull-again"),
+        ],
         model: ReplicationModel,
     },
 ];
@@ -135,9 +140,9 @@ const COMMANDS: &[CommandSchema] = &[
 fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
     let parsed = ParsedCommand::parse(COMMANDS, args)?;
     Ok(match parsed.name {
-        "write" => Command::Write,
-        "read" => Command::Read { at: parsed.node(0) },
-        "cancel" => Command::Cancel,
+        command_name::WRITE => Command::Write,
+        command_name::READ => Command::Read { at: parsed.node(0) },
+        command_name::CANCEL => Command::Cancel,
         _ => Command::Handover,
     })
 }
@@ -191,16 +196,26 @@ impl LabModel for ReplicationModel {
         let servers = params.standbys + 1;
         let machine = TypedFactory {
             params: Arc::new(params),
-            workload: Some(settings.workload(20_000..60_000, settings.number("operations"), next_command)),
+            workload: Some(settings.workload(
+                20_000..60_000,
+                setting::THINK_US,
+                settings.number(setting::OPERATIONS),
+                next_command,
+            )),
             parse_command,
         };
-        ClusterSpec::new(&[(servers, SERVER), (1, MANAGER)], settings.number("clients") as u16, machine)
+        ClusterSpec::new(
+            &[(servers, SERVER), (1, MANAGER)],
+            settings.number(setting::CLIENTS) as u16,
+            machine,
+        )
     }
 
     /// Allows time for a failover and for clients to find the new primary.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let failover_us = settings.number("detect_us") + settings.number("client_retry_us") * 5;
-        (failover_us + settings.number("resend_us") * 5).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        let failover_us = settings.number(setting::DETECT_US) + settings.number(setting::CLIENT_RETRY_US) * 5;
+        (failover_us + settings.number(setting::RESEND_US) * 5)
+            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
@@ -255,28 +270,28 @@ impl LabModel for ReplicationModel {
 fn params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        standbys: settings.number("standbys") as u16,
-        wait_for: settings.number("wait_for") as u16,
-        sync_candidates: settings.number("named") as u16,
-        confirm: match settings.choice("confirm") {
-            "written" => ConfirmLevel::Written,
-            "applied" => ConfirmLevel::Applied,
+        standbys: settings.number(setting::STANDBYS) as u16,
+        wait_for: settings.number(setting::WAIT_FOR) as u16,
+        sync_candidates: settings.number(setting::NAMED) as u16,
+        confirm: match settings.choice(setting::CONFIRM) {
+            setting::Confirm::Written => ConfirmLevel::Written,
+            setting::Confirm::Applied => ConfirmLevel::Applied,
             _ => ConfirmLevel::Flushed,
         },
-        ask: settings.number("ask") as u16,
-        mode: if settings.choice("copying") == "pull" {
+        ask: settings.number(setting::ASK) as u16,
+        mode: if settings.choice(setting::COPYING) == setting::Copying::Pull {
             ReplicationMode::Pull
         } else {
             ReplicationMode::Stream
         },
-        apply_us: settings.number("apply_us"),
-        busy_one_in: settings.number("busy_one_in") as u32,
-        degrade_us: settings.number("degrade_us"),
-        resend_us: settings.number("resend_us"),
-        pull_us: settings.number("pull_us"),
-        ping_us: settings.number("ping_us"),
-        detect_us: settings.number("detect_us"),
-        demote_us: settings.number("demote_us"),
-        client_retry_us: settings.number("client_retry_us"),
+        apply_us: settings.number(setting::APPLY_US),
+        busy_one_in: settings.number(setting::BUSY_ONE_IN) as u32,
+        degrade_us: settings.number(setting::DEGRADE_US),
+        resend_us: settings.number(setting::RESEND_US),
+        pull_us: settings.number(setting::PULL_US),
+        ping_us: settings.number(setting::PING_US),
+        detect_us: settings.number(setting::DETECT_US),
+        demote_us: settings.number(setting::DEMOTE_US),
+        client_retry_us: settings.number(setting::CLIENT_RETRY_US),
     }
 }

@@ -29,7 +29,7 @@ fn nodes_setting(default: u64) -> Setting {
 }
 
 fn balance_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let nodes = settings.number("nodes");
+    let nodes = settings.number(setting::NODES);
     let series = |virtual_nodes: u32| {
         let (n, v) = (nodes as f64, f64::from(virtual_nodes));
         let reference = ReferenceValue { value: ((n - 1.0) / (n * v + 1.0)).sqrt(), source: words::FORMULA };
@@ -65,7 +65,7 @@ pub(super) static LOOKUP: Experiment =
     experiment::RING_LOOKUP.build(200, || vec![nodes_setting(16)], lookup_series);
 
 fn lookup_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let nodes = settings.number("nodes");
+    let nodes = settings.number(setting::NODES);
     let series = |virtual_nodes: u32| {
         let points = nodes * u64::from(virtual_nodes);
         // A binary search plus one final comparison.
@@ -96,7 +96,7 @@ pub(super) static MOVEMENT: Experiment = experiment::RING_MOVEMENT.build(
 );
 
 fn movement_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let (nodes, keys) = (settings.number("nodes"), settings.number("keys"));
+    let (nodes, keys) = (settings.number(setting::NODES), settings.number(setting::KEYS));
     let series = |algorithm: Algorithm| {
         let value = expected_moved_fraction(algorithm, nodes, keys);
         let reference = ReferenceValue { value, source: words::FORMULA };
@@ -159,8 +159,8 @@ mod tests {
     fn formulas_hold_at_arbitrary_settings() {
         for (nodes, keys) in [(2, 10), (3, 100), (8, 700), (13, 77), (40, 333)] {
             let mut settings = Settings::defaults(&(MOVEMENT.settings)());
-            settings.set("nodes", SettingValue::Number(nodes));
-            settings.set("keys", SettingValue::Number(keys));
+            settings.set(setting::NODES.key, SettingValue::Number(nodes));
+            settings.set(setting::KEYS.key, SettingValue::Number(keys));
             for series in movement_series(&settings).unwrap() {
                 let (mean, error) = mean_and_error(&series, 60);
                 let deviation = (mean - reference_value(&series)).abs();

@@ -9,15 +9,15 @@ use faultscope_framework::lab::experiment::ProductPreset;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
 use faultscope_protocol::ring::placement::{Algorithm, Placement, Proxy, Scheme};
 use faultscope_protocol::ring::{Command, Params, Ring, Rule};
 use faultscope_sim::{ClientWorkload, FaultKind, MakeCommand, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, setting, variant};
+use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{Node, World, appearance, dial, newest_view, properties, state};
 
 /// The role of every storage node except the first, which is the coordinator.
@@ -57,26 +57,27 @@ const VIOLATED_CLAIMS: &[&str] = &["one-owner", "only-what-must", "no-miss"];
 const SERVER_REMOVED: &str = "ring:by-position;r1;s1;join_after_us=0;leave_after_us=0;@200000do.n2.leave";
 
 /// Schedules the leave before the join, after which the leaving server would no longer be last.
-const LAST_LEAVES_FIRST: &str = "join_after_us=4000000;leave_after_us=400000";
+const LAST_LEAVES_FIRST: &[(&str, &str)] =
+    &[(setting::JOIN_AFTER_US.key, "4000000"), (setting::LEAVE_AFTER_US.key, "400000")];
 
 /// A ring that identifies servers by name.
 pub(super) static RING: VariantRow<RingModel> = VariantRow {
     info: &variant::RING.correct(ASSUMPTIONS, CLAIMS),
-    preset: "",
+    preset: &[],
     model: RingModel { algorithm: Algorithm::Ring },
 };
 
 /// A ring that identifies servers by list position.
 pub(super) static BY_POSITION: VariantRow<RingModel> = VariantRow {
     info: &variant::BY_POSITION.naive(SERVER_REMOVED, ASSUMPTIONS, VIOLATED_CLAIMS),
-    preset: "",
+    preset: &[],
     model: RingModel { algorithm: Algorithm::ByPosition },
 };
 
 /// A ring whose unmixed hash clusters keys.
 pub(super) static UNMIXED: VariantRow<RingModel> = VariantRow {
     info: &variant::UNMIXED.naive("ring:unmixed;r1;s1", ASSUMPTIONS, &["within-bound"]),
-    preset: "bound_percent=200",
+    preset: &[(setting::BOUND_PERCENT.key, "200")],
     model: RingModel { algorithm: Algorithm::Unmixed },
 };
 
@@ -85,7 +86,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &RING,
     &VariantRow {
         info: &variant::KETAMA.correct(ASSUMPTIONS, CLAIMS),
-        preset: "",
+        preset: &[],
         model: RingModel { algorithm: Algorithm::Ketama },
     },
     &VariantRow {
@@ -95,39 +96,39 @@ pub(super) static ALL: &[&dyn Variant] = &[
     },
     &VariantRow {
         info: &variant::RENDEZVOUS.correct(ASSUMPTIONS, CLAIMS),
-        preset: "",
+        preset: &[],
         model: RingModel { algorithm: Algorithm::Rendezvous },
     },
     &VariantRow {
         info: &variant::BOUNDED_LOAD.correct(ASSUMPTIONS, BOUNDED_CLAIMS),
-        preset: "replication_factor=1",
+        preset: &[(setting::REPLICATION_FACTOR.key, "1")],
         model: RingModel { algorithm: Algorithm::BoundedLoad },
     },
     &VariantRow {
         info: &variant::SLOTS.correct(ASSUMPTIONS, CLAIMS),
-        preset: "",
+        preset: &[],
         model: RingModel { algorithm: Algorithm::Slots },
     },
     &VariantRow {
         info: &variant::MOD_N.naive("ring:mod-n;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
-        preset: "",
+        preset: &[],
         model: RingModel { algorithm: Algorithm::ModN },
     },
     &VariantRow {
         info: &variant::MOD_360.naive("ring:mod-360;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
-        preset: "",
+        preset: &[],
         model: RingModel { algorithm: Algorithm::Mod360 },
     },
     &VariantRow {
         info: &variant::OFF_BY_RING.naive("ring:off-by-ring;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
-        preset: "",
+        preset: &[],
         model: RingModel { algorithm: Algorithm::OffByRing },
     },
     &BY_POSITION,
     &UNMIXED,
     &VariantRow {
         info: &variant::NEXT_POINTS.naive("ring:next-points;r1;s1", ASSUMPTIONS, &["distinct-replicas"]),
-        preset: "without=distinct-nodes",
+        preset: &[(DISABLED_RULES_KEY, "distinct-nodes")],
         model: RingModel { algorithm: Algorithm::Ring },
     },
 ];
@@ -150,10 +151,10 @@ const COMMANDS: &[CommandSchema] = &[
 fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
     let parsed = ParsedCommand::parse(COMMANDS, args)?;
     Ok(match parsed.name {
-        "join" => Command::Join,
-        "leave" => Command::Leave,
-        "remove" => Command::Remove { node: parsed.node(0) },
-        "get" => Command::Get { key: parsed.number(0) as u32 },
+        command_name::JOIN => Command::Join,
+        command_name::LEAVE => Command::Leave,
+        command_name::REMOVE => Command::Remove { node: parsed.node(0) },
+        command_name::GET => Command::Get { key: parsed.number(0) as u32 },
         _ => Command::Put { key: parsed.number(0) as u32, value: parsed.number(1) },
     })
 }
@@ -193,34 +194,34 @@ impl RingModel {
 
     fn params(&self, settings: &Settings) -> Params {
         // The schema keeps every value far below 2³².
-        let get_u32 = |key: &str| settings.number(key) as u32;
         Params {
             algorithm: self.algorithm,
             virtual_nodes: if self.algorithm.has_virtual_nodes() {
-                get_u32("virtual_nodes")
+                settings.number(setting::VIRTUAL_NODES) as u32
             } else {
                 Params::default().virtual_nodes
             },
-            hashed_keys: self.algorithm == Algorithm::ModN && settings.choice("keys_are") == "hashed",
+            hashed_keys: self.algorithm == Algorithm::ModN
+                && settings.choice(setting::KEYS_ARE) == setting::KeysAre::Hashed,
             bound_percent: if self.has_bound() {
-                get_u32("bound_percent")
+                settings.number(setting::BOUND_PERCENT) as u32
             } else {
                 Params::default().bound_percent
             },
             proxy: if self.algorithm.supports_proxy() {
-                let name = settings.choice("proxy");
+                let name = settings.choice(setting::PROXY).id();
                 Proxy::ALL.into_iter().find(|proxy| proxy.name() == name).unwrap_or_default()
             } else {
                 Proxy::None
             },
-            replication_factor: get_u32("replication_factor"),
-            keys: get_u32("keys"),
-            batch_keys: get_u32("batch_keys"),
-            retry_us: settings.number("retry_us"),
+            replication_factor: settings.number(setting::REPLICATION_FACTOR) as u32,
+            keys: settings.number(setting::KEYS) as u32,
+            batch_keys: settings.number(setting::BATCH_KEYS) as u32,
+            retry_us: settings.number(setting::RETRY_US),
             tries: Params::default().tries,
-            members: get_u32("nodes"),
-            join_after_us: settings.number("join_after_us"),
-            leave_after_us: settings.number("leave_after_us"),
+            members: settings.number(setting::NODES) as u32,
+            join_after_us: settings.number(setting::JOIN_AFTER_US),
+            leave_after_us: settings.number(setting::LEAVE_AFTER_US),
             without: settings.disabled_rule_mask(),
             ..Params::default()
         }
@@ -247,7 +248,7 @@ impl LabModel for RingModel {
             settings
                 .push(setting::BOUND_PERCENT.number(101..=400, u64::from(Params::default().bound_percent)));
         }
-        settings.push(setting::REPLICATION_FACTOR.number(1..=3, 2).at_most("nodes"));
+        settings.push(setting::REPLICATION_FACTOR.number(1..=3, 2).at_most(setting::NODES));
         settings.push(setting::KEYS.number(100..=10_000, 2_000));
         if self.algorithm == Algorithm::ModN {
             settings.push(setting::KEYS_ARE.choice());
@@ -268,19 +269,25 @@ impl LabModel for RingModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Ring> {
         let params = self.params(settings);
         let spares = u16::from(params.join_after_us > 0);
-        let roles = [(1, COORDINATOR), (settings.number("nodes") as u16 + spares - 1, STORE)];
-        let load = if settings.choice("reads") == "hot" { hot_key_workload() } else { default_workload() };
+        let roles = [(1, COORDINATOR), (settings.number(setting::NODES) as u16 + spares - 1, STORE)];
+        let load = if settings.choice(setting::READS) == setting::Reads::Hot {
+            hot_key_workload()
+        } else {
+            default_workload()
+        };
         let machine = TypedFactory { params: Arc::new(params), workload: Some(load), parse_command };
-        let cluster = ClusterSpec::new(&roles, settings.number("clients") as u16, machine);
+        let cluster = ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, machine);
         ClusterSpec { max_servers: MAX_SERVERS, writeback_delay_us: 0, ..cluster }
     }
 
     /// Allows time for the scheduled changes, which are not faults, and for migration at one batch per round
     /// trip. The largest share is assumed to be twice the mean.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let copies = settings.number("keys") * settings.number("replication_factor");
-        let batches = 2 * copies / (settings.number("nodes") * settings.number("batch_keys")) + 1;
-        let changes_us = settings.number("join_after_us").max(settings.number("leave_after_us"));
+        let copies = settings.number(setting::KEYS) * settings.number(setting::REPLICATION_FACTOR);
+        let batches =
+            2 * copies / (settings.number(setting::NODES) * settings.number(setting::BATCH_KEYS)) + 1;
+        let changes_us =
+            settings.number(setting::JOIN_AFTER_US).max(settings.number(setting::LEAVE_AFTER_US));
         changes_us + batches * settings.round_trip_us()
     }
 

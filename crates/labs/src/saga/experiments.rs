@@ -5,8 +5,10 @@ use faultscope_framework::lab::builder::{after_boots, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
 };
+use faultscope_framework::lab::schema::engine;
 use faultscope_sim::{Action, StepKind};
 
+use super::strings::setting as lab_setting;
 use super::variants;
 
 mod words {
@@ -22,7 +24,7 @@ pub(super) static LATENCY: Experiment = experiment::SAGA_LATENCY.build(
     2,
     || vec![setting::SELLERS.number(1..=4, 2)],
     |settings| {
-        let sellers = settings.number("sellers");
+        let sellers = settings.number(setting::SELLERS);
         let services = sellers + 1;
         let variants =
             [("orchestrated", 2 * services + 2), ("choreographed", services + 3), ("tcc", 6), ("outbox", 4)];
@@ -41,11 +43,11 @@ fn latency_series(sellers: u64, id: &'static str, delays: u64) -> Series {
             let Some(&variant) = variant else { return Sample::Discarded };
             let fixed_latency = format!("{DELAY_US}-{DELAY_US}");
             let overrides = [
-                ("sellers", sellers.to_string()),
-                ("clients", "1".to_owned()),
-                ("orders", "0".to_owned()),
-                ("latency_us", fixed_latency),
-                ("disk_us", "0-0".to_owned()),
+                (lab_setting::SELLERS.key, sellers.to_string()),
+                (lab_setting::CLIENTS.key, "1".to_owned()),
+                (lab_setting::ORDERS.key, "0".to_owned()),
+                (engine::LATENCY_US.key, fixed_latency),
+                (engine::DISK_US.key, "0-0".to_owned()),
             ];
             let book = Action::Command { node: NodeId::client(1), tokens: vec!["book".to_owned()] };
             let mut run = trial_run(variant, &overrides, seed, vec![after_boots(sellers + 3, 0, book)]);

@@ -8,8 +8,8 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{
     Assumptions, ClusterSpec, Correctness, MIN_SETTLE_TIME_US, SettingConstraint, Variant,
@@ -19,7 +19,7 @@ use faultscope_protocol::saga::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, setting, variant};
+use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{Node, World, appearance, properties, state};
 
 struct SagaModel {
@@ -52,22 +52,22 @@ const LOST_EVENT_RUN: &str = "saga:dual-write;r1;s1;@500000cut.n3;@700000heal";
 pub(super) static ALL: &[&dyn Variant] = &[
     &VariantRow {
         info: &variant::ORCHESTRATED.correct(ASSUMPTIONS, CLAIMS),
-        preset: "",
+        preset: &[],
         model: SagaModel { style: Style::Orchestrated },
     },
     &VariantRow {
         info: &variant::CHOREOGRAPHED.correct(ASSUMPTIONS, CLAIMS),
-        preset: "",
+        preset: &[],
         model: SagaModel { style: Style::Choreographed },
     },
     &VariantRow {
         info: &variant::TCC.correct(ASSUMPTIONS, TCC_CLAIMS),
-        preset: "",
+        preset: &[],
         model: SagaModel { style: Style::Tcc },
     },
     &VariantRow {
         info: &variant::OUTBOX.correct(OUTBOX_ASSUMPTIONS, CLAIMS),
-        preset: "rooms=3",
+        preset: &[(setting::ROOMS.key, "3")],
         model: SagaModel { style: Style::Outbox },
     },
     &VariantRow {
@@ -76,17 +76,17 @@ pub(super) static ALL: &[&dyn Variant] = &[
             ASSUMPTIONS,
             &["money-conserved", "all-or-nothing"],
         ),
-        preset: "without=idempotence",
+        preset: &[(DISABLED_RULES_KEY, "idempotence")],
         model: SagaModel { style: Style::Orchestrated },
     },
     &VariantRow {
         info: &variant::DUAL_WRITE.naive(LOST_EVENT_RUN, ASSUMPTIONS, &["order-ends"]),
-        preset: "without=outbox",
+        preset: &[(DISABLED_RULES_KEY, "outbox")],
         model: SagaModel { style: Style::Choreographed },
     },
     &VariantRow {
         info: &variant::SUSPENDED_TRY.naive(LATE_TRY_RUN, ASSUMPTIONS, &["no-hold-left"]),
-        preset: "without=late-try",
+        preset: &[(DISABLED_RULES_KEY, "late-try")],
         model: SagaModel { style: Style::Tcc },
     },
 ];
@@ -109,10 +109,10 @@ const COMMANDS: &[CommandSchema] = &[
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
     Ok(match parsed.name {
-        "book" => Command::Book,
-        "return" => Command::Return,
-        "read" => Command::Read,
-        "places" => Command::Places { count: parsed.number(0) as u32 },
+        command_name::BOOK => Command::Book,
+        command_name::RETURN => Command::Return,
+        command_name::READ => Command::Read,
+        command_name::PLACES => Command::Places { count: parsed.number(0) as u32 },
         _ => Command::Fail { count: parsed.number(0) as u32 },
     })
 }
@@ -158,47 +158,52 @@ impl LabModel for SagaModel {
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Saga> {
         let defaults = Params::default();
-        let sellers = settings.number("sellers") as u16;
-        let count = |key: &str| settings.number(key) as i32;
+        let sellers = settings.number(setting::SELLERS) as u16;
         let params = Params {
             style: self.style,
             without: settings.disabled_rule_mask(),
             sellers,
-            money: count("money"),
-            seats: count("seats"),
-            rooms: count("rooms"),
-            retry_us: settings.number("retry_us"),
+            money: settings.number(setting::MONEY) as i32,
+            seats: settings.number(setting::SEATS) as i32,
+            rooms: settings.number(setting::ROOMS) as i32,
+            retry_us: settings.number(setting::RETRY_US),
             try_timeout_us: match self.style {
-                Style::Tcc => settings.number("try_timeout_us"),
+                Style::Tcc => settings.number(setting::TRY_TIMEOUT_US),
                 _ => defaults.try_timeout_us,
             },
         };
         let factory = TypedFactory {
             params: Arc::new(params),
-            workload: Some(settings.workload(5_000..25_000, settings.number("orders"), next_command)),
+            workload: Some(settings.workload(
+                5_000..25_000,
+                setting::THINK_US,
+                settings.number(setting::ORDERS),
+                next_command,
+            )),
             parse_command,
         };
         let roles = [(1, ORDERS), (1, PAYMENT), (sellers, SELLER)];
-        ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
+        ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, factory)
     }
 
     /// Allows for a rollback, which visits every service twice, with a retry at each step.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let steps = 2 * (settings.number("sellers") + 2);
-        (2 * steps * (settings.number("retry_us") + settings.round_trip_us())).max(MIN_SETTLE_TIME_US)
+        let steps = 2 * (settings.number(setting::SELLERS) + 2);
+        (2 * steps * (settings.number(setting::RETRY_US) + settings.round_trip_us())).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         match self.style {
             Style::Tcc => &[SettingConstraint {
                 description: strings::LONG_TRY_TIMEOUT,
-                holds: |settings| settings.number("try_timeout_us") > settings.round_trip_us(),
+                holds: |settings| settings.number(setting::TRY_TIMEOUT_US) > settings.round_trip_us(),
             }],
             Style::Outbox => &[SettingConstraint {
                 description: strings::ENOUGH_PLACES,
                 holds: |settings| {
-                    let trips = settings.number("money") / price(settings.number("sellers") as u16) as u64;
-                    settings.number("seats") >= trips && settings.number("rooms") >= trips
+                    let trips = settings.number(setting::MONEY)
+                        / price(settings.number(setting::SELLERS) as u16) as u64;
+                    settings.number(setting::SEATS) >= trips && settings.number(setting::ROOMS) >= trips
                 },
             }],
             Style::Orchestrated | Style::Choreographed => &[],

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::{ArgumentKind, Setting, SettingKind, Settings};
+use faultscope_framework::lab::schema::{ArgumentKind, Setting, SettingKind, SettingValue, Settings};
 use faultscope_framework::lab::{Lab, Variant, properties};
 use faultscope_labs::LABS;
 use faultscope_sim::{ParseCommandError, Payload, Status, StepKind};
@@ -157,7 +157,12 @@ fn setting_above_its_limit_is_rejected() {
             assert!(message.contains(setting.key) && message.contains(&limited), "{context}: {message}");
             let session =
                 faultscope_labs::open(&format!("{context};{limited}")).expect("the run spec should open");
-            assert!(session.settings().number(setting.key) <= min_limit, "{context}: {}", setting.key);
+            let value = session.settings().get(setting.key);
+            assert!(
+                matches!(value, Some(SettingValue::Number(value)) if value <= min_limit),
+                "{context}: {}",
+                setting.key
+            );
             count += 1;
         }
     }

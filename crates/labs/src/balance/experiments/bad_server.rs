@@ -5,13 +5,14 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_protocol::balance::Message;
 use faultscope_sim::{Action, KeyedRandom, Run};
 
 use super::products::{FLAPPING, HAPROXY, HAPROXY_LEASTCONN, NGINX_LEAST_CONN, run_from_preset};
 use super::{at, command, crash, experiment, mean_with_reference, request_counts, set_load, setting, words};
 use crate::balance::Step;
+use crate::balance::strings::setting as lab_setting;
 
 /// Measures the fraction of requests that fail because of one server.
 pub(in crate::balance) static BAD_SERVER: Experiment =
@@ -24,7 +25,7 @@ const FAILURE_MS: u64 = 1;
 const UPTIME_FRACTION: f64 = 0.23;
 
 fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let latency_ms = settings.number("way");
+    let latency_ms = settings.number(setting::WAY);
     let series = |name: &str, formula, measured, source, trial: Box<dyn Fn(u64) -> Sample + Send + Sync>| {
         let mut statistics = mean_with_reference(formula, words::FORMULA);
         statistics.push(ReportedStatistic::with_reference(Statistic::MEDIAN, measured, source));
@@ -67,11 +68,11 @@ fn fail_fast_trial(seed: u64, product: ProductPreset, latency_ms: u64) -> Sample
     let latency_us = format!("{}-{}", latency_ms * 500, latency_ms * 1_500);
     // Use generous timeouts so that high latency is not mistaken for a fault.
     let overrides = [
-        ("service_us", "100000"),
-        ("latency_us", latency_us.as_str()),
-        ("check_timeout_us", "1000000"),
-        ("connect_timeout_us", "1000000"),
-        ("server_timeout_us", "1000000"),
+        (lab_setting::SERVICE_US.key, "100000"),
+        (engine::LATENCY_US.key, latency_us.as_str()),
+        (lab_setting::CHECK_TIMEOUT_US.key, "1000000"),
+        (lab_setting::CONNECT_TIMEOUT_US.key, "1000000"),
+        (lab_setting::SERVER_TIMEOUT_US.key, "1000000"),
     ];
     let actions =
         vec![at(50_000, command(NodeId::server(3), "answer errors")), at(100_000, set_load("users", 30))];
@@ -91,7 +92,7 @@ const FLAP_PERIOD_US: u64 = PASSED_CHECK_US + 2 * MISSED_CHECK_US;
 pub(super) fn flapping_run(seed: u64, fall: u64, until_us: u64) -> (Run, u64) {
     let flapper = NodeId::server(3);
     let fall = fall.to_string();
-    let new_run = |actions| run_from_preset(FLAPPING, &[("fall", &fall)], seed, actions);
+    let new_run = |actions| run_from_preset(FLAPPING, &[(lab_setting::FALL.key, &fall)], seed, actions);
     let mut first_us = None;
     new_run(Vec::new()).play_with_observer(PASSED_CHECK_US, u64::MAX, |_, step| {
         let is_check = |body: &Message| matches!(body, Message::Check { .. });

@@ -13,6 +13,7 @@ use super::bad_server::flapping_run;
 use super::products::{HAPROXY, HTTP_CHECK, TCP_CHECK, run_from_preset};
 use super::{at, command, crash, experiment, mean_with_reference, set_load, setting, words};
 use crate::balance::Step;
+use crate::balance::strings::setting as lab_setting;
 
 /// Measures the time until a faulty server is marked down.
 pub(in crate::balance) static DETECTION: Experiment =
@@ -27,7 +28,7 @@ const OBSERVATION_LIMIT_US: u64 = 150_000_000;
 const BACKLOG: f64 = 128.0;
 
 fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let fall = settings.number("fall");
+    let fall = settings.number(setting::FALL);
     let series = |name: &str,
                   formula_s: Option<f64>,
                   measured_s: Option<f64>,
@@ -105,7 +106,10 @@ fn trial(
 ) -> Sample {
     let fault_us = FAULT_US + KeyedRandom::new(seed, "fault", 0, 0).in_range(&(0..2_000_000));
     let actions = extra_actions.into_iter().chain([at(fault_us, fault)]).collect();
-    detection_time(run_from_preset(product, &[("fall", &fall.to_string())], seed, actions), fault_us)
+    detection_time(
+        run_from_preset(product, &[(lab_setting::FALL.key, &fall.to_string())], seed, actions),
+        fault_us,
+    )
 }
 
 fn crash_trial(seed: u64, fall: u64) -> Sample {
@@ -115,7 +119,12 @@ fn crash_trial(seed: u64, fall: u64) -> Sample {
 /// Measures detection of a server that crashed before its first check.
 fn never_seen_trial(seed: u64, fall: u64) -> Sample {
     detection_time(
-        run_from_preset(HAPROXY, &[("fall", &fall.to_string())], seed, vec![at(1_000, crash(3))]),
+        run_from_preset(
+            HAPROXY,
+            &[(lab_setting::FALL.key, &fall.to_string())],
+            seed,
+            vec![at(1_000, crash(3))],
+        ),
         0,
     )
 }

@@ -12,6 +12,7 @@ use faultscope_sim::{Action, KeyedRandom};
 use super::products::{HAPROXY, HAPROXY_LEASTCONN, SLOWSTART, run_from_preset};
 use super::{at, crash, experiment, mean_with_reference, set_load, setting, words};
 use crate::balance::Step;
+use crate::balance::strings::setting as lab_setting;
 
 /// Measures the longest streak of requests to a recovered server, with a service time of two seconds.
 pub(in crate::balance) static NEWCOMER: Experiment =
@@ -20,7 +21,7 @@ pub(in crate::balance) static NEWCOMER: Experiment =
 const SERVICE_S: f64 = 2.0;
 
 fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let rate = settings.number("rate");
+    let rate = settings.number(setting::RATE);
     let measured = |value: f64| {
         (rate == 50).then(|| ReportedStatistic::with_reference(Statistic::MEDIAN, value, words::HAPROXY))
     };
@@ -53,7 +54,8 @@ fn longest_streak(seed: u64, product: ProductPreset, rate: u64) -> Sample {
         at(100_000, set_load("rate", rate)),
         at(restart_us, Action::Restart(newcomer)),
     ];
-    let overrides = [("service_us", "2000000"), ("server_timeout_us", "10000000")];
+    let overrides =
+        [(lab_setting::SERVICE_US.key, "2000000"), (lab_setting::SERVER_TIMEOUT_US.key, "10000000")];
     let (mut streak, mut longest) = (0_u32, 0);
     run_from_preset(product, &overrides, seed, actions).play_with_observer(
         restart_us + 25_000_000,

@@ -19,6 +19,8 @@ use super::{
     SECOND_US, WARM_UP_US, crash_all, new_series, random_fault_time_us, time_until, with_base_settings,
 };
 use crate::detector::monitor::SCRAPE;
+use crate::detector::monitor::strings::setting as monitor_setting;
+use crate::detector::strings::setting as lab_setting;
 use crate::detector::variants::SWIM;
 
 /// Default serf: memberlist's LAN config. It does not report restarts.
@@ -65,7 +67,8 @@ pub(in crate::detector) const PRODUCTS: &[ProductPreset] =
 /// Returns a preset's settings with `overrides` applied on top.
 fn preset_settings(product: ProductPreset, overrides: &[(&'static str, &str)]) -> SettingOverrides {
     // User traffic is irrelevant to these measurements.
-    let quiet = (product.run.starts_with("detector:scrape")).then_some(("request_us", "10000000"));
+    let quiet =
+        (product.run.starts_with("detector:scrape")).then_some((monitor_setting::REQUEST_US.key, "10000000"));
     let preset = quiet.into_iter().chain(product.settings()).map(|(key, value)| (key, value.to_owned()));
     preset.chain(overrides.iter().map(|&(key, value)| (key, value.to_owned()))).collect()
 }
@@ -95,7 +98,7 @@ pub(in crate::detector) static CORRELATED_FAILURE: Experiment = experiment::DETE
 );
 
 fn correlated_failure_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let helpers = settings.number("helpers");
+    let helpers = settings.number(setting::HELPERS);
     let crashes = [(SERF, 5, 1, 5.8), (SERF, 5, 3, 15.1), (SERF, 5, 4, 32.0), (SERF_30_MEMBERS, 30, 1, 7.9)];
     let crashes = crashes.map(|(product, members, dead, measured_s)| {
         let name = format!("serf, {dead} / {members}");
@@ -119,7 +122,7 @@ fn correlated_failure_trial(seed: u64, product: ProductPreset, helpers: u64, dea
             .notes()
             .any(|note| matches!(note, &Note::Buried { peer } if peer == victim))
     };
-    let settings = preset_settings(product, &[("helpers", &helpers.to_string())]);
+    let settings = preset_settings(product, &[(lab_setting::HELPERS.key, &helpers.to_string())]);
     time_until(&SWIM, &settings, seed, (from_us, crash_all(from_us, 1..=dead)), declares_faulty)
 }
 
@@ -176,7 +179,7 @@ fn missing_target_series() -> Vec<Series> {
     };
     let measured = |measured_s| measured_median(measured_s, words::PROMETHEUS);
     // A scrape of a hung target waits for the full timeout.
-    let hang = preset_settings(PROMETHEUS, &[("scrape_timeout_us", "1000000")]);
+    let hang = preset_settings(PROMETHEUS, &[(monitor_setting::SCRAPE_TIMEOUT_US.key, "1000000")]);
     let slow = || preset_settings(PROMETHEUS_ABSENCE, &[]);
     let next_scrape =
         ReportedStatistic::with_reference(Statistic::Mean, 2.5 * SECOND_US as f64, words::FORMULA);

@@ -1,7 +1,7 @@
 //! The pull-based monitoring variants, which run [`faultscope_protocol::detector::monitor`].
 
 mod properties;
-mod strings;
+pub(super) mod strings;
 #[cfg(test)]
 mod tests;
 
@@ -13,8 +13,8 @@ use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, merge_fields};
 use faultscope_protocol::detector::monitor::{
@@ -26,7 +26,7 @@ use faultscope_sim::{
 };
 use serde_json::{Map, Value, json};
 
-use self::strings::{argument, command, setting, variant};
+use self::strings::{argument, command, command_name, setting, variant};
 
 type World<'a> = TypedWorld<'a, MonitoringNode>;
 type Node<'a> = TypedNode<'a, MonitoringNode>;
@@ -51,22 +51,22 @@ const DEAD_DATABASE_RUN: &str = "detector:locate-by-count;r1;s1;@1000000crash.n6
 
 pub(super) static SCRAPE: VariantRow<MonitorModel> = VariantRow {
     info: &variant::SCRAPE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS]),
-    preset: "",
+    preset: &[],
     model: MonitorModel,
 };
 pub(super) static BY_TRACE: VariantRow<MonitorModel> = VariantRow {
     info: &variant::LOCATE_BY_TRACE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE]),
-    preset: "locate=trace",
+    preset: &[(setting::LOCATE.key, setting::Locate::Trace.id())],
     model: MonitorModel,
 };
 pub(super) static BY_SUSPICION: VariantRow<MonitorModel> = VariantRow {
     info: &variant::SUSPICION.correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE]),
-    preset: "locate=suspicion",
+    preset: &[(setting::LOCATE.key, setting::Locate::Suspicion.id())],
     model: MonitorModel,
 };
 pub(super) static BY_COUNT: VariantRow<MonitorModel> = VariantRow {
     info: &variant::LOCATE_BY_COUNT.naive(DEAD_DATABASE_RUN, ASSUMPTIONS, &[ROOT_CAUSE]),
-    preset: "locate=trace;without=trace-calls",
+    preset: &[(setting::LOCATE.key, setting::Locate::Trace.id()), (DISABLED_RULES_KEY, "trace-calls")],
     model: MonitorModel,
 };
 
@@ -81,9 +81,9 @@ const COMMANDS: &[CommandSchema] = &[
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
     Ok(match parsed.name {
-        "slow" => Command::Slow,
-        "usual" => Command::Usual,
-        "remove" => Command::Remove(parsed.node(0)),
+        command_name::SLOW => Command::Slow,
+        command_name::USUAL => Command::Usual,
+        command_name::REMOVE => Command::Remove(parsed.node(0)),
         _ => Command::Delete,
     })
 }
@@ -120,22 +120,22 @@ impl LabModel for MonitorModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<MonitoringNode> {
         let params = Params {
             without: settings.disabled_rule_mask(),
-            locate: match settings.choice("locate") {
-                "trace" => Localization::Trace,
-                "suspicion" => Localization::Suspicion,
+            locate: match settings.choice(setting::LOCATE) {
+                setting::Locate::Trace => Localization::Trace,
+                setting::Locate::Suspicion => Localization::Suspicion,
                 _ => Localization::None,
             },
-            scrape_us: settings.number("scrape_us"),
-            scrape_timeout_us: settings.number("scrape_timeout_us"),
-            hold_us: settings.number("hold_us"),
-            rules_us: settings.number("rules_us"),
-            lookback_us: settings.number("lookback_us"),
-            stale_rounds: settings.number("stale_rounds") as u32,
-            group_wait_us: settings.number("group_wait_us"),
-            group_interval_us: settings.number("group_interval_us"),
-            resolve_us: settings.number("resolve_us"),
-            request_us: settings.number("request_us"),
-            call_us: settings.number("call_us"),
+            scrape_us: settings.number(setting::SCRAPE_US),
+            scrape_timeout_us: settings.number(setting::SCRAPE_TIMEOUT_US),
+            hold_us: settings.number(setting::HOLD_US),
+            rules_us: settings.number(setting::RULES_US),
+            lookback_us: settings.number(setting::LOOKBACK_US),
+            stale_rounds: settings.number(setting::STALE_ROUNDS) as u32,
+            group_wait_us: settings.number(setting::GROUP_WAIT_US),
+            group_interval_us: settings.number(setting::GROUP_INTERVAL_US),
+            resolve_us: settings.number(setting::RESOLVE_US),
+            request_us: settings.number(setting::REQUEST_US),
+            call_us: settings.number(setting::CALL_US),
             ..Params::default()
         };
         let machine = TypedFactory { params: Arc::new(params), workload: None, parse_command };

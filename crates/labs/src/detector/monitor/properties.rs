@@ -6,22 +6,26 @@ use faultscope_protocol::detector::monitor::{AlertKind, Message, MonitoringNode,
 use faultscope_sim::{ActiveFault, Observation, Property, PropertyKind, Status, TypedMonitor};
 
 use super::super::properties::LastFault;
+use super::strings::setting;
 use super::{Node, Step, World};
 
 /// Returns all properties of the monitoring variants.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
-    let number = |key: &str| settings.number(key);
     // Allow for the alert to fire and for two group flushes, since it may just miss the first.
-    let detection_us = 2 * number("scrape_us")
-        + number("scrape_timeout_us")
-        + 2 * number("rules_us")
+    let detection_us = 2 * settings.number(setting::SCRAPE_US)
+        + settings.number(setting::SCRAPE_TIMEOUT_US)
+        + 2 * settings.number(setting::RULES_US)
         + settings.round_trip_us();
-    let alert_us =
-        detection_us + number("hold_us") + number("group_wait_us") + 2 * number("group_interval_us");
-    let page_deadline_us =
-        alert_us.max(number("resolve_us") + number("group_interval_us")) + 2 * settings.round_trip_us();
+    let alert_us = detection_us
+        + settings.number(setting::HOLD_US)
+        + settings.number(setting::GROUP_WAIT_US)
+        + 2 * settings.number(setting::GROUP_INTERVAL_US);
+    let page_deadline_us = alert_us
+        .max(settings.number(setting::RESOLVE_US) + settings.number(setting::GROUP_INTERVAL_US))
+        + 2 * settings.round_trip_us();
     // Failed requests remain in the trace buffer for a while.
-    let blame_deadline_us = 2 * detection_us + 8 * number("request_us") + 4 * number("call_us");
+    let blame_deadline_us =
+        2 * detection_us + 8 * settings.number(setting::REQUEST_US) + 4 * settings.number(setting::CALL_US);
     let mut properties = vec![
         Property::new(
             "on-call-knows",
@@ -35,7 +39,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
             TypedMonitor::boxed(Vec::new(), all_alert_kinds),
         ),
     ];
-    if settings.choice("locate") != "none" {
+    if settings.choice(setting::LOCATE) != setting::Locate::None {
         properties.push(Property::new(
             "root-cause",
             PropertyKind::Always,

@@ -6,13 +6,14 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::Note;
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
 
 use super::strings::{self, experiment};
 use crate::election::Step;
+use crate::election::strings::setting as lab_setting;
 use crate::election::variants::ZNODE;
 
 /// The time from the fault until another server is established as leader.
@@ -33,8 +34,10 @@ pub(in crate::election) const PRODUCTS: &[ProductPreset] = &[ZOOKEEPER];
 
 /// Killing a process closes its connections, so followers notice immediately. The simulator has no
 /// connections and approximates this with frequent heartbeats and a short timeout.
-const CLOSED_CONNECTION_SETTINGS: [(&str, &str); 2] =
-    [("service_heartbeat_us", "10000"), ("service_election_us", "220000-420000")];
+const CLOSED_CONNECTION_SETTINGS: [(&str, &str); 2] = [
+    (lab_setting::SERVICE_HEARTBEAT_US.key, "10000"),
+    (lab_setting::SERVICE_ELECTION_US.key, "220000-420000"),
+];
 
 const FAULT_AT_US: u64 = 2_000_000;
 const TRIAL_TIMEOUT_US: u64 = 60_000_000;
@@ -58,7 +61,7 @@ fn measure_takeover(seed: u64, is_killed: bool) -> Sample {
     // n1 and n2 are candidates, so n3 is the first coordination server.
     let leader = NodeId::server(3);
     // The reference was measured over loopback, and ZooKeeper does not persist votes.
-    let host = [("latency_us", "100-200"), ("disk_us", "0-0")];
+    let host = [(engine::LATENCY_US.key, "100-200"), (engine::DISK_US.key, "0-0")];
     let extra = host.into_iter().chain(CLOSED_CONNECTION_SETTINGS.into_iter().filter(|_| is_killed));
     let overrides: Vec<_> =
         ZOOKEEPER.settings().chain(extra).map(|(key, value)| (key, value.to_owned())).collect();

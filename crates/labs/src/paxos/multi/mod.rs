@@ -24,7 +24,7 @@ use faultscope_protocol::paxos::multi::{Command, MultiPaxosNode, Params, Rule, k
 use faultscope_protocol::paxos::{ACCEPTOR, LEARNER, PROPOSER};
 use faultscope_sim::{ParseCommandError, Property, TypedFactory, TypedNode, TypedStep, TypedWorld};
 
-use self::strings::{argument, command, setting, variant};
+use self::strings::{argument, command, command_name, setting, variant};
 use super::state::MAX_PROPOSERS;
 use super::strings::setting as shared;
 use super::variants::{ASSUMPTIONS, SETTING_CONSTRAINTS, backoff_strategy, stall_reason};
@@ -38,8 +38,11 @@ pub(super) struct MultiPaxosModel;
 
 const GUARANTEES: &[&str] = &["agreement", "validity", "learned-is-chosen", "promise-kept", "linearizable"];
 
-pub(super) static MULTI_PAXOS: VariantRow<MultiPaxosModel> =
-    VariantRow { info: &variant::MULTI.correct(ASSUMPTIONS, GUARANTEES), preset: "", model: MultiPaxosModel };
+pub(super) static MULTI_PAXOS: VariantRow<MultiPaxosModel> = VariantRow {
+    info: &variant::MULTI.correct(ASSUMPTIONS, GUARANTEES),
+    preset: &[],
+    model: MultiPaxosModel,
+};
 
 /// The keys of the replicated map.
 const KEYS: &[&str] = &["x", "y", "z"];
@@ -59,7 +62,7 @@ const COMMANDS: &[CommandSchema] = &[
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
     Ok(match parsed.name {
-        "write" => Command::Write { key: parsed.number(0) as u8, value: parsed.number(1) as u32 },
+        command_name::WRITE => Command::Write { key: parsed.number(0) as u8, value: parsed.number(1) as u32 },
         _ => Command::Read { key: parsed.number(0) as u8 },
     })
 }
@@ -108,10 +111,15 @@ impl LabModel for MultiPaxosModel {
         let roles = [(params.proposers, PROPOSER), (params.acceptors, ACCEPTOR), (params.learners, LEARNER)];
         let factory = TypedFactory {
             params: Arc::new(params),
-            workload: Some(settings.workload(5_000..15_000, settings.number("commands"), next_command)),
+            workload: Some(settings.workload(
+                5_000..15_000,
+                setting::THINK_US,
+                settings.number(setting::COMMANDS),
+                next_command,
+            )),
             parse_command,
         };
-        ClusterSpec::new(&roles, settings.number("clients") as u16, factory)
+        ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, factory)
     }
 
     /// Allows twice the progress timeout, because a request made before the faults healed may already be
@@ -154,15 +162,15 @@ impl LabModel for MultiPaxosModel {
 fn build_params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        proposers: settings.number("proposers") as u16,
-        acceptors: settings.number("acceptors") as u16,
-        learners: settings.number("learners") as u16,
-        phase_timeout_us: settings.number("phase_timeout_us"),
+        proposers: settings.number(setting::PROPOSERS) as u16,
+        acceptors: settings.number(shared::ACCEPTORS) as u16,
+        learners: settings.number(shared::LEARNERS) as u16,
+        phase_timeout_us: settings.number(setting::PHASE_TIMEOUT_US),
         backoff: backoff_strategy(settings),
-        backoff_us: settings.range("backoff_us"),
-        alive_us: settings.number("alive_us"),
-        suspect_us: settings.number("suspect_us"),
-        query_us: settings.number("query_us"),
-        client_retry_us: settings.number("client_retry_us"),
+        backoff_us: settings.range(shared::BACKOFF_US),
+        alive_us: settings.number(setting::ALIVE_US),
+        suspect_us: settings.number(setting::SUSPECT_US),
+        query_us: settings.number(setting::QUERY_US),
+        client_retry_us: settings.number(shared::CLIENT_RETRY_US),
     }
 }

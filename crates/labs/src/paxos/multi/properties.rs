@@ -10,8 +10,9 @@ use faultscope_protocol::paxos::multi::{Command, Entry, Message, MultiPaxosNode,
 use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
 
 use super::ledger::Ledger;
-use super::strings::format_entry;
+use super::strings::{format_entry, setting};
 use super::{Step, World, key_name};
+use crate::paxos::strings::setting as shared;
 
 /// Returns the variant's properties.
 pub(super) fn all() -> Vec<Property> {
@@ -41,9 +42,10 @@ pub(super) fn all() -> Vec<Property> {
 /// Returns the time after which an unanswered command is overdue.
 pub(super) fn progress_timeout_us(settings: &Settings) -> u64 {
     let [phase_us, suspect_us, retry_us] =
-        ["phase_timeout_us", "suspect_us", "client_retry_us"].map(|key| settings.number(key));
-    let ballots_us = phase_us.saturating_add(settings.range("backoff_us").1).saturating_mul(10);
-    let client_retries_us = retry_us.saturating_mul(settings.number("proposers") + 1);
+        [setting::PHASE_TIMEOUT_US, setting::SUSPECT_US, shared::CLIENT_RETRY_US]
+            .map(|key| settings.number(key));
+    let ballots_us = phase_us.saturating_add(settings.range(shared::BACKOFF_US).1).saturating_mul(10);
+    let client_retries_us = retry_us.saturating_mul(settings.number(setting::PROPOSERS) + 1);
     ballots_us.saturating_add(client_retries_us).saturating_add(suspect_us.saturating_mul(2))
 }
 

@@ -1,7 +1,7 @@
 //! The RabbitMQ-style work queue variants, which run [`faultscope_protocol::queue::jobs`].
 
 mod properties;
-mod strings;
+pub(super) mod strings;
 
 use std::sync::Arc;
 
@@ -12,8 +12,8 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings, preset,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine, engine_settings, preset,
 };
 use faultscope_framework::lab::{
     Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, merge_fields,
@@ -53,22 +53,22 @@ const WORK_DONE: &str = "work-done";
 
 pub(super) static WORK_QUEUE: VariantRow<WorkQueueModel> = VariantRow {
     info: &variant::WORK_QUEUE.correct(ASSUMPTIONS, &[CONFIRMED_KEPT, WORK_DONE]),
-    preset: "",
+    preset: &[],
     model: WorkQueueModel {
         setting_constraints: &[SettingConstraint {
             description: strings::NEVER_DROPPED,
-            holds: |settings| settings.number("delivery_limit") == 0,
+            holds: |settings| settings.number(setting::DELIVERY_LIMIT) == 0,
         }],
     },
 };
 pub(super) static AUTO_ACK: VariantRow<WorkQueueModel> = VariantRow {
     info: &variant::AUTO_ACK.naive(LOST_AFTER_AUTO_ACK, ASSUMPTIONS, &[WORK_DONE]),
-    preset: "without=acknowledge",
+    preset: &[(DISABLED_RULES_KEY, "acknowledge")],
     model: WorkQueueModel { setting_constraints: &[] },
 };
 pub(super) static CONFIRMS: VariantRow<WorkQueueModel> = VariantRow {
     info: &variant::CONFIRMS.correct(ASSUMPTIONS, &[CONFIRMED_KEPT]),
-    preset: "workers=1;publishers=2;work_us=200000",
+    preset: &[(setting::WORKERS.key, "1"), (setting::PUBLISHERS.key, "2"), (shared::WORK_US.key, "200000")],
     model: WorkQueueModel {
         // A delivery limit is allowed, since this variant does not claim `work-done`.
         setting_constraints: &[],
@@ -76,7 +76,13 @@ pub(super) static CONFIRMS: VariantRow<WorkQueueModel> = VariantRow {
 };
 pub(super) static PERSISTENT_ONLY: VariantRow<WorkQueueModel> = VariantRow {
     info: &variant::PERSISTENT_ONLY.naive(LOST_BEFORE_FLUSH, ASSUMPTIONS, &[CONFIRMED_KEPT]),
-    preset: "workers=1;publishers=2;work_us=200000;without=confirm;flush_us=1000000",
+    preset: &[
+        (setting::WORKERS.key, "1"),
+        (setting::PUBLISHERS.key, "2"),
+        (shared::WORK_US.key, "200000"),
+        (DISABLED_RULES_KEY, "confirm"),
+        (shared::FLUSH_US.key, "1000000"),
+    ],
     model: WorkQueueModel { setting_constraints: &[] },
 };
 
@@ -135,31 +141,36 @@ impl LabModel for WorkQueueModel {
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (500, 1_500)));
-        preset(settings, "fifo=kept")
+        preset(settings, &[(engine::FIFO.key, engine::Fifo::Kept.id())])
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<WorkQueueNode> {
         let params = Params {
             without: settings.disabled_rule_mask(),
-            prefetch: settings.number("prefetch") as u16,
-            delivery_limit: settings.number("delivery_limit") as u32,
-            poison: settings.number("poison") as u32,
-            duplicates_us: settings.number("duplicates_us"),
-            idle_us: settings.number("idle_us"),
-            work_us: settings.number("work_us"),
-            heartbeat_us: settings.number("heartbeat_us"),
-            session_us: settings.number("session_us"),
-            request_us: settings.number("request_us"),
+            prefetch: settings.number(setting::PREFETCH) as u16,
+            delivery_limit: settings.number(setting::DELIVERY_LIMIT) as u32,
+            poison: settings.number(setting::POISON) as u32,
+            duplicates_us: settings.number(setting::DUPLICATES_US),
+            idle_us: settings.number(setting::IDLE_US),
+            work_us: settings.number(shared::WORK_US),
+            heartbeat_us: settings.number(shared::HEARTBEAT_US),
+            session_us: settings.number(shared::SESSION_US),
+            request_us: settings.number(shared::REQUEST_US),
         };
         let machine = TypedFactory {
             params: Arc::new(params),
-            workload: Some(settings.workload(5_000..15_000, settings.number("publishes"), next_command)),
+            workload: Some(settings.workload(
+                5_000..15_000,
+                shared::THINK_US,
+                settings.number(setting::PUBLISHES),
+                next_command,
+            )),
             parse_command,
         };
-        let roles = [(1, BROKER), (settings.number("workers") as u16, WORKER)];
-        let clients = settings.number("publishers") as u16;
+        let roles = [(1, BROKER), (settings.number(setting::WORKERS) as u16, WORKER)];
+        let clients = settings.number(setting::PUBLISHERS) as u16;
         ClusterSpec {
-            writeback_delay_us: settings.number("flush_us"),
+            writeback_delay_us: settings.number(shared::FLUSH_US),
             ..ClusterSpec::new(&roles, clients, machine)
         }
     }

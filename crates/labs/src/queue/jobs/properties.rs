@@ -7,6 +7,7 @@ use faultscope_protocol::queue::RecordId;
 use faultscope_protocol::queue::jobs::{BROKER, Message, Note};
 use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
+use super::strings::setting;
 use super::{Step, World, queued_messages};
 
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
@@ -17,7 +18,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         PropertyKind::Always,
         TypedMonitor::boxed(stored, confirmed_kept),
     )];
-    if settings.number("workers") > 0 {
+    if settings.number(setting::WORKERS) > 0 {
         all.extend([
             Property::new(
                 "work-done",

@@ -8,7 +8,7 @@ use faultscope_framework::lab::experiment::{
     Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, StepKind};
 
 use super::strings::{self, experiment};
@@ -118,7 +118,7 @@ fn measure_outage(seed: u64, product: ProductPreset, fault: Fault) -> (Sample, S
     let uses_pre_vote = product.name == PRE_VOTE.name;
     let variant: &dyn Variant = if uses_pre_vote { &CHECK_QUORUM_PREVOTE } else { &CHECK_QUORUM };
     // The reference was measured over loopback.
-    let loopback = ("latency_us", "100-200");
+    let loopback = (engine::LATENCY_US.key, "100-200");
     let overrides: Vec<_> =
         product.settings().chain([loopback]).map(|(key, value)| (key, value.to_owned())).collect();
     let mut run = trial_run(variant, &overrides, seed, actions);

@@ -16,6 +16,7 @@ use super::words::{self, experiment};
 use super::{SECOND_US, reply_in};
 use crate::replication::Step;
 use crate::replication::state::{self, as_server};
+use crate::replication::strings::setting as lab_setting;
 use crate::replication::variants::{NO_FENCING, QUORUM_ACK, SEMI_SYNC};
 
 /// MariaDB with the default `rpl_semi_sync_master_timeout`.
@@ -178,7 +179,7 @@ fn stale_read_rate(seed: u64, product: &'static ProductPreset, standbys: &[u16])
         [(at_us, "do.c1.write"), (at_us + 1, read.as_str())]
     });
     let commands: Vec<(u64, &str)> = commands.collect();
-    let mut run = product_run(&QUORUM_ACK, product, &[("operations", "0")], seed, &commands);
+    let mut run = product_run(&QUORUM_ACK, product, &[(lab_setting::OPERATIONS.key, "0")], seed, &commands);
     let (mut last, mut missed) = (None, 0);
     run.play_with_observer(SECOND_US / 5, u64::MAX, |_, step| match reply_in(step.into()) {
         Some(Reply::Written { write }) => last = Some(write),
@@ -216,7 +217,7 @@ fn lost_writes(seed: u64, ask: &str) -> Option<usize> {
     let writes = ["do.c1.write", "do.c2.write", "do.c3.write"].map(|write| [(2_000, write); WRITES]);
     let actions: Vec<_> =
         slow_links.into_iter().chain(writes.into_iter().flatten()).chain([(cut_us, "cut.n1")]).collect();
-    let overrides = [("ask", ask), ("operations", "0")];
+    let overrides = [(lab_setting::ASK.key, ask), (lab_setting::OPERATIONS.key, "0")];
     let mut run = product_run(&QUORUM_ACK, &POSTGRES_ANY, &overrides, seed, &actions);
     let mut acknowledged: Vec<Write> = Vec::new();
     let mut lost = None;
