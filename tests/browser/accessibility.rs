@@ -1,14 +1,29 @@
 //! Accessibility: keyboard navigation, reflow at every width and at 200% zoom, target sizes and forced
 //! colours.
 
+use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
 use serde_json::json;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{
     click_targets, horizontal_overflow, open_at, step_to_clickable_message, text_content, wait_for_focus,
     wait_for_lab, wait_for_step,
 };
+
+checks![
+    Once(no_horizontal_overflow_at_any_width),
+    Once(touch_targets_are_at_least_44_px),
+    Once(mouse_targets_are_at_least_24_px),
+    Once(undersized_control_is_detected),
+    Once(tab_reaches_every_control_without_traps),
+    Once(escape_closes_sheet_and_restores_focus),
+    Once(shortcut_help_lists_every_aria_shortcut),
+    EveryLab(accessible_list_matches_diagram),
+    Once(keys_select_message_and_open_actions),
+    Once(arrow_keys_switch_tabs),
+    Once(diagram_honors_forced_colors)
+];
 
 /// Viewport widths from the smallest phone to a large monitor, in CSS pixels.
 const WIDTHS: [u32; 6] = [360, 768, 1024, 1440, 1920, 2560];
@@ -20,7 +35,6 @@ fn view_at_width(width: u32) -> View {
     if width <= 760 { View { width, ..View::PHONE } } else { View { width, height: 900, ..View::DESKTOP } }
 }
 
-#[test]
 fn no_horizontal_overflow_at_any_width() {
     let mut too_wide = Vec::new();
     // The last view is a 1440-pixel window at 200% zoom.
@@ -108,17 +122,14 @@ fn assert_min_target_size(view: View, min_size_px: f64) {
     assert!(undersized.is_empty(), "smaller than {min_size_px} pixels:\n{}", undersized.join("\n"));
 }
 
-#[test]
 fn touch_targets_are_at_least_44_px() {
     assert_min_target_size(View::PHONE, 44.0);
 }
 
-#[test]
 fn mouse_targets_are_at_least_24_px() {
     assert_min_target_size(View::DESKTOP, 24.0);
 }
 
-#[test]
 fn undersized_control_is_detected() {
     let mut page = Page::open("", View::DESKTOP);
     page.eval("document.querySelector('main').insertAdjacentHTML('beforeend', '<button>.</button>'), true");
@@ -177,7 +188,6 @@ fn unvisited_controls(page: &mut Page) -> Vec<String> {
     serde_json::from_value(result).unwrap()
 }
 
-#[test]
 fn tab_reaches_every_control_without_traps() {
     for (page_kind, sheet) in [("", None), ("lab", None), ("lab", Some("f")), ("lab", Some("?"))] {
         let mut page = match page_kind {
@@ -204,7 +214,6 @@ fn tab_reaches_every_control_without_traps() {
     }
 }
 
-#[test]
 fn escape_closes_sheet_and_restores_focus() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     for key in SHEET_SHORTCUTS {
@@ -218,7 +227,6 @@ fn escape_closes_sheet_and_restores_focus() {
     page.finish();
 }
 
-#[test]
 fn shortcut_help_lists_every_aria_shortcut() {
     for (lang, language) in
         [("en", super::harness::Language::English), ("zh", super::harness::Language::Chinese)]
@@ -250,29 +258,25 @@ fn shortcut_help_lists_every_aria_shortcut() {
     }
 }
 
-#[test]
-fn accessible_list_matches_diagram() {
-    for lab in LABS {
-        let mut page = open_at(lab, 40, View::DESKTOP);
-        for step in 41..56 {
-            page.key("ArrowRight");
-            wait_for_step(&mut page, step);
-            let painted: Vec<String> = click_targets(&mut page).into_keys().collect();
-            let listed =
-                page.eval("[...document.querySelectorAll('[data-item]')].map(it => it.dataset.item).sort()");
-            let listed: Vec<String> = serde_json::from_value(listed).unwrap();
-            // A message that was just dropped is still drawn but cannot be selected.
-            let missing: Vec<&String> = listed.iter().filter(|item| !painted.contains(item)).collect();
-            assert!(missing.is_empty(), "{} at {step}: {missing:?} not painted", lab.id);
-            let extras_are_messages =
-                painted.iter().filter(|item| !listed.contains(item)).all(|item| item.starts_with("message-"));
-            assert!(extras_are_messages, "{} at {step}: painted {painted:?}, listed {listed:?}", lab.id);
-        }
-        page.finish();
+fn accessible_list_matches_diagram(lab: &'static Lab) {
+    let mut page = open_at(lab, 40, View::DESKTOP);
+    for step in 41..56 {
+        page.key("ArrowRight");
+        wait_for_step(&mut page, step);
+        let painted: Vec<String> = click_targets(&mut page).into_keys().collect();
+        let listed =
+            page.eval("[...document.querySelectorAll('[data-item]')].map(it => it.dataset.item).sort()");
+        let listed: Vec<String> = serde_json::from_value(listed).unwrap();
+        // A message that was just dropped is still drawn but cannot be selected.
+        let missing: Vec<&String> = listed.iter().filter(|item| !painted.contains(item)).collect();
+        assert!(missing.is_empty(), "{} at {step}: {missing:?} not painted", lab.id);
+        let extras_are_messages =
+            painted.iter().filter(|item| !listed.contains(item)).all(|item| item.starts_with("message-"));
+        assert!(extras_are_messages, "{} at {step}: painted {painted:?}, listed {listed:?}", lab.id);
     }
+    page.finish();
 }
 
-#[test]
 fn keys_select_message_and_open_actions() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     step_to_clickable_message(&mut page);
@@ -289,7 +293,6 @@ fn keys_select_message_and_open_actions() {
     page.finish();
 }
 
-#[test]
 fn arrow_keys_switch_tabs() {
     let mut page = open_at(LABS[0], 60, View::PHONE);
     page.eval("document.querySelector('#tab-lesson').focus(), true");
@@ -320,7 +323,6 @@ fn diagram_colors(page: &mut Page) -> Vec<String> {
     serde_json::from_value(result).unwrap()
 }
 
-#[test]
 fn diagram_honors_forced_colors() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     let normal = diagram_colors(&mut page);

@@ -10,10 +10,19 @@ use std::sync::OnceLock;
 use faultscope_labs::LABS;
 use serde_json::Value;
 
-use super::harness::{Language, Page, Theme, View};
+use super::harness::{Language, Page, Theme, View, checks, is_exhaustive};
 use super::lab_page::{
     spec_at_step, step_to_clickable_message, wait_for_lab, wait_for_lesson_text, wait_for_step,
 };
+
+checks![
+    Once(home_page_has_no_violations),
+    Once(labs_have_no_violations),
+    Once(sheets_have_no_violations),
+    Once(phone_tabs_have_no_violations),
+    Once(lessons_have_no_violations),
+    Once(audit_detects_injected_violations)
+];
 
 /// Desktop, tablet and phone widths, in CSS pixels.
 const WIDTHS: [u32; 3] = [1440, 1000, 390];
@@ -109,11 +118,11 @@ fn assert_no_violations(violations: &[String]) {
     assert!(violations.is_empty(), "\n{}\n", violations.join("\n"));
 }
 
-#[test]
 fn home_page_has_no_violations() {
     let mut violations = Vec::new();
     for view in WIDTHS.into_iter().flat_map(views_at_width) {
-        let mut audit = Audit::open("", view);
+        // Animated previews would compete with axe for the CPU.
+        let mut audit = Audit::open("", View { reduced_motion: !is_exhaustive(), ..view });
         audit.check("home");
         audit.page.click("#find");
         audit.page.type_text("zzz");
@@ -127,7 +136,6 @@ fn home_page_has_no_violations() {
     assert_no_violations(&violations);
 }
 
-#[test]
 fn labs_have_no_violations() {
     let mut violations = Vec::new();
     for (view_index, view) in WIDTHS.into_iter().flat_map(views_at_width).enumerate() {
@@ -147,7 +155,6 @@ fn labs_have_no_violations() {
     assert_no_violations(&violations);
 }
 
-#[test]
 fn sheets_have_no_violations() {
     let mut violations = Vec::new();
     for (view_index, view) in WIDTHS.into_iter().flat_map(views_at_width).enumerate() {
@@ -208,7 +215,6 @@ fn audit_actions_and_error_card(audit: &mut Audit) {
     audit.check("lab, invalid link");
 }
 
-#[test]
 fn phone_tabs_have_no_violations() {
     let mut violations = Vec::new();
     for (view_index, view) in views_at_width(390).enumerate() {
@@ -225,7 +231,6 @@ fn phone_tabs_have_no_violations() {
     assert_no_violations(&violations);
 }
 
-#[test]
 fn lessons_have_no_violations() {
     let mut violations = Vec::new();
     for (view_index, view) in WIDTHS.into_iter().flat_map(views_at_width).enumerate() {
@@ -276,7 +281,6 @@ fn parse_progress(text: &str) -> (u32, u32) {
     (numbers.next().unwrap(), numbers.next().unwrap())
 }
 
-#[test]
 fn audit_detects_injected_violations() {
     let mut audit = Audit::open("", View::DESKTOP);
     audit.check("home");

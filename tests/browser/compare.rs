@@ -5,11 +5,19 @@ use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{
     app_data, current_step, horizontal_overflow, native_session, open_at, reload, text_content,
     wait_for_step, wait_for_url,
 };
+
+checks![
+    SampleLabs(variant_comparison_matches_native_and_survives_reload),
+    Once(compared_runs_share_actions_and_cursor),
+    Once(invalid_comparison_setting_shows_inline_error),
+    Once(invalid_comparison_falls_back_to_first_run),
+    EveryLab(compared_diagrams_stack_on_phone)
+];
 
 /// Returns the rows of the cost table as `[label, first run, second run]`.
 fn cost_table(page: &mut Page) -> Vec<[String; 3]> {
@@ -57,36 +65,32 @@ fn other_variant(lab: &Lab) -> &'static str {
     lab.variants[1].info().id
 }
 
-#[test]
-fn variant_comparison_matches_native_and_survives_reload() {
-    for lab in LABS {
-        let mut page = open_at(lab, 150, View::DESKTOP);
-        page.key("=");
-        let other = other_variant(lab);
-        page.click(&format!("[data-comparison={other:?}]"));
-        page.wait_for("document.querySelectorAll('.side-by-side .diagram-canvas').length === 2");
-        wait_for_url(&mut page, &format!("&vs={other}"), true);
-        let title = text_content(&mut page, ".comparison .title");
-        assert!(title.contains(" vs ") && title.ends_with("same seed, same faults"), "{}: {title}", lab.id);
-        let mut first = native_session(&mut page);
-        first.seek_step(current_step(&mut page));
-        let second = native_comparison_run(&mut page, &first);
-        assert_costs_match(&mut page, &first, &second);
+fn variant_comparison_matches_native_and_survives_reload(lab: &'static Lab) {
+    let mut page = open_at(lab, 150, View::DESKTOP);
+    page.key("=");
+    let other = other_variant(lab);
+    page.click(&format!("[data-comparison={other:?}]"));
+    page.wait_for("document.querySelectorAll('.side-by-side .diagram-canvas').length === 2");
+    wait_for_url(&mut page, &format!("&vs={other}"), true);
+    let title = text_content(&mut page, ".comparison .title");
+    assert!(title.contains(" vs ") && title.ends_with("same seed, same faults"), "{title}");
+    let mut first = native_session(&mut page);
+    first.seek_step(current_step(&mut page));
+    let second = native_comparison_run(&mut page, &first);
+    assert_costs_match(&mut page, &first, &second);
 
-        let before = cost_table(&mut page);
-        reload(&mut page, lab.id);
-        page.wait_for("document.querySelector('.comparison')");
-        assert_eq!(cost_table(&mut page), before, "{}: costs should survive a reload", lab.id);
-        assert!(horizontal_overflow(&mut page) <= 0);
+    let before = cost_table(&mut page);
+    reload(&mut page, lab.id);
+    page.wait_for("document.querySelector('.comparison')");
+    assert_eq!(cost_table(&mut page), before, "costs should survive a reload");
+    assert!(horizontal_overflow(&mut page) <= 0);
 
-        page.click(".comparison .btn");
-        page.wait_for("!document.querySelector('.side-by-side')");
-        wait_for_url(&mut page, "&vs=", false);
-        page.finish();
-    }
+    page.click(".comparison .btn");
+    page.wait_for("!document.querySelector('.side-by-side')");
+    wait_for_url(&mut page, "&vs=", false);
+    page.finish();
 }
 
-#[test]
 fn compared_runs_share_actions_and_cursor() {
     let lab = LABS[0];
     let mut page = open_at(lab, 60, View::DESKTOP);
@@ -111,7 +115,6 @@ fn compared_runs_share_actions_and_cursor() {
     page.finish();
 }
 
-#[test]
 fn invalid_comparison_setting_shows_inline_error() {
     let lab = LABS[0];
     let mut page = open_at(lab, 60, View::DESKTOP);
@@ -134,7 +137,6 @@ fn invalid_comparison_setting_shows_inline_error() {
     page.finish();
 }
 
-#[test]
 fn invalid_comparison_falls_back_to_first_run() {
     let mut page = Page::open(
         &format!("#{}:{};r1;s7&vs=no-such", LABS[0].id, LABS[0].variants[0].info().id),
@@ -145,18 +147,16 @@ fn invalid_comparison_falls_back_to_first_run() {
     page.finish();
 }
 
-#[test]
-fn compared_diagrams_stack_on_phone() {
-    for lab in LABS {
-        let text = format!("#{}&vs={}", super::lab_page::spec_at_step(lab, 60), other_variant(lab));
-        let mut page = Page::open(&text, View::PHONE);
-        page.wait_for("document.querySelector('.comparison')");
-        let tops = page.eval(
-            "[...document.querySelectorAll('.side-by-side .diagram-canvas')].map(it => it.getBoundingClientRect().top)",
-        );
-        let tops: Vec<f64> = serde_json::from_value(tops).unwrap();
-        assert!(tops[1] > tops[0] + 300.0, "{}: {tops:?}", lab.id);
-        assert!(horizontal_overflow(&mut page) <= 0, "{}", lab.id);
-        page.finish();
-    }
+fn compared_diagrams_stack_on_phone(lab: &'static Lab) {
+    let text = format!("{}&vs={}", super::lab_page::spec_at_step(lab, 60), other_variant(lab));
+    let mut page = Page::open_run(&text, View::PHONE);
+    page.wait_for("document.querySelector('.comparison')");
+    page.settle();
+    let tops = page.eval(
+        "[...document.querySelectorAll('.side-by-side .diagram-canvas')].map(it => it.getBoundingClientRect().top)",
+    );
+    let tops: Vec<f64> = serde_json::from_value(tops).unwrap();
+    assert!(tops[1] > tops[0] + 300.0, "{tops:?}");
+    assert!(horizontal_overflow(&mut page) <= 0);
+    page.finish();
 }

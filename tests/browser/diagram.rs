@@ -2,13 +2,24 @@
 //! and rendering a thousand nodes.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{
     Point, click_targets, diagram_svg, first_server, horizontal_overflow, node_positions, open_at, reload,
     step_to_clickable_message, wait_for_url,
 };
+
+checks![
+    SampleLabs(mouse_drag_moves_node_and_survives_reload),
+    SampleLabs(touch_drag_moves_node_but_tap_does_not),
+    Once(keys_move_and_reset_node),
+    EveryLab(popover_does_not_cover_selection),
+    Once(popover_follows_moving_message),
+    SampleLabs(swipe_creates_partition),
+    Once(animates_1000_nodes_and_2000_messages)
+];
 
 fn node_position(page: &mut Page, node: NodeId) -> Point {
     node_positions(page).into_iter().find(|(other, _)| *other == node).unwrap().1
@@ -18,65 +29,54 @@ fn distance(one: Point, other: Point) -> f64 {
     (one.0 - other.0).hypot(one.1 - other.1)
 }
 
-#[test]
-fn mouse_drag_moves_node_and_survives_reload() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::DESKTOP);
-        let before = diagram_svg(&mut page);
-        let (node, from) = first_server(&mut page);
-        // Drag towards the centre, which is free of nodes.
-        let to = (from.0 + 60.0, from.1 + 40.0);
-        page.drag(from, to);
-        wait_for_url(&mut page, &format!("l{node}."), true);
-        let position = node_position(&mut page, node);
-        assert!(distance(position, from) > 30.0, "{}: {node} did not move from {from:?}", lab.id);
-        assert!(distance(position, to) < 90.0, "{}: {node} went to {position:?}, not {to:?}", lab.id);
+fn mouse_drag_moves_node_and_survives_reload(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::DESKTOP);
+    let before = diagram_svg(&mut page);
+    let (node, from) = first_server(&mut page);
+    // Drag towards the centre, which is free of nodes.
+    let to = (from.0 + 60.0, from.1 + 40.0);
+    page.drag(from, to);
+    wait_for_url(&mut page, &format!("l{node}."), true);
+    let position = node_position(&mut page, node);
+    assert!(distance(position, from) > 30.0, "{node} did not move from {from:?}");
+    assert!(distance(position, to) < 90.0, "{node} went to {position:?}, not {to:?}");
 
-        let dragged = diagram_svg(&mut page);
-        reload(&mut page, lab.id);
-        assert_eq!(diagram_svg(&mut page), dragged, "{}: the URL should reproduce the diagram", lab.id);
+    let dragged = diagram_svg(&mut page);
+    reload(&mut page, lab.id);
+    assert_eq!(diagram_svg(&mut page), dragged, "the URL should reproduce the diagram");
 
-        page.drag(position, (position.0 + 50.0, position.1));
-        page.wait_for("!document.querySelector('.faults [data-key=U]').disabled");
-        page.key("Control+z");
-        page.wait_for("document.querySelector('.faults [data-key=U]').disabled");
-        assert_eq!(diagram_svg(&mut page), dragged, "{}: one undo should revert one drag", lab.id);
-        page.key("Shift+L");
-        wait_for_url(&mut page, &format!("l{node}."), false);
-        assert_eq!(diagram_svg(&mut page), before, "{}: the layout should be reset", lab.id);
-        page.finish();
-    }
+    page.drag(position, (position.0 + 50.0, position.1));
+    page.wait_for("!document.querySelector('.faults [data-key=U]').disabled");
+    page.key("Control+z");
+    page.wait_for("document.querySelector('.faults [data-key=U]').disabled");
+    assert_eq!(diagram_svg(&mut page), dragged, "one undo should revert one drag");
+    page.key("Shift+L");
+    wait_for_url(&mut page, &format!("l{node}."), false);
+    assert_eq!(diagram_svg(&mut page), before, "the layout should be reset");
+    page.finish();
 }
 
-#[test]
-fn touch_drag_moves_node_but_tap_does_not() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::PHONE);
-        let (node, from) = first_server(&mut page);
-        page.tap_at(from.0, from.1);
-        page.wait_for(&format!(
-            "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'"
-        ));
-        assert!(
-            page.eval("!location.hash.includes(';l')").as_bool().unwrap(),
-            "{}: a tap should not move a node",
-            lab.id
-        );
-        // The corner is free in every layout.
-        let corner = page.eval(
-            "(() => { const { left, top } = document.querySelector('.diagram-canvas').getBoundingClientRect();
-                return [left + 44, top + 44]; })()",
-        );
-        page.swipe(from, (corner[0].as_f64().unwrap(), corner[1].as_f64().unwrap()));
-        wait_for_url(&mut page, &format!("l{node}."), true);
-        assert!(distance(node_position(&mut page, node), from) > 20.0, "{}", lab.id);
-        assert_eq!(page.eval("scrollY"), 0, "{}: a drag should not scroll", lab.id);
-        assert!(horizontal_overflow(&mut page) <= 0);
-        page.finish();
-    }
+fn touch_drag_moves_node_but_tap_does_not(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::PHONE);
+    let (node, from) = first_server(&mut page);
+    page.tap_at(from.0, from.1);
+    page.wait_for(&format!(
+        "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'"
+    ));
+    assert!(page.eval("!location.hash.includes(';l')").as_bool().unwrap(), "a tap should not move a node");
+    // The corner is free in every layout.
+    let corner = page.eval(
+        "(() => { const { left, top } = document.querySelector('.diagram-canvas').getBoundingClientRect();
+            return [left + 44, top + 44]; })()",
+    );
+    page.swipe(from, (corner[0].as_f64().unwrap(), corner[1].as_f64().unwrap()));
+    wait_for_url(&mut page, &format!("l{node}."), true);
+    assert!(distance(node_position(&mut page, node), from) > 20.0);
+    assert_eq!(page.eval("scrollY"), 0, "a drag should not scroll");
+    assert!(horizontal_overflow(&mut page) <= 0);
+    page.finish();
 }
 
-#[test]
 fn keys_move_and_reset_node() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("Shift+ArrowRight");
@@ -124,47 +124,43 @@ fn distance_to_rect([left, top, right, bottom]: [f64; 4], at: Point) -> f64 {
     distance((at.0.clamp(left, right), at.1.clamp(top, bottom)), at)
 }
 
-#[test]
-fn popover_does_not_cover_selection() {
-    for lab in LABS {
-        for view in [View::DESKTOP, View { width: 1000, height: 800, ..View::DESKTOP }] {
-            let mut page = open_at(lab, 20, view);
-            for (node, at) in node_positions(&mut page) {
-                page.key("Escape");
-                page.wait_for("!document.querySelector('.popover')");
-                page.click_at(at.0, at.1);
-                let [popover, canvas] = popover_and_canvas_bounds(&mut page);
-                assert!(
-                    distance_to_rect(popover, at) > 30.0,
-                    "{} {}: the popover covers {node}",
-                    lab.id,
-                    view.width
-                );
-                let is_inside = popover[0] >= canvas[0]
-                    && popover[1] >= canvas[1]
-                    && popover[2] <= canvas[2]
-                    && popover[3] <= canvas[3];
-                assert!(is_inside, "{} {}: {popover:?} extends beyond {canvas:?}", lab.id, view.width);
-            }
+fn popover_does_not_cover_selection(lab: &'static Lab) {
+    for view in [View::DESKTOP, View { width: 1000, height: 800, ..View::DESKTOP }] {
+        let mut page = open_at(lab, 20, view);
+        for (node, at) in node_positions(&mut page) {
             page.key("Escape");
-            let (number, at) = step_to_clickable_message(&mut page);
+            page.wait_for("!document.querySelector('.popover')");
             page.click_at(at.0, at.1);
-            let [popover, _] = popover_and_canvas_bounds(&mut page);
+            let [popover, canvas] = popover_and_canvas_bounds(&mut page);
             assert!(
-                distance_to_rect(popover, at) > 12.0,
-                "{} {}: the popover covers message {number}",
+                distance_to_rect(popover, at) > 30.0,
+                "{} {}: the popover covers {node}",
                 lab.id,
                 view.width
             );
-            page.click(".popover .context-action[aria-keyshortcuts=D]");
-            wait_for_url(&mut page, "drop.", true);
-            page.wait_for("!document.querySelector('.popover')");
-            page.finish();
+            let is_inside = popover[0] >= canvas[0]
+                && popover[1] >= canvas[1]
+                && popover[2] <= canvas[2]
+                && popover[3] <= canvas[3];
+            assert!(is_inside, "{} {}: {popover:?} extends beyond {canvas:?}", lab.id, view.width);
         }
+        page.key("Escape");
+        let (number, at) = step_to_clickable_message(&mut page);
+        page.click_at(at.0, at.1);
+        let [popover, _] = popover_and_canvas_bounds(&mut page);
+        assert!(
+            distance_to_rect(popover, at) > 12.0,
+            "{} {}: the popover covers message {number}",
+            lab.id,
+            view.width
+        );
+        page.click(".popover .context-action[aria-keyshortcuts=D]");
+        wait_for_url(&mut page, "drop.", true);
+        page.wait_for("!document.querySelector('.popover')");
+        page.finish();
     }
 }
 
-#[test]
 fn popover_follows_moving_message() {
     let mut page = open_at(LABS[0], 20, View::DESKTOP);
     let (number, at) = step_to_clickable_message(&mut page);
@@ -186,30 +182,26 @@ fn popover_follows_moving_message() {
     page.finish();
 }
 
-#[test]
-fn swipe_creates_partition() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::PHONE);
-        let mut nodes = node_positions(&mut page);
-        nodes.sort_by(|one, other| one.1.0.total_cmp(&other.1.0));
-        let gap =
-            nodes.windows(2).max_by(|a, b| (a[1].1.0 - a[0].1.0).total_cmp(&(b[1].1.0 - b[0].1.0))).unwrap();
-        let x = (gap[0].1.0 + gap[1].1.0) / 2.0;
-        let canvas = page.eval(
-            "(() => { const box = document.querySelector('.diagram-canvas').getBoundingClientRect();
-                return [box.top + 20, box.bottom - 20]; })()",
-        );
-        let [top, bottom]: [f64; 2] = serde_json::from_value(canvas).unwrap();
-        page.tap(".faults [data-key=X]");
-        page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
-        page.swipe((x, top), (x, bottom));
-        wait_for_url(&mut page, "cut.", true);
-        page.finish();
-    }
+fn swipe_creates_partition(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::PHONE);
+    let mut nodes = node_positions(&mut page);
+    nodes.sort_by(|one, other| one.1.0.total_cmp(&other.1.0));
+    let gap =
+        nodes.windows(2).max_by(|a, b| (a[1].1.0 - a[0].1.0).total_cmp(&(b[1].1.0 - b[0].1.0))).unwrap();
+    let x = (gap[0].1.0 + gap[1].1.0) / 2.0;
+    let canvas = page.eval(
+        "(() => { const box = document.querySelector('.diagram-canvas').getBoundingClientRect();
+            return [box.top + 20, box.bottom - 20]; })()",
+    );
+    let [top, bottom]: [f64; 2] = serde_json::from_value(canvas).unwrap();
+    page.tap(".faults [data-key=X]");
+    page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
+    page.swipe((x, top), (x, bottom));
+    wait_for_url(&mut page, "cut.", true);
+    page.finish();
 }
 
 /// Prints the frame times of the largest diagram. They depend on the machine, so they are not asserted.
-#[test]
 fn animates_1000_nodes_and_2000_messages() {
     let mut page = Page::open("#bench:stage", View::DESKTOP);
     page.wait_for("document.querySelector('.bench output')?.textContent.includes('median')");

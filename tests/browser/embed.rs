@@ -1,17 +1,31 @@
 //! Embedding runs in third-party pages, using the examples in `examples/embed/`.
 
 use std::fs;
-use std::path::Path;
 
 use serde_json::json;
 
-use super::harness::{Page, Site, Theme, View};
+use super::harness::{Page, Server, Theme, View, checks, dist_dir, serve, workspace_dir};
 use super::site_fixtures::{self, TempDir};
+
+checks![
+    Once(poster_defers_loading_until_clicked),
+    Once(embedded_lesson_opens_immediately),
+    Once(wheel_over_embed_scrolls_host_page),
+    Once(host_keeps_shortcuts_until_embed_is_focused),
+    Once(late_loading_does_not_steal_focus),
+    Once(theme_and_language_follow_host_page),
+    Once(sandboxed_iframe_plays),
+    Once(iframe_without_modules_falls_back_to_single_file),
+    Once(lazy_element_loads_when_scrolled_into_view),
+    Once(theme_is_detected_from_any_css_color_syntax),
+    Once(embed_follows_every_theme_switch_mechanism),
+    Once(share_snippet_keeps_height_in_narrow_column)
+];
 
 /// The examples and the site, served from one origin without CORS headers.
 struct EmbedFixture {
     folder: TempDir,
-    site: Site,
+    site: Server,
 }
 
 /// Returns the current step of the run embedded in `element`.
@@ -27,9 +41,9 @@ fn wait_for_embedded_step(page: &mut Page, element: &str, step: u64) {
 impl EmbedFixture {
     fn new() -> Self {
         let folder = TempDir::new();
-        site_fixtures::copy_dir(Path::new("examples/embed"), folder.path());
-        site_fixtures::copy_dir(&site_fixtures::dist_dir(), &folder.path().join("faultscope"));
-        let site = Site::serve(folder.path().to_owned());
+        site_fixtures::copy_dir(&workspace_dir().join("examples/embed"), folder.path());
+        site_fixtures::copy_dir(&dist_dir(), &folder.path().join("faultscope"));
+        let site = serve(folder.path().to_owned());
         Self { folder, site }
     }
 
@@ -80,7 +94,6 @@ fn count_requests(page: &mut Page, needle: &str) -> usize {
     page.requests().iter().filter(|url| url.contains(needle)).count()
 }
 
-#[test]
 fn poster_defers_loading_until_clicked() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
@@ -119,7 +132,6 @@ fn poster_defers_loading_until_clicked() {
     page.finish();
 }
 
-#[test]
 fn embedded_lesson_opens_immediately() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
@@ -134,7 +146,6 @@ fn embedded_lesson_opens_immediately() {
     page.finish();
 }
 
-#[test]
 fn wheel_over_embed_scrolls_host_page() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
@@ -149,7 +160,6 @@ fn wheel_over_embed_scrolls_host_page() {
     page.finish();
 }
 
-#[test]
 fn host_keeps_shortcuts_until_embed_is_focused() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("mdbook/book/elections.html", View::DESKTOP);
@@ -183,7 +193,6 @@ fn host_keeps_shortcuts_until_embed_is_focused() {
     page.finish();
 }
 
-#[test]
 fn late_loading_does_not_steal_focus() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("mdbook/book/elections.html", View::DESKTOP);
@@ -215,7 +224,6 @@ fn late_loading_does_not_steal_focus() {
     page.finish();
 }
 
-#[test]
 fn theme_and_language_follow_host_page() {
     let fixture = EmbedFixture::new();
     // The host page's theme takes precedence over the system preference.
@@ -246,7 +254,6 @@ fn theme_and_language_follow_host_page() {
     page.finish();
 }
 
-#[test]
 fn sandboxed_iframe_plays() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
@@ -302,7 +309,6 @@ fn sandboxed_iframe_plays() {
     page.finish();
 }
 
-#[test]
 fn iframe_without_modules_falls_back_to_single_file() {
     let fixture = EmbedFixture::new();
     let frame =
@@ -322,7 +328,6 @@ fn iframe_without_modules_falls_back_to_single_file() {
     drop(page.close()); // The blocked module causes an expected console error.
 }
 
-#[test]
 fn lazy_element_loads_when_scrolled_into_view() {
     let fixture = EmbedFixture::new();
     let html = "<!doctype html><link rel=icon href=data:,><script src='faultscope/fault-scope.js'></script>
@@ -348,7 +353,6 @@ fn open_host_page(fixture: &EmbedFixture, html: &str) -> Page {
     fixture.open("colours.html", View::DESKTOP)
 }
 
-#[test]
 fn theme_is_detected_from_any_css_color_syntax() {
     let fixture = EmbedFixture::new();
     let light = [
@@ -382,7 +386,6 @@ fn theme_is_detected_from_any_css_color_syntax() {
     page.finish();
 }
 
-#[test]
 fn embed_follows_every_theme_switch_mechanism() {
     let fixture = EmbedFixture::new();
     let dark = "{ color: rgb(226,228,233); background: #1e2129 }";
@@ -433,7 +436,6 @@ fn embed_follows_every_theme_switch_mechanism() {
     page.finish();
 }
 
-#[test]
 fn share_snippet_keeps_height_in_narrow_column() {
     let mut page = Page::open("#raft:basic;r1;s42;t60", View::DESKTOP);
     page.click(".share");

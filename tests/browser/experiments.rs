@@ -1,12 +1,14 @@
 //! Experiments in the web worker: agreement with native results, progress and cancellation.
 
+use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::experiment::Sample;
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
 use faultscope_labs::catalogue::experiments;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::text_content;
+
+checks![EveryLab(experiment_results_match_native), Once(stopped_experiment_shows_partial_results)];
 
 /// Trials per series, kept small for speed.
 const TRIALS: u64 = 12;
@@ -27,33 +29,28 @@ fn set_trials(page: &mut Page, trials: u64) {
     page.type_text(&trials.to_string());
 }
 
-#[test]
-fn experiment_results_match_native() {
-    for lab in LABS.iter().filter(|lab| !lab.experiments.is_empty()) {
-        let mut page = Page::open(&format!("#{}:{};r1;s1", lab.id, lab.variants[0].info().id), View::DESKTOP);
-        for (index, experiment) in lab.experiments.iter().enumerate() {
-            if index > 0 {
-                page.key("Escape");
-                page.wait_for("!document.querySelector('.sheet')");
-            }
-            select_experiment(&mut page, index);
-            set_trials(&mut page, TRIALS);
-            page.click(".experiments .btn-row button");
-            page.wait_for("document.querySelector('.experiments .chart svg') && document.querySelector('.experiments table')");
-            let actual = page.eval(
-                "[...document.querySelectorAll('.experiments tr')].map(row => [...row.children].map(cell => cell.textContent))",
-            );
-            let study =
-                faultscope_labs::catalogue::open_experiment(experiment.id, &[], Some(TRIALS), 1).unwrap();
-            let samples: Vec<Sample> = (0..study.total_trials()).map(|number| study.trial(number)).collect();
-            let native = serde_json::to_value(study.report(&samples).rows(Lang::En)).unwrap();
-            assert_eq!(actual, native, "{}", experiment.id);
+fn experiment_results_match_native(lab: &'static Lab) {
+    let mut page = Page::open(&format!("#{}:{};r1;s1", lab.id, lab.variants[0].info().id), View::DESKTOP);
+    for (index, experiment) in lab.experiments.iter().enumerate() {
+        if index > 0 {
+            page.key("Escape");
+            page.wait_for("!document.querySelector('.sheet')");
         }
-        page.finish();
+        select_experiment(&mut page, index);
+        set_trials(&mut page, TRIALS);
+        page.click(".experiments .btn-row button");
+        page.wait_for("document.querySelector('.experiments .chart svg') && document.querySelector('.experiments table')");
+        let actual = page.eval(
+            "[...document.querySelectorAll('.experiments tr')].map(row => [...row.children].map(cell => cell.textContent))",
+        );
+        let study = faultscope_labs::catalogue::open_experiment(experiment.id, &[], Some(TRIALS), 1).unwrap();
+        let samples: Vec<Sample> = (0..study.total_trials()).map(|number| study.trial(number)).collect();
+        let native = serde_json::to_value(study.report(&samples).rows(Lang::En)).unwrap();
+        assert_eq!(actual, native, "{}", experiment.id);
     }
+    page.finish();
 }
 
-#[test]
 fn stopped_experiment_shows_partial_results() {
     let (lab, _) = experiments().next().unwrap();
     let mut page = Page::open(&format!("#{}:{};r1;s1", lab.id, lab.variants[0].info().id), View::PHONE);

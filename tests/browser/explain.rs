@@ -4,8 +4,10 @@
 use faultscope_framework::lab::Correctness;
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{text_content, wait_for_lab, wait_for_step};
+
+checks![Once(explanation_links_each_cause_to_its_step), Once(explanation_survives_tab_switch_on_phone)];
 
 /// Opens a run that violates a property, with the cursor at its end.
 pub(crate) fn open_violating_run(view: View) -> Page {
@@ -24,7 +26,6 @@ pub(crate) fn open_violating_run(view: View) -> Page {
 /// An expression for the sorted cause numbers shown in the space-time diagram.
 const CAUSE_NUMBERS_JS: &str = "(JSON.parse(faultscope_spacetime()).numbers ?? []).map(Number).sort()";
 
-#[test]
 fn explanation_links_each_cause_to_its_step() {
     let mut page = open_violating_run(View::DESKTOP);
     page.click(".verdict-list .bad .causes .context-action");
@@ -51,7 +52,6 @@ fn explanation_links_each_cause_to_its_step() {
     page.finish();
 }
 
-#[test]
 fn explanation_survives_tab_switch_on_phone() {
     let mut page = open_violating_run(View::PHONE);
     page.tap("#tab-verdicts");

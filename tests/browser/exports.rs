@@ -8,8 +8,17 @@ use faultscope_framework::run::lesson::Lesson;
 use faultscope_labs::LABS;
 use serde_json::{Value, json};
 
-use super::harness::{Page, Site, View};
+use super::harness::{Page, View, checks, serve};
 use super::lab_page::{current_step, open_at, spec_at_step, wait_for_lab};
+
+checks![
+    EveryLab(exports_match_cli_and_are_standalone),
+    Once(png_export_has_double_resolution),
+    Once(share_sheet_imports_run_file),
+    Once(animation_respects_reduced_motion),
+    Once(mermaid_parses_export_of_every_lesson),
+    Once(dropped_run_file_opens_on_any_page)
+];
 
 /// A script that captures downloads instead of saving them.
 const CAPTURE_DOWNLOADS_JS: &str = "(() => {
@@ -43,42 +52,40 @@ fn capture_output(write: impl FnOnce(&mut dyn std::io::Write) -> std::io::Result
     String::from_utf8(bytes).unwrap()
 }
 
-#[test]
-fn downloads_match_cli_exports() {
-    for lab in LABS {
-        let mut page = open_share(lab, 60);
-        let session = faultscope_labs::open(&spec_at_step(lab, 60)).unwrap();
-        let step_count = session.len();
-        let (name, run) = download(&mut page, "run");
-        assert_eq!(name, format!("{}-{}-s7-run.run", lab.id, lab.variants[0].info().id));
-        assert_eq!(run, export::run_file(&session));
-        assert_eq!(
-            download(&mut page, "events").1,
-            capture_output(|out| export::events(&session, step_count, out)),
-            "{}",
-            lab.id
-        );
-        assert_eq!(
-            download(&mut page, "states").1,
-            capture_output(|out| export::states(&session, step_count, out)),
-            "{}",
-            lab.id
-        );
-        assert_eq!(
-            download(&mut page, "history").1,
-            capture_output(|out| export::history(&session, step_count, out))
-        );
-        assert_eq!(
-            download(&mut page, "shiviz").1,
-            capture_output(|out| export::shiviz(&session, step_count, Lang::En, out)),
-            "{}",
-            lab.id
-        );
-        page.finish();
-    }
+fn exports_match_cli_and_are_standalone(lab: &'static Lab) {
+    let mut page = open_share(lab, 120);
+    assert_downloads_match_cli(&mut page, lab);
+    assert_svgs_are_standalone(&mut page, lab);
+    page.finish();
 }
 
-#[test]
+fn assert_downloads_match_cli(page: &mut Page, lab: &Lab) {
+    let session = faultscope_labs::open(&spec_at_step(lab, current_step(page))).unwrap();
+    let step_count = session.len();
+    let (name, run) = download(page, "run");
+    assert_eq!(name, format!("{}-{}-s7-run.run", lab.id, lab.variants[0].info().id));
+    assert_eq!(run, export::run_file(&session));
+    assert_eq!(
+        download(page, "events").1,
+        capture_output(|out| export::events(&session, step_count, out)),
+        "{}",
+        lab.id
+    );
+    assert_eq!(
+        download(page, "states").1,
+        capture_output(|out| export::states(&session, step_count, out)),
+        "{}",
+        lab.id
+    );
+    assert_eq!(download(page, "history").1, capture_output(|out| export::history(&session, step_count, out)));
+    assert_eq!(
+        download(page, "shiviz").1,
+        capture_output(|out| export::shiviz(&session, step_count, Lang::En, out)),
+        "{}",
+        lab.id
+    );
+}
+
 fn png_export_has_double_resolution() {
     let mut page = open_share(LABS[0], 60);
     page.click("[data-export=picture-2x]");
@@ -98,7 +105,6 @@ fn png_export_has_double_resolution() {
     page.finish();
 }
 
-#[test]
 fn share_sheet_imports_run_file() {
     let last = LABS[LABS.len() - 1];
     let mut page = open_share(LABS[0], 20);
@@ -136,49 +142,41 @@ fn parse_svg(page: &mut Page, text: &str) -> (Value, u64) {
     (result[0].clone(), result[1].as_u64().unwrap())
 }
 
-#[test]
-fn svg_exports_are_valid_standalone_images() {
-    for lab in LABS {
-        let mut page = open_share(lab, 120);
-        let files = ["picture", "spacetime", "animation"].map(|export| (export, download(&mut page, export)));
-        page.finish();
-        // Use a blank page: the site's Content Security Policy would apply to the images' style sheets.
-        let mut page =
-            Page::open_url("data:", "data:text/html,<link rel=icon href=data:,><p>a slide", View::DESKTOP);
-        for (export, (name, text)) in files {
-            assert!(name.ends_with(&format!("-{export}.svg")), "{name}");
-            let (parse_error, elements) = parse_svg(&mut page, &text);
-            assert_eq!(parse_error, Value::Null, "{}: {export}", lab.id);
-            assert!(elements > 20, "{}: {export} has {elements} elements", lab.id);
-            let width = page.eval(&format!(
-                "new Promise((shown, broken) => {{
+fn assert_svgs_are_standalone(page: &mut Page, lab: &Lab) {
+    let files = ["picture", "spacetime", "animation"].map(|export| (export, download(page, export)));
+
+    // The site's Content Security Policy would apply to the images' style sheets.
+    page.navigate_to_blank();
+    for (export, (name, text)) in files {
+        assert!(name.ends_with(&format!("-{export}.svg")), "{name}");
+        let (parse_error, elements) = parse_svg(page, &text);
+        assert_eq!(parse_error, Value::Null, "{}: {export}", lab.id);
+        assert!(elements > 20, "{}: {export} has {elements} elements", lab.id);
+        let width = page.eval(&format!(
+            "new Promise((shown, broken) => {{
                     const image = new Image();
                     image.onload = () => shown(image.naturalWidth);
                     image.onerror = () => broken(new Error('not shown'));
                     image.src = 'data:image/svg+xml;charset=utf-8,' + encodeURIComponent({});
                 }})",
-                Value::from(text.as_str())
-            ));
-            assert!(width.as_u64().is_some_and(|width| width >= 700), "{}: {export}: {width}", lab.id);
-        }
-        let malformed = parse_svg(&mut page, "<svg xmlns='http://www.w3.org/2000/svg'><g></svg>").0;
-        assert!(malformed.is_string(), "malformed XML should be rejected");
-        page.finish();
+            Value::from(text.as_str())
+        ));
+        assert!(width.as_u64().is_some_and(|width| width >= 700), "{}: {export}: {width}", lab.id);
     }
+    let malformed = parse_svg(page, "<svg xmlns='http://www.w3.org/2000/svg'><g></svg>").0;
+    assert!(malformed.is_string(), "malformed XML should be rejected");
 }
 
-#[test]
 fn animation_respects_reduced_motion() {
     let lab = LABS[0];
     let session = faultscope_labs::open(&spec_at_step(lab, 120)).unwrap();
     let mut page = open_share(lab, 120);
     let (_, animation) = download(&mut page, "animation");
     assert!(Window::around_cursor(&session).from_us < Window::around_cursor(&session).until_us);
-    page.finish();
+
     // Inline the SVG to inspect its computed styles, in a blank page because the site's CSP blocks foreign
     // style sheets.
-    let mut page =
-        Page::open_url("data:", "data:text/html,<link rel=icon href=data:,><p>a slide", View::DESKTOP);
+    page.navigate_to_blank();
     let count_animations = |page: &mut Page| {
         let result = page.eval(&format!(
             "(() => {{
@@ -203,12 +201,11 @@ fn animation_respects_reduced_motion() {
     page.finish();
 }
 
-#[test]
 fn mermaid_parses_export_of_every_lesson() {
     let folder = std::env::var_os("FAULTSCOPE_MERMAID").expect(
         "FAULTSCOPE_MERMAID should name the Mermaid directory; run `cargo xtask test mermaid browser`",
     );
-    let site = Site::serve(folder.into());
+    let site = serve(folder.into());
     let mut page = Page::open_url(&site.origin(), &site.url(), View::DESKTOP);
     page.wait_for("typeof mermaid === 'object'");
     let diagram_type = |page: &mut Page, text: &str| {
@@ -258,7 +255,6 @@ fn drop_file(page: &mut Page, bytes: &str) {
     ));
 }
 
-#[test]
 fn dropped_run_file_opens_on_any_page() {
     let (first, last) = (LABS[0], LABS[LABS.len() - 1]);
     let mut page = Page::open("", View::DESKTOP);

@@ -2,14 +2,24 @@
 //! appear in the diagram and be reproducible from the URL.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{
     Point, click_targets, current_step, diagram_svg, first_server, native_session, node_positions, open_at,
     reload, step_to_clickable_message, text_content, wait_for_url, wait_until_hatched,
 };
+
+checks![
+    SampleLabs(crash_and_restart_are_recorded_in_url),
+    EveryLab(undo_restores_diagram_and_url),
+    Once(fault_tool_applies_to_next_click),
+    SampleLabs(dragged_line_partitions_until_healed),
+    Once(line_that_separates_no_nodes_shows_notice),
+    EveryLab(in_flight_message_can_be_inspected_and_dropped)
+];
 
 /// Selector of the inspector's crash button.
 const CRASH_BUTTON: &str = ".inspector .context-actions button.fault[aria-keyshortcuts=C]";
@@ -24,67 +34,60 @@ fn select_node(page: &mut Page, (node, at): (NodeId, Point)) {
     ));
 }
 
-#[test]
-fn crash_and_restart_are_recorded_in_url() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::DESKTOP);
-        let initial = diagram_svg(&mut page);
-        let server = first_server(&mut page);
-        select_node(&mut page, server);
-        let node = server.0;
-        page.click(CRASH_BUTTON);
-        wait_until_hatched(&mut page, node, true);
-        wait_for_url(&mut page, &format!("crash.{node}"), true);
+fn crash_and_restart_are_recorded_in_url(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::DESKTOP);
+    let initial = diagram_svg(&mut page);
+    let server = first_server(&mut page);
+    select_node(&mut page, server);
+    let node = server.0;
+    page.click(CRASH_BUTTON);
+    wait_until_hatched(&mut page, node, true);
+    wait_for_url(&mut page, &format!("crash.{node}"), true);
 
-        page.key("Escape");
-        page.wait_for("!document.querySelector('.diagram-list [aria-pressed=true]')");
-        let crashed = diagram_svg(&mut page);
-        let at = current_step(&mut page);
-        reload(&mut page, lab.id);
-        assert_eq!(current_step(&mut page), at, "{}", lab.id);
-        assert_eq!(diagram_svg(&mut page), crashed, "{}: the URL should reproduce the diagram", lab.id);
-        assert_eq!(native_session(&mut page).step(), at);
+    page.key("Escape");
+    page.wait_for("!document.querySelector('.diagram-list [aria-pressed=true]')");
+    let crashed = diagram_svg(&mut page);
+    let at = current_step(&mut page);
+    reload(&mut page, lab.id);
+    assert_eq!(current_step(&mut page), at);
+    assert_eq!(diagram_svg(&mut page), crashed, "the URL should reproduce the diagram");
+    assert_eq!(native_session(&mut page).step(), at);
 
-        // Actions loaded from the URL cannot be undone, but new ones can.
-        select_node(&mut page, server);
-        page.click(RESTART_BUTTON);
-        wait_until_hatched(&mut page, node, false);
-        wait_for_url(&mut page, &format!("restart.{node}"), true);
-        page.key("c");
-        wait_until_hatched(&mut page, node, true);
-        page.click(".faults [aria-keyshortcuts=U]");
-        wait_until_hatched(&mut page, node, false);
-        page.key("u");
-        wait_until_hatched(&mut page, node, true);
-        wait_for_url(&mut page, "restart.", false);
-        page.key("Shift+U");
-        wait_until_hatched(&mut page, node, false);
-        assert_ne!(diagram_svg(&mut page), initial);
-        page.finish();
-    }
+    // Actions loaded from the URL cannot be undone, but new ones can.
+    select_node(&mut page, server);
+    page.click(RESTART_BUTTON);
+    wait_until_hatched(&mut page, node, false);
+    wait_for_url(&mut page, &format!("restart.{node}"), true);
+    page.key("c");
+    wait_until_hatched(&mut page, node, true);
+    page.click(".faults [aria-keyshortcuts=U]");
+    wait_until_hatched(&mut page, node, false);
+    page.key("u");
+    wait_until_hatched(&mut page, node, true);
+    wait_for_url(&mut page, "restart.", false);
+    page.key("Shift+U");
+    wait_until_hatched(&mut page, node, false);
+    assert_ne!(diagram_svg(&mut page), initial);
+    page.finish();
 }
 
-#[test]
-fn undo_restores_diagram_and_url() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::DESKTOP);
-        let before = diagram_svg(&mut page);
-        let server = first_server(&mut page);
-        select_node(&mut page, server);
-        page.key("c");
-        wait_until_hatched(&mut page, server.0, true);
-        page.key("Control+z");
-        wait_until_hatched(&mut page, server.0, false);
-        wait_for_url(&mut page, "crash.", false);
-        page.key("Escape");
-        page.wait_for("!document.querySelector('.diagram-list [aria-pressed=true]')");
-        assert_eq!(current_step(&mut page), 60, "{}", lab.id);
-        assert_eq!(diagram_svg(&mut page), before, "{}", lab.id);
-        page.finish();
-    }
+fn undo_restores_diagram_and_url(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::DESKTOP);
+    let before = diagram_svg(&mut page);
+    let server = first_server(&mut page);
+    select_node(&mut page, server);
+    page.key("c");
+    wait_until_hatched(&mut page, server.0, true);
+    page.key("Control+z");
+    wait_until_hatched(&mut page, server.0, false);
+    wait_for_url(&mut page, "crash.", false);
+    page.key("Escape");
+    page.wait_for("!document.querySelector('.diagram-list [aria-pressed=true]')");
+    assert_eq!(current_step(&mut page), 60);
+    assert_eq!(diagram_svg(&mut page), before);
+    page.finish();
 }
 
-#[test]
 fn fault_tool_applies_to_next_click() {
     let lab = LABS[0];
     let mut page = open_at(lab, 60, View::DESKTOP);
@@ -101,35 +104,31 @@ fn fault_tool_applies_to_next_click() {
     page.finish();
 }
 
-#[test]
-fn dragged_line_partitions_until_healed() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::DESKTOP);
-        let (from, to, left) = partition_line(&mut page);
-        page.key("x");
-        page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
-        page.drag(from, to);
-        wait_for_url(&mut page, "cut.", true);
-        page.wait_for("!document.querySelector('.diagram').dataset.tool");
-        let partitioned = native_session(&mut page);
-        let all: Vec<NodeId> = partitioned.world().nodes().map(|node| node.id).collect();
-        for &a in &all {
-            for &b in &all {
-                let expected = left.contains(&a) != left.contains(&b);
-                assert_eq!(
-                    partitioned.world().is_partitioned(a, b),
-                    expected,
-                    "{}: link {a} to {b}, left side {left:?}",
-                    lab.id
-                );
-            }
+fn dragged_line_partitions_until_healed(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::DESKTOP);
+    let (from, to, left) = partition_line(&mut page);
+    page.key("x");
+    page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
+    page.drag(from, to);
+    wait_for_url(&mut page, "cut.", true);
+    page.wait_for("!document.querySelector('.diagram').dataset.tool");
+    let partitioned = native_session(&mut page);
+    let all: Vec<NodeId> = partitioned.world().nodes().map(|node| node.id).collect();
+    for &a in &all {
+        for &b in &all {
+            let expected = left.contains(&a) != left.contains(&b);
+            assert_eq!(
+                partitioned.world().is_partitioned(a, b),
+                expected,
+                "link {a} to {b}, left side {left:?}"
+            );
         }
-        page.click(".faults [aria-keyshortcuts=H]");
-        wait_for_url(&mut page, "heal", true);
-        page.wait_for("document.querySelector('.faults [aria-keyshortcuts=H]').disabled");
-        assert!(native_session(&mut page).world().partitions().is_empty());
-        page.finish();
     }
+    page.click(".faults [aria-keyshortcuts=H]");
+    wait_for_url(&mut page, "heal", true);
+    page.wait_for("document.querySelector('.faults [aria-keyshortcuts=H]').disabled");
+    assert!(native_session(&mut page).world().partitions().is_empty());
+    page.finish();
 }
 
 /// Returns the endpoints of a vertical line through the widest gap between nodes, and the nodes to its left.
@@ -149,7 +148,6 @@ fn partition_line(page: &mut Page) -> (Point, Point, Vec<NodeId>) {
     (end(0), end(1), left)
 }
 
-#[test]
 fn line_that_separates_no_nodes_shows_notice() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("x");
@@ -167,45 +165,35 @@ fn line_that_separates_no_nodes_shows_notice() {
     page.finish();
 }
 
-#[test]
-fn in_flight_message_can_be_inspected_and_dropped() {
-    for lab in LABS {
-        let mut page = open_at(lab, 20, View::DESKTOP);
-        let (message_id, at) = step_to_clickable_message(&mut page);
-        page.click_at(at.0, at.1);
-        page.wait_for(&format!(
-            "document.querySelector('[data-item=message-{message_id}]').getAttribute('aria-pressed') === 'true'"
-        ));
-        assert!(
-            text_content(&mut page, ".inspector .subject span").contains(" → "),
-            "{}: sender and receiver missing",
-            lab.id
-        );
-        assert!(
-            !text_content(&mut page, ".inspector .subject b").is_empty(),
-            "{}: message name missing",
-            lab.id
-        );
+fn in_flight_message_can_be_inspected_and_dropped(lab: &'static Lab) {
+    let mut page = open_at(lab, 20, View::DESKTOP);
+    let (message_id, at) = step_to_clickable_message(&mut page);
+    page.click_at(at.0, at.1);
+    page.wait_for(&format!(
+        "document.querySelector('[data-item=message-{message_id}]').getAttribute('aria-pressed') === 'true'"
+    ));
+    assert!(
+        text_content(&mut page, ".inspector .subject span").contains(" → "),
+        "sender and receiver missing"
+    );
+    assert!(!text_content(&mut page, ".inspector .subject b").is_empty(), "message name missing");
 
-        page.click(".inspector .context-actions button.fault[aria-keyshortcuts=D]");
-        wait_for_url(&mut page, "drop.", true);
-        page.wait_for("document.querySelector('.log li.faulty.now')");
-        let run = native_session(&mut page);
-        let row = run.rows(run.step(), run.step(), Lang::En).pop().unwrap();
-        assert_eq!(text_content(&mut page, ".log li.faulty.now .log-text"), row.description, "{}", lab.id);
-        assert!(
-            !click_targets(&mut page).contains_key(&format!("message-{message_id}")),
-            "{}: the message should be gone",
-            lab.id
-        );
+    page.click(".inspector .context-actions button.fault[aria-keyshortcuts=D]");
+    wait_for_url(&mut page, "drop.", true);
+    page.wait_for("document.querySelector('.log li.faulty.now')");
+    let run = native_session(&mut page);
+    let row = run.rows(run.step(), run.step(), Lang::En).pop().unwrap();
+    assert_eq!(text_content(&mut page, ".log li.faulty.now .log-text"), row.description);
+    assert!(
+        !click_targets(&mut page).contains_key(&format!("message-{message_id}")),
+        "the message should be gone"
+    );
 
-        page.key("u");
-        wait_for_url(&mut page, "drop.", false);
-        assert!(
-            click_targets(&mut page).contains_key(&format!("message-{message_id}")),
-            "{}: undo should restore the message",
-            lab.id
-        );
-        page.finish();
-    }
+    page.key("u");
+    wait_for_url(&mut page, "drop.", false);
+    assert!(
+        click_targets(&mut page).contains_key(&format!("message-{message_id}")),
+        "undo should restore the message"
+    );
+    page.finish();
 }

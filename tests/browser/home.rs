@@ -1,14 +1,21 @@
 //! The home page: searching for labs, opening them and importing a run.
 
+use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{app_data, current_step, spec_at_step, text_content, wait_for_lab};
 
-#[test]
+checks![
+    Once(search_filters_labs),
+    Once(card_opens_lab_and_logo_returns_home),
+    SampleLabs(run_opens_from_spec_or_link),
+    Once(invalid_run_spec_shows_inline_error)
+];
+
 fn search_filters_labs() {
-    let mut page = Page::open("", View::DESKTOP);
+    let mut page = Page::open_static_home(View::DESKTOP);
     let lab_count = LABS.len();
     page.wait_for(&format!("document.querySelectorAll('a.lab-card').length === {lab_count}"));
     let mut match_counts = Vec::new();
@@ -41,7 +48,6 @@ fn search(page: &mut Page, text: &str) {
     page.type_text(text);
 }
 
-#[test]
 fn card_opens_lab_and_logo_returns_home() {
     let mut page = Page::open("", View::DESKTOP);
     for lab in LABS {
@@ -57,25 +63,21 @@ fn card_opens_lab_and_logo_returns_home() {
     page.finish();
 }
 
-#[test]
-fn run_opens_from_spec_or_link() {
-    for lab in LABS {
-        let text = spec_at_step(lab, 33);
-        for input in [text.clone(), format!("https://example.org/course/#{text}")] {
-            let mut page = Page::open("", View::DESKTOP);
-            page.click("#open-run");
-            page.type_text(&input);
-            page.click(".open-run button[type=submit]");
-            wait_for_lab(&mut page, lab.id);
-            assert_eq!(current_step(&mut page), 33, "{input}");
-            page.finish();
-        }
+fn run_opens_from_spec_or_link(lab: &'static Lab) {
+    let text = spec_at_step(lab, 33);
+    for input in [text.clone(), format!("https://example.org/course/#{text}")] {
+        let mut page = Page::open_static_home(View::DESKTOP);
+        page.click("#open-run");
+        page.type_text(&input);
+        page.click(".open-run button[type=submit]");
+        wait_for_lab(&mut page, lab.id);
+        assert_eq!(current_step(&mut page), 33, "{input}");
+        page.finish();
     }
 }
 
-#[test]
 fn invalid_run_spec_shows_inline_error() {
-    let mut page = Page::open("", View::DESKTOP);
+    let mut page = Page::open_static_home(View::DESKTOP);
     page.click("#open-run");
     page.key("Enter");
     page.wait_for("document.querySelector('#open-run-error').innerText.trim() !== ''");

@@ -1,9 +1,12 @@
 //! Keyboard-only use: opening a lab, playing a run and acting on a node.
 
+use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{diagram_svg, wait_for_focus, wait_for_lab, wait_until_hatched};
+
+checks![SampleLabs(lab_is_usable_without_mouse), Once(keys_select_and_deselect_nodes)];
 
 /// Upper bound on the Tab presses needed to reach any element.
 const MAX_TAB_PRESSES: usize = 150;
@@ -19,37 +22,33 @@ fn tab_to(page: &mut Page, selector: &str) {
     panic!("{selector} was not focused after {MAX_TAB_PRESSES} Tab presses")
 }
 
-#[test]
-fn lab_is_usable_without_mouse() {
-    for lab in LABS {
-        let mut page = Page::open("", View::DESKTOP);
-        tab_to(&mut page, &format!("a.lab-card[href^='#{}:']", lab.id));
-        page.key("Enter");
-        wait_for_lab(&mut page, lab.id);
+fn lab_is_usable_without_mouse(lab: &'static Lab) {
+    let mut page = Page::open_static_home(View::DESKTOP);
+    tab_to(&mut page, &format!("a.lab-card[href^='#{}:']", lab.id));
+    page.key("Enter");
+    wait_for_lab(&mut page, lab.id);
 
-        page.key("Space");
-        page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
-        page.wait_for("Number(document.querySelector('.app').dataset.step) > 3");
-        page.key("Space");
-        page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
+    page.key("Space");
+    page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
+    page.fast_forward_until("Number(document.querySelector('.app').dataset.step) > 3");
+    page.key("Space");
+    page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
 
-        tab_to(&mut page, "[data-item=n1]");
-        let outline = page.eval("getComputedStyle(document.activeElement).outlineStyle");
-        assert_ne!(outline, "none", "{}: focus should be visible", lab.id);
-        page.key("Enter");
-        page.wait_for("document.querySelector('.sheet.actions')?.contains(document.activeElement)");
-        let crash = ".sheet.actions .context-actions button.fault[aria-keyshortcuts=C]";
-        tab_to(&mut page, crash);
-        page.key("Enter");
-        wait_until_hatched(&mut page, "n1".parse().unwrap(), true);
-        page.key("Escape");
-        page.wait_for("!document.querySelector('.sheet')");
-        wait_for_focus(&mut page, "[data-item=n1]");
-        page.finish();
-    }
+    tab_to(&mut page, "[data-item=n1]");
+    let outline = page.eval("getComputedStyle(document.activeElement).outlineStyle");
+    assert_ne!(outline, "none", "focus should be visible");
+    page.key("Enter");
+    page.wait_for("document.querySelector('.sheet.actions')?.contains(document.activeElement)");
+    let crash = ".sheet.actions .context-actions button.fault[aria-keyshortcuts=C]";
+    tab_to(&mut page, crash);
+    page.key("Enter");
+    wait_until_hatched(&mut page, "n1".parse().unwrap(), true);
+    page.key("Escape");
+    page.wait_for("!document.querySelector('.sheet')");
+    wait_for_focus(&mut page, "[data-item=n1]");
+    page.finish();
 }
 
-#[test]
 fn keys_select_and_deselect_nodes() {
     let lab = LABS[0];
     let mut page = Page::open(&format!("#{}", super::lab_page::spec_at_step(lab, 40)), View::DESKTOP);

@@ -17,12 +17,25 @@ pub(crate) fn spec_at_step(lab: &Lab, step: u64) -> String {
     format!("{}:{};r1;s7;t{step}", lab.id, lab.variants[0].info().id)
 }
 
-/// Opens a lab's first variant and waits until the given step is rendered.
+/// Opens a lab's first variant with [`Page::open_run`] and waits until the given step is rendered.
 pub(crate) fn open_at(lab: &Lab, step: u64, view: View) -> Page {
-    let mut page = Page::open(&format!("#{}", spec_at_step(lab, step)), view);
+    wait_until_at(Page::open_run(&spec_at_step(lab, step), view), lab, step)
+}
+
+/// Opens a lab like [`open_at`], but always starts the app anew.
+pub(crate) fn load_at(lab: &Lab, step: u64, view: View) -> Page {
+    wait_until_at(Page::open(&format!("#{}", spec_at_step(lab, step)), view), lab, step)
+}
+
+fn wait_until_at(mut page: Page, lab: &Lab, step: u64) -> Page {
     wait_for_lab(&mut page, lab.id);
     wait_for_step(&mut page, step);
     page
+}
+
+/// Returns the lab's position in the catalogue, for checks that alternate between views.
+pub(crate) fn lab_index(lab: &Lab) -> usize {
+    faultscope_labs::LABS.iter().position(|other| other.id == lab.id).unwrap()
 }
 
 /// Waits until the lab's diagram and panels are rendered.
@@ -37,7 +50,7 @@ pub(crate) fn wait_for_lab(page: &mut Page, lab: &str) {
 /// Waits until the run reaches the current lesson step and its text appears.
 #[track_caller]
 pub(crate) fn wait_for_lesson_text(page: &mut Page) {
-    page.wait_for("document.querySelector('.lesson .narration:not(.past)')");
+    page.fast_forward_until("document.querySelector('.lesson .narration:not(.past)')");
     page.settle();
 }
 
@@ -136,7 +149,9 @@ pub(crate) fn wait_until_hatched(page: &mut Page, node: NodeId, expected: bool) 
 /// Waits until the URL fragment contains `needle`, or no longer contains it if `expected` is false.
 #[track_caller]
 pub(crate) fn wait_for_url(page: &mut Page, needle: &str, expected: bool) {
-    page.wait_for(&format!("decodeURIComponent(location.hash).includes('{needle}') === {expected}"));
+    page.fast_forward_until(&format!(
+        "decodeURIComponent(location.hash).includes('{needle}') === {expected}"
+    ));
 }
 
 /// Opens the run in the page's URL natively.

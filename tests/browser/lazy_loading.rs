@@ -6,9 +6,16 @@ use std::path::{Path, PathBuf};
 use faultscope_labs::LABS;
 use serde_json::json;
 
-use super::harness::{Page, Site, View};
+use super::harness::{Page, Server, View, checks, serve};
 use super::lab_page::{current_step, spec_at_step, wait_for_lab};
 use super::site_fixtures::TempDir;
+
+checks![
+    Once(offline_navigation_resumes_when_back_online),
+    Once(chunk_from_another_build_is_rejected),
+    Once(failed_sheet_load_can_be_retried),
+    Once(home_prefetches_labs_on_idle_or_hover)
+];
 
 /// Returns the file names of the chunks requested so far.
 fn requested_chunks(page: &mut Page) -> Vec<String> {
@@ -29,7 +36,7 @@ fn set_offline(page: &mut Page, offline: bool) {
 }
 
 /// Opens the first lab at step 40.
-fn open_first_lab(site: &Site) -> Page {
+fn open_first_lab(site: &Server) -> Page {
     let url = format!("{}#{}", site.url(), spec_at_step(LABS[0], 40));
     let mut page = Page::open_url(&site.origin(), &url, View::DESKTOP);
     page.wait_for_app();
@@ -39,10 +46,9 @@ fn open_first_lab(site: &Site) -> Page {
 
 const ERROR_CARD_JS: &str = "document.querySelector('.error-card[role=alert]')";
 
-#[test]
 fn offline_navigation_resumes_when_back_online() {
     let folder = TempDir::with_site_copy();
-    let site = Site::serve(folder.path().to_owned());
+    let site = serve(folder.path().to_owned());
     let mut page = open_first_lab(&site);
     let next = LABS[1];
     set_offline(&mut page, true);
@@ -56,10 +62,9 @@ fn offline_navigation_resumes_when_back_online() {
     drop(page.close()); // Network errors are expected while offline.
 }
 
-#[test]
 fn chunk_from_another_build_is_rejected() {
     let folder = TempDir::with_site_copy();
-    let site = Site::serve(folder.path().to_owned());
+    let site = serve(folder.path().to_owned());
     let mut page = open_first_lab(&site);
     let next = LABS[1];
     let file = chunk_path(folder.path(), next.id);
@@ -81,10 +86,9 @@ fn chunk_from_another_build_is_rejected() {
     drop(page.close()); // The rejected chunks cause expected console errors.
 }
 
-#[test]
 fn failed_sheet_load_can_be_retried() {
     let folder = TempDir::with_site_copy();
-    let site = Site::serve(folder.path().to_owned());
+    let site = serve(folder.path().to_owned());
     let file = chunk_path(folder.path(), "sheets");
     let backup = file.with_extension("aside");
     fs::rename(&file, &backup).unwrap();
@@ -101,10 +105,8 @@ fn failed_sheet_load_can_be_retried() {
     drop(page.close()); // The missing chunk causes an expected console error.
 }
 
-#[test]
 fn home_prefetches_labs_on_idle_or_hover() {
-    let never_idle = "globalThis.requestIdleCallback = () => 0";
-    let mut page = Page::open_with_script("", View::DESKTOP, never_idle);
+    let mut page = Page::open_static_home(View::DESKTOP);
     page.settle();
     let is_lab = |name: &String| LABS.iter().any(|lab| name.starts_with(&format!("{}-", lab.id)));
     assert_eq!(requested_chunks(&mut page).iter().filter(|name| is_lab(name)).count(), 0);

@@ -1,13 +1,21 @@
 //! The symbol key, the message legend, inline references in lessons, and the log table.
 
+use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::diagram::legend;
 use faultscope_labs::LABS;
 use serde_json::json;
 
-use super::harness::{Language, Page, View};
+use super::harness::{Language, Page, View, checks};
 use super::lab_page::{open_at, spec_at_step, text_content, wait_for_lesson_text, wait_for_step};
+
+checks![
+    EveryLab(symbol_key_describes_every_mark),
+    EveryLab(legend_lists_and_highlights_sent_messages),
+    Once(lesson_references_highlight_their_targets),
+    Once(log_table_follows_cursor)
+];
 
 /// An expression that counts the dimmed event log rows and diagram marks.
 const COUNT_DIMMED_JS: &str = "[document.querySelectorAll('.log .dim').length,
@@ -19,53 +27,40 @@ fn dimmed_counts(page: &mut Page) -> (u64, u64) {
     (counts[0].as_u64().unwrap(), counts[1].as_u64().unwrap())
 }
 
-#[test]
-fn symbol_key_describes_every_mark() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::DESKTOP);
-        for (language, lang) in Language::ALL.into_iter().zip(Lang::ALL) {
-            page.click(&format!(".segmented [lang|={}]", language.tag()));
-            page.click(".legend-btn");
-            page.wait_for("document.querySelector('.sheet.legend-sheet')");
-            let actual = page.eval("[...document.querySelectorAll('.legend-sheet li')].map(it => [it.querySelector('svg').childElementCount > 0, it.textContent.trim()])");
-            let expected: Vec<_> =
-                legend(lab, lang).iter().map(|line| json!([true, line.description])).collect();
-            assert_eq!(actual, json!(expected), "{} {lang:?}", lab.id);
-            page.key("Escape");
-            page.wait_for("!document.querySelector('.sheet')");
-        }
-        page.finish();
+fn symbol_key_describes_every_mark(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::DESKTOP);
+    for (language, lang) in Language::ALL.into_iter().zip(Lang::ALL) {
+        page.click(&format!(".segmented [lang|={}]", language.tag()));
+        page.click(".legend-btn");
+        page.wait_for("document.querySelector('.sheet.legend-sheet')");
+        let actual = page.eval("[...document.querySelectorAll('.legend-sheet li')].map(it => [it.querySelector('svg').childElementCount > 0, it.textContent.trim()])");
+        let expected: Vec<_> = legend(lab, lang).iter().map(|line| json!([true, line.description])).collect();
+        assert_eq!(actual, json!(expected), "{} {lang:?}", lab.id);
+        page.key("Escape");
+        page.wait_for("!document.querySelector('.sheet')");
     }
+    page.finish();
 }
 
-#[test]
-fn legend_lists_and_highlights_sent_messages() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::DESKTOP);
-        let session = faultscope_labs::open(&spec_at_step(lab, 60)).unwrap();
-        let sent: Vec<&str> = session.run().head().stats.messages().iter().map(|kind| kind.name).collect();
-        let shown = page.eval(
-            "[...document.querySelectorAll('.legend button')].flatMap(it => it.textContent.split(', '))",
-        );
-        let shown: Vec<String> = serde_json::from_value(shown).unwrap();
-        assert!(
-            !shown.is_empty() && shown.iter().all(|name| sent.contains(&name.as_str())),
-            "{}: {shown:?}",
-            lab.id
-        );
+fn legend_lists_and_highlights_sent_messages(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::DESKTOP);
+    let session = faultscope_labs::open(&spec_at_step(lab, 60)).unwrap();
+    let sent: Vec<&str> = session.run().head().stats.messages().iter().map(|kind| kind.name).collect();
+    let shown = page
+        .eval("[...document.querySelectorAll('.legend button')].flatMap(it => it.textContent.split(', '))");
+    let shown: Vec<String> = serde_json::from_value(shown).unwrap();
+    assert!(!shown.is_empty() && shown.iter().all(|name| sent.contains(&name.as_str())), "{shown:?}");
 
-        assert_eq!(dimmed_counts(&mut page).0, 0, "{}", lab.id);
-        page.click(".legend button");
-        page.wait_for(
-            "document.querySelector('.legend [aria-pressed=true]') && document.querySelector('.log .dim')",
-        );
-        page.click(".legend button");
-        page.wait_for("!document.querySelector('.log .dim')");
-        page.finish();
-    }
+    assert_eq!(dimmed_counts(&mut page).0, 0);
+    page.click(".legend button");
+    page.wait_for(
+        "document.querySelector('.legend [aria-pressed=true]') && document.querySelector('.log .dim')",
+    );
+    page.click(".legend button");
+    page.wait_for("!document.querySelector('.log .dim')");
+    page.finish();
 }
 
-#[test]
 fn lesson_references_highlight_their_targets() {
     let mut page = open_at(LABS[0], 20, View::DESKTOP);
     page.click(".lesson-list [data-lesson]");
@@ -88,7 +83,6 @@ fn lesson_references_highlight_their_targets() {
     page.finish();
 }
 
-#[test]
 fn log_table_follows_cursor() {
     let lab = LABS[0];
     let mut page = open_at(lab, 300, View::DESKTOP);

@@ -4,10 +4,20 @@ use faultscope_framework::lab::Lab;
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{
-    current_step, diagram_svg, now_us, open_at, wait_for_lab, wait_for_lesson_text, wait_for_url,
+    current_step, diagram_svg, lab_index, now_us, open_at, wait_for_lab, wait_for_lesson_text, wait_for_url,
 };
+
+checks![
+    EveryLab(lesson_animates_between_steps),
+    Once(reduced_motion_skips_transitions),
+    EveryLab(open_question_hides_later_steps),
+    Once(open_question_hides_revealing_verdicts),
+    Once(on_call_step_shows_only_operator_console),
+    Once(url_records_lesson_and_step),
+    Once(changing_variant_closes_lesson)
+];
 
 /// Opens a lab and clicks its first lesson.
 fn open_lesson(lab: &Lab, view: View) -> Page {
@@ -17,43 +27,40 @@ fn open_lesson(lab: &Lab, view: View) -> Page {
 }
 
 /// Clicks Next. Returns the number of distinct clock readings during the transition, and its duration in
-/// milliseconds.
+/// milliseconds on the page's clock.
 fn measure_transition(page: &mut Page) -> (u64, f64) {
     page.eval(
         "window.seen = new Set(), window.told = null, window.look = () => {
             seen.add(document.querySelector('.time-readout').textContent);
             window.left ||= document.querySelector('.lesson .narration.past') || matchMedia('(prefers-reduced-motion: reduce)').matches;
-            if (left && document.querySelector('.lesson .narration:not(.past)')) told = performance.now() - pressed;
+            if (left && document.querySelector('.lesson .narration:not(.past)')) told = harness.now() - pressed;
             else requestAnimationFrame(look);
-        }, window.left = false, document.querySelector('.lesson-nav .primary').click(), window.pressed = performance.now(), requestAnimationFrame(look), true",
+        }, window.left = false, document.querySelector('.lesson-nav .primary').click(), window.pressed = harness.now(), requestAnimationFrame(look), true",
     );
-    page.wait_for("told");
+    page.fast_forward_until("told");
     (page.eval("seen.size").as_u64().unwrap(), page.eval("told").as_f64().unwrap())
 }
 
-#[test]
-fn lesson_animates_between_steps() {
-    for (lab, view) in LABS.iter().zip([View::DESKTOP, View::PHONE].into_iter().cycle()) {
-        let mut page = open_lesson(lab, view);
-        wait_for_lesson_text(&mut page);
-        let (before_us, before) = (now_us(&mut page), diagram_svg(&mut page));
-        let (clock_readings, elapsed_ms) = measure_transition(&mut page);
-        assert!(clock_readings > 3, "{}: only {clock_readings} distinct clock readings", lab.id);
-        assert!(elapsed_ms > 900.0, "{}: the transition took {elapsed_ms} ms", lab.id);
-        assert!(now_us(&mut page) > before_us && diagram_svg(&mut page) != before, "{}", lab.id);
+fn lesson_animates_between_steps(lab: &'static Lab) {
+    let view = [View::DESKTOP, View::PHONE][lab_index(lab) % 2];
+    let mut page = open_lesson(lab, view);
+    wait_for_lesson_text(&mut page);
+    let (before_us, before) = (now_us(&mut page), diagram_svg(&mut page));
+    let (clock_readings, elapsed_ms) = measure_transition(&mut page);
+    assert!(clock_readings > 3, "only {clock_readings} distinct clock readings");
+    assert!(elapsed_ms > 900.0, "the transition took {elapsed_ms} ms");
+    assert!(now_us(&mut page) > before_us && diagram_svg(&mut page) != before);
 
-        // Replay the transition; a key press skips to its end.
-        let target_step = current_step(&mut page);
-        page.click(".lesson-nav .replay");
-        page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
-        page.key("Escape");
-        wait_for_lesson_text(&mut page);
-        assert_eq!(current_step(&mut page), target_step, "{}", lab.id);
-        page.finish();
-    }
+    // Replay the transition; a key press skips to its end.
+    let target_step = current_step(&mut page);
+    page.click(".lesson-nav .replay");
+    page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
+    page.key("Escape");
+    wait_for_lesson_text(&mut page);
+    assert_eq!(current_step(&mut page), target_step);
+    page.finish();
 }
 
-#[test]
 fn reduced_motion_skips_transitions() {
     let mut page = open_lesson(LABS[0], View { reduced_motion: true, ..View::DESKTOP });
     wait_for_lesson_text(&mut page);
@@ -62,32 +69,28 @@ fn reduced_motion_skips_transitions() {
     page.finish();
 }
 
-#[test]
-fn open_question_hides_later_steps() {
-    for lab in LABS {
-        let first_question =
-            |text: &str| Lesson::parse(text).unwrap().steps.iter().position(|step| step.question.is_some());
-        let Some((source, index)) =
-            lab.lessons.iter().find_map(|source| Some((source, first_question(source.text)?)))
-        else {
-            continue;
-        };
-        let view = View { reduced_motion: true, ..View::DESKTOP };
-        let mut page = Page::open(
-            &format!("#{}:{};pstory_{}_{}", lab.id, lab.variants[0].info().id, source.id, index + 1),
-            view,
-        );
-        wait_for_lab(&mut page, lab.id);
-        wait_for_lesson_text(&mut page);
-        assert_eq!(page.eval("Boolean(document.querySelector('.prompt .option'))"), true, "{}", source.id);
-        let cursor = current_step(&mut page).to_string();
-        let furthest = page.eval("document.querySelector('.timeline').getAttribute('aria-valuemax')");
-        assert_eq!(furthest, cursor.as_str(), "{}: the timeline should end at the cursor", source.id);
-        page.finish();
-    }
+fn open_question_hides_later_steps(lab: &'static Lab) {
+    let first_question =
+        |text: &str| Lesson::parse(text).unwrap().steps.iter().position(|step| step.question.is_some());
+    let Some((source, index)) =
+        lab.lessons.iter().find_map(|source| Some((source, first_question(source.text)?)))
+    else {
+        return;
+    };
+    let view = View { reduced_motion: true, ..View::DESKTOP };
+    let mut page = Page::open(
+        &format!("#{}:{};pstory_{}_{}", lab.id, lab.variants[0].info().id, source.id, index + 1),
+        view,
+    );
+    wait_for_lab(&mut page, lab.id);
+    wait_for_lesson_text(&mut page);
+    assert_eq!(page.eval("Boolean(document.querySelector('.prompt .option'))"), true, "{}", source.id);
+    let cursor = current_step(&mut page).to_string();
+    let furthest = page.eval("document.querySelector('.timeline').getAttribute('aria-valuemax')");
+    assert_eq!(furthest, cursor.as_str(), "{}: the timeline should end at the cursor", source.id);
+    page.finish();
 }
 
-#[test]
 fn open_question_hides_revealing_verdicts() {
     // “A restart is noticed” is violated at this step, and the question asks who noticed the restart.
     let view = View { reduced_motion: true, ..View::DESKTOP };
@@ -107,7 +110,6 @@ fn open_question_hides_revealing_verdicts() {
     page.finish();
 }
 
-#[test]
 fn on_call_step_shows_only_operator_console() {
     let on_call_step = LABS.iter().flat_map(|lab| lab.lessons).find_map(|source| {
         let lesson = Lesson::parse(source.text).unwrap();
@@ -141,7 +143,6 @@ fn on_call_step_shows_only_operator_console() {
     }
 }
 
-#[test]
 fn url_records_lesson_and_step() {
     let lab = LABS[0];
     let mut page = open_lesson(lab, View { reduced_motion: true, ..View::DESKTOP });
@@ -166,7 +167,6 @@ fn url_records_lesson_and_step() {
     page.finish();
 }
 
-#[test]
 fn changing_variant_closes_lesson() {
     let lab = LABS[0];
     let mut page = open_lesson(lab, View { reduced_motion: true, ..View::DESKTOP });

@@ -3,6 +3,9 @@
 //! Each test opens a [`harness::Page`], simulates user input and ends with [`harness::Page::finish`], which
 //! fails on any console error, failed request or cross-origin request. Tests are never skipped: without a
 //! browser or `dist/` they fail and name what is missing.
+//!
+//! Each module lists its tests in `checks!`, with a [`harness::Scope`] that selects the labs. Filter by name to
+//! run one module (`playback::`) or one lab (`::raft`).
 #![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
 
 mod accessibility;
@@ -42,3 +45,43 @@ mod smoke;
 mod spacetime;
 mod speed;
 mod time_travel;
+
+fn main() -> std::process::ExitCode {
+    // Modules with long tests come first, so that all threads finish at about the same time.
+    harness::run(&[
+        axe::CHECKS,
+        exports::CHECKS,
+        memory::CHECKS,
+        accessibility::CHECKS,
+        time_travel::CHECKS,
+        compare::CHECKS,
+        diagram::CHECKS,
+        embed::CHECKS,
+        experiments::CHECKS,
+        explain::CHECKS,
+        faults::CHECKS,
+        fingerprints::CHECKS,
+        home::CHECKS,
+        keyboard::CHECKS,
+        lazy_loading::CHECKS,
+        legend::CHECKS,
+        lessons::CHECKS,
+        malformed_links::CHECKS,
+        missing_browser_features::CHECKS,
+        offline::CHECKS,
+        onboarding::CHECKS,
+        panels::CHECKS,
+        phone::CHECKS,
+        playback::CHECKS,
+        requests::CHECKS,
+        responsive::CHECKS,
+        screen_reader::CHECKS,
+        selftest::CHECKS,
+        sheets::CHECKS,
+        shell::CHECKS,
+        single_file::CHECKS,
+        smoke::CHECKS,
+        spacetime::CHECKS,
+        speed::CHECKS,
+    ])
+}

@@ -9,8 +9,16 @@ use faultscope_framework::run::session::{Session, SessionEvent};
 use faultscope_labs::{LABS, catalogue};
 use faultscope_sim::MAX_SPEC_BYTES;
 
-use super::harness::{Page, View};
-use super::lab_page::{current_step, open_at, spec_at_step, text_content, wait_for_lab, wait_for_step};
+use super::harness::{Page, View, checks};
+use super::lab_page::{current_step, load_at, spec_at_step, text_content, wait_for_lab, wait_for_step};
+
+checks![
+    Once(malformed_link_is_reported_and_keeps_current_run),
+    Once(truncated_spec_matches_native_outcome),
+    Once(corrupted_spec_matches_native_outcome),
+    Once(malformed_initial_link_offers_home_link),
+    Once(oversized_spec_is_rejected)
+];
 
 /// The result of opening a run spec.
 #[derive(Debug, PartialEq)]
@@ -114,12 +122,11 @@ fn malformed_specs(lab: &Lab) -> Vec<(String, &'static str)> {
     specs
 }
 
-#[test]
 fn malformed_link_is_reported_and_keeps_current_run() {
     // Most of these specs open a run, so test only two labs. The conformance tests cover all labs without a
     // browser.
     for lab in [LABS[0], LABS[LABS.len() - 1]] {
-        let mut page = open_at(lab, 33, View::DESKTOP);
+        let mut page = load_at(lab, 33, View::DESKTOP);
         for (spec, keyword) in malformed_specs(lab) {
             let expected = native_outcome(&spec);
             assert_eq!(browser_outcome(&mut page, &spec), expected, "{spec:?}");
@@ -142,10 +149,9 @@ fn malformed_link_is_reported_and_keeps_current_run() {
     }
 }
 
-#[test]
 fn truncated_spec_matches_native_outcome() {
     let lab = LABS[0];
-    let mut page = open_at(lab, 5, View::DESKTOP);
+    let mut page = load_at(lab, 5, View::DESKTOP);
     let spec = full_spec(lab);
     assert!(matches!(native_outcome(&spec), Outcome::Run(..)), "{spec}: {:?}", native_outcome(&spec));
     for end in 1..=spec.len() {
@@ -155,10 +161,9 @@ fn truncated_spec_matches_native_outcome() {
     page.finish();
 }
 
-#[test]
 fn corrupted_spec_matches_native_outcome() {
     let lab = LABS[0];
-    let mut page = open_at(lab, 5, View::DESKTOP);
+    let mut page = load_at(lab, 5, View::DESKTOP);
     let spec = full_spec(lab);
     // Leave digits alone: changing the seed or a time gives a valid, possibly long, run.
     let offsets = (0..spec.len()).filter(|&offset| !spec.as_bytes()[offset].is_ascii_digit());
@@ -169,7 +174,6 @@ fn corrupted_spec_matches_native_outcome() {
     page.finish();
 }
 
-#[test]
 fn malformed_initial_link_offers_home_link() {
     for spec in ["nowhere:x;r1", "%", "a:b;r1;;;", "raft;", ";;;;"] {
         let mut page = Page::open(&format!("#{spec}"), View::DESKTOP);
@@ -189,10 +193,9 @@ fn malformed_initial_link_offers_home_link() {
     }
 }
 
-#[test]
 fn oversized_spec_is_rejected() {
     let lab = LABS[0];
-    let mut page = open_at(lab, 33, View::DESKTOP);
+    let mut page = load_at(lab, 33, View::DESKTOP);
     let long = format!("{};x={}", spec_at_step(lab, 33), "9".repeat(300_000));
     assert!(long.len() > MAX_SPEC_BYTES);
     let expected = native_outcome(&long);

@@ -2,8 +2,15 @@
 
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
-use super::lab_page::{app_data, current_step, open_at};
+use super::harness::{Page, View, checks};
+use super::lab_page::{app_data, current_step, load_at};
+
+checks![
+    Once(memory_stays_bounded_in_long_run),
+    Once(repeated_navigation_does_not_leak),
+    Once(hidden_or_paused_page_does_not_render),
+    Once(offscreen_previews_do_not_render)
+];
 
 const ROUNDS: usize = 24;
 /// Virtual time simulated in each round.
@@ -34,9 +41,8 @@ fn play_round(page: &mut Page) {
     page.wait_for("!document.querySelector('.until-sheet')");
 }
 
-#[test]
 fn memory_stays_bounded_in_long_run() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = load_at(LABS[0], 60, View::DESKTOP);
     let mut samples = Vec::new();
     for round in 0..=ROUNDS {
         if round > 0 {
@@ -76,9 +82,8 @@ fn memory_stays_bounded_in_long_run() {
     page.finish();
 }
 
-#[test]
 fn repeated_navigation_does_not_leak() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = load_at(LABS[0], 60, View::DESKTOP);
     let mut samples = Vec::new();
     for _ in 0..8 {
         for hash in ["", LABS[1].miniature, LABS[0].miniature] {
@@ -137,9 +142,8 @@ fn set_tab_hidden(page: &mut Page, is_hidden: bool) {
 
 const SLEEP_JS: &str = "new Promise(done => setTimeout(() => done(true), 600))";
 
-#[test]
 fn hidden_or_paused_page_does_not_render() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = load_at(LABS[0], 60, View::DESKTOP);
     page.eval(COUNT_FRAMES_JS);
     page.key("Space");
     page.wait_for("window.asked > 5");
@@ -163,7 +167,6 @@ fn hidden_or_paused_page_does_not_render() {
     page.finish();
 }
 
-#[test]
 fn offscreen_previews_do_not_render() {
     let mut page = Page::open("", View { height: 420, ..View::DESKTOP });
     page.eval(COUNT_FRAMES_JS);

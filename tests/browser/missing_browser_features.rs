@@ -3,8 +3,18 @@
 
 use faultscope_labs::LABS;
 
-use super::harness::{Language, Page, View};
+use super::harness::{Language, Page, View, checks};
 use super::lab_page::{app_data, spec_at_step, text_content, wait_for_lab, wait_for_step};
+
+checks![
+    Once(preferences_apply_without_storage),
+    Once(missing_worker_falls_back_to_main_thread),
+    Once(missing_clipboard_falls_back_to_selection),
+    Once(missing_canvas_falls_back_to_list),
+    Once(restored_canvas_context_is_repainted),
+    Once(missing_webassembly_shows_error),
+    Once(missing_or_invalid_lesson_shows_inline_error)
+];
 
 /// Opens the first lab after running `script`.
 fn open_lab_with_script(script: &str, view: View) -> Page {
@@ -13,7 +23,6 @@ fn open_lab_with_script(script: &str, view: View) -> Page {
     page
 }
 
-#[test]
 fn preferences_apply_without_storage() {
     let script = "for (const name of ['localStorage', 'sessionStorage', 'indexedDB'])
         Object.defineProperty(window, name, { get() { throw new DOMException('denied', 'SecurityError'); } });";
@@ -34,7 +43,6 @@ const BROKEN_WORKER_SCRIPTS: [&str; 2] = [
     };",
 ];
 
-#[test]
 fn missing_worker_falls_back_to_main_thread() {
     for script in BROKEN_WORKER_SCRIPTS {
         let mut page = open_lab_with_script(script, View::DESKTOP);
@@ -50,7 +58,6 @@ fn missing_worker_falls_back_to_main_thread() {
     }
 }
 
-#[test]
 fn missing_clipboard_falls_back_to_selection() {
     let script = "document.execCommand = () => false;
         Object.defineProperty(navigator, 'clipboard',
@@ -70,7 +77,6 @@ fn missing_clipboard_falls_back_to_selection() {
     }
 }
 
-#[test]
 fn missing_canvas_falls_back_to_list() {
     for (language, keyword) in [(Language::English, "cannot draw"), (Language::Chinese, "无法绘制")] {
         let script = "HTMLCanvasElement.prototype.getContext = () => null;";
@@ -88,7 +94,6 @@ fn missing_canvas_falls_back_to_list() {
     }
 }
 
-#[test]
 fn restored_canvas_context_is_repainted() {
     let mut page = open_lab_with_script("", View::DESKTOP);
     wait_for_lab(&mut page, LABS[0].id);
@@ -104,7 +109,6 @@ fn restored_canvas_context_is_repainted() {
     page.finish();
 }
 
-#[test]
 fn missing_webassembly_shows_error() {
     let mut page = Page::load_with_script("", View::DESKTOP, "delete window.WebAssembly;");
     page.wait_for("/Faultscope 无法启动/.test(document.body.textContent)");
@@ -114,7 +118,6 @@ fn missing_webassembly_shows_error() {
     assert!(!page.close().is_empty());
 }
 
-#[test]
 fn missing_or_invalid_lesson_shows_inline_error() {
     let mock_fetch = |response: &str| {
         format!(

@@ -6,9 +6,15 @@ use std::path::Path;
 use faultscope_labs::LABS;
 use serde_json::json;
 
-use super::harness::{Page, Site, View};
+use super::harness::{Page, View, checks, serve};
 use super::lab_page::wait_for_lab;
 use super::site_fixtures::TempDir;
+
+checks![
+    Once(home_lab_and_lesson_work_offline),
+    Once(update_applies_atomically_after_old_tabs_close),
+    Once(partially_deployed_site_is_not_cached)
+];
 
 /// An expression that resolves to true once the service worker has cached the site and is active.
 const IS_CACHED_JS: &str = "navigator.serviceWorker.getRegistration().then(it => it?.active?.state === 'activated' && !it.installing)";
@@ -26,11 +32,10 @@ fn reload(page: &mut Page) {
     page.wait_for_app();
 }
 
-#[test]
 fn home_lab_and_lesson_work_offline() {
     let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
     let folder = TempDir::with_site_copy();
-    let site = Site::serve(folder.path().to_owned());
+    let site = serve(folder.path().to_owned());
     let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);
     wait_until_cached(&mut page);
     let url = site.url();
@@ -95,10 +100,9 @@ fn is_updated(page: &mut Page) -> (bool, bool) {
     (newer, lesson.as_str().unwrap().contains("Newer. "))
 }
 
-#[test]
 fn update_applies_atomically_after_old_tabs_close() {
     let folder = TempDir::with_site_copy();
-    let site = Site::serve(folder.path().to_owned());
+    let site = serve(folder.path().to_owned());
     let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);
     // A service worker with DevTools attached stays busy and cannot be replaced.
     page.call("Target.setAutoAttach", json!({ "autoAttach": false, "waitForDebuggerOnStart": false }));
@@ -137,10 +141,9 @@ fn update_applies_atomically_after_old_tabs_close() {
     assert!(errors.iter().all(|error| error == "the page crashed"), "{errors:?}");
 }
 
-#[test]
 fn partially_deployed_site_is_not_cached() {
     let folder = TempDir::with_site_copy();
-    let site = Site::serve(folder.path().to_owned());
+    let site = serve(folder.path().to_owned());
     // Make one file disagree with its digest in the manifest.
     fs::write(folder.path().join("lessons/raft.json"), "another").unwrap();
     let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);

@@ -1,11 +1,20 @@
 //! The simplified view for first-time visitors, switching to the full interface, and presenting a lesson with
 //! a remote control.
 
+use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
-use super::harness::{Language, Page, View};
-use super::lab_page::{node_positions, text_content, wait_for_lesson_text};
+use super::harness::{Language, Page, View, checks};
+use super::lab_page::{lab_index, node_positions, text_content, wait_for_lesson_text};
+
+checks![
+    EveryLab(first_visit_shows_problem_and_start_button),
+    Once(full_interface_choice_is_persisted),
+    Once(page_keys_drive_lesson_in_presentation_mode),
+    Once(first_question_fits_smallest_phone),
+    Once(first_time_visitor_completes_goal_on_phone)
+];
 
 /// A script that makes the user a first-time visitor.
 pub(crate) const FIRST_VISIT_JS: &str =
@@ -20,33 +29,29 @@ const COUNT_CONTROLS_JS: &str =
 const START_BUTTON_VISIBLE_JS: &str =
     "document.querySelector('.intro .primary').getBoundingClientRect().bottom <= innerHeight";
 
-#[test]
-fn first_visit_shows_problem_and_start_button() {
-    for (index, lab) in LABS.iter().enumerate() {
-        let phone = View { width: 360, height: 640, ..View::PHONE };
-        let view = [View::DESKTOP, phone][index % 2];
-        for (language, lang) in Language::ALL.into_iter().zip(Lang::ALL) {
-            let mut page =
-                Page::open_with_script(&format!("#{}", lab.id), View { language, ..view }, FIRST_VISIT_JS);
-            page.wait_for("document.querySelector('.intro')?.checkVisibility()");
+fn first_visit_shows_problem_and_start_button(lab: &'static Lab) {
+    let phone = View { width: 360, height: 640, ..View::PHONE };
+    let view = [View::DESKTOP, phone][lab_index(lab) % 2];
+    for (language, lang) in Language::ALL.into_iter().zip(Lang::ALL) {
+        let mut page =
+            Page::open_with_script(&format!("#{}", lab.id), View { language, ..view }, FIRST_VISIT_JS);
+        page.wait_for("document.querySelector('.intro')?.checkVisibility()");
+        page.settle();
+        assert_eq!(text_content(&mut page, ".intro .narration"), lab.problem.get(lang));
+        let controls = page.eval(COUNT_CONTROLS_JS).as_u64().unwrap();
+        assert!(controls <= 3, "{} {lang:?}: {controls} controls", lab.id);
+        for (width, height) in [(844, 390), (360, 640), (view.width, view.height)] {
+            page.set_view(View { width, height, language, ..view });
             page.settle();
-            assert_eq!(text_content(&mut page, ".intro .narration"), lab.problem.get(lang));
-            let controls = page.eval(COUNT_CONTROLS_JS).as_u64().unwrap();
-            assert!(controls <= 3, "{} {lang:?}: {controls} controls", lab.id);
-            for (width, height) in [(844, 390), (360, 640), (view.width, view.height)] {
-                page.set_view(View { width, height, language, ..view });
-                page.settle();
-                page.wait_for(START_BUTTON_VISIBLE_JS);
-            }
-            page.click(".intro .primary");
-            page.wait_for("document.querySelector('.lesson .lesson-nav')?.checkVisibility()");
-            assert_eq!(page.eval("document.querySelector('.sidebar')?.checkVisibility() ?? false"), false);
-            page.finish();
+            page.wait_for(START_BUTTON_VISIBLE_JS);
         }
+        page.click(".intro .primary");
+        page.wait_for("document.querySelector('.lesson .lesson-nav')?.checkVisibility()");
+        assert_eq!(page.eval("document.querySelector('.sidebar')?.checkVisibility() ?? false"), false);
+        page.finish();
     }
 }
 
-#[test]
 fn full_interface_choice_is_persisted() {
     let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), View::DESKTOP, FIRST_VISIT_JS);
     page.wait_for("document.querySelector('.show-all')");
@@ -56,7 +61,6 @@ fn full_interface_choice_is_persisted() {
     page.finish();
 }
 
-#[test]
 fn page_keys_drive_lesson_in_presentation_mode() {
     let view = View { width: 1280, height: 720, ..View::DESKTOP };
     let mut page = Page::open(&format!("#{}", LABS[0].id), view);
@@ -89,7 +93,6 @@ fn page_keys_drive_lesson_in_presentation_mode() {
     page.finish();
 }
 
-#[test]
 fn first_question_fits_smallest_phone() {
     let view = View { width: 360, height: 640, reduced_motion: true, ..View::PHONE };
     let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), view, FIRST_VISIT_JS);
@@ -104,7 +107,6 @@ fn first_question_fits_smallest_phone() {
 }
 
 /// Follows the on-screen hints from a lesson's link to its end.
-#[test]
 fn first_time_visitor_completes_goal_on_phone() {
     let view = View { width: 360, height: 640, ..View::PHONE };
     let mut page =
@@ -121,11 +123,11 @@ fn first_time_visitor_completes_goal_on_phone() {
     toggle_pause(&mut page);
     page.wait_for("document.querySelector('.goal-status').textContent.includes('▶')");
     page.tap(".dock .play");
-    page.wait_for("document.querySelector('.app').dataset.nowUs > 620000");
+    page.fast_forward_until("document.querySelector('.app').dataset.nowUs > 620000");
     page.tap(".dock .play");
     toggle_pause(&mut page);
     page.tap(".dock .play");
-    page.wait_for("document.querySelector('.goal-status.ok')");
+    page.fast_forward_until("document.querySelector('.goal-status.ok')");
     page.tap(".lesson-nav .primary");
     page.wait_for(
         "['.ending', '.faults', '.dock'].every(it => document.querySelector(it)?.checkVisibility())",

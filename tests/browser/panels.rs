@@ -4,11 +4,20 @@ use faultscope_framework::lab::Lab;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{
     current_step, native_session, open_at, reload, text_content, wait_for_lesson_text, wait_for_step,
     wait_for_url,
 };
+
+checks![
+    Once(resized_columns_survive_reload),
+    Once(collapsed_state_survives_reload),
+    EveryLab(inspector_shows_changes_and_steps_by_node),
+    EveryLab(fired_rule_is_highlighted_and_navigable),
+    EveryLab(statistics_match_native),
+    Once(completed_lesson_is_marked_done)
+];
 
 fn width_of(page: &mut Page, selector: &str) -> f64 {
     page.settle();
@@ -40,7 +49,6 @@ fn toggle_panel(page: &mut Page, pane: &str, is_open: bool) {
     ));
 }
 
-#[test]
 fn resized_columns_survive_reload() {
     let lab = LABS[0];
     let mut page = open_at(lab, 20, View::DESKTOP);
@@ -73,7 +81,6 @@ fn resized_columns_survive_reload() {
     page.finish();
 }
 
-#[test]
 fn collapsed_state_survives_reload() {
     let lab = LABS[0];
     let mut page = open_at(lab, 20, View::DESKTOP);
@@ -93,33 +100,28 @@ fn collapsed_state_survives_reload() {
     page.finish();
 }
 
-#[test]
-fn inspector_shows_changes_and_steps_by_node() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::DESKTOP);
-        page.key("End");
-        page.wait_for("Number(document.querySelector('.app').dataset.step) > 60");
-        let node: faultscope_core::NodeId = text_content(&mut page, ".inspector .subject b").parse().unwrap();
-        let session = native_session_at_cursor(&mut page, lab);
-        let last_node_step = |before: u64| {
-            let entries = session.run().index().range(0..before as usize);
-            entries.iter().rposition(|entry| entry.node() == Some(node)).map(|index| index as u64 + 1)
-        };
-        let cursor = current_step(&mut page);
-        let previous_step = last_node_step(cursor - 1).unwrap();
-        page.key(",");
-        wait_for_step(&mut page, previous_step);
-        let shown =
-            page.eval("document.querySelectorAll('.inspector .kv > .changed').length").as_u64().unwrap();
-        let mut fork = session.fork();
-        fork.seek_step(previous_step);
-        let changed =
-            fork.inspect(node).unwrap().fields.iter().filter(|field| field.previous.is_some()).count();
-        assert_eq!(shown, changed as u64, "{}: fields changed by step {previous_step} at {node}", lab.id);
-        page.click(".inspector .btn-group .inline-btn:last-child");
-        page.wait_for(&format!("Number(document.querySelector('.app').dataset.step) > {previous_step}"));
-        page.finish();
-    }
+fn inspector_shows_changes_and_steps_by_node(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::DESKTOP);
+    page.key("End");
+    page.wait_for("Number(document.querySelector('.app').dataset.step) > 60");
+    let node: faultscope_core::NodeId = text_content(&mut page, ".inspector .subject b").parse().unwrap();
+    let session = native_session_at_cursor(&mut page, lab);
+    let last_node_step = |before: u64| {
+        let entries = session.run().index().range(0..before as usize);
+        entries.iter().rposition(|entry| entry.node() == Some(node)).map(|index| index as u64 + 1)
+    };
+    let cursor = current_step(&mut page);
+    let previous_step = last_node_step(cursor - 1).unwrap();
+    page.key(",");
+    wait_for_step(&mut page, previous_step);
+    let shown = page.eval("document.querySelectorAll('.inspector .kv > .changed').length").as_u64().unwrap();
+    let mut fork = session.fork();
+    fork.seek_step(previous_step);
+    let changed = fork.inspect(node).unwrap().fields.iter().filter(|field| field.previous.is_some()).count();
+    assert_eq!(shown, changed as u64, "fields changed by step {previous_step} at {node}");
+    page.click(".inspector .btn-group .inline-btn:last-child");
+    page.wait_for(&format!("Number(document.querySelector('.app').dataset.step) > {previous_step}"));
+    page.finish();
 }
 
 /// Opens the page's run natively at the same step.
@@ -133,79 +135,62 @@ fn native_session_at_cursor(page: &mut Page, lab: &Lab) -> Session {
     session
 }
 
-#[test]
-fn fired_rule_is_highlighted_and_navigable() {
-    for lab in LABS.iter().filter(|lab| !lab.rules.is_empty()) {
-        let mut page = open_at(lab, 0, View::DESKTOP);
-        toggle_panel(&mut page, "rules", true);
-        let mut session = native_session(&mut page);
-        session.play_ahead(u64::MAX, 4_000);
-        let mut fired = Vec::new();
-        session.run().replay(1, session.len(), |_, step| {
-            let rules = step.notes.iter().flat_map(|note| note.rules().iter().copied());
-            fired.extend(rules.map(|rule| (step.number, rule)));
-        });
-        let &(first, rule) = fired.first().unwrap_or_else(|| panic!("{}: no rule fired", lab.id));
-        let row = format!(".rules [data-rule={rule:?}]");
+fn fired_rule_is_highlighted_and_navigable(lab: &'static Lab) {
+    if lab.rules.is_empty() {
+        return;
+    }
+    let mut page = open_at(lab, 0, View::DESKTOP);
+    toggle_panel(&mut page, "rules", true);
+    let mut session = native_session(&mut page);
+    session.play_ahead(u64::MAX, 4_000);
+    let mut fired = Vec::new();
+    session.run().replay(1, session.len(), |_, step| {
+        let rules = step.notes.iter().flat_map(|note| note.rules().iter().copied());
+        fired.extend(rules.map(|rule| (step.number, rule)));
+    });
+    let &(first, rule) = fired.first().unwrap_or_else(|| panic!("no rule fired"));
+    let row = format!(".rules [data-rule={rule:?}]");
+    page.click(&format!("{row} .inline-btn:last-child"));
+    wait_for_step(&mut page, first);
+    page.wait_for(&format!("document.querySelector({row:?}).matches('.active[aria-current=step]')"));
+    // A step may fire several rules; the first must be scrolled into view.
+    let is_visible = page.eval(
+        "(() => { const row = document.querySelector('.rules .active').getBoundingClientRect();
+            const list = document.querySelector('.rules .scroll').getBoundingClientRect();
+            return row.bottom > list.top && row.top < list.bottom; })()",
+    );
+    assert_eq!(is_visible, true, "the highlighted rule should be visible");
+    if let Some(&(second, _)) = fired.iter().find(|(step, fired_rule)| *fired_rule == rule && *step > first) {
         page.click(&format!("{row} .inline-btn:last-child"));
+        wait_for_step(&mut page, second);
+        page.click(&format!("{row} .inline-btn:first-child"));
         wait_for_step(&mut page, first);
-        page.wait_for(&format!("document.querySelector({row:?}).matches('.active[aria-current=step]')"));
-        // A step may fire several rules; the first must be scrolled into view.
-        let is_visible = page.eval(
-            "(() => { const row = document.querySelector('.rules .active').getBoundingClientRect();
-                const list = document.querySelector('.rules .scroll').getBoundingClientRect();
-                return row.bottom > list.top && row.top < list.bottom; })()",
-        );
-        assert_eq!(is_visible, true, "{}: the highlighted rule should be visible", lab.id);
-        if let Some(&(second, _)) =
-            fired.iter().find(|(step, fired_rule)| *fired_rule == rule && *step > first)
-        {
-            page.click(&format!("{row} .inline-btn:last-child"));
-            wait_for_step(&mut page, second);
-            page.click(&format!("{row} .inline-btn:first-child"));
-            wait_for_step(&mut page, first);
-        }
-        page.finish();
     }
+    page.finish();
 }
 
-#[test]
-fn statistics_match_native() {
-    for lab in LABS {
-        let mut page = open_at(lab, 150, View::DESKTOP);
-        toggle_panel(&mut page, "statistics", true);
-        let session = native_session_at_cursor(&mut page, lab);
-        let statistics = session.statistics();
-        for kind in &statistics.kinds {
-            let row = format!(".kinds tr[data-kind={:?}]", kind.stats.name);
-            let cell = |page: &mut Page, index: u64| {
-                let text = text_content(page, &format!("{row} td:nth-child({index})"));
-                text.replace(',', "").parse::<u64>().unwrap()
-            };
-            let actual = [3, 4, 5].map(|index| cell(&mut page, index));
-            assert_eq!(
-                actual,
-                [kind.stats.sent, kind.stats.lost, kind.in_flight],
-                "{}: {}",
-                lab.id,
-                kind.stats.name
-            );
-        }
-        let bytes: u64 =
-            text_content(&mut page, ".figures .row:first-child dd").replace(',', "").parse().unwrap();
-        assert_eq!(bytes, statistics.sum(|kind| kind.stats.bytes), "{}", lab.id);
-        let answered = text_content(&mut page, ".figures .row:nth-child(2) dd");
-        assert_eq!(
-            answered,
-            format!("{} of {}", statistics.latencies.count(), statistics.commands),
-            "{}",
-            lab.id
-        );
-        page.finish();
+fn statistics_match_native(lab: &'static Lab) {
+    let mut page = open_at(lab, 150, View::DESKTOP);
+    toggle_panel(&mut page, "statistics", true);
+    let session = native_session_at_cursor(&mut page, lab);
+    let statistics = session.statistics();
+    for kind in &statistics.kinds {
+        let row = format!(".kinds tr[data-kind={:?}]", kind.stats.name);
+        let cell = |page: &mut Page, index: u64| {
+            let text = text_content(page, &format!("{row} td:nth-child({index})"));
+            text.replace(',', "").parse::<u64>().unwrap()
+        };
+        let actual = [3, 4, 5].map(|index| cell(&mut page, index));
+        assert_eq!(actual, [kind.stats.sent, kind.stats.lost, kind.in_flight], "{}", kind.stats.name);
     }
+    let bytes: u64 =
+        text_content(&mut page, ".figures .row:first-child dd").replace(',', "").parse().unwrap();
+    assert_eq!(bytes, statistics.sum(|kind| kind.stats.bytes));
+    let answered = text_content(&mut page, ".figures .row:nth-child(2) dd");
+    assert_eq!(answered, format!("{} of {}", statistics.latencies.count(), statistics.commands));
+    page.finish();
 }
 
-#[test]
 fn completed_lesson_is_marked_done() {
     let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
     let mut page = open_at(lab, 0, View::DESKTOP);

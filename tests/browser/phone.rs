@@ -1,36 +1,39 @@
 //! The phone layout: tabs, touch input, the action sheet and horizontal overflow.
 
+use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{
     app_data, current_step, first_server, horizontal_overflow, now_us, open_at, text_content, wait_for_step,
     wait_for_url, wait_until_hatched,
 };
 
-#[test]
-fn every_tab_opens_its_panel_and_fits() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::PHONE);
-        let tabs = page.eval("[...document.querySelectorAll('.tabs [role=tab]')].map(tab => tab.id)");
-        let tabs: Vec<String> = serde_json::from_value(tabs).unwrap();
-        assert!(tabs.len() > 3, "{}: {tabs:?}", lab.id);
-        for tab in &tabs {
-            page.tap(&format!("#{tab}"));
-            page.wait_for(&format!(
-                "document.querySelector('#{tab}').getAttribute('aria-selected') === 'true'"
-            ));
-            page.wait_for(&format!(
-                "document.querySelector('#panel').getAttribute('aria-labelledby') === '{tab}'"
-            ));
-            assert!(!text_content(&mut page, "#panel").is_empty(), "{}: {tab} is empty", lab.id);
-            assert!(horizontal_overflow(&mut page) <= 0, "{}: {tab} is wider than the phone", lab.id);
-        }
-        page.finish();
+checks![
+    EveryLab(every_tab_opens_its_panel_and_fits),
+    Once(touch_steps_plays_and_scrubs),
+    EveryLab(tapping_node_opens_its_actions),
+    Once(every_sheet_fits_a_phone),
+    Once(command_form_lists_only_eligible_nodes)
+];
+
+fn every_tab_opens_its_panel_and_fits(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::PHONE);
+    let tabs = page.eval("[...document.querySelectorAll('.tabs [role=tab]')].map(tab => tab.id)");
+    let tabs: Vec<String> = serde_json::from_value(tabs).unwrap();
+    assert!(tabs.len() > 3, "{tabs:?}");
+    for tab in &tabs {
+        page.tap(&format!("#{tab}"));
+        page.wait_for(&format!("document.querySelector('#{tab}').getAttribute('aria-selected') === 'true'"));
+        page.wait_for(&format!(
+            "document.querySelector('#panel').getAttribute('aria-labelledby') === '{tab}'"
+        ));
+        assert!(!text_content(&mut page, "#panel").is_empty(), "{tab} is empty");
+        assert!(horizontal_overflow(&mut page) <= 0, "{tab} is wider than the phone");
     }
+    page.finish();
 }
 
-#[test]
 fn touch_steps_plays_and_scrubs() {
     let lab = LABS[0];
     let mut page = open_at(lab, 60, View::PHONE);
@@ -54,23 +57,20 @@ fn touch_steps_plays_and_scrubs() {
     page.finish();
 }
 
-#[test]
-fn tapping_node_opens_its_actions() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::PHONE);
-        let (node, at) = first_server(&mut page);
-        open_actions(&mut page, node, at);
-        assert!(horizontal_overflow(&mut page) <= 0, "{}: the actions are wider than the phone", lab.id);
-        let title = text_content(&mut page, ".sheet.actions h2");
-        assert!(title.contains(&node.to_string()), "{}: {title}", lab.id);
-        page.tap(".sheet.actions .context-actions button.fault[aria-keyshortcuts=C]");
-        wait_until_hatched(&mut page, node, true);
-        wait_for_url(&mut page, &format!("crash.{node}"), true);
-        page.tap(".sheet.actions .close");
-        page.wait_for("!document.querySelector('.sheet')");
-        assert_eq!(app_data(&mut page, "playing"), "false");
-        page.finish();
-    }
+fn tapping_node_opens_its_actions(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::PHONE);
+    let (node, at) = first_server(&mut page);
+    open_actions(&mut page, node, at);
+    assert!(horizontal_overflow(&mut page) <= 0, "the actions are wider than the phone");
+    let title = text_content(&mut page, ".sheet.actions h2");
+    assert!(title.contains(&node.to_string()), "{title}");
+    page.tap(".sheet.actions .context-actions button.fault[aria-keyshortcuts=C]");
+    wait_until_hatched(&mut page, node, true);
+    wait_for_url(&mut page, &format!("crash.{node}"), true);
+    page.tap(".sheet.actions .close");
+    page.wait_for("!document.querySelector('.sheet')");
+    assert_eq!(app_data(&mut page, "playing"), "false");
+    page.finish();
 }
 
 /// Taps a node and asserts that its action sheet opens without covering it.
@@ -85,7 +85,6 @@ fn open_actions(page: &mut Page, node: faultscope_core::NodeId, at: (f64, f64)) 
     assert!(top.as_f64().unwrap() > at.1 + 20.0, "{node} is covered by its action sheet");
 }
 
-#[test]
 fn every_sheet_fits_a_phone() {
     let lab = LABS[0];
     let mut page = open_at(lab, 60, View::PHONE);
@@ -112,7 +111,6 @@ fn every_sheet_fits_a_phone() {
 }
 
 /// Paxos has a command that can be sent either to a client or directly to a proposer.
-#[test]
 fn command_form_lists_only_eligible_nodes() {
     let mut page = Page::open("#paxos", View::PHONE);
     page.wait_for("document.querySelector('.commands > select')?.checkVisibility()");

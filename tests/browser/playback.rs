@@ -4,11 +4,19 @@ use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
 use faultscope_sim::StepKind;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{
     app_data, current_step, diagram_svg, native_session, now_us, open_at, spec_at_step, wait_for_step,
     wait_for_url,
 };
+
+checks![
+    EveryLab(stepping_forward_and_back_restores_diagram),
+    SampleLabs(playback_advances_until_paused),
+    SampleLabs(playhead_follows_mouse_drag),
+    Once(keys_change_speed),
+    EveryLab(runs_to_next_message_and_decision)
+];
 
 /// Returns a mid-run step whose successor changes the diagram. Replies do not, as they occur at the same
 /// instant as their cause.
@@ -18,64 +26,53 @@ fn step_before_visible_change(lab: &Lab) -> u64 {
     (40..60).find(|&step| next(step).is_some_and(|entry| entry.kind != StepKind::Reply)).unwrap()
 }
 
-#[test]
-fn stepping_forward_and_back_restores_diagram() {
-    for lab in LABS {
-        let cursor = step_before_visible_change(lab);
-        let mut page = open_at(lab, cursor, View::DESKTOP);
-        let before = diagram_svg(&mut page);
-        page.click(".playback .forward");
-        wait_for_step(&mut page, cursor + 1);
-        assert_ne!(diagram_svg(&mut page), before, "{}: a step should change the diagram", lab.id);
-        page.click(".playback .back");
-        wait_for_step(&mut page, cursor);
-        assert_eq!(diagram_svg(&mut page), before, "{}: forward and back by buttons", lab.id);
+fn stepping_forward_and_back_restores_diagram(lab: &'static Lab) {
+    let cursor = step_before_visible_change(lab);
+    let mut page = open_at(lab, cursor, View::DESKTOP);
+    let before = diagram_svg(&mut page);
+    page.click(".playback .forward");
+    wait_for_step(&mut page, cursor + 1);
+    assert_ne!(diagram_svg(&mut page), before, "a step should change the diagram");
+    page.click(".playback .back");
+    wait_for_step(&mut page, cursor);
+    assert_eq!(diagram_svg(&mut page), before, "forward and back by buttons");
 
-        page.key("ArrowRight");
-        wait_for_step(&mut page, cursor + 1);
-        page.key("ArrowLeft");
-        wait_for_step(&mut page, cursor);
-        assert_eq!(diagram_svg(&mut page), before, "{}: forward and back by keys", lab.id);
+    page.key("ArrowRight");
+    wait_for_step(&mut page, cursor + 1);
+    page.key("ArrowLeft");
+    wait_for_step(&mut page, cursor);
+    assert_eq!(diagram_svg(&mut page), before, "forward and back by keys");
 
-        page.key("Home");
-        wait_for_step(&mut page, 0);
-        assert_eq!(now_us(&mut page), 0);
-        page.key("ArrowLeft");
-        page.key("End");
-        page.wait_for(&format!("Number(document.querySelector('.app').dataset.step) > {}", cursor + 1));
-        let furthest = page.eval("document.querySelector('.timeline').getAttribute('aria-valuemax')");
-        assert_eq!(
-            furthest,
-            current_step(&mut page).to_string().as_str(),
-            "{}: End should seek to the last step",
-            lab.id
-        );
+    page.key("Home");
+    wait_for_step(&mut page, 0);
+    assert_eq!(now_us(&mut page), 0);
+    page.key("ArrowLeft");
+    page.key("End");
+    page.wait_for(&format!("Number(document.querySelector('.app').dataset.step) > {}", cursor + 1));
+    let furthest = page.eval("document.querySelector('.timeline').getAttribute('aria-valuemax')");
+    assert_eq!(furthest, current_step(&mut page).to_string().as_str(), "End should seek to the last step");
 
-        page.click(".playback .start");
-        wait_for_step(&mut page, 0);
-        page.finish();
-    }
+    page.click(".playback .start");
+    wait_for_step(&mut page, 0);
+    page.finish();
 }
 
-#[test]
-fn playback_advances_until_paused() {
-    for lab in LABS {
-        let mut page = open_at(lab, 10, View::DESKTOP);
-        page.click(".playback .play");
-        page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
-        page.wait_for("Number(document.querySelector('.app').dataset.step) > 12");
-        page.click(".playback .play");
-        assert_paused(&mut page);
+fn playback_advances_until_paused(lab: &'static Lab) {
+    let mut page = open_at(lab, 10, View::DESKTOP);
+    page.click(".playback .play");
+    page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
+    page.fast_forward_until("Number(document.querySelector('.app').dataset.step) > 12");
+    page.click(".playback .play");
+    assert_paused(&mut page);
 
-        // Space would activate the focused button, so blur it to test the global shortcut.
-        let before = now_us(&mut page);
-        page.eval("document.activeElement.blur()");
-        page.key("Space");
-        page.wait_for(&format!("Number(document.querySelector('.app').dataset.nowUs) > {before}"));
-        page.key("Space");
-        assert_paused(&mut page);
-        page.finish();
-    }
+    // Space would activate the focused button, so blur it to test the global shortcut.
+    let before = now_us(&mut page);
+    page.eval("document.activeElement.blur()");
+    page.key("Space");
+    page.wait_for(&format!("Number(document.querySelector('.app').dataset.nowUs) > {before}"));
+    page.key("Space");
+    assert_paused(&mut page);
+    page.finish();
 }
 
 /// Asserts that playback has stopped and nothing changes over several frames.
@@ -92,49 +89,46 @@ fn assert_paused(page: &mut Page) {
     );
 }
 
-#[test]
-fn playhead_follows_mouse_drag() {
-    for lab in LABS {
-        let mut page = open_at(lab, 10, View::DESKTOP);
-        page.key("End");
-        page.wait_for("Number(document.querySelector('.app').dataset.step) > 10");
-        page.settle();
-        let (end_us, (end_x, y)) = (now_us(&mut page), playhead_position(&mut page));
-        page.key("Home");
-        wait_for_step(&mut page, 0);
-        let (start_x, _) = playhead_position(&mut page);
-        assert!(end_x - start_x > 100.0, "{}: the timeline spans only {start_x} to {end_x}", lab.id);
+fn playhead_follows_mouse_drag(lab: &'static Lab) {
+    let mut page = open_at(lab, 10, View::DESKTOP);
+    page.key("End");
+    page.wait_for("Number(document.querySelector('.app').dataset.step) > 10");
+    page.settle();
+    let (end_us, (end_x, y)) = (now_us(&mut page), playhead_position(&mut page));
+    page.key("Home");
+    wait_for_step(&mut page, 0);
+    let (start_x, _) = playhead_position(&mut page);
+    assert!(end_x - start_x > 100.0, "the timeline spans only {start_x} to {end_x}");
 
-        let mut last_us = 0;
-        for fraction in [0.25, 0.75] {
-            let from = playhead_position(&mut page);
-            let to = start_x + (end_x - start_x) * fraction;
-            page.drag((from.0, y), (to, y));
-            let expected_us = end_us as f64 * fraction;
-            let tolerance_us = end_us as f64 * 0.02;
-            page.wait_for(&format!(
-                "Math.abs(Number(document.querySelector('.app').dataset.nowUs) - {expected_us}) < {tolerance_us}"
-            ));
-            assert!(now_us(&mut page) > last_us, "{}", lab.id);
-            last_us = now_us(&mut page);
-            let (x, _) = playhead_position(&mut page);
-            assert!((x - to).abs() < 2.0, "{}: the playhead is at {x}, the mouse at {to}", lab.id);
-        }
-        let run = {
-            let step = current_step(&mut page);
-            wait_for_url(&mut page, &format!(";t{step}"), true);
-            native_session(&mut page)
-        };
-        assert_eq!(run.step(), current_step(&mut page));
-
-        page.eval("document.querySelector('.timeline').focus()");
-        let before = current_step(&mut page);
-        page.key("ArrowRight");
-        wait_for_step(&mut page, before + 1);
-        page.key("Home");
-        wait_for_step(&mut page, 0);
-        page.finish();
+    let mut last_us = 0;
+    for fraction in [0.25, 0.75] {
+        let from = playhead_position(&mut page);
+        let to = start_x + (end_x - start_x) * fraction;
+        page.drag((from.0, y), (to, y));
+        let expected_us = end_us as f64 * fraction;
+        let tolerance_us = end_us as f64 * 0.02;
+        page.wait_for(&format!(
+            "Math.abs(Number(document.querySelector('.app').dataset.nowUs) - {expected_us}) < {tolerance_us}"
+        ));
+        assert!(now_us(&mut page) > last_us);
+        last_us = now_us(&mut page);
+        let (x, _) = playhead_position(&mut page);
+        assert!((x - to).abs() < 2.0, "the playhead is at {x}, the mouse at {to}");
     }
+    let run = {
+        let step = current_step(&mut page);
+        wait_for_url(&mut page, &format!(";t{step}"), true);
+        native_session(&mut page)
+    };
+    assert_eq!(run.step(), current_step(&mut page));
+
+    page.eval("document.querySelector('.timeline').focus()");
+    let before = current_step(&mut page);
+    page.key("ArrowRight");
+    wait_for_step(&mut page, before + 1);
+    page.key("Home");
+    wait_for_step(&mut page, 0);
+    page.finish();
 }
 
 /// Returns the centre of the timeline's playhead.
@@ -147,7 +141,6 @@ fn playhead_position(page: &mut Page) -> (f64, f64) {
     (center[0].as_f64().unwrap(), center[1].as_f64().unwrap())
 }
 
-#[test]
 fn keys_change_speed() {
     let lab = LABS[0];
     let mut page = open_at(lab, 10, View::DESKTOP);
@@ -172,26 +165,19 @@ fn keys_change_speed() {
     page.finish();
 }
 
-#[test]
-fn runs_to_next_message_and_decision() {
-    for lab in LABS {
-        let mut page = open_at(lab, 1, View::DESKTOP);
-        run_to(&mut page, lab, "message");
-        page.finish();
-        // Start again, because a decision may precede the first delivery.
-        let mut page = open_at(lab, 1, View::DESKTOP);
-        run_to(&mut page, lab, "decision");
-        let cursor = current_step(&mut page);
-        let run = native_session(&mut page);
-        assert!(
-            run.run().index()[cursor as usize - 1].has_decision(),
-            "{}: step {cursor} has no decision",
-            lab.id
-        );
-        let stars = page.eval("document.querySelectorAll('.timeline .symbol.decision').length");
-        assert!(stars.as_u64() > Some(0), "{}: the timeline has no star", lab.id);
-        page.finish();
-    }
+fn runs_to_next_message_and_decision(lab: &'static Lab) {
+    let mut page = open_at(lab, 1, View::DESKTOP);
+    run_to(&mut page, lab, "message");
+    page.finish();
+    // Start again, because a decision may precede the first delivery.
+    let mut page = open_at(lab, 1, View::DESKTOP);
+    run_to(&mut page, lab, "decision");
+    let cursor = current_step(&mut page);
+    let run = native_session(&mut page);
+    assert!(run.run().index()[cursor as usize - 1].has_decision(), "step {cursor} has no decision");
+    let stars = page.eval("document.querySelectorAll('.timeline .symbol.decision').length");
+    assert!(stars.as_u64() > Some(0), "the timeline has no star");
+    page.finish();
 }
 
 /// Runs to the next event of kind `stop` and asserts that the event log highlights it.
@@ -199,7 +185,7 @@ fn run_to(page: &mut Page, lab: &Lab, stop: &str) {
     let before = current_step(page);
     page.click(&format!("[data-stop={stop}]"));
     // The move is animated, so wait for it to finish.
-    page.wait_for(&format!(
+    page.fast_forward_until(&format!(
         "(({{ step, playing }}) => Number(step) > {before} && playing === 'false')(document.querySelector('.app').dataset)"
     ));
     let cursor = current_step(page);

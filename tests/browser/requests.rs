@@ -1,10 +1,16 @@
 //! Network behaviour: the site makes only same-origin requests and never violates its Content Security
 //! Policy.
 
-use faultscope_labs::LABS;
+use faultscope_framework::lab::Lab;
 
-use super::harness::{Page, Site, View};
-use super::lab_page::{open_at, wait_for_lab};
+use super::harness::{Page, View, built_site, checks};
+use super::lab_page::{load_at, wait_for_lab};
+
+checks![
+    Once(csp_is_present_and_enforced),
+    Once(home_loads_only_its_own_assets),
+    SampleLabs(labs_and_sheets_make_no_external_requests)
+];
 
 /// A script that records subsequent CSP violations.
 const RECORD_CSP_VIOLATIONS_JS: &str = "(() => {
@@ -17,7 +23,7 @@ const RECORD_CSP_VIOLATIONS_JS: &str = "(() => {
 #[track_caller]
 fn assert_self_contained(mut page: Page) {
     assert_eq!(page.eval("refused"), serde_json::json!([]));
-    let site_url = Site::built().url();
+    let site_url = built_site().url();
     let external: Vec<String> = page
         .requests()
         .into_iter()
@@ -30,7 +36,6 @@ fn assert_self_contained(mut page: Page) {
     page.finish();
 }
 
-#[test]
 fn csp_is_present_and_enforced() {
     let mut page = Page::open("", View::DESKTOP);
     page.eval(RECORD_CSP_VIOLATIONS_JS);
@@ -57,9 +62,8 @@ fn csp_is_present_and_enforced() {
     assert!(errors.iter().any(|error| error.contains("Content Security Policy")), "{errors:?}");
 }
 
-#[test]
 fn home_loads_only_its_own_assets() {
-    let mut page = Page::open_with_script("", View::DESKTOP, "globalThis.requestIdleCallback = () => 0");
+    let mut page = Page::open_static_home(View::DESKTOP);
     page.eval(RECORD_CSP_VIOLATIONS_JS);
     let requests = page.requests();
     let requested_names = |extension: &str| {
@@ -76,38 +80,32 @@ fn home_loads_only_its_own_assets() {
     assert_self_contained(page);
 }
 
-#[test]
-fn labs_and_sheets_make_no_external_requests() {
-    for lab in LABS {
-        let mut page = open_at(lab, 20, View::DESKTOP);
-        page.eval(RECORD_CSP_VIOLATIONS_JS);
-        for key in ["?", "f", "g", "r", "s", "e"] {
-            page.key(key);
-            page.settle();
-            page.key("Escape");
-            page.settle();
-        }
-        page.click(".top-bar .share");
-        page.wait_for("document.querySelector('.downloads')");
-        page.eval("HTMLAnchorElement.prototype.click = function () { window.saved = this.download; }, true");
-        for export in ["picture", "picture-2x", "animation", "spacetime"] {
-            page.eval("window.saved = null, true");
-            page.click(&format!("[data-export={export}]"));
-            page.wait_for("window.saved");
-        }
+fn labs_and_sheets_make_no_external_requests(lab: &'static Lab) {
+    let mut page = load_at(lab, 20, View::DESKTOP);
+    page.eval(RECORD_CSP_VIOLATIONS_JS);
+    for key in ["?", "f", "g", "r", "s", "e"] {
+        page.key(key);
+        page.settle();
         page.key("Escape");
-        // Exercise the worker, as search and experiments do.
-        let response = page.eval(&format!(
-            "faultscope_request('fingerprint {}:{} 50')",
-            lab.id,
-            lab.variants[0].info().id
-        ));
-        assert!(response.is_string(), "{}: {response}", lab.id);
-        if !lab.lessons.is_empty() {
-            page.click(".lesson-list button");
-            page.wait_for("document.querySelector('.lesson .lesson-nav')");
-            wait_for_lab(&mut page, lab.id);
-        }
-        assert_self_contained(page);
+        page.settle();
     }
+    page.click(".top-bar .share");
+    page.wait_for("document.querySelector('.downloads')");
+    page.eval("HTMLAnchorElement.prototype.click = function () { window.saved = this.download; }, true");
+    for export in ["picture", "picture-2x", "animation", "spacetime"] {
+        page.eval("window.saved = null, true");
+        page.click(&format!("[data-export={export}]"));
+        page.wait_for("window.saved");
+    }
+    page.key("Escape");
+    // Exercise the worker, as search and experiments do.
+    let response =
+        page.eval(&format!("faultscope_request('fingerprint {}:{} 50')", lab.id, lab.variants[0].info().id));
+    assert!(response.is_string(), "{response}");
+    if !lab.lessons.is_empty() {
+        page.click(".lesson-list button");
+        page.wait_for("document.querySelector('.lesson .lesson-nav')");
+        wait_for_lab(&mut page, lab.id);
+    }
+    assert_self_contained(page);
 }

@@ -1,14 +1,20 @@
 //! Responsive layout: at every size the diagram stays large and uncovered, no toolbar is clipped, and a
 //! lesson's text and Next button are visible together with the diagram.
 
-use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::{Lab, LessonSource};
 use faultscope_framework::run::lesson::Lesson;
-use faultscope_labs::LABS;
 
-use super::harness::{Language, Page, View};
+use super::harness::{Language, Page, View, checks, is_exhaustive};
 use super::lab_page::{horizontal_overflow, wait_for_lab, wait_for_lesson_text};
 use super::onboarding::FIRST_VISIT_JS;
+
+checks![
+    Once(diagram_stays_large_and_nothing_is_clipped),
+    Once(lesson_steps_are_visible_with_diagram),
+    EveryLab(all_lesson_text_fits_smallest_phone),
+    EveryLab(goal_controls_are_visible)
+];
 
 /// Width, height, touch input, and the minimum percentage of the viewport that the diagram must fill.
 const VIEWPORTS: [(u32, u32, bool, u32); 5] = [
@@ -57,7 +63,6 @@ fn viewports() -> impl Iterator<Item = (View, u32)> {
     })
 }
 
-#[test]
 fn diagram_stays_large_and_nothing_is_clipped() {
     // Active faults add a counter badge, which widens the toolbar.
     let run = "#raft:basic;r1;s1;@300000crash.n1;@310000cut.n2;t90";
@@ -74,9 +79,10 @@ fn diagram_stays_large_and_nothing_is_clipped() {
     }
 }
 
-#[test]
 fn lesson_steps_are_visible_with_diagram() {
     for (view, _) in viewports() {
+        // Only the layout after each transition is checked.
+        let view = View { reduced_motion: !is_exhaustive(), ..view };
         let mut page = Page::open("#raft:basic;r1;s1;t20", view);
         page.click("[data-lesson=first-election]");
         page.wait_for("document.querySelector('.lesson .lesson-nav')");
@@ -97,37 +103,33 @@ fn lesson_steps_are_visible_with_diagram() {
 }
 
 /// Checks only English, the longer of the two languages.
-#[test]
-fn all_lesson_text_fits_smallest_phone() {
+fn all_lesson_text_fits_smallest_phone(lab: &'static Lab) {
     let view = View { width: 360, height: 640, touch: true, reduced_motion: true, ..View::DESKTOP };
     let mut clipped = Vec::new();
-    for lab in LABS {
-        let mut page = Page::open(&format!("#{}", lab.id), view);
-        wait_for_lab(&mut page, lab.id);
-        for lesson in lab.lessons {
-            let title = serde_json::Value::from(lesson.title.get(Lang::En));
-            page.eval(&format!("document.querySelector('[data-lesson={}]').click()", lesson.id));
-            page.wait_for(&format!(
-                "document.querySelector('.lesson > h2')?.textContent === {title} && document.querySelector('.step-dots')"
-            ));
-            let count = page.eval("document.querySelectorAll('.step-dots i').length").as_u64().unwrap();
-            for step in 1..=count {
-                wait_for_lesson_text(&mut page);
-                let edges = "['.narration', '.lesson-nav'].map(it => document.querySelector(`.lesson ${it}`).getBoundingClientRect())";
-                let overflow = page.eval(&format!("(([say, steps]) => say.bottom - steps.top)({edges})"));
-                if overflow.as_f64().unwrap() > 1.0 {
-                    clipped.push(format!("{}/{}, step {step}: {overflow} px", lab.id, lesson.id));
-                }
-                if step < count {
-                    page.eval("document.querySelector('.lesson .lesson-nav .primary').click()");
-                    page.wait_for(&format!(
-                        "document.querySelectorAll('.step-dots .visited').length === {step}"
-                    ));
-                }
+
+    let mut page = Page::open_run(lab.id, view);
+    wait_for_lab(&mut page, lab.id);
+    for lesson in lab.lessons {
+        let title = serde_json::Value::from(lesson.title.get(Lang::En));
+        page.eval(&format!("document.querySelector('[data-lesson={}]').click()", lesson.id));
+        page.wait_for(&format!(
+            "document.querySelector('.lesson > h2')?.textContent === {title} && document.querySelector('.step-dots')"
+        ));
+        let count = page.eval("document.querySelectorAll('.step-dots i').length").as_u64().unwrap();
+        for step in 1..=count {
+            wait_for_lesson_text(&mut page);
+            let edges = "['.narration', '.lesson-nav'].map(it => document.querySelector(`.lesson ${it}`).getBoundingClientRect())";
+            let overflow = page.eval(&format!("(([say, steps]) => say.bottom - steps.top)({edges})"));
+            if overflow.as_f64().unwrap() > 1.0 {
+                clipped.push(format!("{}/{}, step {step}: {overflow} px", lab.id, lesson.id));
+            }
+            if step < count {
+                page.eval("document.querySelector('.lesson .lesson-nav .primary').click()");
+                page.wait_for(&format!("document.querySelectorAll('.step-dots .visited').length === {step}"));
             }
         }
-        page.finish();
     }
+    page.finish();
     assert!(clipped.is_empty(), "{clipped:#?}");
 }
 
@@ -138,36 +140,37 @@ const OBSCURED_GOAL_CONTROLS_JS: &str = "[...document.querySelectorAll('.command
     return !button.contains(document.elementFromPoint(left + width / 2, top + height / 2));
 }).map(button => button.ariaLabel ?? button.textContent)";
 
-#[test]
-fn goal_controls_are_visible() {
+fn goal_controls_are_visible(lab: &'static Lab) {
     let view = View { height: 720, reduced_motion: true, ..View::DESKTOP };
     let mut hidden = Vec::new();
-    for lab in LABS {
-        let allows_commands = |source: &&LessonSource| {
-            let lesson = Lesson::parse(source.text).unwrap();
-            lesson.steps.last().and_then(|step| step.goal.as_ref()).is_some_and(|goal| goal.allows("do"))
-        };
-        // First-time visitors see the fewest panels.
-        let mut page = Page::open_with_script(&format!("#{}", lab.id), view, FIRST_VISIT_JS);
-        for lesson in lab.lessons.iter().filter(allows_commands) {
-            let button = format!("document.querySelector('[data-lesson={}]')", lesson.id);
-            page.wait_for(&button);
-            page.eval(&format!("{button}.click()"));
-            let title = serde_json::Value::from(lesson.title.get(Lang::En));
-            page.wait_for(&format!("document.querySelector('.lesson > h2')?.textContent === {title}"));
-            wait_for_lesson_text(&mut page);
-            while page.eval("document.querySelector('.step-dots i:last-child').className") != "current-step" {
-                page.eval("document.querySelector('.lesson .lesson-nav .primary').click()");
-                wait_for_lesson_text(&mut page);
-            }
-            page.wait_for("document.querySelector('.commands')");
-            page.settle();
-            let obscured = page.eval(OBSCURED_GOAL_CONTROLS_JS);
-            if obscured != serde_json::json!([]) {
-                hidden.push(format!("{}/{}: {obscured}", lab.id, lesson.id));
-            }
-        }
-        page.finish();
+
+    let allows_commands = |source: &&LessonSource| {
+        let lesson = Lesson::parse(source.text).unwrap();
+        lesson.steps.last().and_then(|step| step.goal.as_ref()).is_some_and(|goal| goal.allows("do"))
+    };
+    if !lab.lessons.iter().any(|source| allows_commands(&source)) {
+        return;
     }
+    // First-time visitors see the fewest panels.
+    let mut page = Page::open_with_script(&format!("#{}", lab.id), view, FIRST_VISIT_JS);
+    for lesson in lab.lessons.iter().filter(allows_commands) {
+        let button = format!("document.querySelector('[data-lesson={}]')", lesson.id);
+        page.wait_for(&button);
+        page.eval(&format!("{button}.click()"));
+        let title = serde_json::Value::from(lesson.title.get(Lang::En));
+        page.wait_for(&format!("document.querySelector('.lesson > h2')?.textContent === {title}"));
+        wait_for_lesson_text(&mut page);
+        while page.eval("document.querySelector('.step-dots i:last-child').className") != "current-step" {
+            page.eval("document.querySelector('.lesson .lesson-nav .primary').click()");
+            wait_for_lesson_text(&mut page);
+        }
+        page.wait_for("document.querySelector('.commands')");
+        page.settle();
+        let obscured = page.eval(OBSCURED_GOAL_CONTROLS_JS);
+        if obscured != serde_json::json!([]) {
+            hidden.push(format!("{}/{}: {obscured}", lab.id, lesson.id));
+        }
+    }
+    page.finish();
     assert!(hidden.is_empty(), "{hidden:#?}");
 }

@@ -13,8 +13,16 @@ use faultscope_labs::LABS;
 use faultscope_sim::{MonitorStatus, PropertyKind};
 use serde_json::{Value, json};
 
-use super::harness::{Language, Page, View};
+use super::harness::{Language, Page, View, checks};
 use super::lab_page::{open_at, text_content, wait_for_lab, wait_for_step};
+
+checks![
+    Once(lesson_is_announced_in_order),
+    Once(each_step_is_announced),
+    Once(fast_playback_is_summarized_on_pause),
+    Once(violation_is_announced_at_its_step),
+    Once(page_declares_language_and_landmarks)
+];
 
 /// Returns one line per named node in the first accessibility subtree with this role and name.
 fn transcript(page: &mut Page, role: &str, name: &str) -> Vec<String> {
@@ -69,7 +77,6 @@ fn assert_in_order(lines: &[String], expected: &[String]) {
     }
 }
 
-#[test]
 fn lesson_is_announced_in_order() {
     for (language, lang) in [(Language::English, Lang::En), (Language::Chinese, Lang::Zh)] {
         let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
@@ -89,9 +96,13 @@ fn lesson_is_announced_in_order() {
         let region = if lang == Lang::En { "Lesson" } else { "课程" };
         while player.next(&mut session).unwrap() {
             let sentence = player.narration(lang);
-            page.wait_for(&format!("document.querySelector('.narration').textContent === {sentence:?}"));
+            page.fast_forward_until(&format!(
+                "document.querySelector('.narration').textContent === {sentence:?}"
+            ));
             let lines = transcript(&mut page, "region", region);
-            println!("---- {}\n{}", lab.id, lines.join("\n"));
+            if std::env::args().any(|arg| arg == "--nocapture") {
+                println!("---- {}\n{}", lab.id, lines.join("\n"));
+            }
             let mut expected = vec![title.to_owned(), sentence];
             if let Some(question) = player.question() {
                 expected.push(player.interpolate(&question.text, lang));
@@ -137,7 +148,6 @@ fn announcement(page: &mut Page) -> String {
     text_content(page, "#live-region")
 }
 
-#[test]
 fn each_step_is_announced() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     for (key, step) in [("ArrowRight", 61), ("ArrowRight", 62), ("ArrowLeft", 61), ("Home", 0)] {
@@ -158,7 +168,6 @@ fn each_step_is_announced() {
     page.finish();
 }
 
-#[test]
 fn fast_playback_is_summarized_on_pause() {
     let mut page = open_at(LABS[0], 10, View::DESKTOP);
     for _ in 0..20 {
@@ -180,7 +189,6 @@ fn fast_playback_is_summarized_on_pause() {
     page.finish();
 }
 
-#[test]
 fn violation_is_announced_at_its_step() {
     let (lab, run) = LABS
         .iter()
@@ -213,7 +221,6 @@ fn violation_is_announced_at_its_step() {
     page.finish();
 }
 
-#[test]
 fn page_declares_language_and_landmarks() {
     for (language, code) in [(Language::English, "en"), (Language::Chinese, "zh-CN")] {
         let mut page = open_at(LABS[0], 40, View { language, ..View::DESKTOP });

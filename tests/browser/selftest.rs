@@ -6,11 +6,31 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use serde_json::json;
 
-use super::harness::{Language, Page, Site, Theme, View};
+use super::harness::{Language, Page, Server, Theme, View, checks, serve};
+
+checks![
+    Once(clean_page_has_no_errors),
+    Once(console_errors_are_detected),
+    Once(failed_requests_are_detected),
+    Once(cross_origin_requests_are_detected),
+    Once(worker_errors_are_detected),
+    Once(dropping_unfinished_page_panics),
+    Once(mouse_and_key_events_are_delivered),
+    Once(clicking_covered_element_panics),
+    Once(touch_events_are_delivered),
+    Once(move_and_wheel_events_are_delivered),
+    Once(view_settings_are_emulated),
+    Once(screenshots_use_device_pixels),
+    Once(concurrent_pages_all_render),
+    Once(pages_do_not_share_storage),
+    Once(reused_tabs_start_clean),
+    Once(fast_forward_runs_timers_and_frames_early),
+    Once(errors_while_fast_forwarding_are_detected)
+];
 
 /// A temporary HTML page and its server, removed on drop.
 struct Fixture {
-    site: Site,
+    site: Server,
     folder: PathBuf,
 }
 
@@ -23,7 +43,7 @@ impl Fixture {
         fs::create_dir_all(&folder).unwrap();
         let head = "<!doctype html><link rel='icon' href='data:,'><style>body{margin:0}</style>";
         fs::write(folder.join("index.html"), format!("{head}{body}")).unwrap();
-        Self { site: Site::serve(folder.clone()), folder }
+        Self { site: serve(folder.clone()), folder }
     }
 
     fn open(&self, view: View) -> Page {
@@ -50,12 +70,10 @@ fn assert_any_contains(errors: &[String], needle: &str) {
     assert!(errors.iter().any(|error| error.contains(needle)), "{needle} is not in {errors:#?}");
 }
 
-#[test]
 fn clean_page_has_no_errors() {
     assert_eq!(page_errors("<p>hello<script>console.log('hello')</script>", "true"), [""; 0]);
 }
 
-#[test]
 fn console_errors_are_detected() {
     assert_any_contains(
         &page_errors("<script>console.error('broken', 7)</script>", "true"),
@@ -71,20 +89,17 @@ fn console_errors_are_detected() {
     );
 }
 
-#[test]
 fn failed_requests_are_detected() {
     assert_any_contains(&page_errors("<img src='missing.png'>", "true"), "request answered with 404");
     let absolute = page_errors("<img src='/index.html'>", "true");
     assert_any_contains(&absolute, "request answered with 404");
 }
 
-#[test]
 fn cross_origin_requests_are_detected() {
     let script = "<script>fetch('http://127.0.0.1:9/').catch(() => { window.over = true })</script>";
     assert_any_contains(&page_errors(script, "window.over"), "request to another host: http://127.0.0.1:9/");
 }
 
-#[test]
 fn worker_errors_are_detected() {
     let script = "<script>
         const code = new Blob([\"console.error('from the worker'); postMessage('said')\"]);
@@ -96,7 +111,6 @@ fn worker_errors_are_detected() {
     assert_any_contains(&page.close(), "console error: from the worker");
 }
 
-#[test]
 fn dropping_unfinished_page_panics() {
     let fixture = Fixture::new("<p>hello");
     let page = fixture.open(View::DESKTOP);
@@ -106,7 +120,6 @@ fn dropping_unfinished_page_panics() {
     assert!(message.contains("must call Page::finish"), "{message}");
 }
 
-#[test]
 fn mouse_and_key_events_are_delivered() {
     let fixture = Fixture::new(
         "<button style='margin-top:2000px'>far below</button><input>
@@ -141,7 +154,6 @@ fn mouse_and_key_events_are_delivered() {
     page.finish();
 }
 
-#[test]
 fn clicking_covered_element_panics() {
     let fixture = Fixture::new(
         "<button>below</button><div style='position:fixed;inset:0'></div>
@@ -156,7 +168,6 @@ fn clicking_covered_element_panics() {
     page.finish();
 }
 
-#[test]
 fn touch_events_are_delivered() {
     let fixture = Fixture::new(
         "<button style='touch-action:none'>tap</button>
@@ -175,7 +186,6 @@ fn touch_events_are_delivered() {
     page.finish();
 }
 
-#[test]
 fn move_and_wheel_events_are_delivered() {
     let fixture = Fixture::new(
         "<div style='height:3000px'>tall</div>
@@ -189,7 +199,6 @@ fn move_and_wheel_events_are_delivered() {
     page.finish();
 }
 
-#[test]
 fn view_settings_are_emulated() {
     let fixture = Fixture::new("<p>hello");
     let view = View { theme: Theme::Dark, language: Language::Chinese, reduced_motion: true, ..View::PHONE };
@@ -209,7 +218,6 @@ fn view_settings_are_emulated() {
     page.finish();
 }
 
-#[test]
 fn screenshots_use_device_pixels() {
     let fixture = Fixture::new(
         "<meta name=viewport content='width=device-width'><div style='height:2000px'>tall</div>",
@@ -223,7 +231,6 @@ fn screenshots_use_device_pixels() {
     page.finish();
 }
 
-#[test]
 fn concurrent_pages_all_render() {
     let fixture = Fixture::new(
         "<script>let n = 0; const f = () => { window.frames_painted = ++n; requestAnimationFrame(f) }; f()</script>",
@@ -236,7 +243,6 @@ fn concurrent_pages_all_render() {
     pages.into_iter().for_each(Page::finish);
 }
 
-#[test]
 fn pages_do_not_share_storage() {
     let fixture = Fixture::new("<p>hello");
     let mut first = fixture.open(View::DESKTOP);
@@ -245,6 +251,43 @@ fn pages_do_not_share_storage() {
     assert_eq!(second.eval("localStorage.getItem('theme')"), json!(null));
     first.finish();
     second.finish();
+}
+
+fn reused_tabs_start_clean() {
+    let fixture = Fixture::new("<p>hello");
+    for _ in 0..3 {
+        let mut page = fixture.open(View::DESKTOP);
+        let leftovers =
+            page.eval("[localStorage.left, sessionStorage.left, window.left, history.length > 2]");
+        assert_eq!(leftovers, json!([null, null, null, false]));
+        page.eval("localStorage.left = sessionStorage.left = window.left = location.hash = 'over', console.error('once')");
+        assert_eq!(page.close(), ["console error: once"]);
+    }
+}
+
+fn fast_forward_runs_timers_and_frames_early() {
+    let fixture = Fixture::new(
+        "<script>
+            window.fired = [];
+            setTimeout(() => fired.push('timer'), 40000);
+            clearTimeout(setTimeout(() => fired.push('cancelled'), 1000));
+            const frame = time => time > 50000 ? fired.push('frame') : requestAnimationFrame(frame);
+            requestAnimationFrame(frame);
+        </script>",
+    );
+    let mut page = fixture.open(View::DESKTOP);
+    page.fast_forward_until("fired.includes('frame')");
+    assert_eq!(page.eval("fired"), json!(["timer", "frame"]));
+    page.finish();
+}
+
+fn errors_while_fast_forwarding_are_detected() {
+    let fixture = Fixture::new(
+        "<script>setTimeout(() => { window.over = true; throw new Error('late') }, 9000)</script>",
+    );
+    let mut page = fixture.open(View::DESKTOP);
+    page.fast_forward_until("window.over");
+    assert_any_contains(&page.close(), "Error: late");
 }
 
 /// Reads the width and height from a PNG header.

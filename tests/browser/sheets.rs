@@ -1,59 +1,60 @@
 //! The lab page's sheets and top bar: settings, variants, language, theme, shortcut help and sharing.
 
-use faultscope_framework::lab::Correctness;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::engine::LOSS_PPM;
+use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{
     current_step, diagram_svg, fill_and_submit, native_session, open_at, spec_at_step, text_content,
     wait_for_focus, wait_for_lab, wait_for_url,
 };
 
-#[test]
-fn settings_are_validated_and_stored_in_url() {
-    for lab in LABS {
-        let mut page = open_at(lab, 20, View::DESKTOP);
-        page.click(".toolbar-wide .toolbar-btn:not(.small)");
-        page.wait_for("document.querySelector('.sheet.settings')");
-        wait_for_url(&mut page, "psettings", true);
-        let initial_hash: String = page.eval("location.hash").as_str().unwrap().to_owned();
+checks![
+    EveryLab(settings_are_validated_and_stored_in_url),
+    Once(browser_back_reverts_setting),
+    Once(product_links_to_run_and_experiment),
+    EveryLab(every_variant_can_be_chosen),
+    SampleLabs(language_and_theme_apply_and_persist),
+    Once(shortcut_help_opens_and_restores_focus),
+    SampleLabs(shared_link_opens_same_run)
+];
 
-        fill_and_submit(&mut page, "#set-loss_ppm", "much");
-        page.wait_for("document.querySelector('.setting.wrong [role=alert]')");
-        let actual = text_content(&mut page, ".setting.wrong [role=alert]");
-        assert!(actual.contains("from 0 to 100 %"), "{}: {actual}", lab.id);
-        assert_eq!(
-            page.eval("location.hash"),
-            initial_hash.as_str(),
-            "{}: an invalid value should not change the URL",
-            lab.id
-        );
-        fill_and_submit(&mut page, "#set-loss_ppm", "250");
-        page.wait_for("document.querySelector('#set-loss_ppm').getAttribute('aria-invalid') === 'true'");
+fn settings_are_validated_and_stored_in_url(lab: &'static Lab) {
+    let mut page = open_at(lab, 20, View::DESKTOP);
+    page.click(".toolbar-wide .toolbar-btn:not(.small)");
+    page.wait_for("document.querySelector('.sheet.settings')");
+    wait_for_url(&mut page, "psettings", true);
+    let initial_hash: String = page.eval("location.hash").as_str().unwrap().to_owned();
 
-        fill_and_submit(&mut page, "#set-loss_ppm", "2.5");
-        wait_for_url(&mut page, "loss_ppm=25000", true);
-        page.wait_for("!document.querySelector('.setting.wrong')");
-        assert_eq!(
-            native_session(&mut page).settings().number(faultscope_framework::lab::schema::engine::LOSS_PPM),
-            25_000,
-            "{}",
-            lab.id
-        );
+    fill_and_submit(&mut page, "#set-loss_ppm", "much");
+    page.wait_for("document.querySelector('.setting.wrong [role=alert]')");
+    let actual = text_content(&mut page, ".setting.wrong [role=alert]");
+    assert!(actual.contains("from 0 to 100 %"), "{actual}");
+    assert_eq!(
+        page.eval("location.hash"),
+        initial_hash.as_str(),
+        "an invalid value should not change the URL"
+    );
+    fill_and_submit(&mut page, "#set-loss_ppm", "250");
+    page.wait_for("document.querySelector('#set-loss_ppm').getAttribute('aria-invalid') === 'true'");
 
-        fill_and_submit(&mut page, "#set-seed", "x");
-        page.wait_for("document.querySelector('#set-seed-help[role=alert]')");
-        fill_and_submit(&mut page, "#set-seed", "99");
-        wait_for_url(&mut page, ";s99", true);
-        assert_eq!(native_session(&mut page).seed(), 99, "{}", lab.id);
-        page.click(".sheet .close");
-        page.wait_for("!document.querySelector('.sheet')");
-        page.finish();
-    }
+    fill_and_submit(&mut page, "#set-loss_ppm", "2.5");
+    wait_for_url(&mut page, "loss_ppm=25000", true);
+    page.wait_for("!document.querySelector('.setting.wrong')");
+    assert_eq!(native_session(&mut page).settings().number(LOSS_PPM), 25_000);
+
+    fill_and_submit(&mut page, "#set-seed", "x");
+    page.wait_for("document.querySelector('#set-seed-help[role=alert]')");
+    fill_and_submit(&mut page, "#set-seed", "99");
+    wait_for_url(&mut page, ";s99", true);
+    assert_eq!(native_session(&mut page).seed(), 99);
+    page.click(".sheet .close");
+    page.wait_for("!document.querySelector('.sheet')");
+    page.finish();
 }
 
-#[test]
 fn browser_back_reverts_setting() {
     let lab = LABS[0];
     let mut page = open_at(lab, 20, View::DESKTOP);
@@ -68,7 +69,6 @@ fn browser_back_reverts_setting() {
 }
 
 /// A product's name links to a run with its settings, and the button below opens the related experiment.
-#[test]
 fn product_links_to_run_and_experiment() {
     let lab = LABS.iter().find(|lab| !lab.products.is_empty()).expect("some lab should list products");
     let product = &lab.products[0];
@@ -86,32 +86,28 @@ fn product_links_to_run_and_experiment() {
     page.finish();
 }
 
-#[test]
-fn every_variant_can_be_chosen() {
-    for lab in LABS {
-        let mut page = open_at(lab, 20, View::DESKTOP);
-        // Iterate in reverse so that selecting the initial variant is also a change.
-        for about in lab.variants.iter().rev().map(|variant| variant.info()) {
-            let title = about.title.get(Lang::En);
-            if about.correctness == Correctness::Correct {
-                let is_menu =
-                    page.eval("!!document.querySelector('.top-bar .of-right')").as_bool() == Some(true);
-                if is_menu {
-                    page.click(".menu.of-right .menu-trigger");
-                    click_by_label(&mut page, ".menu.of-right .choices button", title);
-                } else {
-                    // A variant with the same title as its lab is labelled by its ID.
-                    let name = if title == lab.title.get(Lang::En) { about.id } else { title };
-                    click_by_label(&mut page, ".top-bar .variants button", name);
-                }
+fn every_variant_can_be_chosen(lab: &'static Lab) {
+    let mut page = open_at(lab, 20, View::DESKTOP);
+    // Iterate in reverse so that selecting the initial variant is also a change.
+    for about in lab.variants.iter().rev().map(|variant| variant.info()) {
+        let title = about.title.get(Lang::En);
+        if about.correctness == Correctness::Correct {
+            let is_menu = page.eval("!!document.querySelector('.top-bar .of-right')").as_bool() == Some(true);
+            if is_menu {
+                page.click(".menu.of-right .menu-trigger");
+                click_by_label(&mut page, ".menu.of-right .choices button", title);
             } else {
-                page.click(".menu.break-it .menu-trigger");
-                click_by_label(&mut page, ".menu.break-it .choices button", title);
+                // A variant with the same title as its lab is labelled by its ID.
+                let name = if title == lab.title.get(Lang::En) { about.id } else { title };
+                click_by_label(&mut page, ".top-bar .variants button", name);
             }
-            assert_variant(&mut page, lab.id, about.id);
+        } else {
+            page.click(".menu.break-it .menu-trigger");
+            click_by_label(&mut page, ".menu.break-it .choices button", title);
         }
-        page.finish();
+        assert_variant(&mut page, lab.id, about.id);
     }
+    page.finish();
 }
 
 /// Clicks the element that matches `selector` and is labelled `title`.
@@ -137,43 +133,34 @@ fn assert_variant(page: &mut Page, lab: &str, variant: &str) {
     wait_for_lab(page, lab);
 }
 
-#[test]
-fn language_and_theme_apply_and_persist() {
-    for lab in LABS {
-        let mut page = open_at(lab, 20, View::DESKTOP);
-        assert_eq!(page.eval("document.documentElement.lang"), "en");
-        assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));
-        page.click(".toolbar-wide .segmented [lang=zh-CN]");
-        page.wait_for("document.documentElement.lang === 'zh-CN'");
-        assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::Zh));
-        assert!(diagram_svg(&mut page).contains("zh"), "{}: the diagram should be in Chinese", lab.id);
+fn language_and_theme_apply_and_persist(lab: &'static Lab) {
+    let mut page = open_at(lab, 20, View::DESKTOP);
+    assert_eq!(page.eval("document.documentElement.lang"), "en");
+    assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));
+    page.click(".toolbar-wide .segmented [lang=zh-CN]");
+    page.wait_for("document.documentElement.lang === 'zh-CN'");
+    assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::Zh));
+    assert!(diagram_svg(&mut page).contains("zh"), "the diagram should be in Chinese");
 
-        let light = diagram_svg(&mut page);
-        let theme_button = ".toolbar-wide .toolbar-btn.small:not([aria-keyshortcuts])";
-        page.click(theme_button);
-        page.wait_for("document.documentElement.dataset.theme === 'light'");
-        assert_eq!(diagram_svg(&mut page), light, "{}: the system theme is already light", lab.id);
-        page.click(theme_button);
-        page.wait_for("document.documentElement.dataset.theme === 'dark'");
-        assert_ne!(diagram_svg(&mut page), light, "{}", lab.id);
-        let background = page.eval("getComputedStyle(document.body).backgroundColor");
+    let light = diagram_svg(&mut page);
+    let theme_button = ".toolbar-wide .toolbar-btn.small:not([aria-keyshortcuts])";
+    page.click(theme_button);
+    page.wait_for("document.documentElement.dataset.theme === 'light'");
+    assert_eq!(diagram_svg(&mut page), light, "the system theme is already light");
+    page.click(theme_button);
+    page.wait_for("document.documentElement.dataset.theme === 'dark'");
+    assert_ne!(diagram_svg(&mut page), light);
+    let background = page.eval("getComputedStyle(document.body).backgroundColor");
 
-        super::lab_page::reload(&mut page, lab.id);
-        assert_eq!(
-            page.eval("document.documentElement.lang"),
-            "zh-CN",
-            "{}: the language should persist",
-            lab.id
-        );
-        assert_eq!(page.eval("document.documentElement.dataset.theme"), "dark");
-        assert_eq!(page.eval("getComputedStyle(document.body).backgroundColor"), background);
-        page.click(".toolbar-wide .segmented [lang=en]");
-        page.wait_for("document.documentElement.lang === 'en'");
-        page.finish();
-    }
+    super::lab_page::reload(&mut page, lab.id);
+    assert_eq!(page.eval("document.documentElement.lang"), "zh-CN", "the language should persist");
+    assert_eq!(page.eval("document.documentElement.dataset.theme"), "dark");
+    assert_eq!(page.eval("getComputedStyle(document.body).backgroundColor"), background);
+    page.click(".toolbar-wide .segmented [lang=en]");
+    page.wait_for("document.documentElement.lang === 'en'");
+    page.finish();
 }
 
-#[test]
 fn shortcut_help_opens_and_restores_focus() {
     let mut page = open_at(LABS[0], 20, View::DESKTOP);
     page.eval("document.querySelector('.playback .forward').focus()");
@@ -190,26 +177,23 @@ fn shortcut_help_opens_and_restores_focus() {
     page.finish();
 }
 
-#[test]
-fn shared_link_opens_same_run() {
-    for lab in LABS {
-        let mut page = open_at(lab, 20, View::DESKTOP);
-        let before = diagram_svg(&mut page);
-        page.click(".top-bar .share");
-        page.wait_for("document.querySelector('.sheet[role=dialog]')");
-        let fields =
-            page.eval("[...document.querySelectorAll('.sheet input, .sheet textarea')].map(it => it.value)");
-        let fields: Vec<String> = serde_json::from_value(fields).unwrap();
-        let link =
-            fields.iter().find(|it| it.starts_with("http")).unwrap_or_else(|| panic!("no link: {fields:?}"));
-        let spec = faultscope_labs::open(&spec_at_step(lab, 20)).unwrap().spec().to_string();
-        assert!(fields.contains(&spec), "{}: {spec} is not in {fields:?}", lab.id);
-        let (_, fragment) = link.split_once('#').unwrap();
-        let mut other = Page::open(&format!("#{fragment}"), View::DESKTOP);
-        wait_for_lab(&mut other, lab.id);
-        assert_eq!(current_step(&mut other), 20);
-        assert_eq!(diagram_svg(&mut other), before, "{}", lab.id);
-        other.finish();
-        page.finish();
-    }
+fn shared_link_opens_same_run(lab: &'static Lab) {
+    let mut page = open_at(lab, 20, View::DESKTOP);
+    let before = diagram_svg(&mut page);
+    page.click(".top-bar .share");
+    page.wait_for("document.querySelector('.sheet[role=dialog]')");
+    let fields =
+        page.eval("[...document.querySelectorAll('.sheet input, .sheet textarea')].map(it => it.value)");
+    let fields: Vec<String> = serde_json::from_value(fields).unwrap();
+    let link =
+        fields.iter().find(|it| it.starts_with("http")).unwrap_or_else(|| panic!("no link: {fields:?}"));
+    let spec = faultscope_labs::open(&spec_at_step(lab, 20)).unwrap().spec().to_string();
+    assert!(fields.contains(&spec), "{spec} is not in {fields:?}");
+    let (_, fragment) = link.split_once('#').unwrap();
+    let mut other = Page::open(&format!("#{fragment}"), View::DESKTOP);
+    wait_for_lab(&mut other, lab.id);
+    assert_eq!(current_step(&mut other), 20);
+    assert_eq!(diagram_svg(&mut other), before);
+    other.finish();
+    page.finish();
 }

@@ -5,18 +5,26 @@ use std::fs;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
-use super::harness::{Language, Page, Site, View};
+use super::harness::{Language, Page, Server, View, checks, serve};
 use super::site_fixtures::TempDir;
 
+checks![
+    Once(shell_lists_labs_in_preferred_language),
+    Once(shell_shows_only_linked_lab),
+    Once(app_start_causes_no_layout_shift),
+    Once(load_failure_is_reported_in_both_languages),
+    Once(missing_webassembly_is_named_in_error)
+];
+
 /// Serves a copy of the site without its WebAssembly module, so that the shell stays visible.
-fn site_without_wasm() -> (TempDir, Site) {
+fn site_without_wasm() -> (TempDir, Server) {
     let folder = TempDir::with_site_copy();
     fs::remove_file(folder.path().join("faultscope-page_bg.wasm")).unwrap();
-    let site = Site::serve(folder.path().to_owned());
+    let site = serve(folder.path().to_owned());
     (folder, site)
 }
 
-fn open(site: &Site, url_suffix: &str, view: View) -> Page {
+fn open(site: &Server, url_suffix: &str, view: View) -> Page {
     Page::open_url(&site.origin(), &format!("{}{url_suffix}", site.url()), view)
 }
 
@@ -27,7 +35,6 @@ const TOP_EDGES_JS: &str =
     "['.hero h1', '.hero h1 + p', '.search-box', '.lab-grid', '.lab-grid .lab-family', '.lab-grid .lab-card h3']
     .map(it => Math.round(document.querySelector(it).getBoundingClientRect().top))";
 
-#[test]
 fn shell_lists_labs_in_preferred_language() {
     let (_folder, site) = site_without_wasm();
     for (language, lang) in [(Language::English, Lang::En), (Language::Chinese, Lang::Zh)] {
@@ -49,7 +56,6 @@ fn shell_lists_labs_in_preferred_language() {
     }
 }
 
-#[test]
 fn shell_shows_only_linked_lab() {
     let (_folder, site) = site_without_wasm();
     for (language, lang) in [(Language::English, Lang::En), (Language::Chinese, Lang::Zh)] {
@@ -69,7 +75,6 @@ fn shell_shows_only_linked_lab() {
     }
 }
 
-#[test]
 fn app_start_causes_no_layout_shift() {
     let (_folder, site) = site_without_wasm();
     for view in VIEWS {
@@ -84,7 +89,6 @@ fn app_start_causes_no_layout_shift() {
     }
 }
 
-#[test]
 fn load_failure_is_reported_in_both_languages() {
     let (_folder, site) = site_without_wasm();
     for url_suffix in ["", "#raft:basic"] {
@@ -100,7 +104,6 @@ fn load_failure_is_reported_in_both_languages() {
     }
 }
 
-#[test]
 fn missing_webassembly_is_named_in_error() {
     let folder = TempDir::with_site_copy();
     for name in ["index.html", "faultscope.html"] {
@@ -111,7 +114,7 @@ fn missing_webassembly_is_named_in_error() {
         let page = format!("{before}<script>delete globalThis.WebAssembly</script>{after}");
         fs::write(folder.path().join(name), page).unwrap();
     }
-    let site = Site::serve(folder.path().to_owned());
+    let site = serve(folder.path().to_owned());
     for url_suffix in ["", "faultscope.html"] {
         let mut page = open(&site, url_suffix, View::DESKTOP);
         page.wait_for("document.querySelector('#loading[data-failed]')");

@@ -3,12 +3,13 @@
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks, dist_dir};
 use super::lab_page::{current_step, spec_at_step, text_content, wait_for_lab, wait_for_url};
-use super::site_fixtures;
+
+checks![Once(single_file_is_self_contained), Once(single_file_worker_responds_and_searches)];
 
 fn open_single_file(url_suffix: &str) -> Page {
-    let file = std::path::absolute(site_fixtures::dist_dir().join("faultscope.html")).unwrap();
+    let file = dist_dir().join("faultscope.html");
     assert!(file.is_file(), "{}: missing; build it with `cargo xtask dist`", file.display());
     let url = format!("file://{}{url_suffix}", file.display());
     let mut page = Page::open_url("file://", &url, View::DESKTOP);
@@ -16,7 +17,6 @@ fn open_single_file(url_suffix: &str) -> Page {
     page
 }
 
-#[test]
 fn single_file_is_self_contained() {
     let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
     let mut page = open_single_file("");
@@ -27,7 +27,7 @@ fn single_file_is_self_contained() {
     wait_for_lab(&mut page, lab.id);
 
     page.key("Space");
-    page.wait_for("Number(document.querySelector('.app').dataset.step) > 20");
+    page.fast_forward_until("Number(document.querySelector('.app').dataset.step) > 20");
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
 
@@ -53,7 +53,6 @@ fn single_file_is_self_contained() {
     page.finish();
 }
 
-#[test]
 fn single_file_worker_responds_and_searches() {
     let lab = LABS[0];
     let mut page = open_single_file(&format!("#{}", spec_at_step(lab, 20)));

@@ -4,6 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use super::harness::dist_dir;
+
 /// A temporary directory that is removed on drop.
 pub(crate) struct TempDir(PathBuf);
 
@@ -32,11 +34,6 @@ impl Drop for TempDir {
     fn drop(&mut self) {
         fs::remove_dir_all(&self.0).unwrap();
     }
-}
-
-/// Returns the directory of the built site: `FAULTSCOPE_DIST`, or `dist` by default.
-pub(crate) fn dist_dir() -> PathBuf {
-    std::env::var_os("FAULTSCOPE_DIST").map_or_else(|| "dist".into(), PathBuf::from)
 }
 
 /// Copies a directory recursively.

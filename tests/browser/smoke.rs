@@ -1,83 +1,105 @@
-//! Smoke test: every page opens without errors or overflow in every viewport, language and theme.
+//! Smoke tests: every page opens without errors or overflow in every viewport, language and theme.
 //!
-//! `cargo xtask screenshots` runs this test with `FAULTSCOPE_SHOTS` set to an output directory.
-//! `FAULTSCOPE_SHOTS_ONLY` restricts it to cases whose name contains the given text.
+//! `cargo xtask screenshots` runs these tests with `FAULTSCOPE_SHOTS` set to an output directory.
+//! `FAULTSCOPE_SHOTS_ONLY` restricts them to cases whose name contains the given text.
 
-use std::path::PathBuf;
+use std::sync::LazyLock;
 use std::{env, fs};
 
-use super::harness::{Language, Page, Theme, View};
+use faultscope_framework::lab::Lab;
+use faultscope_labs::LABS;
+
+use super::harness::{Language, Page, Theme, View, checks, is_exhaustive, workspace_dir};
+use super::lab_page::{current_step, diagram_svg, wait_for_lab};
+
+checks![Once(site_opens_and_plays), Once(home_opens_in_every_view), EveryLab(lab_opens_in_every_view)];
 
 const DEVICES: [View; 2] = [View::DESKTOP, View::PHONE];
 
-/// One page of the site.
-struct SitePage {
-    /// Prefix of the page's screenshot file names.
-    name: String,
-    url_suffix: String,
+/// Needs only the page itself, so it also passes on the output of `trunk build`.
+fn site_opens_and_plays() {
+    let mut page = Page::open("", View::DESKTOP);
+    page.click(&format!("a[href^='#{0}:'][data-lab={0}]", LABS[0].id));
+    wait_for_lab(&mut page, LABS[0].id);
+    let (step, diagram) = (current_step(&mut page), diagram_svg(&mut page));
+    page.key("Space");
+    page.fast_forward_until(&format!("Number(document.querySelector('.app').dataset.step) > {step} + 10"));
+    assert_ne!(diagram_svg(&mut page), diagram);
+    page.finish();
 }
 
-#[test]
-fn every_page_opens_in_every_view() {
-    let screenshot_dir = env::var_os("FAULTSCOPE_SHOTS").map(PathBuf::from);
-    let filter = env::var("FAULTSCOPE_SHOTS_ONLY").unwrap_or_default();
-    let cases = all_cases();
-    let selected: Vec<_> = cases.iter().filter(|(name, ..)| name.contains(&filter)).collect();
-    assert!(!selected.is_empty(), "no case name contains `{filter}`; available: {}", case_names(&cases));
+fn home_opens_in_every_view() {
+    check_every_view("home", "");
+}
 
+fn lab_opens_in_every_view(lab: &'static Lab) {
+    let (links, prefix) = (&*CARD_LINKS, format!("#{}:", lab.id));
+    let link = links.iter().find(|link| link.starts_with(&prefix));
+    let link = link.unwrap_or_else(|| panic!("no card on the home page links to {prefix}: {links:?}"));
+    check_every_view(lab.id, link);
+}
+
+/// The URL fragment of each card on the home page.
+static CARD_LINKS: LazyLock<Vec<String>> = LazyLock::new(|| {
+    let mut page = Page::open_static_home(View::DESKTOP);
+    let links = page.eval("[...document.querySelectorAll('a.lab-card')].map(card => card.hash)");
+    page.finish();
+    serde_json::from_value(links).unwrap()
+});
+
+fn check_every_view(page_name: &str, url_suffix: &str) {
+    let screenshot_dir = env::var_os("FAULTSCOPE_SHOTS").map(|folder| workspace_dir().join(folder));
+    let filter = env::var("FAULTSCOPE_SHOTS_ONLY").unwrap_or_default();
+    let all_pages = LABS.iter().map(|lab| lab.id).chain(["home"]);
+    let names: Vec<_> = all_pages.flat_map(cases).map(|(name, _)| name).collect();
+    assert!(names.iter().any(|name| name.contains(&filter)), "no case name contains `{filter}`: {names:?}");
+    let mut selected = cases(page_name);
+    selected.retain(|(name, _)| name.contains(&filter));
+
+    // A running page follows the theme and viewport, but reads the language only at start-up.
+    let shares_loads = !is_exhaustive() && screenshot_dir.is_none();
+    let visits = selected.chunk_by(|(_, one), (_, other)| shares_loads && one.language == other.language);
     let mut errors = Vec::new();
-    for (name, url_suffix, view) in selected {
-        let mut page = Page::open(url_suffix, *view);
-        page.settle();
-        if let Some(folder) = &screenshot_dir {
-            fs::create_dir_all(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
-            let file = folder.join(format!("{name}.png"));
-            // The home page scrolls, whereas a lab fills exactly one viewport.
-            let png = if url_suffix.is_empty() { page.full_page_png() } else { page.viewport_png() };
-            fs::write(&file, png).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
+    for (index, visit) in visits.enumerate() {
+        let (first_name, first_view) = &visit[0];
+        let open = if index == 0 { Page::open_in_new_context } else { Page::open };
+        let mut page = open(url_suffix, *first_view);
+        for (name, view) in visit {
+            page.set_view(*view);
+            if url_suffix.is_empty() {
+                page.settle();
+            } else {
+                wait_for_lab(&mut page, page_name);
+            }
+            if let Some(folder) = &screenshot_dir {
+                fs::create_dir_all(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
+                let file = folder.join(format!("{name}.png"));
+                // The home page scrolls, whereas a lab fills exactly one viewport.
+                let png = if url_suffix.is_empty() { page.full_page_png() } else { page.viewport_png() };
+                fs::write(&file, png).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
+            }
+            errors.extend(check_page(&mut page, *view).into_iter().map(|error| format!("{name}: {error}")));
         }
-        errors.extend(check_page(&mut page, *view).into_iter().map(|error| format!("{name}: {error}")));
-        errors.extend(page.close().into_iter().map(|error| format!("{name}: {error}")));
+        // Return the tab to the pool as the same kind of device.
+        page.navigate_to_blank();
+        page.set_view(*first_view);
+        errors.extend(page.close().into_iter().map(|error| format!("{first_name}: {error}")));
     }
     assert!(errors.is_empty(), "\n{}\n", errors.join("\n"));
 }
 
-/// Returns the name, URL suffix and view of every test case.
-fn all_cases() -> Vec<(String, String, View)> {
+/// Returns the name and view of a page's cases. The two languages start on different devices and themes.
+fn cases(page_name: &str) -> Vec<(String, View)> {
+    let mut views = DEVICES.map(|device| Theme::ALL.map(|theme| View { theme, ..device })).concat();
     let mut cases = Vec::new();
-    for site_page in site_pages() {
-        for device in DEVICES {
-            for language in Language::ALL {
-                for theme in Theme::ALL {
-                    let name = format!(
-                        "{}-{}-{}-{}",
-                        site_page.name,
-                        language.tag(),
-                        theme.css_value(),
-                        device.width
-                    );
-                    cases.push((name, site_page.url_suffix.clone(), View { language, theme, ..device }));
-                }
-            }
+    for language in Language::ALL {
+        for &view in &views {
+            let name = format!("{page_name}-{}-{}-{}", language.tag(), view.theme.css_value(), view.width);
+            cases.push((name, View { language, ..view }));
         }
+        views.reverse();
     }
     cases
-}
-
-/// Returns the home page and the target of each lab's card.
-fn site_pages() -> Vec<SitePage> {
-    let mut page = Page::open("", View::DESKTOP);
-    let links = page.eval("[...document.querySelectorAll('a.lab-card')].map(card => card.hash)");
-    page.finish();
-    let links: Vec<&str> = links.as_array().into_iter().flatten().filter_map(|link| link.as_str()).collect();
-    let labs = faultscope_labs::LABS.iter().map(|lab| {
-        let prefix = format!("#{}:", lab.id);
-        let link = links.iter().find(|link| link.starts_with(&prefix));
-        let link = link.unwrap_or_else(|| panic!("no card on the home page links to {prefix}: {links:?}"));
-        SitePage { name: lab.id.to_owned(), url_suffix: (*link).to_owned() }
-    });
-    let home = SitePage { name: "home".to_owned(), url_suffix: String::new() };
-    [home].into_iter().chain(labs).collect()
 }
 
 /// Returns errors for horizontal overflow, an empty page or the wrong language.
@@ -97,8 +119,4 @@ fn check_page(page: &mut Page, view: View) -> Vec<String> {
     let language_matches = language.as_str().is_some_and(|actual| actual.starts_with(tag));
     check(language_matches, format!("page language is {language}, expected {tag}"));
     errors
-}
-
-fn case_names(cases: &[(String, String, View)]) -> String {
-    cases.iter().map(|(name, ..)| name.as_str()).collect::<Vec<_>>().join(", ")
 }

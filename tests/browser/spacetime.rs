@@ -12,11 +12,23 @@ use faultscope_labs::bench::Workload;
 use faultscope_sim::StepKind;
 use serde_json::{Value, json};
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks, is_exhaustive};
 use super::lab_page::{
     Point, current_step, native_session, open_at, reload, spec_at_step, text_content, wait_for_step,
     wait_for_url,
 };
+
+checks![
+    SampleLabs(hover_and_focus_show_causal_cone),
+    Once(key_jumps_from_delivery_to_send),
+    Once(dragged_cut_reports_consistency),
+    SampleLabs(click_seeks_and_drag_pans),
+    Once(wheel_scrolls_and_control_wheel_zooms),
+    Once(buttons_and_keys_zoom_and_show_the_whole_run),
+    Once(lane_layout_is_editable_and_survives_reload),
+    Once(timeline_bracket_moves_window),
+    Once(million_step_run_can_be_panned)
+];
 
 const START_STEP: u64 = 60;
 const LONG_RUN_STEPS: u64 = 1_000_000;
@@ -115,60 +127,52 @@ fn open(lab: &'static Lab) -> (Page, Session) {
     (page, session)
 }
 
-#[test]
-fn hover_and_focus_show_causal_cone() {
-    for lab in LABS {
-        let (mut page, session) = open(lab);
-        let (step, node, at_us) = zoom_to_clickable_step(&mut page, &session);
-        let (x, y) = lane_position(&mut page, &node.to_string(), at_us);
-        page.move_to(x, y);
-        page.wait_for(&format!("JSON.parse(faultscope_spacetime()).cone_of === {step}"));
-        let (state, window) = (spacetime_state(&mut page), visible_window(&mut page));
-        let expected = cone(&session, step, window);
-        assert_eq!(state["past"], expected.past.len(), "{}: step {step}", lab.id);
-        let caption = text_content(&mut page, ".spacetime-caption");
-        assert!(
-            caption.contains(&step.to_string()) && caption.contains("Causal past"),
-            "{}: {caption}",
-            lab.id
-        );
-        page.move_to(x, 300.0);
-        page.wait_for("JSON.parse(faultscope_spacetime()).cone_of === null");
-        assert!(!text_content(&mut page, ".spacetime-caption").contains(&format!("step {step},")));
+fn hover_and_focus_show_causal_cone(lab: &'static Lab) {
+    let (mut page, session) = open(lab);
+    let (step, node, at_us) = zoom_to_clickable_step(&mut page, &session);
+    let (x, y) = lane_position(&mut page, &node.to_string(), at_us);
+    page.move_to(x, y);
+    page.wait_for(&format!("JSON.parse(faultscope_spacetime()).cone_of === {step}"));
+    let (state, window) = (spacetime_state(&mut page), visible_window(&mut page));
+    let expected = cone(&session, step, window);
+    assert_eq!(state["past"], expected.past.len(), "step {step}");
+    let caption = text_content(&mut page, ".spacetime-caption");
+    assert!(caption.contains(&step.to_string()) && caption.contains("Causal past"), "{caption}");
+    page.move_to(x, 300.0);
+    page.wait_for("JSON.parse(faultscope_spacetime()).cone_of === null");
+    assert!(!text_content(&mut page, ".spacetime-caption").contains(&format!("step {step},")));
 
-        page.eval("document.querySelector('.spacetime-plot').focus()");
-        page.key("ArrowRight");
-        page.wait_for("JSON.parse(faultscope_spacetime()).cone_of > 0");
-        let first = focused_step(&mut page);
-        page.key("ArrowRight");
-        page.wait_for(&format!("JSON.parse(faultscope_spacetime()).cone_of > {first}"));
-        let next = focused_step(&mut page);
-        // Clients may share a lane.
-        let lane_of =
-            |step: u64| session.run().index()[step as usize - 1].node().filter(|node| !node.is_client());
-        assert_eq!(lane_of(first), lane_of(next), "{}: focus should stay on the lane", lab.id);
-        page.key("ArrowLeft");
-        page.wait_for(&format!("JSON.parse(faultscope_spacetime()).cone_of === {first}"));
-        let caption = page.eval("document.querySelector('.spacetime [aria-live]').textContent");
-        assert!(caption.as_str().unwrap().contains(&first.to_string()), "{}: {caption}", lab.id);
-        page.key("ArrowDown");
-        page.key("ArrowUp");
-        page.key("End");
-        page.key("Home");
-        page.key("Enter");
-        let at = focused_step(&mut page);
-        wait_for_step(&mut page, at);
-        page.key("Escape");
-        page.wait_for("JSON.parse(faultscope_spacetime()).cone_of === null");
-        page.finish();
-    }
+    page.eval("document.querySelector('.spacetime-plot').focus()");
+    page.key("ArrowRight");
+    page.wait_for("JSON.parse(faultscope_spacetime()).cone_of > 0");
+    let first = focused_step(&mut page);
+    page.key("ArrowRight");
+    page.wait_for(&format!("JSON.parse(faultscope_spacetime()).cone_of > {first}"));
+    let next = focused_step(&mut page);
+    // Clients may share a lane.
+    let lane_of =
+        |step: u64| session.run().index()[step as usize - 1].node().filter(|node| !node.is_client());
+    assert_eq!(lane_of(first), lane_of(next), "focus should stay on the lane");
+    page.key("ArrowLeft");
+    page.wait_for(&format!("JSON.parse(faultscope_spacetime()).cone_of === {first}"));
+    let caption = page.eval("document.querySelector('.spacetime [aria-live]').textContent");
+    assert!(caption.as_str().unwrap().contains(&first.to_string()), "{caption}");
+    page.key("ArrowDown");
+    page.key("ArrowUp");
+    page.key("End");
+    page.key("Home");
+    page.key("Enter");
+    let at = focused_step(&mut page);
+    wait_for_step(&mut page, at);
+    page.key("Escape");
+    page.wait_for("JSON.parse(faultscope_spacetime()).cone_of === null");
+    page.finish();
 }
 
 fn focused_step(page: &mut Page) -> u64 {
     spacetime_state(page)["cone_of"].as_u64().unwrap()
 }
 
-#[test]
 fn key_jumps_from_delivery_to_send() {
     let (mut page, session) = open(LABS[0]);
     let (received, node, at_us) = zoom_to_clickable_step(&mut page, &session);
@@ -193,7 +197,6 @@ fn key_jumps_from_delivery_to_send() {
 }
 
 /// A cut shows the total across all nodes and, if it is inconsistent, the reason.
-#[test]
 fn dragged_cut_reports_consistency() {
     let mut page = Page::open("#recovery:independent;r1;s1;t60", View::DESKTOP);
     page.wait_for("document.querySelector('.spacetime-tools')");
@@ -217,33 +220,25 @@ fn dragged_cut_reports_consistency() {
     page.finish();
 }
 
-#[test]
-fn click_seeks_and_drag_pans() {
-    for lab in LABS {
-        let (mut page, session) = open(lab);
-        let (expected, node, at_us) = zoom_to_clickable_step(&mut page, &session);
-        let (x, y) = lane_position(&mut page, &node.to_string(), at_us);
-        page.click_at(x, y);
-        wait_for_step(&mut page, expected);
-        page.wait_for(&format!("document.querySelector('.lane-names [data-lane={node}].selected')"));
-        let before = visible_window(&mut page);
-        page.drag((x, y), (x - 200.0, y));
-        let after = visible_window(&mut page);
-        let moved = after.from_us as f64 - before.from_us as f64;
-        assert_eq!(after.length_us(), before.length_us(), "{}", lab.id);
-        let expected_us =
-            200.0 / spacetime_state(&mut page)["width"].as_f64().unwrap() * before.length_us() as f64;
-        assert!(
-            (moved - expected_us).abs() < expected_us * 0.05,
-            "{}: {moved} us, not {expected_us}",
-            lab.id
-        );
-        assert_eq!(current_step(&mut page), expected, "{}: dragging should not seek", lab.id);
-        page.finish();
-    }
+fn click_seeks_and_drag_pans(lab: &'static Lab) {
+    let (mut page, session) = open(lab);
+    let (expected, node, at_us) = zoom_to_clickable_step(&mut page, &session);
+    let (x, y) = lane_position(&mut page, &node.to_string(), at_us);
+    page.click_at(x, y);
+    wait_for_step(&mut page, expected);
+    page.wait_for(&format!("document.querySelector('.lane-names [data-lane={node}].selected')"));
+    let before = visible_window(&mut page);
+    page.drag((x, y), (x - 200.0, y));
+    let after = visible_window(&mut page);
+    let moved = after.from_us as f64 - before.from_us as f64;
+    assert_eq!(after.length_us(), before.length_us());
+    let expected_us =
+        200.0 / spacetime_state(&mut page)["width"].as_f64().unwrap() * before.length_us() as f64;
+    assert!((moved - expected_us).abs() < expected_us * 0.05, "{moved} us, not {expected_us}");
+    assert_eq!(current_step(&mut page), expected, "dragging should not seek");
+    page.finish();
 }
 
-#[test]
 fn wheel_scrolls_and_control_wheel_zooms() {
     let mut page = open_at(LABS[0], START_STEP, View::PHONE);
     page.tap("#tab-time");
@@ -273,7 +268,6 @@ fn wheel_scrolls_and_control_wheel_zooms() {
     page.finish();
 }
 
-#[test]
 fn buttons_and_keys_zoom_and_show_the_whole_run() {
     let (mut page, _) = open(LABS[0]);
     let before = visible_window(&mut page);
@@ -291,7 +285,6 @@ fn buttons_and_keys_zoom_and_show_the_whole_run() {
     page.finish();
 }
 
-#[test]
 fn lane_layout_is_editable_and_survives_reload() {
     let lab = LABS[0];
     let (mut page, _) = open(lab);
@@ -349,7 +342,6 @@ fn lane_layout_is_editable_and_survives_reload() {
     page.finish();
 }
 
-#[test]
 fn timeline_bracket_moves_window() {
     let (mut page, _) = open(LABS[0]);
     let grip = |page: &mut Page, name: &str| {
@@ -376,7 +368,6 @@ fn timeline_bracket_moves_window() {
     page.finish();
 }
 
-#[test]
 #[expect(clippy::disallowed_methods, reason = "measures wall-clock time")]
 fn million_step_run_can_be_panned() {
     let spec = Workload::by_name("raft").unwrap().spec;
@@ -411,11 +402,16 @@ fn benchmark_panning(page: &mut Page, label: &str) {
     let lane = lane_names(page)[0].clone();
     let (x, y) = lane_position(page, &lane, window.until_us - window.length_us() / 2);
     let mut durations_ms = Vec::new();
-    for round in 0..20 {
+    let rounds = if is_exhaustive() { 20 } else { 4 };
+    for round in 0..rounds {
         let delta_x = if round % 4 < 2 { 37.0 } else { -37.0 };
         page.drag((x, y), (x + delta_x * 4.0, y));
         durations_ms.push(spacetime_state(page)["took_ms"].as_f64().unwrap());
     }
     durations_ms.sort_by(f64::total_cmp);
-    println!("{label}: p50 {:.1} ms, max {:.1} ms per render", durations_ms[10], durations_ms[19]);
+    println!(
+        "{label}: p50 {:.1} ms, max {:.1} ms per render",
+        durations_ms[rounds / 2],
+        durations_ms[rounds - 1]
+    );
 }

@@ -1,9 +1,11 @@
-//! Benchmarks of simulation and seeking in the browser. Times are measured in the worker and printed; only
-//! the results are asserted.
+//! Benchmarks of simulation and seeking in the browser. Only the results are asserted. The exhaustive tier
+//! repeats them and prints the times measured in the worker.
 
 use faultscope_labs::bench::{Workload, seek_positions};
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks, is_exhaustive};
+
+checks![Once(throughput_benchmark_matches_native), Once(seek_benchmark_reaches_requested_steps)];
 
 /// Virtual duration of a throughput run.
 const RUN_SECONDS: u64 = 600;
@@ -11,20 +13,22 @@ const RUN_SECONDS: u64 = 600;
 const ROUNDS: usize = 5;
 /// Length of the runs in the seek benchmark.
 const SEEK_RUN_STEPS: u64 = 1_000_000;
-const SEEK_COUNT: u64 = 500;
 
-#[test]
 fn throughput_benchmark_matches_native() {
-    let mut page = Page::open("", View::DESKTOP);
+    let mut page = Page::open_static_home(View::DESKTOP);
     for name in ["raft", "ring"] {
         let expected = expected_bench_response(name);
         for properties in ["without", "with"] {
             let request = format!("bench {name} {RUN_SECONDS} {properties}");
             let mut durations_ms = Vec::new();
-            for _ in 0..=ROUNDS {
+            let measured_rounds = if is_exhaustive() { ROUNDS } else { 0 };
+            for _ in 0..=measured_rounds {
                 let (response, ms) = timed_request(&mut page, &request);
                 assert_eq!(response, expected, "{request}");
                 durations_ms.push(ms);
+            }
+            if measured_rounds == 0 {
+                continue;
             }
             let mut measured = durations_ms.split_off(1);
             measured.sort_by(f64::total_cmp);
@@ -39,9 +43,9 @@ fn throughput_benchmark_matches_native() {
     page.finish();
 }
 
-#[test]
 fn seek_benchmark_reaches_requested_steps() {
-    let mut page = Page::open("", View::DESKTOP);
+    let seek_count = if is_exhaustive() { 500 } else { 25 };
+    let mut page = Page::open_static_home(View::DESKTOP);
     for name in ["raft", "ring"] {
         let (response, ms) = timed_request(&mut page, &format!("long {name} {SEEK_RUN_STEPS}"));
         let fields: Vec<&str> = response.split(' ').collect();
@@ -49,7 +53,7 @@ fn seek_benchmark_reaches_requested_steps() {
         assert_eq!(fields[0], SEEK_RUN_STEPS.to_string(), "{response}");
         println!("{name}: {SEEK_RUN_STEPS} steps in {ms:.0} ms, {} snapshots", fields[1]);
         let mut durations_ms = Vec::new();
-        for step in seek_positions(SEEK_RUN_STEPS, SEEK_COUNT) {
+        for step in seek_positions(SEEK_RUN_STEPS, seek_count) {
             let (response, ms) = timed_request(&mut page, &format!("seek {step}"));
             assert!(response.starts_with(&format!("{step} ")), "{response}");
             durations_ms.push(ms);
@@ -59,7 +63,7 @@ fn seek_benchmark_reaches_requested_steps() {
         durations_ms.sort_by(f64::total_cmp);
         let percentile = |percent: usize| durations_ms[durations_ms.len() * percent / 100];
         println!(
-            "{name}: {SEEK_COUNT} seeks, p50 {:.1} ms, p90 {:.1} ms, p99 {:.1} ms, max {:.1} ms",
+            "{name}: {seek_count} seeks, p50 {:.1} ms, p90 {:.1} ms, p99 {:.1} ms, max {:.1} ms",
             percentile(50),
             percentile(90),
             percentile(99),

@@ -2,12 +2,26 @@
 //! worker.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
 use faultscope_sim::PropertyKind;
 use serde_json::Value;
 
-use super::harness::{Page, View};
+use super::harness::{Page, View, checks};
 use super::lab_page::{current_step, native_session, open_at, text_content, wait_for_lab, wait_for_url};
+
+checks![
+    SampleLabs(fault_forms_inject_and_clear_faults),
+    Once(random_faults_are_one_undo_step),
+    Once(acting_in_the_past_creates_branch),
+    Once(branches_survive_variant_change),
+    Once(loaded_actions_can_be_edited),
+    Once(run_until_stops_at_predicate),
+    Once(url_records_open_sheet),
+    Once(worker_finds_counterexamples_for_flawed_variants),
+    Once(counterexample_opens_from_search_sheet),
+    Once(search_can_be_stopped)
+];
 
 /// Selects an option by index and fires a change event.
 fn select_option(page: &mut Page, selector: &str, index: usize) {
@@ -31,52 +45,46 @@ const PARTITION_FORM: &str = ".fault-sheet fieldset:nth-of-type(3)";
 const RANDOM_FAULTS_FORM: &str = ".fault-sheet fieldset:nth-of-type(4)";
 const TEXT_ACTION_FORM: &str = ".fault-sheet fieldset:nth-of-type(5)";
 
-#[test]
-fn fault_forms_inject_and_clear_faults() {
-    for lab in LABS {
-        let mut page = open_at(lab, 60, View::DESKTOP);
-        page.key("f");
-        page.wait_for("document.querySelector('.sheet.fault-sheet')");
-        // Option 6 is the slow-processor fault.
-        select_option(&mut page, &format!("{NODE_FORM} select:nth-of-type(2)"), 6);
-        page.wait_for(&format!(
-            "document.querySelector('{NODE_FORM} code').innerText.startsWith('processor.')"
-        ));
-        page.click(&format!("{NODE_FORM} .btn-row button"));
-        wait_for_url(&mut page, "processor.n1.10000-20000", true);
-        // Option 2 is heavy-tailed latency.
-        select_option(&mut page, &format!("{LINK_FORM} .control:nth-of-type(2) select"), 2);
-        page.wait_for(&format!(
-            "document.querySelector('{LINK_FORM} code').innerText.startsWith('latency.heavy')"
-        ));
-        page.click(&format!("{LINK_FORM} .btn-row button"));
-        wait_for_url(&mut page, "latency.heavy.50000-100000", true);
-        page.click(&format!("{PARTITION_FORM} .partition-sides button:nth-of-type(1)"));
-        page.click(&format!("{PARTITION_FORM} .partition-sides button:nth-of-type(2)"));
-        page.click(&format!("{PARTITION_FORM} .partition-sides button:nth-of-type(2)"));
-        page.click(&format!("{PARTITION_FORM} .btn-row button"));
-        wait_for_url(&mut page, "cut.n1.n2", true);
-        assert_eq!(native_session(&mut page).world().active_faults().len(), 3, "{}", lab.id);
-        assert_eq!(page.eval("document.querySelectorAll('.active-faults li').length"), 3);
+fn fault_forms_inject_and_clear_faults(lab: &'static Lab) {
+    let mut page = open_at(lab, 60, View::DESKTOP);
+    page.key("f");
+    page.wait_for("document.querySelector('.sheet.fault-sheet')");
+    // Option 6 is the slow-processor fault.
+    select_option(&mut page, &format!("{NODE_FORM} select:nth-of-type(2)"), 6);
+    page.wait_for(&format!("document.querySelector('{NODE_FORM} code').innerText.startsWith('processor.')"));
+    page.click(&format!("{NODE_FORM} .btn-row button"));
+    wait_for_url(&mut page, "processor.n1.10000-20000", true);
+    // Option 2 is heavy-tailed latency.
+    select_option(&mut page, &format!("{LINK_FORM} .control:nth-of-type(2) select"), 2);
+    page.wait_for(&format!(
+        "document.querySelector('{LINK_FORM} code').innerText.startsWith('latency.heavy')"
+    ));
+    page.click(&format!("{LINK_FORM} .btn-row button"));
+    wait_for_url(&mut page, "latency.heavy.50000-100000", true);
+    page.click(&format!("{PARTITION_FORM} .partition-sides button:nth-of-type(1)"));
+    page.click(&format!("{PARTITION_FORM} .partition-sides button:nth-of-type(2)"));
+    page.click(&format!("{PARTITION_FORM} .partition-sides button:nth-of-type(2)"));
+    page.click(&format!("{PARTITION_FORM} .btn-row button"));
+    wait_for_url(&mut page, "cut.n1.n2", true);
+    assert_eq!(native_session(&mut page).world().active_faults().len(), 3);
+    assert_eq!(page.eval("document.querySelectorAll('.active-faults li').length"), 3);
 
-        fill(&mut page, &format!("{TEXT_ACTION_FORM} input"), "clocks.n1");
-        page.wait_for(&format!(
-            "document.querySelector('{TEXT_ACTION_FORM} [role=alert]')?.innerText.includes('clock')"
-        ));
-        fill(&mut page, &format!("{TEXT_ACTION_FORM} input"), "step.n1.-5000");
-        page.wait_for(&format!("!document.querySelector('{TEXT_ACTION_FORM} .btn-row button').disabled"));
-        page.click(&format!("{TEXT_ACTION_FORM} .btn-row button"));
-        wait_for_url(&mut page, "step.n1.-5000", true);
+    fill(&mut page, &format!("{TEXT_ACTION_FORM} input"), "clocks.n1");
+    page.wait_for(&format!(
+        "document.querySelector('{TEXT_ACTION_FORM} [role=alert]')?.innerText.includes('clock')"
+    ));
+    fill(&mut page, &format!("{TEXT_ACTION_FORM} input"), "step.n1.-5000");
+    page.wait_for(&format!("!document.querySelector('{TEXT_ACTION_FORM} .btn-row button').disabled"));
+    page.click(&format!("{TEXT_ACTION_FORM} .btn-row button"));
+    wait_for_url(&mut page, "step.n1.-5000", true);
 
-        page.click(".active-faults + .btn");
-        wait_for_url(&mut page, "mend", true);
-        page.wait_for("document.querySelectorAll('.active-faults li').length === 0");
-        assert!(native_session(&mut page).world().active_faults().is_empty(), "{}", lab.id);
-        page.finish();
-    }
+    page.click(".active-faults + .btn");
+    wait_for_url(&mut page, "mend", true);
+    page.wait_for("document.querySelectorAll('.active-faults li').length === 0");
+    assert!(native_session(&mut page).world().active_faults().is_empty());
+    page.finish();
 }
 
-#[test]
 fn random_faults_are_one_undo_step() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("f");
@@ -91,7 +99,6 @@ fn random_faults_are_one_undo_step() {
     page.finish();
 }
 
-#[test]
 fn acting_in_the_past_creates_branch() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("n");
@@ -124,7 +131,6 @@ fn acting_in_the_past_creates_branch() {
     page.finish();
 }
 
-#[test]
 fn branches_survive_variant_change() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("n");
@@ -138,7 +144,6 @@ fn branches_survive_variant_change() {
     page.finish();
 }
 
-#[test]
 fn loaded_actions_can_be_edited() {
     let lab = LABS[0];
     let run = format!("#{}:{};r1;s7;@300000crash.n2;@400000restart.n2", lab.id, lab.variants[0].info().id);
@@ -159,7 +164,6 @@ fn loaded_actions_can_be_edited() {
     page.finish();
 }
 
-#[test]
 fn run_until_stops_at_predicate() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("r");
@@ -181,7 +185,6 @@ fn run_until_stops_at_predicate() {
     page.finish();
 }
 
-#[test]
 fn url_records_open_sheet() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("g");
@@ -216,7 +219,6 @@ const FIGURE_8: &str = "raft:commit-by-counting;r1;s8;clients=0;election_timeout
     @212000fire.n1.0;@213000cut.n4_n5;@220000fire.n1.0;@252000heal";
 
 /// Each case gives a run, the search bounds and property, and a limit on unique states.
-#[test]
 fn worker_finds_counterexamples_for_flawed_variants() {
     let mut figure_8 = faultscope_labs::open(FIGURE_8).expect("the Figure 8 run should open");
     figure_8.seek_time(270_000);
@@ -232,7 +234,7 @@ fn worker_finds_counterexamples_for_flawed_variants() {
         (format!("commit:impatient;r1;s1;{small}"), "timers=1 property=ac1", 10_000),
         (format!("commit:2pc;r1;s1;{small}"), "timers=1 goal=all property=blocked", 10_000),
     ];
-    let mut page = Page::open("", View::DESKTOP);
+    let mut page = Page::open_static_home(View::DESKTOP);
     for (run, bounds, max_states) in cases {
         let start_ms = now_ms(&mut page);
         let (progress, result) = search(&mut page, &run, bounds);
@@ -257,7 +259,6 @@ fn now_ms(page: &mut Page) -> f64 {
     page.eval("performance.now()").as_f64().unwrap()
 }
 
-#[test]
 fn counterexample_opens_from_search_sheet() {
     let run = "#commit:impatient;r1;s1;participants=2;clients=1;transfers=1;prepare_work_us=0;disk_us=0-0";
     let mut page = Page::open(run, View::DESKTOP);
@@ -274,7 +275,6 @@ fn counterexample_opens_from_search_sheet() {
     page.finish();
 }
 
-#[test]
 fn search_can_be_stopped() {
     let mut page = Page::open("#raft:basic;r1;s1;t60", View::DESKTOP);
     page.wait_for("document.querySelector('.app[data-lab]')");

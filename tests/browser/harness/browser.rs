@@ -1,138 +1,144 @@
-//! The Chromium process shared by all tests. It starts on first use and exits with the test process, even if
-//! that is killed.
+//! The Chromium process shared by all tests.
+//!
+//! A second instance of the test executable, the supervisor, owns Chromium and stops it when its stdin closes.
+//! Chromium therefore exits with the tests on every platform, even if they are killed.
 
-use std::io::{BufRead, BufReader};
-use std::path::PathBuf;
-use std::process::{Child, ChildStderr, Command, Stdio};
-use std::sync::mpsc::{Receiver, channel};
+use std::io::{self, BufRead, BufReader};
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
 use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::Duration;
-use std::{fs, thread};
+use std::{env, fs};
 
-use serde_json::json;
+use chromiumoxide::BrowserConfig;
+use serde_json::{Value, json};
 
-use super::connection::Connection;
-use super::path_search::{CHROMIUM_NAMES, chromium};
+use super::connection::{Connection, new_runtime};
+
+/// The argument that makes the test executable call [`supervise`].
+pub(crate) const SUPERVISOR_ARG: &str = "--supervise-chromium";
 
 /// Generous enough for a heavily loaded machine.
 const START_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Chromium's command-line flags. The sandbox is unavailable to root in a container; most other flags disable
-/// background traffic and throttling.
-const FLAGS: [&str; 17] = [
-    "--headless=new",
-    "--no-sandbox",
-    "--disable-gpu",
-    "--disable-dev-shm-usage",
-    "--disable-quic",
-    "--no-first-run",
-    "--no-default-browser-check",
-    "--disable-background-networking",
-    "--disable-component-update",
-    "--disable-sync",
-    "--disable-extensions",
-    "--disable-backgrounding-occluded-windows",
-    "--disable-renderer-backgrounding",
-    "--disable-background-timer-throttling",
-    "--force-color-profile=srgb",
-    "--remote-debugging-port=0",
-    NO_ADDRESS_BAR,
+/// Flags in addition to chromiumoxide's defaults, which disable background traffic and throttling.
+const FLAGS: &[&str] =
+    &["disable-gpu", "disable-quic", "disable-component-update", "no-default-browser-check"];
+
+const DISABLED_FEATURES: &[&str] = &[
+    // The address bar loads about a hundred scripts per window even when headless.
+    "WebUIOmniboxPopup",
+    "WebUIOmniboxAimPopup",
+    "WebUIOmniboxFullPopup",
+    "AiModeOmniboxEntryPoint",
+    // Without these, a tab keeps its renderer across navigations, which makes a page load a third cheaper.
+    "BackForwardCache",
+    "RenderDocument",
+    "ProactivelySwapBrowsingInstance",
+    "SpareRendererForSitePerProcess",
+    // Input is discarded while a new page's first paint is held back.
+    "PaintHolding",
+    "Translate",
+    "OptimizationHints",
 ];
 
-/// Disables the WebUI address bar of recent versions. It loads about a hundred scripts per window even when
-/// headless, which doubles the test time.
-const NO_ADDRESS_BAR: &str =
-    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,AiModeOmniboxEntryPoint";
-
-/// A shell script that starts Chromium and blocks until stdin closes, which happens however the test process
-/// exits. It then kills Chromium and removes the profile directory (its first argument).
-const WATCHDOG_SCRIPT: &str =
-    "profile=$1; shift; \"$@\" </dev/null & read -r _; kill $!; wait $!; rm -rf \"$profile\"";
+static BROWSER: OnceLock<Browser> = OnceLock::new();
 
 /// A running Chromium process.
 pub(crate) struct Browser {
-    /// Keeps the stdin of [`WATCHDOG_SCRIPT`] open for the lifetime of this process.
-    _watchdog: Child,
-    /// Address of the DevTools server, such as `127.0.0.1:41231`.
-    host: String,
+    supervisor: Mutex<Child>,
+    /// The prefix of DevTools URLs, such as `ws://127.0.0.1:41231/devtools`.
+    base_url: String,
     connection: Mutex<Connection>,
 }
 
 impl Browser {
     /// Returns the shared browser, starting it on first use.
-    pub(crate) fn shared() -> &'static Self {
-        static BROWSER: OnceLock<Browser> = OnceLock::new();
+    pub(super) fn shared() -> &'static Self {
         BROWSER.get_or_init(Self::start)
     }
 
-    fn start() -> Self {
-        let program = chromium().unwrap_or_else(|| {
-            let names = CHROMIUM_NAMES.join(", ");
-            panic!("no Chromium: install chromium, or set CHROME to its path; looked for {names} in PATH")
-        });
-        let profile = create_profile_dir();
-        let mut watchdog = Command::new("sh")
-            .args(["-c", WATCHDOG_SCRIPT, "sh"])
-            .arg(&profile)
-            .arg(&program)
-            .args(FLAGS)
-            .arg(format!("--user-data-dir={}", profile.display()))
-            .arg("about:blank")
-            .stdin(Stdio::piped())
-            .stdout(Stdio::null())
-            .stderr(Stdio::piped())
-            .spawn()
-            .unwrap_or_else(|error| panic!("sh: {error}"));
-        let stderr = watchdog.stderr.take().expect("stderr should be piped");
-        let url = watch_for_devtools_url(stderr).recv_timeout(START_TIMEOUT).unwrap_or_else(|_| {
-            panic!("{}: DevTools did not start within {START_TIMEOUT:?}", program.display())
-        });
-        let host = url.trim_start_matches("ws://").split('/').next().unwrap_or_default().to_owned();
-        let connection = Mutex::new(Connection::open(&url));
-        Self { _watchdog: watchdog, host, connection }
-    }
-
-    /// Opens a blank page with isolated storage. Returns its target ID and browser context ID.
-    pub(crate) fn new_page(&self) -> (String, String) {
-        let mut connection = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
-        let context = connection.call("Target.createBrowserContext", json!({}))["browserContextId"].clone();
-        let params = json!({ "url": "about:blank", "browserContextId": context, "newWindow": true });
-        let target = connection.call("Target.createTarget", params)["targetId"].clone();
-        (expect_string(&target), expect_string(&context))
-    }
-
-    /// Closes a page and discards its storage.
-    pub(crate) fn close_page(&self, context: &str) {
-        let mut connection = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
-        connection.call("Target.disposeBrowserContext", json!({ "browserContextId": context }));
-    }
-
-    /// Returns the DevTools WebSocket URL of a page.
-    pub(crate) fn page_url(&self, target: &str) -> String {
-        format!("ws://{}/devtools/page/{target}", self.host)
-    }
-}
-
-fn create_profile_dir() -> PathBuf {
-    let folder = std::env::temp_dir().join(format!("faultscope-browser-{}", std::process::id()));
-    fs::create_dir_all(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
-    folder
-}
-
-/// Extracts the DevTools URL from stderr, and keeps draining the pipe so that Chromium never blocks.
-fn watch_for_devtools_url(stderr: ChildStderr) -> Receiver<String> {
-    let (sender, url) = channel();
-    thread::spawn(move || {
-        for line in BufReader::new(stderr).lines().map_while(Result::ok) {
-            if let Some(url) = line.strip_prefix("DevTools listening on ") {
-                // Sending fails only if the receiver has already reported a timeout.
-                let _ = sender.send(url.trim().to_owned());
-            }
+    /// Stops the shared browser, if it was started, and waits for it to exit.
+    pub(crate) fn shut_down() {
+        if let Some(browser) = BROWSER.get() {
+            // `wait` closes stdin first.
+            let status = browser.supervisor.lock().unwrap().wait().unwrap();
+            assert!(status.success(), "Chromium's supervisor failed: {status}");
         }
-    });
-    url
+    }
+
+    fn start() -> Self {
+        let mut supervisor = Command::new(env::current_exe().unwrap())
+            .arg(SUPERVISOR_ARG)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("the supervisor should start");
+        let mut url = String::new();
+        BufReader::new(supervisor.stdout.take().unwrap()).read_line(&mut url).unwrap();
+        let (base_url, _) = url.split_once("/browser/").expect("Chromium should start; see the error above");
+        Self {
+            supervisor: Mutex::new(supervisor),
+            base_url: base_url.to_owned(),
+            connection: Mutex::new(Connection::open(url.trim())),
+        }
+    }
+
+    /// Opens a blank tab in a new browser context. Returns a connection to the tab, and the context's ID.
+    pub(super) fn new_context(&self) -> (Connection, Value) {
+        let context = self.call("Target.createBrowserContext", json!({}))["browserContextId"].take();
+        let params = json!({ "url": "about:blank", "browserContextId": context, "newWindow": true });
+        let target = self.call("Target.createTarget", params)["targetId"].take();
+        (Connection::open(&format!("{}/page/{}", self.base_url, target.as_str().unwrap())), context)
+    }
+
+    /// Closes a browser context's tabs and discards its storage.
+    pub(super) fn close_context(&self, context: &Value) {
+        self.call("Target.disposeBrowserContext", json!({ "browserContextId": context }));
+    }
+
+    fn call(&self, method: &str, params: Value) -> Value {
+        self.connection.lock().unwrap_or_else(PoisonError::into_inner).call(method, params)
+    }
 }
 
-fn expect_string(value: &serde_json::Value) -> String {
-    value.as_str().unwrap_or_else(|| panic!("expected a string from the browser, got {value}")).to_owned()
+/// Starts Chromium and prints its DevTools URL. When stdin closes, stops Chromium and removes its profile.
+pub(crate) fn supervise() {
+    let program = faultscope_devserver::find_chromium().unwrap_or_else(|error| panic!("{error}"));
+    let profile = env::temp_dir().join(format!("faultscope-browser-{}", std::process::id()));
+    fs::create_dir_all(&profile).unwrap();
+    let mut config = BrowserConfig::builder()
+        .chrome_executable(&program)
+        .user_data_dir(&profile)
+        .new_headless_mode()
+        .launch_timeout(START_TIMEOUT)
+        .args(FLAGS.iter().copied())
+        .arg(("disable-features", DISABLED_FEATURES));
+    if is_owned_by_root(&profile) {
+        // Chromium refuses to start its sandbox as root.
+        config = config.no_sandbox();
+    }
+    let runtime = new_runtime();
+    let (mut browser, _) = runtime
+        .block_on(chromiumoxide::Browser::launch(config.build().unwrap()))
+        .unwrap_or_else(|error| panic!("{}: {error}", program.display()));
+    println!("{}", browser.websocket_address());
+
+    io::copy(&mut io::stdin(), &mut io::sink()).unwrap();
+    Connection::open(browser.websocket_address()).close_browser();
+    runtime.block_on(browser.wait()).unwrap();
+    // Chromium's child processes may still have files open.
+    if let Err(error) = fs::remove_dir_all(&profile) {
+        eprintln!("warning: cannot remove {}: {error}", profile.display());
+    }
+}
+
+#[cfg(unix)]
+fn is_owned_by_root(path: &Path) -> bool {
+    std::os::unix::fs::MetadataExt::uid(&fs::metadata(path).unwrap()) == 0
+}
+
+#[cfg(not(unix))]
+fn is_owned_by_root(_: &Path) -> bool {
+    false
 }

@@ -1,136 +1,98 @@
-//! A minimal Chrome DevTools Protocol client.
+//! A blocking wrapper around chromiumoxide's DevTools connection.
 //!
-//! JSON over one WebSocket on one thread is all that the tests need, and it avoids compiling generated
-//! bindings.
+//! The harness uses the connection rather than `chromiumoxide::Page` because it needs the events of a page,
+//! its workers and its out-of-process frames in a single ordered stream.
 
 use std::collections::VecDeque;
-use std::io::ErrorKind;
-use std::net::TcpStream;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+pub(super) use chromiumoxide::types::CdpJsonEventMessage as Event;
+use chromiumoxide::types::{Error, Message};
+use futures::StreamExt;
 use serde_json::{Value, json};
-use tungstenite::{Error, Message, WebSocket};
+use tokio::runtime::{Builder, Runtime};
+use tokio::time::{Instant, timeout_at};
 
 /// Generous enough for a heavily loaded machine.
 const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Socket read timeout, after which the caller rechecks its deadline.
-const POLL_INTERVAL: Duration = Duration::from_millis(20);
-
-/// A DevTools notification.
-#[derive(Debug)]
-pub(crate) struct Event {
-    /// Domain and name, such as `Runtime.exceptionThrown`.
-    pub(crate) method: String,
-    pub(crate) params: Value,
+/// Returns a runtime that runs on the calling thread.
+pub(super) fn new_runtime() -> Runtime {
+    Builder::new_current_thread().enable_all().build().unwrap()
 }
 
-/// A wall-clock deadline.
-#[derive(Clone, Copy)]
-pub(crate) struct Deadline(Instant);
-
-impl Deadline {
-    #[expect(clippy::disallowed_methods, reason = "browser timeouts use wall-clock time")]
-    pub(crate) fn after(timeout: Duration) -> Self {
-        Self(Instant::now() + timeout)
-    }
-
-    #[expect(clippy::disallowed_methods, reason = "browser timeouts use wall-clock time")]
-    pub(crate) fn has_expired(self) -> bool {
-        Instant::now() >= self.0
-    }
-}
-
-/// A WebSocket connection to one DevTools target.
-pub(crate) struct Connection {
-    socket: WebSocket<TcpStream>,
-    last_id: u64,
+/// A connection to one DevTools target.
+pub(super) struct Connection {
+    inner: chromiumoxide::Connection<Event>,
+    runtime: Runtime,
+    /// Events that arrived while waiting for a response.
     events: VecDeque<Event>,
 }
 
 impl Connection {
     /// Connects to a URL such as `ws://127.0.0.1:41231/devtools/page/..`.
-    pub(crate) fn open(url: &str) -> Self {
-        let host = url.trim_start_matches("ws://").split('/').next().unwrap_or_default();
-        let stream = TcpStream::connect(host).unwrap_or_else(|error| panic!("{url}: {error}"));
-        // Nagle's algorithm would only add latency on loopback.
-        stream.set_nodelay(true).unwrap_or_else(|error| panic!("{url}: {error}"));
-        let (socket, _) = tungstenite::client(url, stream).unwrap_or_else(|error| panic!("{url}: {error}"));
-        socket
-            .get_ref()
-            .set_read_timeout(Some(POLL_INTERVAL))
-            .unwrap_or_else(|error| panic!("{url}: {error}"));
-        Self { socket, last_id: 0, events: VecDeque::new() }
+    pub(super) fn open(url: &str) -> Self {
+        let runtime = new_runtime();
+        let inner = runtime.block_on(chromiumoxide::Connection::connect(url));
+        Self {
+            inner: inner.unwrap_or_else(|error| panic!("{url}: {error}")),
+            runtime,
+            events: VecDeque::new(),
+        }
     }
 
     /// Calls a method and returns its result. Panics on an error response.
-    pub(crate) fn call(&mut self, method: &str, params: Value) -> Value {
+    pub(super) fn call(&mut self, method: &str, params: Value) -> Value {
         self.try_call(method, params, None).unwrap_or_else(|error| panic!("{method}: {error}"))
     }
 
-    /// Calls a method, in an attached worker or frame if `session` is given. Returns the browser's result or
-    /// error object.
-    pub(crate) fn try_call(
+    /// Calls a method, in an attached worker or frame if `session` is given.
+    pub(super) fn try_call(
         &mut self,
         method: &str,
         params: Value,
         session: Option<&str>,
-    ) -> Result<Value, Value> {
-        self.last_id += 1;
-        let id = self.last_id;
-        let mut call = json!({ "id": id, "method": method, "params": params });
-        if let Some(session) = session {
-            call["sessionId"] = session.into();
-        }
-        self.socket.send(Message::text(call.to_string())).unwrap_or_else(|error| panic!("{method}: {error}"));
-        let deadline = Deadline::after(CALL_TIMEOUT);
+    ) -> Result<Value, Error> {
+        let session = session.map(|session| session.to_owned().into());
+        let id = self.inner.submit_command(method.to_owned().into(), session, params).unwrap();
+        let deadline = Instant::now() + CALL_TIMEOUT;
         loop {
-            match self.read_message() {
-                Some(mut response) if response["id"] == id => {
-                    return match response.get_mut("error") {
-                        Some(error) => Err(error.take()),
-                        None => Ok(response["result"].take()),
-                    };
+            match self
+                .receive(deadline)
+                .unwrap_or_else(|| panic!("{method}: no response within {CALL_TIMEOUT:?}"))
+            {
+                Message::Event(event) => self.events.push_back(event),
+                Message::Response(response) if response.id == id => {
+                    return response.error.map_or(Ok(response.result.unwrap_or_default()), Err);
                 }
-                Some(event) => self.queue_event(event),
-                None => assert!(!deadline.has_expired(), "{method}: no response within {CALL_TIMEOUT:?}"),
+                // A late response to a call that timed out.
+                Message::Response(_) => {}
             }
         }
     }
 
-    /// Returns the next event, waiting up to `POLL_INTERVAL` if none is queued.
-    pub(crate) fn next_event(&mut self) -> Option<Event> {
-        if self.events.is_empty()
-            && let Some(message) = self.read_message()
-        {
-            self.queue_event(message);
-        }
-        self.events.pop_front()
+    /// Returns the next event, waiting up to `timeout` if none is queued.
+    pub(super) fn next_event(&mut self, timeout: Duration) -> Option<Event> {
+        self.events.pop_front().or_else(|| match self.receive(Instant::now() + timeout)? {
+            Message::Event(event) => Some(event),
+            Message::Response(_) => None,
+        })
     }
 
     /// Returns the next queued event without reading from the socket.
-    pub(crate) fn pop_queued_event(&mut self) -> Option<Event> {
+    pub(super) fn pop_queued_event(&mut self) -> Option<Event> {
         self.events.pop_front()
     }
 
-    fn queue_event(&mut self, mut message: Value) {
-        if let Some(method) = message["method"].as_str().map(str::to_owned) {
-            self.events.push_back(Event { method, params: message["params"].take() });
-        }
+    /// Asks the browser to exit, and waits until it responds or disconnects.
+    pub(super) fn close_browser(mut self) {
+        self.inner.submit_command("Browser.close".into(), None, json!({})).unwrap();
+        self.runtime.block_on(self.inner.next());
     }
 
-    /// Reads one message, or returns `None` after `POLL_INTERVAL`.
-    fn read_message(&mut self) -> Option<Value> {
-        match self.socket.read() {
-            Ok(Message::Text(text)) => Some(
-                serde_json::from_str(&text)
-                    .unwrap_or_else(|error| panic!("invalid JSON from the browser: {error}")),
-            ),
-            Ok(_) => None,
-            Err(Error::Io(error)) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => {
-                None
-            }
-            Err(error) => panic!("DevTools connection lost: {error}"),
-        }
+    fn receive(&mut self, deadline: Instant) -> Option<Message> {
+        let message = self.runtime.block_on(async { timeout_at(deadline, self.inner.next()).await }).ok()?;
+        let message = message.expect("the DevTools connection should stay open");
+        Some(message.unwrap_or_else(|error| panic!("DevTools connection failed: {error}")))
     }
 }

@@ -11,6 +11,8 @@ use super::connection::Event;
 pub(crate) struct Console {
     /// The only origin that the page may contact.
     origin: String,
+    /// Whether the tab shows `about:blank`.
+    is_blank: bool,
     /// All console lines, prefixed with their level.
     lines: Vec<String>,
     /// Errors that fail the test.
@@ -23,8 +25,12 @@ pub(crate) struct Console {
 
 impl Console {
     /// Creates a recorder for a page that may contact only `origin`.
-    pub(crate) fn new(origin: String) -> Self {
-        Self { origin, ..Self::default() }
+    pub(crate) fn new(origin: String, is_blank: bool) -> Self {
+        Self { origin, is_blank, ..Self::default() }
+    }
+
+    pub(crate) fn origin(&self) -> &str {
+        &self.origin
     }
 
     pub(crate) fn lines(&self) -> &[String] {
@@ -45,10 +51,21 @@ impl Console {
 
     pub(crate) fn on_event(&mut self, event: &Event) {
         let params = &event.params;
-        match event.method.as_str() {
+        // Chromium may fetch the previous page's icon on behalf of the blank page, and then block that request.
+        let is_icon_fetch = params["type"] == "Other"
+            || ["text", "url"]
+                .iter()
+                .any(|field| params["entry"][field].as_str().is_some_and(|text| text.contains("/icon")));
+        if self.is_blank && is_icon_fetch {
+            return;
+        }
+        match &*event.method {
+            "Page.frameNavigated" if params["frame"]["parentId"].is_null() => {
+                self.is_blank = params["frame"]["url"] == "about:blank";
+            }
             "Runtime.consoleAPICalled" => self.on_console_call(params),
             "Runtime.exceptionThrown" => {
-                self.record_error(&format!("exception: {}", describe_exception(params)))
+                self.record_error(&format!("exception: {}", describe_exception(params)));
             }
             "Log.entryAdded" => self.on_log_entry(&params["entry"]),
             "Network.requestWillBeSent" => self.on_request(params),

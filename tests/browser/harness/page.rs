@@ -1,18 +1,21 @@
 //! Drives one browser page: navigation, input, script evaluation and screenshots.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::time::Duration;
 use std::{fs, thread};
 
 use data_encoding::BASE64;
+use faultscope_devserver::Server;
 use serde_json::{Value, json};
+use tokio::time::Instant;
 
-use super::browser::Browser;
-use super::connection::{Connection, Deadline, Event};
+use super::connection::Event;
 use super::console::Console;
-use super::keys::Key;
-use super::{Site, View};
+use super::keys::key_events;
+use super::site::built_site;
+use super::tab::Tab;
+use super::tier::is_exhaustive;
+use super::view::View;
 
 /// Generous enough for a heavily loaded machine.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
@@ -20,10 +23,16 @@ const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Number of move events in a drag or swipe.
 const DRAG_STEPS: u32 = 8;
 
-/// A script that records when the app starts. It also marks the user as a returning visitor, who sees the
-/// full interface.
-const INIT_JS: &str = "addEventListener('faultscope-started', () => { window.programStarted = true; });
-    try { localStorage.setItem('faultscope.whole', 'yes') } catch { /* This frame has no storage. */ }";
+/// Pause between attempts when a condition cannot be polled inside the page.
+const RETRY_INTERVAL: Duration = Duration::from_millis(20);
+
+/// Time for which the page polls a condition before the harness handles DevTools events.
+const POLL_SLICE_MS: u32 = 200;
+
+const INIT_JS: &str = include_str!("init.js");
+
+/// A script that keeps the home page from loading its previews, whose animation occupies a whole core.
+const NEVER_IDLE_JS: &str = "globalThis.requestIdleCallback = () => 0;";
 
 /// A script that removes service worker support, which some browsers also lack. Otherwise every test would
 /// download the whole site into the offline cache.
@@ -31,13 +40,13 @@ const DISABLE_SERVICE_WORKER_JS: &str = "delete Navigator.prototype.serviceWorke
 
 /// An open page. Tests must end by calling [`Page::finish`].
 pub(crate) struct Page {
-    browser: &'static Browser,
-    connection: Connection,
-    context: String,
+    tab: Tab,
     console: Console,
     /// DevTools session IDs of out-of-process frames and workers.
     child_sessions: Vec<String>,
-    is_closed: bool,
+    /// Whether the tab may return to the pool.
+    is_reusable: bool,
+    guard: FinishGuard,
 }
 
 impl Page {
@@ -45,6 +54,38 @@ impl Page {
     /// `#raft:basic`.
     pub(crate) fn open(url_suffix: &str, view: View) -> Self {
         Self::open_with_script(url_suffix, view, "")
+    }
+
+    /// Opens the site like [`Page::open`], in a new browser context with cold caches.
+    pub(crate) fn open_in_new_context(url_suffix: &str, view: View) -> Self {
+        let mut page = Self::new(Tab::new(), built_site().origin());
+        page.is_reusable = false;
+        page.load_app(url_suffix, view, "");
+        page.wait_for_app();
+        page
+    }
+
+    /// Opens the home page without its animated previews.
+    pub(crate) fn open_static_home(view: View) -> Self {
+        Self::open_with_script("", view, NEVER_IDLE_JS)
+    }
+
+    /// Opens a valid run spec, if possible in an app that an earlier test has left running.
+    ///
+    /// An app is not reused after a test changes storage, defines a global, starts a worker or uses
+    /// [`Page::call`]. Use [`Page::open`] to test start-up, requests or memory use.
+    pub(crate) fn open_run(spec: &str, view: View) -> Self {
+        let mut page = Self::new(Tab::acquire(view, true), built_site().origin());
+        let hash = format!("#{spec}");
+        if page.tab.has_app && page.tab.view.is_some_and(|old| old.language == view.language) {
+            page.set_view(view);
+            page.eval(&format!("harness.reopen({})", Value::from(hash)));
+        } else {
+            page.load_app(&hash, view, NEVER_IDLE_JS);
+            page.wait_for_app();
+            page.eval("harness.recordInitialState()");
+        }
+        page
     }
 
     /// Opens the site like [`Page::open`], but runs `script` first, typically to disable a browser feature.
@@ -56,14 +97,16 @@ impl Page {
 
     /// Opens the site like [`Page::open_with_script`], without waiting for the app, which may never start.
     pub(crate) fn load_with_script(url_suffix: &str, view: View, script: &str) -> Self {
-        let site = Site::built();
-        let init_script = format!("{INIT_JS}{DISABLE_SERVICE_WORKER_JS}{script}");
-        Self::create(&site.origin(), &format!("{}{url_suffix}", site.url()), view, &init_script)
+        let mut page = Self::new(Tab::acquire(view, false), built_site().origin());
+        page.load_app(url_suffix, view, script);
+        page
     }
 
     /// Opens `site` with service workers enabled and waits for the app to start.
-    pub(crate) fn open_with_service_worker(site: &Site, url_suffix: &str, view: View) -> Self {
-        let mut page = Self::create(&site.origin(), &format!("{}{url_suffix}", site.url()), view, INIT_JS);
+    pub(crate) fn open_with_service_worker(site: &Server, url_suffix: &str, view: View) -> Self {
+        let mut page = Self::new(Tab::new(), site.origin());
+        page.is_reusable = false;
+        page.load(&format!("{}{url_suffix}", site.url()), view, "");
         page.wait_for_app();
         page
     }
@@ -75,43 +118,62 @@ impl Page {
 
     /// Opens an arbitrary URL and waits for it to load. The page may contact only `origin`.
     pub(crate) fn open_url(origin: &str, url: &str, view: View) -> Self {
-        Self::create(origin, url, view, &format!("{INIT_JS}{DISABLE_SERVICE_WORKER_JS}"))
+        let mut page = Self::new(Tab::acquire(view, false), origin.to_owned());
+        page.is_reusable &= origin.starts_with("http:");
+        page.load(url, view, DISABLE_SERVICE_WORKER_JS);
+        page
     }
 
-    fn create(origin: &str, url: &str, view: View, init_script: &str) -> Self {
-        let browser = Browser::shared();
-        let (target, context) = browser.new_page();
-        let connection = Connection::open(&browser.page_url(&target));
-        let console = Console::new(origin.to_owned());
-        let mut page =
-            Self { browser, connection, context, console, child_sessions: Vec::new(), is_closed: false };
-        page.enable_events();
-        page.set_view(view);
-        page.call("Page.addScriptToEvaluateOnNewDocument", json!({ "source": init_script }));
-        let response = page.call("Page.navigate", json!({ "url": url }));
-        assert!(response["errorText"].is_null(), "{url}: {}", response["errorText"]);
-        page.wait_for("document.readyState === 'complete' && location.href !== 'about:blank'");
-        page
+    fn new(tab: Tab, origin: String) -> Self {
+        let guard = FinishGuard { is_finished: false };
+        let console = Console::new(origin, !tab.has_app);
+        Self { tab, console, child_sessions: Vec::new(), is_reusable: !is_exhaustive(), guard }
+    }
+
+    fn load_app(&mut self, url_suffix: &str, view: View, script: &str) {
+        let animations = if is_exhaustive() { "" } else { "harness.skipCssAnimations();" };
+        let url = format!("{}{url_suffix}", built_site().url());
+        self.load(&url, view, &format!("{DISABLE_SERVICE_WORKER_JS}{animations}{script}"));
+    }
+
+    fn load(&mut self, url: &str, view: View, script: &str) {
+        if self.tab.has_app {
+            self.navigate_to_blank();
+            self.console = Console::new(self.console.origin().to_owned(), true);
+        }
+        self.set_view(view);
+        self.tab.set_init_script(&format!("{INIT_JS}{script}"));
+        self.navigate(url);
+        self.wait_for("document.readyState === 'complete' && location.href !== 'about:blank'");
+    }
+
+    /// Replaces the document with an empty one that has no Content Security Policy.
+    pub(crate) fn navigate_to_blank(&mut self) {
+        self.navigate("about:blank");
+        self.wait_for("document.readyState === 'complete' && location.href === 'about:blank'");
     }
 
     /// Changes the emulated device and user preferences, without reloading.
     pub(crate) fn set_view(&mut self, view: View) {
+        if self.tab.view.replace(view) == Some(view) {
+            return;
+        }
         let View { width, height, scale, theme, language, touch, reduced_motion } = view;
         let metrics =
             json!({ "width": width, "height": height, "deviceScaleFactor": scale, "mobile": touch });
-        self.call("Emulation.setDeviceMetricsOverride", metrics);
+        self.send("Emulation.setDeviceMetricsOverride", metrics);
         let touch_params =
             if touch { json!({ "enabled": true, "maxTouchPoints": 5 }) } else { json!({ "enabled": false }) };
-        self.call("Emulation.setTouchEmulationEnabled", touch_params);
+        self.send("Emulation.setTouchEmulationEnabled", touch_params);
         let motion = if reduced_motion { "reduce" } else { "no-preference" };
         let media_features = json!({ "features": [
             { "name": "prefers-color-scheme", "value": theme.css_value() },
             { "name": "prefers-reduced-motion", "value": motion },
         ] });
-        self.call("Emulation.setEmulatedMedia", media_features);
+        self.send("Emulation.setEmulatedMedia", media_features);
         let agent = self.eval("navigator.userAgent");
         let params = json!({ "userAgent": agent, "acceptLanguage": language.accept_language() });
-        self.call("Emulation.setUserAgentOverride", params);
+        self.send("Emulation.setUserAgentOverride", params);
     }
 
     /// Evaluates a JavaScript expression, awaiting it if it is a promise.
@@ -121,18 +183,36 @@ impl Page {
 
     /// Polls until a JavaScript expression is truthy. Panics after `WAIT_TIMEOUT`.
     pub(crate) fn wait_for(&mut self, condition: &str) {
-        let deadline = Deadline::after(WAIT_TIMEOUT);
-        // The expression may throw while the page is loading; treat that as false.
-        while self.try_eval(&format!("Boolean({condition})")) != Ok(Value::Bool(true)) {
-            if deadline.has_expired() {
-                self.fail(&format!("timed out after {WAIT_TIMEOUT:?} waiting for: {condition}"));
+        self.poll(condition, false);
+    }
+
+    /// Waits like [`Page::wait_for`], but runs the page's timers and animation frames ahead of real time.
+    pub(crate) fn fast_forward_until(&mut self, condition: &str) {
+        self.poll(condition, true);
+    }
+
+    fn poll(&mut self, condition: &str, fast_forward: bool) {
+        let deadline = Instant::now() + WAIT_TIMEOUT;
+        let script = format!("harness.poll(() => Boolean({condition}), {POLL_SLICE_MS}, {fast_forward})");
+        loop {
+            let result = self.try_eval(&script);
+            self.handle_queued_events();
+            match result {
+                Ok(Value::Bool(true)) => return,
+                _ if Instant::now() >= deadline => {
+                    self.fail(&format!(
+                        "timed out after {WAIT_TIMEOUT:?} waiting for: {condition}: {result:?}"
+                    ));
+                }
+                Ok(_) => {}
+                // A navigation interrupts the script.
+                Err(_) => self.poll_event(),
             }
-            self.poll_event();
         }
     }
 
     pub(crate) fn navigate(&mut self, url: &str) {
-        let response = self.call("Page.navigate", json!({ "url": url }));
+        let response = self.send("Page.navigate", json!({ "url": url }));
         assert!(response["errorText"].is_null(), "{url}: {}", response["errorText"]);
     }
 
@@ -143,13 +223,17 @@ impl Page {
         let params = |expression: &str| json!({ "expression": expression, "awaitPromise": true, "returnByValue": true });
         for session in self.child_sessions.clone() {
             // This fails for workers and detached frames, which have no document.
-            let href = self.connection.try_call("Runtime.evaluate", params("document.URL"), Some(&session));
+            let href =
+                self.tab.connection.try_call("Runtime.evaluate", params("document.URL"), Some(&session));
             let is_match = href.is_ok_and(|href| {
                 href["result"]["value"].as_str().is_some_and(|href| href.contains(url_part))
             });
             if is_match {
-                let mut response =
-                    self.connection.try_call("Runtime.evaluate", params(expression), Some(&session)).ok()?;
+                let mut response = self
+                    .tab
+                    .connection
+                    .try_call("Runtime.evaluate", params(expression), Some(&session))
+                    .ok()?;
                 return Some(response["result"]["value"].take());
             }
         }
@@ -158,9 +242,9 @@ impl Page {
 
     /// Polls until an expression is truthy in an out-of-process frame.
     pub(crate) fn wait_for_frame(&mut self, url_part: &str, condition: &str) {
-        let deadline = Deadline::after(WAIT_TIMEOUT);
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         while self.eval_in_frame(url_part, &format!("Boolean({condition})")) != Some(Value::Bool(true)) {
-            if deadline.has_expired() {
+            if Instant::now() >= deadline {
                 self.fail(&format!(
                     "frame {url_part}: timed out after {WAIT_TIMEOUT:?} waiting for: {condition}"
                 ));
@@ -206,7 +290,7 @@ impl Page {
     /// Scrolls the mouse wheel down by `delta_y` CSS pixels.
     pub(crate) fn wheel(&mut self, at: (f64, f64), delta_y: f64) {
         let event = json!({ "type": "mouseWheel", "x": at.0, "y": at.1, "deltaX": 0, "deltaY": delta_y });
-        self.call("Input.dispatchMouseEvent", event);
+        self.send("Input.dispatchMouseEvent", event);
     }
 
     /// Taps the centre of the first element that matches `selector`.
@@ -232,14 +316,14 @@ impl Page {
 
     /// Presses a key: `ArrowLeft`, `a`, `?`, `Control+z`, `Shift+Tab`, `Space`.
     pub(crate) fn key(&mut self, chord: &str) {
-        let key = Key::parse(chord);
-        self.call("Input.dispatchKeyEvent", key.down_event());
-        self.call("Input.dispatchKeyEvent", key.up_event());
+        for event in key_events(chord) {
+            self.send("Input.dispatchKeyEvent", event);
+        }
     }
 
     /// Inserts text into the focused element.
     pub(crate) fn type_text(&mut self, text: &str) {
-        self.call("Input.insertText", json!({ "text": text }));
+        self.send("Input.insertText", json!({ "text": text }));
     }
 
     /// Waits for fonts to load and for two frames to render.
@@ -259,7 +343,7 @@ impl Page {
     /// Captures the full scrollable page as a PNG.
     pub(crate) fn full_page_png(&mut self) -> Vec<u8> {
         self.settle();
-        let size = self.call("Page.getLayoutMetrics", json!({}))["cssContentSize"].take();
+        let size = self.send("Page.getLayoutMetrics", json!({}))["cssContentSize"].take();
         let clip = json!({ "x": 0, "y": 0, "width": size["width"], "height": size["height"], "scale": 1 });
         self.capture(json!({ "format": "png", "captureBeyondViewport": true, "clip": clip }))
     }
@@ -277,13 +361,13 @@ impl Page {
     /// frame, in milliseconds.
     pub(crate) fn trace_frame_times_ms(&mut self, until: &str) -> Vec<f64> {
         let trace_config = json!({ "includedCategories": ["devtools.timeline"] });
-        self.call("Tracing.start", json!({ "transferMode": "ReportEvents", "traceConfig": trace_config }));
+        self.send("Tracing.start", json!({ "transferMode": "ReportEvents", "traceConfig": trace_config }));
         self.wait_for(until);
-        self.call("Tracing.end", json!({}));
-        let deadline = Deadline::after(WAIT_TIMEOUT);
+        self.send("Tracing.end", json!({}));
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         let mut durations_ms = Vec::new();
         loop {
-            match self.connection.next_event() {
+            match self.tab.connection.next_event(RETRY_INTERVAL) {
                 Some(event) if event.method == "Tracing.tracingComplete" => return durations_ms,
                 Some(event) if event.method == "Tracing.dataCollected" => {
                     let trace_events = event.params["value"].as_array().into_iter().flatten();
@@ -293,7 +377,7 @@ impl Page {
                         .extend(frames.filter_map(|event| event["dur"].as_f64()).map(|micros| micros / 1e3));
                 }
                 Some(event) => self.on_event(&event),
-                None if deadline.has_expired() => self.fail("timed out waiting for the trace"),
+                None if Instant::now() >= deadline => self.fail("timed out waiting for the trace"),
                 None => {}
             }
         }
@@ -301,9 +385,9 @@ impl Page {
 
     /// Collects garbage, then returns a DevTools performance metric such as `JSHeapUsedSize`.
     pub(crate) fn metric(&mut self, name: &str) -> f64 {
-        self.call("HeapProfiler.collectGarbage", json!({}));
+        self.send("HeapProfiler.collectGarbage", json!({}));
         self.call("Performance.enable", json!({}));
-        let response = self.call("Performance.getMetrics", json!({}));
+        let response = self.send("Performance.getMetrics", json!({}));
         let metrics = response["metrics"].as_array().into_iter().flatten();
         let value =
             metrics.filter(|metric| metric["name"] == name).find_map(|metric| metric["value"].as_f64());
@@ -325,27 +409,33 @@ impl Page {
     /// Closes the page and returns its errors. Use [`Page::finish`] unless errors are expected.
     pub(crate) fn close(mut self) -> Vec<String> {
         self.drain_events();
-        self.is_closed = true;
-        self.browser.close_page(&self.context);
-        self.console.errors().to_vec()
+        self.guard.is_finished = true;
+        let errors = self.console.errors().to_vec();
+        if self.is_reusable {
+            self.release_tab();
+        }
+        errors
     }
 
-    /// Enables the DevTools events that report errors in the page and its workers.
-    fn enable_events(&mut self) {
-        for domain in ["Page", "Runtime", "Log", "Network", "Inspector"] {
-            self.call(&format!("{domain}.enable"), json!({}));
+    /// Resets the tab and returns it to the pool.
+    fn release_tab(mut self) {
+        self.tab.has_app = self.child_sessions.is_empty() && self.eval("harness.isAppReusable()") == true;
+        if !self.tab.has_app {
+            self.eval("try { sessionStorage.clear() } catch { /* This document has no storage. */ }");
+            self.navigate_to_blank();
+            let params = json!({ "origin": self.console.origin(), "storageTypes": "local_storage" });
+            self.send("Storage.clearDataForOrigin", params);
         }
-        let attach = json!({ "autoAttach": true, "waitForDebuggerOnStart": false, "flatten": true });
-        self.call("Target.setAutoAttach", attach);
-        // Keep screenshots as wide as the viewport.
-        self.call("Emulation.setScrollbarsHidden", json!({ "hidden": true }));
-        // Background pages stop rendering, which would stall anything that waits for a frame.
-        self.call("Emulation.setFocusEmulationEnabled", json!({ "enabled": true }));
+        if self.tab.view.is_some_and(|view| !view.touch) {
+            self.move_to(-1.0, -1.0);
+        }
+        self.send("Page.resetNavigationHistory", json!({}));
+        self.tab.release();
     }
 
     /// Handles one event, waiting briefly if none is queued.
     fn poll_event(&mut self) {
-        if let Some(event) = self.connection.next_event() {
+        if let Some(event) = self.tab.connection.next_event(RETRY_INTERVAL) {
             self.on_event(&event);
         }
     }
@@ -357,7 +447,7 @@ impl Page {
             self.child_sessions.push(session.to_owned());
             for domain in ["Runtime", "Log", "Network"] {
                 // Some worker types lack a domain, and a worker may exit at any time.
-                let _ = self.connection.try_call(&format!("{domain}.enable"), json!({}), Some(session));
+                let _ = self.tab.connection.try_call(&format!("{domain}.enable"), json!({}), Some(session));
             }
         }
         self.console.on_event(event);
@@ -367,14 +457,23 @@ impl Page {
     fn drain_events(&mut self) {
         // A round trip acts as a barrier: its response follows all earlier events.
         self.eval("true");
-        while let Some(event) = self.connection.pop_queued_event() {
+        self.handle_queued_events();
+    }
+
+    fn handle_queued_events(&mut self) {
+        while let Some(event) = self.tab.connection.pop_queued_event() {
             self.on_event(&event);
         }
     }
 
-    /// Calls a DevTools method directly.
+    /// Calls a DevTools method directly. The tab is not reused, because the harness cannot undo the call.
     pub(crate) fn call(&mut self, method: &str, params: Value) -> Value {
-        self.connection.call(method, params)
+        self.is_reusable = false;
+        self.send(method, params)
+    }
+
+    fn send(&mut self, method: &str, params: Value) -> Value {
+        self.tab.connection.call(method, params)
     }
 
     fn try_eval(&mut self, expression: &str) -> Result<Value, String> {
@@ -384,8 +483,11 @@ impl Page {
             "returnByValue": true,
             "userGesture": true,
         });
-        let mut response =
-            self.connection.try_call("Runtime.evaluate", params, None).map_err(|error| error.to_string())?;
+        let mut response = self
+            .tab
+            .connection
+            .try_call("Runtime.evaluate", params, None)
+            .map_err(|error| error.to_string())?;
         match &response["exceptionDetails"] {
             Value::Null => Ok(response["result"]["value"].take()),
             details => Err(details["exception"]["description"].as_str().unwrap_or("exception").to_owned()),
@@ -423,25 +525,23 @@ impl Page {
         let event = json!({
             "type": kind, "x": at.0, "y": at.1, "button": button, "buttons": buttons, "clickCount": clicks,
         });
-        self.call("Input.dispatchMouseEvent", event);
+        self.send("Input.dispatchMouseEvent", event);
     }
 
     fn dispatch_touch(&mut self, kind: &str, at: Option<(f64, f64)>) {
         let points: Vec<Value> = at.into_iter().map(|(x, y)| json!({ "x": x, "y": y })).collect();
-        self.call("Input.dispatchTouchEvent", json!({ "type": kind, "touchPoints": points }));
+        self.send("Input.dispatchTouchEvent", json!({ "type": kind, "touchPoints": points }));
     }
 
     fn capture(&mut self, params: Value) -> Vec<u8> {
-        let response = self.call("Page.captureScreenshot", params);
+        let response = self.send("Page.captureScreenshot", params);
         let data = response["data"].as_str().unwrap_or_default();
         BASE64.decode(data.as_bytes()).unwrap_or_else(|error| panic!("invalid screenshot data: {error}"))
     }
 
     /// Panics with `message`, the URL, the console output and the pending requests.
     fn fail(&mut self, message: &str) -> ! {
-        while let Some(event) = self.connection.pop_queued_event() {
-            self.on_event(&event);
-        }
+        self.handle_queued_events();
         let url = self.try_eval("location.href").unwrap_or_default();
         let lines = self.console.lines().iter().chain(self.console.errors());
         let lines: Vec<&str> = lines.map(String::as_str).collect();
@@ -451,14 +551,14 @@ impl Page {
     }
 }
 
-impl Drop for Page {
+/// Fails a test that drops its page without checking for errors.
+struct FinishGuard {
+    is_finished: bool,
+}
+
+impl Drop for FinishGuard {
     fn drop(&mut self) {
-        if !self.is_closed {
-            // A page left playing would starve later tests of CPU. This test has already failed, so ignore
-            // further errors.
-            let _ = catch_unwind(AssertUnwindSafe(|| self.browser.close_page(&self.context)));
-        }
-        let is_unfinished = !self.is_closed && !thread::panicking();
+        let is_unfinished = !self.is_finished && !thread::panicking();
         assert!(!is_unfinished, "a browser test must call Page::finish, which checks for page errors");
     }
 }

@@ -16,7 +16,7 @@ pub(crate) enum Language {
 }
 
 /// An emulated device and its user preferences.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct View {
     /// Viewport width, in CSS pixels.
     pub(crate) width: u32,

@@ -1,0 +1,114 @@
+//! Expands checks into tests named `module::check` or `module::check::lab`, runs them and prints durations.
+
+use std::cell::RefCell;
+use std::panic::{self, AssertUnwindSafe};
+use std::process::ExitCode;
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
+use std::{env, thread};
+
+use faultscope_framework::lab::Lab;
+use faultscope_labs::LABS;
+use libtest_mimic::{Arguments, Trial};
+
+use super::browser::{Browser, SUPERVISOR_ARG, supervise};
+use super::tier::is_exhaustive;
+
+/// Labs with contrasting layouts and message patterns.
+const SAMPLE_LABS: [&str; 3] = ["raft", "ring", "queue"];
+
+static DURATIONS: Mutex<Vec<(Duration, String)>> = Mutex::new(Vec::new());
+
+thread_local! {
+    /// The locations and messages of the running test's panics, which are shown only if it fails.
+    static PANICS: RefCell<Option<Vec<String>>> = const { RefCell::new(None) };
+}
+
+/// A named test function. Declare these with [`checks`].
+pub(crate) struct Check {
+    /// The function's path, including the crate name.
+    pub(crate) path: &'static str,
+    pub(crate) scope: Scope,
+}
+
+/// A test function and the labs that it runs on.
+#[derive(Clone, Copy)]
+pub(crate) enum Scope {
+    /// A check that takes no lab.
+    Once(fn()),
+    /// A check whose outcome depends on the lab.
+    EveryLab(fn(&'static Lab)),
+    /// A check of a lab-independent interaction. It runs on [`SAMPLE_LABS`], or on all in the exhaustive tier.
+    SampleLabs(fn(&'static Lab)),
+}
+
+/// Defines a module's `CHECKS` from a list of `Scope(function)`. An unlisted function is reported as dead code.
+macro_rules! checks {
+    ($($scope:ident($function:ident)),+ $(,)?) => {
+        pub(crate) const CHECKS: &[$crate::harness::Check] = &[$($crate::harness::Check {
+            path: concat!(module_path!(), "::", stringify!($function)),
+            scope: $crate::harness::Scope::$scope($function),
+        }),+];
+    };
+}
+pub(crate) use checks;
+
+/// Runs the tests that the command line selects, starting them in the order given.
+pub(crate) fn run(modules: &[&[Check]]) -> ExitCode {
+    if env::args().any(|arg| arg == SUPERVISOR_ARG) {
+        supervise();
+        return ExitCode::SUCCESS;
+    }
+    let mut args = Arguments::from_args();
+    // An extra thread uses the time that tests spend waiting for frames.
+    args.test_threads
+        .get_or_insert(thread::available_parallelism().map_or(2, |cores| cores.get().min(7) + 1));
+    if !args.nocapture {
+        capture_panics();
+    }
+    let conclusion = libtest_mimic::run(&args, modules.iter().copied().flatten().flat_map(trials).collect());
+    Browser::shut_down();
+    let mut durations = DURATIONS.lock().unwrap();
+    durations.sort();
+    // The failures should be the last thing printed.
+    if !conclusion.has_failed() {
+        for (duration, name) in durations.iter() {
+            println!("{:6.1} s  {name}", duration.as_secs_f64());
+        }
+    }
+    conclusion.exit_code()
+}
+
+fn capture_panics() {
+    let default_hook = panic::take_hook();
+    panic::set_hook(Box::new(move |info| {
+        PANICS.with_borrow_mut(|panics| match panics {
+            Some(panics) => panics.push(info.to_string()),
+            None => default_hook(info),
+        });
+    }));
+}
+
+fn trials(check: &Check) -> Vec<Trial> {
+    let (_, name) = check.path.split_once("::").unwrap();
+    let (function, labs) = match check.scope {
+        Scope::Once(function) => return vec![timed_trial(name.to_owned(), function)],
+        Scope::SampleLabs(function) if !is_exhaustive() => {
+            (function, SAMPLE_LABS.map(|id| *LABS.iter().find(|lab| lab.id == id).unwrap()).to_vec())
+        }
+        Scope::SampleLabs(function) | Scope::EveryLab(function) => (function, LABS.to_vec()),
+    };
+    labs.into_iter().map(|lab| timed_trial(format!("{name}::{}", lab.id), move || function(lab))).collect()
+}
+
+#[expect(clippy::disallowed_methods, reason = "measures wall-clock time")]
+fn timed_trial(name: String, test: impl FnOnce() + Send + 'static) -> Trial {
+    Trial::test(name.clone(), move || {
+        let start = Instant::now();
+        PANICS.set(Some(Vec::new()));
+        let result = panic::catch_unwind(AssertUnwindSafe(test));
+        let panics = PANICS.take().unwrap_or_default();
+        DURATIONS.lock().unwrap().push((start.elapsed(), name));
+        result.map_err(|_| panics.join("\n").into())
+    })
+}
