@@ -29,11 +29,31 @@ pub enum Observation {
     NotApplicable,
     /// Both the property and its premise held.
     Held,
-    /// *Always*: the property is violated. *Sometimes*: an example was found. *Eventually*: an obligation is
-    /// pending.
-    Triggered(Evidence),
+    /// The invariant is violated. Only for [`PropertyKind::Always`].
+    Violated(Evidence),
+    /// The step is an example of the property. Only for [`PropertyKind::Sometimes`].
+    Witnessed(Evidence),
+    /// An obligation is outstanding until the next [`Observation::Held`]. Only for
+    /// [`PropertyKind::Eventually`].
+    Pending,
     /// The check was abandoned after exploring this many states. The monitor is not called again.
     LimitExceeded(u32),
+}
+
+impl Observation {
+    /// Creates [`Observation::Violated`] from named values.
+    pub fn violated(values: &[(&'static str, &dyn ToString)]) -> Self {
+        Self::Violated(to_evidence(values))
+    }
+
+    /// Creates [`Observation::Witnessed`] from named values.
+    pub fn witnessed(values: &[(&'static str, &dyn ToString)]) -> Self {
+        Self::Witnessed(to_evidence(values))
+    }
+}
+
+fn to_evidence(values: &[(&'static str, &dyn ToString)]) -> Evidence {
+    values.iter().map(|(name, value)| (*name, value.to_string())).collect()
 }
 
 /// Checks one property. Monitors are cloned into snapshots and are part of the search state.
@@ -179,7 +199,7 @@ impl ChangeFilter {
 /// let monitor = FnMonitor::boxed((), |_state, world, _step| {
 ///     let mut servers = world.servers();
 ///     match servers.find(|node| node.machine::<Server>().is_some_and(|server| server.received > 3)) {
-///         Some(node) => Observation::Triggered(vec![("node", node.id.to_string())]),
+///         Some(node) => Observation::Violated(vec![("node", node.id.to_string())]),
 ///         None => Observation::Held,
 ///     }
 /// });
@@ -272,17 +292,25 @@ impl Property {
                 }
                 false
             }
-            Observation::Triggered(evidence) => self.trigger(evidence, step),
+            Observation::Violated(evidence) => {
+                debug_assert_eq!(self.kind, PropertyKind::Always, "{} reported a violation", self.id);
+                self.trigger(evidence, step)
+            }
+            Observation::Witnessed(evidence) => {
+                debug_assert_eq!(self.kind, PropertyKind::Sometimes, "{} reported a witness", self.id);
+                self.trigger(evidence, step)
+            }
+            Observation::Pending => {
+                debug_assert_eq!(self.kind, PropertyKind::Eventually, "{} reported an obligation", self.id);
+                self.status = MonitorStatus::Undecided;
+                self.had_obligation = true;
+                false
+            }
         }
     }
 
     #[cold]
     fn trigger(&mut self, evidence: Evidence, step: &Step) -> bool {
-        if self.kind == PropertyKind::Eventually {
-            self.status = MonitorStatus::Undecided;
-            self.had_obligation = true;
-            return false;
-        }
         self.premise_count += 1;
         self.status = MonitorStatus::Triggered { step: step.number, at_us: step.at_us, evidence };
         self.kind == PropertyKind::Always

@@ -174,7 +174,7 @@ fn monotone(seen: &mut Vec<u64>, world: &World, step: &Step) -> Observation {
     let index = usize::from(node.id.number());
     seen.resize(seen.len().max(index + 1), 0);
     match node.machine::<Toy>() {
-        Some(toy) if toy.count < seen[index] => Observation::Triggered(vec![("node", node.id.to_string())]),
+        Some(toy) if toy.count < seen[index] => Observation::Violated(vec![("node", node.id.to_string())]),
         Some(toy) => {
             seen[index] = toy.count;
             Observation::Held

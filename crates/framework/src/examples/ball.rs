@@ -158,9 +158,7 @@ const COUNTEREXAMPLE: &str = "ball:once;r1;s1;loss_ppm=100000";
 /// Observes liveness: losing a ball makes the property pending, and a catch satisfies it.
 fn observe_progress((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     match step.message_body() {
-        Some(Message::Ball { number }) if step.kind == StepKind::Lost => {
-            Observation::Triggered(vec![("number", number.to_string())])
-        }
+        Some(Message::Ball { .. }) if step.kind == StepKind::Lost => Observation::Pending,
         _ if step.notes.is_empty() => Observation::NotApplicable,
         _ => Observation::Held,
     }

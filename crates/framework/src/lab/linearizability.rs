@@ -204,7 +204,7 @@ impl KeyHistories {
         match verdict {
             Linearizability::Linearizable => Observation::Held,
             Linearizability::LimitExceeded(states) => Observation::LimitExceeded(states),
-            Linearizability::Violated => Observation::Triggered(vec![
+            Linearizability::Violated => Observation::Violated(vec![
                 ("node", ended.node.to_string()),
                 ("what", format_call(&ended.key, ended.operation, outcome)),
             ]),
@@ -279,7 +279,7 @@ mod tests {
     #[test]
     fn stale_read_is_reported_with_its_value() {
         assert_eq!(read_after_two_writes(2), Observation::Held);
-        let Observation::Triggered(evidence) = read_after_two_writes(1) else {
+        let Observation::Violated(evidence) = read_after_two_writes(1) else {
             panic!("a stale read should be a violation")
         };
         assert_eq!(evidence, [("node", "c2".to_owned()), ("what", "x → 1".to_owned())]);
@@ -296,7 +296,7 @@ mod tests {
         };
         assert_eq!(read(2, None), Observation::Held);
         assert_eq!(read(3, Some(1)), Observation::Held);
-        assert!(matches!(read(4, None), Observation::Triggered(_)));
+        assert!(matches!(read(4, None), Observation::Violated(_)));
     }
 
     /// A reply at the instant of the crash counts. A later one makes the check inconclusive.

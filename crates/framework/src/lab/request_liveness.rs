@@ -4,9 +4,7 @@
 //! variant's liveness timeout. Requests pending at a node when it crashes are abandoned.
 
 use faultscope_core::NodeId;
-use faultscope_sim::{
-    Evidence, FnMonitor, Observation, Property, PropertyKind, Status, Step, StepKind, World,
-};
+use faultscope_sim::{FnMonitor, Observation, Property, PropertyKind, Status, Step, StepKind, World};
 
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::schema::Settings;
@@ -67,7 +65,7 @@ fn observe(deadline: &mut RequestDeadline, world: &World, step: &Step) -> Observ
             requested_us.map_or(u64::MAX, |requested_us| requested_us.saturating_add(deadline.timeout_us));
     }
     if step.at_us >= deadline.deadline_us {
-        return Observation::Triggered(Evidence::new());
+        return Observation::Pending;
     }
     if step.kind == StepKind::Reply { Observation::Held } else { Observation::NotApplicable }
 }

@@ -151,11 +151,7 @@ fn no_request_to_down_server((): &mut (), world: World<'_>, step: Step<'_>) -> O
     };
     let Some(server) = servers.next() else { return Observation::NotApplicable };
     let is_available = balancer.backends.iter().any(|backend| backend.id == server && backend.is_available());
-    if is_available {
-        Observation::Held
-    } else {
-        Observation::Triggered(vec![("server", server.to_string())])
-    }
+    if is_available { Observation::Held } else { Observation::Violated(vec![("server", server.to_string())]) }
 }
 
 /// Outstanding requests, by client and request number.
@@ -168,9 +164,8 @@ fn answered_once(open: &mut OutstandingRequests, world: World<'_>, step: Step<'_
         open.retain(|(client, _)| *client != id);
         return Observation::NotApplicable;
     }
-    let violation = |number: u64| {
-        Observation::Triggered(vec![("client", id.to_string()), ("number", number.to_string())])
-    };
+    let violation =
+        |number: u64| Observation::Violated(vec![("client", id.to_string()), ("number", number.to_string())]);
     let mut signal = Observation::NotApplicable;
     for ended in step.notes() {
         let Note::Ended { number, .. } = *ended else { continue };
@@ -248,7 +243,7 @@ fn littles_law(sojourns: &mut SojournByBalancer, world: World<'_>, step: Step<'_
         return signal;
     }
     let ms = |us: u64| (us / 1_000).to_string();
-    Observation::Triggered(vec![("counted", ms(totals.area_us)), ("stayed", ms(total_sojourn_us))])
+    Observation::Violated(vec![("counted", ms(totals.area_us)), ("stayed", ms(total_sojourn_us))])
 }
 
 /// Checks that a dead server receives no requests after the detection deadline.
@@ -275,7 +270,7 @@ fn dead_server_excluded(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_
         return Observation::NotApplicable;
     }
     let dead_ms = dead_us / 1_000;
-    Observation::Triggered(vec![("server", server.id.to_string()), ("ms", dead_ms.to_string())])
+    Observation::Violated(vec![("server", server.id.to_string()), ("ms", dead_ms.to_string())])
 }
 
 /// Checks that a server that has long been healthy is not marked down.
@@ -289,7 +284,7 @@ fn up_stays_up(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_>) -> Obs
     });
     match marked {
         Some(server) if quiet.has_elapsed(world) && world.active_faults().is_empty() => {
-            Observation::Triggered(vec![("server", server.to_string())])
+            Observation::Violated(vec![("server", server.to_string())])
         }
         _ if forwarded_requests(world, step).is_some_and(|(_, mut servers)| servers.next().is_some()) => {
             Observation::Held
@@ -318,7 +313,7 @@ fn responds_when_healthy(
         } else if matches!(status, Status::Ok | Status::Error) {
             signal = Observation::Held;
         } else if quiet.has_elapsed(world) && world.active_faults().is_empty() && !has_bad_server(world) {
-            return Observation::Triggered(vec![
+            return Observation::Violated(vec![
                 ("client", id.to_string()),
                 ("status", status.code().to_string()),
             ]);
@@ -334,20 +329,20 @@ fn has_bad_server(world: World<'_>) -> bool {
         .any(|machine| matches!(machine, Balance::Server(server) if server.fails || server.hangs))
 }
 
-/// Triggers when the balancer has no available server although all are up.
+/// Detects when the balancer has no available server although all are up.
 fn all_servers_excluded((): &mut (), world: World<'_>, _: Step<'_>) -> Observation {
     let Some((id, balancer)) = state::active_balancer(world) else { return Observation::NotApplicable };
     let is_up = |id: NodeId| world.node(id).is_some_and(|node| node.status == Is::Up);
     if state::available_count(balancer) > 0 || !balancer.backends.iter().all(|backend| is_up(backend.id)) {
         return Observation::NotApplicable;
     }
-    Observation::Triggered(vec![("balancer", id.to_string())])
+    Observation::Witnessed(vec![("balancer", id.to_string())])
 }
 
 /// The number of consecutive requests to one server that counts as a burst.
 const BURST_LENGTH: u32 = 10;
 
-/// Triggers when one server receives a burst although others are available.
+/// Detects when one server receives a burst although others are available.
 fn burst((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let Some((balancer, mut servers)) = forwarded_requests(world, step) else {
         return Observation::NotApplicable;
@@ -356,7 +351,7 @@ fn burst((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
         Some(server)
             if balancer.consecutive_picks >= BURST_LENGTH && state::available_count(balancer) > 1 =>
         {
-            Observation::Triggered(vec![
+            Observation::Witnessed(vec![
                 ("server", server.to_string()),
                 ("count", balancer.consecutive_picks.to_string()),
             ])

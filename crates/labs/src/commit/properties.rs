@@ -5,9 +5,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_protocol::commit::{Decision, Note, Participant, Stable, TransactionId};
-use faultscope_sim::{
-    Action, ActiveFault, Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor,
-};
+use faultscope_sim::{Action, ActiveFault, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 use serde::Serialize;
 
 use super::ledger::{Event, Ledger, TransactionHistory};
@@ -99,7 +97,7 @@ fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observati
         }
         match others.find(|(_, opposite)| **opposite != decision) {
             None => Observation::Held,
-            Some((other, opposite)) => Observation::Triggered(vec![
+            Some((other, opposite)) => Observation::Violated(vec![
                 ("node", node.to_string()),
                 ("decision", decision_label(decision)),
                 ("other", other.to_string()),
@@ -114,7 +112,7 @@ fn no_reversal(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observa
     let check = |_: &TransactionHistory, event: Event| match event {
         Event::Decided(..) => Observation::Held,
         Event::Reversed(node, decision) => {
-            Observation::Triggered(vec![("node", node.to_string()), ("decision", decision_label(decision))])
+            Observation::Violated(vec![("node", node.to_string()), ("decision", decision_label(decision))])
         }
         Event::Began | Event::VotedYes(_) => Observation::NotApplicable,
     };
@@ -127,7 +125,7 @@ fn all_voted_yes(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Obser
         match history.missing_yes() {
             None => Observation::Held,
             Some(missing) => {
-                Observation::Triggered(vec![("node", node.to_string()), ("missing", missing.to_string())])
+                Observation::Violated(vec![("node", node.to_string()), ("missing", missing.to_string())])
             }
         }
     };
@@ -152,17 +150,17 @@ fn check_events(
 /// Returns the more severe signal, or the first if both are violations.
 fn most_severe(first: Observation, second: Observation) -> Observation {
     match (&first, &second) {
-        (Observation::Triggered(_), _) | (_, Observation::NotApplicable) => first,
+        (Observation::Violated(_) | Observation::Witnessed(_), _) | (_, Observation::NotApplicable) => first,
         _ => second,
     }
 }
 
-/// Prepends the transaction ID to a violation's evidence.
-fn with_transaction(transaction: TransactionId, signal: Observation) -> Observation {
-    let Observation::Triggered(evidence) = signal else { return signal };
-    let name: (&'static str, String) = ("transaction", transaction.to_string());
-    let finding: Evidence = std::iter::once(name).chain(evidence).collect();
-    Observation::Triggered(finding)
+/// Prepends the transaction ID to an observation's evidence.
+fn with_transaction(transaction: TransactionId, mut observation: Observation) -> Observation {
+    if let Observation::Violated(evidence) | Observation::Witnessed(evidence) = &mut observation {
+        evidence.insert(0, ("transaction", transaction.to_string()));
+    }
+    observation
 }
 
 fn decision_label(decision: Decision) -> String {
@@ -205,7 +203,7 @@ fn check_fault_free(history: &TransactionHistory, event: Event) -> Observation {
     }
     let abort = history.decided.iter().find(|(_, decision)| **decision == Decision::Abort);
     match (abort, event) {
-        (Some((node, _)), _) => Observation::Triggered(vec![("node", node.to_string())]),
+        (Some((node, _)), _) => Observation::Violated(vec![("node", node.to_string())]),
         (None, Event::Decided(..)) => Observation::Held,
         _ => Observation::NotApplicable,
     }
@@ -305,7 +303,7 @@ fn money_conserved(money: &mut MoneyConservation, world: World<'_>, step: Step<'
     match money.changes.values().sum::<i128>() - partial_change {
         0 => Observation::Held,
         change => {
-            with_transaction(transaction, Observation::Triggered(vec![("change", format!("{change:+}"))]))
+            with_transaction(transaction, Observation::Violated(vec![("change", format!("{change:+}"))]))
         }
     }
 }
@@ -329,16 +327,16 @@ fn change_on_disk(node: Node<'_>) -> i128 {
 struct Termination {
     ledger: Ledger,
     timeout_us: u64,
-    /// For each unfinished transaction, an undecided node and the start time in microseconds.
-    open: VecMap<TransactionId, (NodeId, u64)>,
+    /// The start time of each unfinished transaction, in microseconds.
+    open: VecMap<TransactionId, u64>,
 }
 
 fn everyone_decides(termination: &mut Termination, world: World<'_>, step: Step<'_>) -> Observation {
     let events = termination.ledger.observe(world, step);
     for (transaction, _) in &events {
         let history = termination.ledger.history(*transaction);
-        match history.and_then(|history| Some((history.undecided()?, history.began_us))) {
-            Some(open) => termination.open.insert(*transaction, open),
+        match history.filter(|history| history.undecided().is_some()) {
+            Some(history) => termination.open.insert(*transaction, history.began_us),
             None => termination.open.remove(transaction),
         };
     }
@@ -351,10 +349,8 @@ fn everyone_decides(termination: &mut Termination, world: World<'_>, step: Step<
             .open
             .retain(|&open, _| ledger.history(open).is_some_and(|history| history.undecided().is_some()));
     }
-    match termination.open.iter().find(|(_, (_, began_us))| began_us + timeout_us < step.at_us) {
-        Some((&transaction, (node, _))) => {
-            with_transaction(transaction, Observation::Triggered(vec![("node", node.to_string())]))
-        }
+    match termination.open.values().find(|&&began_us| began_us + timeout_us < step.at_us) {
+        Some(_) => Observation::Pending,
         _ if has_decided => Observation::Held,
         _ => Observation::NotApplicable,
     }
@@ -394,7 +390,7 @@ fn nonblocking(state: &mut NonBlocking, world: World<'_>, step: Step<'_>) -> Obs
         Some((&(transaction, node), since_us)) => {
             let waited_ms = (step.at_us - since_us) / 1000;
             let evidence = vec![("node", node.to_string()), ("waited_ms", waited_ms.to_string())];
-            with_transaction(transaction, Observation::Triggered(evidence))
+            with_transaction(transaction, Observation::Violated(evidence))
         }
         None if has_decided => Observation::Held,
         None => Observation::NotApplicable,
@@ -422,7 +418,7 @@ fn blocked((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
             let counts = [("locks", locks), ("count", count), ("all", total_locks)];
             let mut evidence = vec![("node", id.to_string())];
             evidence.extend(counts.map(|(name, count)| (name, count.to_string())));
-            most_severe(worst, with_transaction(transaction, Observation::Triggered(evidence)))
+            most_severe(worst, with_transaction(transaction, Observation::Witnessed(evidence)))
         }
         Note::VotedYes { .. } => most_severe(worst, Observation::Held),
         _ => worst,
@@ -466,5 +462,5 @@ fn check_hold_time(transaction: TransactionId, node: NodeId, held_us: u64) -> Ob
         return Observation::Held;
     }
     let evidence = vec![("node", node.to_string()), ("held_ms", (held_us / 1000).to_string())];
-    with_transaction(transaction, Observation::Triggered(evidence))
+    with_transaction(transaction, Observation::Witnessed(evidence))
 }

@@ -170,7 +170,7 @@ fn completeness(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Obs
             phi.map_or(0, |params| view.arrivals.tolerated_silence_us(params) + params.tick_us);
         if step.at_us > from_us + dead.deadline_us.max(tolerated_us) {
             let ms = (step.at_us - since_us) / 1_000;
-            return Observation::Triggered(
+            return Observation::Violated(
                 [pair_evidence(node.id, peer), vec![("ms", ms.to_string())]].concat(),
             );
         }
@@ -178,14 +178,14 @@ fn completeness(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Obs
     Observation::Held
 }
 
-/// Triggers when a dead member is suspected, and reports the detection time.
+/// Detects when a dead member is suspected, and reports the detection time.
 fn detected(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Observation {
     dead.observe(world, step);
     let suspicions = suspicions(step).into_iter();
     let found = suspicions.filter_map(|(observer, peer)| Some((observer, peer, dead.since(peer)?))).next();
     found.map_or(Observation::NotApplicable, |(observer, peer, since_us)| {
         let ms = (step.at_us - since_us) / 1_000;
-        Observation::Triggered([pair_evidence(observer, peer), vec![("ms", ms.to_string())]].concat())
+        Observation::Witnessed([pair_evidence(observer, peer), vec![("ms", ms.to_string())]].concat())
     })
 }
 
@@ -217,7 +217,7 @@ fn accuracy(tracker: &mut AccuracyState, world: World<'_>, step: Step<'_>) -> Ob
         };
     }
     if tracker.has_false_suspicion || step.at_us < tracker.since_us + tracker.needed_us {
-        return Observation::Triggered(Evidence::new());
+        return Observation::Pending;
     }
     Observation::Held
 }
@@ -247,7 +247,7 @@ fn restart_noticed((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
         .filter(|member| !member.hangs && !member.is_unplugged)
         .and_then(|entry| entry.peers.get(&peer))
     {
-        Some(view) if view.generation < life => Observation::Triggered(pair_evidence(observer, peer)),
+        Some(view) if view.generation < life => Observation::Violated(pair_evidence(observer, peer)),
         Some(_) => Observation::Held,
         None => Observation::NotApplicable,
     }
@@ -303,7 +303,7 @@ fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) ->
         let is_trusted = member.peers.get(&sent.to).is_some_and(|peer| peer.status == PeerStatus::Trusted);
         if is_trusted && missing >= MAX_MISSES {
             let count = ("count", missing.to_string());
-            return Observation::Triggered([pair_evidence(id, sent.to), vec![count]].concat());
+            return Observation::Violated([pair_evidence(id, sent.to), vec![count]].concat());
         }
         signal = Observation::Held;
         results.insert(0, false);
@@ -313,7 +313,7 @@ fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) ->
     signal
 }
 
-/// Triggers when a live member is suspected.
+/// Detects when a live member is suspected.
 fn false_suspicion((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let is_alive = |id: NodeId| {
         let node = world.node(id).filter(|node| node.status != Status::Down);
@@ -321,11 +321,11 @@ fn false_suspicion((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
     };
     let wrong = suspicions(step).into_iter().find(|(_, peer)| is_alive(*peer));
     wrong.map_or(Observation::NotApplicable, |(observer, peer)| {
-        Observation::Triggered(pair_evidence(observer, peer))
+        Observation::Witnessed(pair_evidence(observer, peer))
     })
 }
 
-/// Triggers when one member suspects a peer that another trusts.
+/// Detects when one member suspects a peer that another trusts.
 fn disagreement((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let Some((observer, peer)) = suspicions(step).into_iter().next() else {
         return Observation::NotApplicable;
@@ -334,6 +334,6 @@ fn disagreement((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
         |member: &Member| member.peers.get(&peer).is_some_and(|peer| peer.status == PeerStatus::Trusted);
     let other = healthy_members(world).find(|(_, member)| trusts(member));
     other.map_or(Observation::NotApplicable, |(other, _)| {
-        Observation::Triggered([pair_evidence(observer, peer), vec![("other", other.to_string())]].concat())
+        Observation::Witnessed([pair_evidence(observer, peer), vec![("other", other.to_string())]].concat())
     })
 }

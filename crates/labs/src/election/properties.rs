@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
 use faultscope_protocol::coordination::{Change, Note as ServiceNote};
 use faultscope_protocol::election::Note;
-use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, TypedMonitor};
+use faultscope_sim::{Observation, Property, PropertyKind, Status, TypedMonitor};
 
 use super::state::{leader_view, leaders, participants};
 use super::{Step, World};
@@ -50,7 +50,7 @@ fn one_leader_per_epoch(state: &mut Leaders, world: World<'_>, step: Step<'_>) -
     };
     match state.by_epoch.get(&view.epoch) {
         Some(&first) if first == id => Observation::NotApplicable,
-        Some(&first) => Observation::Triggered(vec![
+        Some(&first) => Observation::Violated(vec![
             ("epoch", view.epoch.to_string()),
             ("first", first.to_string()),
             ("second", id.to_string()),
@@ -82,7 +82,7 @@ fn same_leader(state: &mut AdoptedLeaders, world: World<'_>, step: Step<'_>) -> 
     state.last.insert(id, (epoch, leader));
     match state.by_epoch.get(&epoch) {
         Some(&(_, first)) if first == leader => Observation::Held,
-        Some(&(adopter, first)) => Observation::Triggered(vec![
+        Some(&(adopter, first)) => Observation::Violated(vec![
             ("epoch", epoch.to_string()),
             ("who", adopter.to_string()),
             ("first", first.to_string()),
@@ -110,17 +110,17 @@ fn leader_elected(state: &mut LivenessConfig, world: World<'_>, step: Step<'_>) 
     }
     let mut current_leaders = leaders(world);
     let (Some((leader, _)), None) = (current_leaders.next(), current_leaders.next()) else {
-        return Observation::Triggered(Evidence::new());
+        return Observation::Pending;
     };
     let knows_leader = |node| leader_view(node).is_some_and(|view| view.leader == Some(leader));
     let mut up = participants(world).filter(|node| node.status != Status::Down);
     if state.is_announced && !up.all(knows_leader) {
-        return Observation::Triggered(Evidence::new());
+        return Observation::Pending;
     }
     Observation::Held
 }
 
-/// Triggers when two running nodes consider themselves leader, regardless of epoch.
+/// Detects when two running nodes consider themselves leader, regardless of epoch.
 fn concurrent_leaders(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let is_up = |id: NodeId| world.node(id).is_some_and(|node| node.status == Status::Up);
     let Some(id) = step.node.filter(|id| is_up(*id)) else { return Observation::NotApplicable };
@@ -131,7 +131,7 @@ fn concurrent_leaders(_: &mut (), world: World<'_>, step: Step<'_>) -> Observati
     };
     let mut others = leaders(world).filter(|(other, _)| *other != id && is_up(*other));
     others.next().map_or(Observation::NotApplicable, |(other, other_epoch)| {
-        Observation::Triggered(vec![
+        Observation::Witnessed(vec![
             ("first", id.to_string()),
             ("first_epoch", epoch.to_string()),
             ("second", other.to_string()),
@@ -162,7 +162,7 @@ fn no_herd_effect(state: &mut NotifiedWatchers, _: World<'_>, step: Step<'_>) ->
         signal = match state.by_znode.get(path) {
             Some(first) if first == client => Observation::Held,
             Some(first) => {
-                return Observation::Triggered(vec![
+                return Observation::Violated(vec![
                     ("znode", path.clone()),
                     ("first", first.to_string()),
                     ("second", client.to_string()),

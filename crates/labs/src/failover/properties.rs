@@ -5,7 +5,7 @@ use faultscope_core::collections::{PersistentSet, VecMap, VecSet};
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::failover::{Note, Reply, Site, View};
 use faultscope_protocol::replication::Write;
-use faultscope_sim::{Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{self, site_of};
 use super::{Step, World};
@@ -27,10 +27,6 @@ pub(super) fn all() -> Vec<Property> {
         ),
         Property::new("both-open", PropertyKind::Sometimes, TypedMonitor::boxed((), both_accept_writes)),
     ]
-}
-
-fn triggered(evidence: &[(&'static str, &dyn ToString)]) -> Observation {
-    Observation::Triggered(evidence.iter().map(|(name, value)| (*name, value.to_string())).collect())
 }
 
 /// Returns the site that took `step`, if it is active.
@@ -69,7 +65,7 @@ fn acknowledged_survive(tracker: &mut DurabilityState, world: World<'_>, step: S
         return if is_logged {
             Observation::Held
         } else {
-            triggered(&[("site", &node.id), ("count", &1), ("write", &write)])
+            Observation::violated(&[("site", &node.id), ("count", &1), ("write", &write)])
         };
     }
     let Some((id, site)) = active_site_in(world, step) else { return Observation::NotApplicable };
@@ -82,7 +78,9 @@ fn acknowledged_survive(tracker: &mut DurabilityState, world: World<'_>, step: S
     let logged: VecSet<Write> = site.log.iter().filter_map(|(_, record)| record.write).collect();
     let mut missing = tracker.acknowledged.iter().filter(|write| !logged.contains(write));
     match missing.next() {
-        Some(write) => triggered(&[("site", &id), ("count", &(missing.count() + 1)), ("write", write)]),
+        Some(write) => {
+            Observation::violated(&[("site", &id), ("count", &(missing.count() + 1)), ("write", write)])
+        }
         None => Observation::NotApplicable,
     }
 }
@@ -92,7 +90,7 @@ fn one_active(active: &mut VecMap<u32, NodeId>, world: World<'_>, step: Step<'_>
     let Some((id, site)) = active_site_in(world, step) else { return Observation::NotApplicable };
     match *active.entry(site.view.epoch).or_insert(id) {
         first if first == id => Observation::Held,
-        first => triggered(&[("epoch", &site.view.epoch), ("first", &first), ("second", &id)]),
+        first => Observation::violated(&[("epoch", &site.view.epoch), ("first", &first), ("second", &id)]),
     }
 }
 
@@ -105,7 +103,7 @@ fn in_sync((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let is_synced =
         |site: &Site| Some(site.view) == view && !site.view.is_alone && site.synced == site.view.epoch;
     let synced = state::sites(world).filter(|(_, site)| is_synced(site)).count();
-    if synced == 2 { Observation::Held } else { Observation::Triggered(Evidence::new()) }
+    if synced == 2 { Observation::Held } else { Observation::Pending }
 }
 
 /// The time of the last acknowledgement before an outage, and the recovery milestones reached since.
@@ -117,7 +115,7 @@ struct OutageTimes {
     started_us: u64,
 }
 
-/// Triggers when a site that continues alone serves a client after an outage.
+/// Detects when a site that continues alone serves a client after an outage.
 fn service_restored(times: &mut OutageTimes, _: World<'_>, step: Step<'_>) -> Observation {
     // A site that continues alone immediately acknowledges the blocked writes. If there were none, there was
     // no outage.
@@ -145,7 +143,7 @@ fn service_restored(times: &mut OutageTimes, _: World<'_>, step: Step<'_>) -> Ob
         return Observation::NotApplicable;
     }
     let elapsed = |from_us: u64, until_us: u64| format_seconds(until_us.saturating_sub(from_us));
-    triggered(&[
+    Observation::witnessed(&[
         ("total", &elapsed(answered_us, step.at_us)),
         ("noticed", &elapsed(answered_us, detected_us)),
         ("decided", &elapsed(detected_us, decided_us)),
@@ -154,14 +152,14 @@ fn service_restored(times: &mut OutageTimes, _: World<'_>, step: Step<'_>) -> Ob
     ])
 }
 
-/// Triggers when both sites accept writes.
+/// Detects when both sites accept writes.
 fn both_accept_writes((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if active_site_in(world, step).is_none() {
         return Observation::NotApplicable;
     }
     let accepts_writes = |site: &Site| site.leading.as_ref().is_some_and(|leading| leading.is_started);
     match state::sites(world).filter(|(_, site)| accepts_writes(site)).count() {
-        2 => triggered(&[]),
+        2 => Observation::witnessed(&[]),
         _ => Observation::NotApplicable,
     }
 }

@@ -4,9 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::incident::{Command, HOST, MONITOR_ID, Note, OperatorAction, Service, machine_of};
-use faultscope_sim::{
-    Action, ActiveFault, Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor,
-};
+use faultscope_sim::{Action, ActiveFault, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{host, responsive_replicas, running_hosts};
 use super::strings::setting;
@@ -166,7 +164,7 @@ fn no_single_point_of_failure(
     match (unavailable, step.node) {
         // Simultaneous crashes are not a single fault.
         (Some((.., service)), Some(host)) if is_crash && history.was_full && history.crashes == 1 => {
-            Observation::Triggered(vec![("host", host.to_string()), ("service", (*service).to_owned())])
+            Observation::Violated(vec![("host", host.to_string()), ("service", (*service).to_owned())])
         }
         _ if history.is_full && step.node == Some(MONITOR_ID) && step.kind == StepKind::Timer => {
             Observation::Held
@@ -182,7 +180,7 @@ fn single_fault_masked(tracker: &mut FaultModelTracker, world: World<'_>, step: 
     for note in step.notes() {
         match note {
             Note::Failed { number } if tracker.is_within_model(world) => {
-                return Observation::Triggered(vec![
+                return Observation::Violated(vec![
                     ("customer", customer.to_string()),
                     ("number", (number % 1_000_000).to_string()),
                 ]);
@@ -209,7 +207,7 @@ fn blames_only_faulty(tracker: &mut FaultModelTracker, world: World<'_>, step: S
         host.is_some_and(|host| !host.hangs && host.replica.is_some_and(|replica| replica.job.version == 1))
     };
     match blamed.filter(is_healthy) {
-        Some(host) => Observation::Triggered(vec![("host", host.to_string())]),
+        Some(host) => Observation::Violated(vec![("host", host.to_string())]),
         None => Observation::Held,
     }
 }
@@ -221,7 +219,7 @@ fn redundancy_restored((): &mut (), world: World<'_>, step: Step<'_>) -> Observa
     };
     let is_full = responsive_replicas(world, Service::Shop) >= params.shops as usize
         && responsive_replicas(world, Service::Stock) >= params.stocks as usize;
-    if is_full { Observation::Held } else { Observation::Triggered(Evidence::new()) }
+    if is_full { Observation::Held } else { Observation::Pending }
 }
 
 /// The time of the last action and the milestones of the current incident.
@@ -233,7 +231,7 @@ struct IncidentTimes {
     milestones_us: [u64; 3],
 }
 
-/// Triggers when an incident closes with full redundancy restored, and reports its stage durations.
+/// Detects when an incident closes with full redundancy restored, and reports its stage durations.
 fn repaired(times: &mut IncidentTimes, _: World<'_>, step: Step<'_>) -> Observation {
     let is_remediation =
         |note: &Note| matches!(note, Note::Obeyed { order } if *order != OperatorAction::Dismiss);
@@ -251,7 +249,7 @@ fn repaired(times: &mut IncidentTimes, _: World<'_>, step: Step<'_>) -> Observat
             Note::Whole => {
                 let [alerted_us, located_us, recovered_us] = times.milestones_us;
                 let elapsed = |from_us: u64, until_us: u64| format_seconds(until_us.saturating_sub(from_us));
-                return Observation::Triggered(vec![
+                return Observation::Witnessed(vec![
                     ("total", elapsed(times.began_us, step.at_us)),
                     ("detected", elapsed(times.began_us, alerted_us)),
                     ("located", elapsed(alerted_us, located_us)),
@@ -265,7 +263,7 @@ fn repaired(times: &mut IncidentTimes, _: World<'_>, step: Step<'_>) -> Observat
     Observation::NotApplicable
 }
 
-/// Triggers when a service has no responsive replica.
+/// Detects when a service has no responsive replica.
 fn service_outage((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let is_crash = |note: &Note| matches!(note, Note::Crashed { .. });
     if step.kind != StepKind::Crash && !step.notes().any(is_crash) {
@@ -273,7 +271,7 @@ fn service_outage((): &mut (), world: World<'_>, step: Step<'_>) -> Observation 
     }
     let services = [(Service::Shop, "shop"), (Service::Stock, "stock")];
     match services.into_iter().find(|(service, _)| responsive_replicas(world, *service) == 0) {
-        Some((_, service)) => Observation::Triggered(vec![("service", service.to_owned())]),
+        Some((_, service)) => Observation::Witnessed(vec![("service", service.to_owned())]),
         None => Observation::NotApplicable,
     }
 }

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::lock::{Message, Note, Owner, Phase, Stable, Variant};
-use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
 use super::ledger::{Event, Ledger};
 use super::strings::setting;
@@ -90,7 +90,7 @@ fn client_name(owner: Owner) -> String {
 /// Returns the first violation, or otherwise whether any check applied.
 fn most_severe(signals: impl Iterator<Item = Observation>) -> Observation {
     signals.fold(Observation::NotApplicable, |worst, signal| match (&worst, &signal) {
-        (Observation::Triggered(_), _) | (_, Observation::NotApplicable) => worst,
+        (Observation::Violated(_) | Observation::Witnessed(_), _) | (_, Observation::NotApplicable) => worst,
         _ => signal,
     })
 }
@@ -98,7 +98,7 @@ fn most_severe(signals: impl Iterator<Item = Observation>) -> Observation {
 fn service_exclusive(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     most_severe(ledger.observe(world, step).into_iter().map(|event| match event {
         Event::Granted { owner, other: Some(other), .. } => {
-            Observation::Triggered(vec![("first", client_name(other)), ("second", client_name(owner))])
+            Observation::Violated(vec![("first", client_name(other)), ("second", client_name(owner))])
         }
         Event::Granted { .. } => Observation::Held,
         Event::Served { .. } => Observation::NotApplicable,
@@ -116,7 +116,7 @@ fn no_lost_increment(_: &mut (), world: World<'_>, step: Step<'_>) -> Observatio
     if resource.counter == resource.acknowledged {
         return Observation::Held;
     }
-    Observation::Triggered(vec![
+    Observation::Violated(vec![
         ("node", resource.last_writer.map(client_name).unwrap_or_default()),
         ("counter", resource.counter.to_string()),
         ("should", resource.acknowledged.to_string()),
@@ -137,7 +137,7 @@ fn no_stale_write(monitor: &mut StaleWriteState, world: World<'_>, step: Step<'_
         let Some(rank) = monitor.ledger.rank(owner) else { return Observation::NotApplicable };
         match monitor.latest.filter(|&(latest, _)| latest > rank) {
             Some((_, later)) if is_write => {
-                Observation::Triggered(vec![("owner", client_name(owner)), ("later", client_name(later))])
+                Observation::Violated(vec![("owner", client_name(owner)), ("later", client_name(later))])
             }
             Some(_) => Observation::NotApplicable,
             None => {
@@ -168,9 +168,7 @@ fn lock_granted(monitor: &mut GrantLiveness, world: World<'_>, step: Step<'_>) -
     }
     match monitor.since_us {
         _ if is_granted => Observation::Held,
-        Some(since_us) if step.at_us.saturating_sub(since_us) > monitor.timeout_us => {
-            Observation::Triggered(Evidence::new())
-        }
+        Some(since_us) if step.at_us.saturating_sub(since_us) > monitor.timeout_us => Observation::Pending,
         _ => Observation::NotApplicable,
     }
 }
@@ -195,7 +193,7 @@ fn two_claim_lock(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let mut claimants = claimants(world);
     match (claimants.next(), claimants.next()) {
         (Some(first), Some(second)) => {
-            Observation::Triggered(vec![("first", first.to_string()), ("second", second.to_string())])
+            Observation::Witnessed(vec![("first", first.to_string()), ("second", second.to_string())])
         }
         _ => Observation::Held,
     }
@@ -216,7 +214,7 @@ fn tokens_increase(monitor: &mut TokenState, world: World<'_>, step: Step<'_>) -
         };
         let previous = monitor.highest.replace(monitor.highest.unwrap_or(0).max(token));
         match previous.filter(|&previous| previous >= token) {
-            Some(previous) => Observation::Triggered(vec![
+            Some(previous) => Observation::Violated(vec![
                 ("owner", client_name(owner)),
                 ("token", token.to_string()),
                 ("before", previous.to_string()),
@@ -228,7 +226,7 @@ fn tokens_increase(monitor: &mut TokenState, world: World<'_>, step: Step<'_>) -
 
 fn late_write_refused(_: &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     most_severe(step.notes().map(|note| match note {
-        &Note::Fenced { owner, token, highest_token } => Observation::Triggered(vec![
+        &Note::Fenced { owner, token, highest_token } => Observation::Witnessed(vec![
             ("owner", client_name(owner)),
             ("token", token.to_string()),
             ("highest", highest_token.to_string()),
@@ -271,7 +269,7 @@ impl MutexQueues {
         self.waiting.retain(|&(mutex, client, _)| (mutex, client) != (id, owner.client));
         match first.filter(|(_, client, _)| *client != owner.client) {
             Some((_, first, _)) => {
-                Observation::Triggered(vec![("first", first.to_string()), ("second", client_name(owner))])
+                Observation::Violated(vec![("first", first.to_string()), ("second", client_name(owner))])
             }
             None => Observation::Held,
         }
@@ -283,7 +281,7 @@ fn znodes_in_order(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Obs
     most_severe(ledger.observe(world, step).into_iter().map(|event| match event {
         Event::Granted { owner, .. } => match ledger.queued_ahead_of(owner) {
             Some(first) => {
-                Observation::Triggered(vec![("first", client_name(first)), ("second", client_name(owner))])
+                Observation::Violated(vec![("first", client_name(first)), ("second", client_name(owner))])
             }
             None => Observation::Held,
         },

@@ -24,10 +24,6 @@ pub(super) fn all(timeout_us: u64) -> Vec<Property> {
     ]
 }
 
-fn finding(facts: &[(&'static str, &dyn ToString)]) -> Observation {
-    Observation::Triggered(facts.iter().map(|(name, fact)| (*name, fact.to_string())).collect())
-}
-
 /// Returns whether a job completed in this step.
 fn is_finished(step: Step<'_>) -> bool {
     step.notes().any(|note| matches!(note, Note::Finished { .. }))
@@ -52,9 +48,11 @@ fn matches_sequential((): &mut (), world: World<'_>, step: Step<'_>) -> Observat
     let words = expected.keys().chain(actual.keys());
     let count = |counts: &VecMap<&str, u64>, word: &str| counts.get(word).copied().unwrap_or(0);
     match words.copied().find(|word| count(&expected, word) != count(&actual, word)) {
-        Some(word) => {
-            finding(&[("word", &word), ("found", &count(&actual, word)), ("right", &count(&expected, word))])
-        }
+        Some(word) => Observation::violated(&[
+            ("word", &word),
+            ("found", &count(&actual, word)),
+            ("right", &count(&expected, word)),
+        ]),
         None => Observation::Held,
     }
 }
@@ -70,7 +68,7 @@ fn counted_once((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if counted == words as u64 {
         Observation::Held
     } else {
-        finding(&[("counted", &counted), ("words", &words)])
+        Observation::violated(&[("counted", &counted), ("words", &words)])
     }
 }
 
@@ -94,7 +92,7 @@ fn input_is_durable(is_placed: &mut bool, world: World<'_>, step: Step<'_>) -> O
     let Some(params) = world.params().filter(|_| *is_placed) else { return Observation::NotApplicable };
     let mut blocks = (0..params.text.len() as u16).map(BlockId::Text);
     match blocks.find(|block| replica_racks(world, *block).is_empty()) {
-        Some(block) => finding(&[("block", &block)]),
+        Some(block) => Observation::violated(&[("block", &block)]),
         None => Observation::Held,
     }
 }
@@ -115,7 +113,7 @@ fn spans_two_racks((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
         }
         any_replicated = true;
         if racks.iter().all(|rack| *rack == racks[0]) {
-            return finding(&[("block", &block), ("rack", &format!("z{}", racks[0] + 1))]);
+            return Observation::violated(&[("block", &block), ("rack", &format!("z{}", racks[0] + 1))]);
         }
     }
     if any_replicated { Observation::Held } else { Observation::NotApplicable }
@@ -140,7 +138,7 @@ fn fully_replicated(copying: &mut Deadline, world: World<'_>, step: Step<'_>) ->
         }
         copying.deadline_us = copying.deadline_us.min(step.at_us.saturating_add(copying.timeout_us));
     }
-    if step.at_us >= copying.deadline_us { finding(&[]) } else { Observation::NotApplicable }
+    if step.at_us >= copying.deadline_us { Observation::Pending } else { Observation::NotApplicable }
 }
 
 fn job_finishes(running: &mut Deadline, _: World<'_>, step: Step<'_>) -> Observation {
@@ -154,7 +152,7 @@ fn job_finishes(running: &mut Deadline, _: World<'_>, step: Step<'_>) -> Observa
     if step.notes().any(|note| matches!(note, Note::Began { .. })) {
         running.deadline_us = step.at_us.saturating_add(running.timeout_us);
     }
-    if step.at_us >= running.deadline_us { finding(&[]) } else { Observation::NotApplicable }
+    if step.at_us >= running.deadline_us { Observation::Pending } else { Observation::NotApplicable }
 }
 
 fn backup_won((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
@@ -162,7 +160,9 @@ fn backup_won((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
         Note::BackupWon { task, worker } => Some((task, worker)),
         _ => None,
     });
-    won.map_or(Observation::NotApplicable, |(task, worker)| finding(&[("task", task), ("worker", worker)]))
+    won.map_or(Observation::NotApplicable, |(task, worker)| {
+        Observation::witnessed(&[("task", task), ("worker", worker)])
+    })
 }
 
 fn map_reexecuted((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
@@ -171,7 +171,9 @@ fn map_reexecuted((): &mut (), world: World<'_>, step: Step<'_>) -> Observation 
         Note::LostMap { split, worker } if is_running => Some((Task::Map(*split), worker)),
         _ => None,
     });
-    lost.map_or(Observation::NotApplicable, |(task, worker)| finding(&[("task", &task), ("worker", worker)]))
+    lost.map_or(Observation::NotApplicable, |(task, worker)| {
+        Observation::witnessed(&[("task", &task), ("worker", worker)])
+    })
 }
 
 fn block_missing((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
@@ -179,5 +181,5 @@ fn block_missing((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
         Note::Missing { split } => Some(BlockId::Text(*split)),
         _ => None,
     });
-    missing.map_or(Observation::NotApplicable, |block| finding(&[("block", &block)]))
+    missing.map_or(Observation::NotApplicable, |block| Observation::witnessed(&[("block", &block)]))
 }

@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentMap, PersistentSet};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::paxos::{Acceptor, Ballot, ByInstance, Command, Message, Note, Paxos, Reply, Slot};
-use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
 use super::ledger::{Ledger, delivered_message, learned_vote, step_machine};
 use super::strings::setting;
@@ -42,15 +42,11 @@ pub(super) fn progress_timeout_us(settings: &Settings) -> u64 {
     (timeout_us.saturating_add(settings.range(setting::BACKOFF_US).1)).saturating_mul(10)
 }
 
-fn triggered(evidence: &[(&'static str, String)]) -> Observation {
-    Observation::Triggered(evidence.to_vec())
-}
-
 /// Checks that at most one value is chosen per instance.
 fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(choice) = ledger.observe(world, step) else { return Observation::NotApplicable };
     match choice.previous.filter(|&before| before != choice.vote.value) {
-        Some(before) => triggered(&[
+        Some(before) => Observation::Violated(vec![
             ("instance", choice.instance.to_string()),
             ("first", before.to_string()),
             ("second", choice.vote.value.to_string()),
@@ -76,7 +72,10 @@ pub(super) fn validity(state: &mut ValidityState, world: World<'_>, step: Step<'
     if state.proposed.contains(&(choice.instance, choice.vote.value)) {
         return Observation::Held;
     }
-    triggered(&[("instance", choice.instance.to_string()), ("value", choice.vote.value.to_string())])
+    Observation::Violated(vec![
+        ("instance", choice.instance.to_string()),
+        ("value", choice.vote.value.to_string()),
+    ])
 }
 
 /// Checks that only chosen values are learned or returned to clients.
@@ -86,7 +85,11 @@ fn learned_is_chosen(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> O
     if ledger.chosen(instance) == Some(value) {
         return Observation::Held;
     }
-    triggered(&[("node", node.to_string()), ("instance", instance.to_string()), ("value", value.to_string())])
+    Observation::Violated(vec![
+        ("node", node.to_string()),
+        ("instance", instance.to_string()),
+        ("value", value.to_string()),
+    ])
 }
 
 /// Returns the node, instance and value learned or returned in `step`.
@@ -146,7 +149,7 @@ fn check_new_acceptance(
         return Observation::NotApplicable;
     }
     match state.promised.get(&(id, instance)).filter(|promised| **promised > ballot) {
-        Some(promised) => triggered(&[
+        Some(promised) => Observation::Violated(vec![
             ("node", id.to_string()),
             ("instance", instance.to_string()),
             ("ballot", ballot.to_string()),
@@ -186,7 +189,7 @@ fn value_learned(state: &mut Progress, world: World<'_>, step: Step<'_>) -> Obse
     }
     let is_overdue = |since_us: u64| step.at_us.saturating_sub(since_us) > state.timeout_us;
     if state.start_times.iter().any(|&(.., since_us)| is_overdue(since_us)) {
-        return Observation::Triggered(Evidence::new());
+        return Observation::Pending;
     }
     if state.start_times.len() < before { Observation::Held } else { Observation::NotApplicable }
 }
@@ -194,7 +197,7 @@ fn value_learned(state: &mut Progress, world: World<'_>, step: Step<'_>) -> Obse
 /// The observed preemptions, as instance, preempted proposer and preempting proposer.
 type Preemptions = PersistentSet<(u64, NodeId, NodeId)>;
 
-/// Triggers when two proposers have preempted each other in one instance.
+/// Detects when two proposers have preempted each other in one instance.
 fn duel(preemptions: &mut Preemptions, _: World<'_>, step: Step<'_>) -> Observation {
     let notes = step.notes();
     let mut new_preemptions = notes.filter_map(|note| match *note {
@@ -208,14 +211,14 @@ fn duel(preemptions: &mut Preemptions, _: World<'_>, step: Step<'_>) -> Observat
     if !preemptions.contains(&(instance, rival, id)) {
         return Observation::NotApplicable;
     }
-    triggered(&[
+    Observation::Witnessed(vec![
         ("first", id.min(rival).to_string()),
         ("second", id.max(rival).to_string()),
         ("instance", instance.to_string()),
     ])
 }
 
-/// Triggers when a proposer adopts another proposer's value.
+/// Detects when a proposer adopts another proposer's value.
 fn value_survives(_: &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     let notes = step.notes();
     let mut adopted = notes.filter_map(|note| match *note {
@@ -227,7 +230,7 @@ fn value_survives(_: &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     let (Some(id), Some((instance, vote))) = (step.node, adopted.next()) else {
         return Observation::NotApplicable;
     };
-    triggered(&[
+    Observation::Witnessed(vec![
         ("node", id.to_string()),
         ("value", vote.value.to_string()),
         ("other", vote.ballot.proposer.to_string()),

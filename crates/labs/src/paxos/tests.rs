@@ -204,7 +204,7 @@ fn validity_detects_unproposed_value() {
         if step.at_us > 20_000 {
             triggered += u32::from(matches!(
                 validity(&mut late, (&state.world).into(), step.into()),
-                Observation::Triggered(_)
+                Observation::Violated(_)
             ));
         }
     });

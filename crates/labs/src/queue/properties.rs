@@ -78,17 +78,17 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
     all
 }
 
-/// Combines observations, preferring triggered over held over not applicable.
+/// Combines observations, preferring a violation or witness over held over not applicable.
 fn most_severe(observations: impl Iterator<Item = Observation>) -> Observation {
     observations.fold(Observation::NotApplicable, |worst, observation| match (&worst, &observation) {
-        (Observation::Triggered(_), _) | (_, Observation::NotApplicable) => worst,
+        (Observation::Violated(_) | Observation::Witnessed(_), _) | (_, Observation::NotApplicable) => worst,
         _ => observation,
     })
 }
 
 fn committed_kept(required: &mut RequiredRecords, world: World<'_>, step: Step<'_>) -> Observation {
     match required.observe(world, step) {
-        (_, Some((partition, offset, leader))) => Observation::Triggered(vec![
+        (_, Some((partition, offset, leader))) => Observation::Violated(vec![
             ("partition", partition.to_string()),
             ("offset", offset.to_string()),
             ("leader", leader.to_string()),
@@ -115,7 +115,7 @@ fn in_order(monitor: &mut OrderMonitor, world: World<'_>, step: Step<'_>) -> Obs
         let (key, current) = ((partition, record.client, record.producer), (record.stamp, record.value));
         let is_new = monitor.seen.insert((partition, record.client, record.stamp));
         match monitor.last.get(&key).copied().filter(|last| is_new && last.0 > record.stamp) {
-            Some((_, value)) => Observation::Triggered(vec![
+            Some((_, value)) => Observation::Violated(vec![
                 ("first", strings::value_label(record.client, record.value)),
                 ("second", strings::value_label(record.client, value)),
                 ("partition", partition.to_string()),
@@ -134,7 +134,7 @@ fn no_duplicate(monitor: &mut OrderMonitor, world: World<'_>, step: Step<'_>) ->
         if monitor.seen.insert((partition, record.client, record.stamp)) {
             return Observation::Held;
         }
-        Observation::Triggered(vec![
+        Observation::Violated(vec![
             ("record", strings::value_label(record.client, record.value)),
             ("partition", partition.to_string()),
             ("offset", offset.to_string()),
@@ -157,7 +157,7 @@ fn no_gap(monitor: &mut GapMonitor, world: World<'_>, step: Step<'_>) -> Observa
         monitor.expected.remove(&key);
         monitor.seen.insert(key);
         match monitor.expected.range((partition, record.client, RecordId::default())..key).next() {
-            Some((_, missing)) => Observation::Triggered(vec![
+            Some((_, missing)) => Observation::Violated(vec![
                 ("record", strings::value_label(record.client, record.value)),
                 ("missing", strings::value_label(record.client, *missing)),
                 ("partition", partition.to_string()),
@@ -223,7 +223,7 @@ fn one_owner((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let mut others = members.iter().filter(|(other, _)| **other != from);
     match (others.find(|(_, other)| other.held.iter().any(claims)), message) {
         (Some((owner, _)), _) => {
-            Observation::Triggered(vec![("first", owner.to_string()), ("second", from.to_string())])
+            Observation::Violated(vec![("first", owner.to_string()), ("second", from.to_string())])
         }
         (None, Message::ConsumerGroupHeartbeat { .. } | Message::OffsetCommit { .. }) if is_accepted => {
             Observation::Held
@@ -250,7 +250,7 @@ fn none_skipped(monitor: &mut SkipMonitor, world: World<'_>, step: Step<'_>) -> 
         let between = replica.log.iter_from(next).take_while(|(at, _)| *at < offset);
         let mut skipped = between.filter(|(at, record)| record.is_data() && !replica.is_aborted(*at, record));
         match skipped.next() {
-            Some((_, record)) => Observation::Triggered(vec![
+            Some((_, record)) => Observation::Violated(vec![
                 ("record", strings::value_label(record.client, record.value)),
                 ("partition", partition.to_string()),
             ]),
@@ -266,7 +266,7 @@ fn processed_twice(
 ) -> Observation {
     most_severe(step.notes().map(|note| match *note {
         Note::Processed { partition, offset, client, value } if !done.insert((partition, offset)) => {
-            Observation::Triggered(vec![("record", strings::value_label(client, value))])
+            Observation::Witnessed(vec![("record", strings::value_label(client, value))])
         }
         _ => Observation::NotApplicable,
     }))
@@ -293,7 +293,7 @@ fn atomic(monitor: &mut AtomicityMonitor, world: World<'_>, step: Step<'_>) -> O
         match is_committed == was_committed {
             true if partition == other => Observation::NotApplicable,
             true => Observation::Held,
-            false => Observation::Triggered(vec![
+            false => Observation::Violated(vec![
                 ("client", record.client.to_string()),
                 ("read", read.to_string()),
                 ("aborted", aborted.to_string()),
@@ -319,7 +319,7 @@ fn no_hanging_transaction((): &mut (), world: World<'_>, step: Step<'_>) -> Obse
             let open = replica.producers.get(&transaction.producer).and_then(|producer| producer.open);
             match open.map(|offset| (offset, transaction.state)) {
                 None => Observation::NotApplicable,
-                Some((offset, TransactionState::Empty)) => Observation::Triggered(vec![
+                Some((offset, TransactionState::Empty)) => Observation::Violated(vec![
                     ("client", client.to_string()),
                     ("partition", partition.to_string()),
                     ("offset", offset.to_string()),
@@ -348,11 +348,11 @@ fn aborted_unread(
         if replica.is_aborted(offset, record) {
             let record = strings::value_label(record.client, record.value);
             observation =
-                Observation::Triggered(vec![("record", record), ("partition", partition.to_string())]);
+                Observation::Violated(vec![("record", record), ("partition", partition.to_string())]);
             return false;
         }
         let is_decided = replica.last_stable_offset() > offset;
-        if is_decided && !matches!(observation, Observation::Triggered(_)) {
+        if is_decided && !matches!(observation, Observation::Violated(_)) {
             observation = Observation::Held;
         }
         !is_decided
@@ -360,11 +360,11 @@ fn aborted_unread(
     observation
 }
 
-/// Triggers when a partition's ISR shrinks to the leader alone.
+/// Detects when a partition's ISR shrinks to the leader alone.
 fn one_in_sync((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     most_severe(step.notes().map(|note| match note {
         Note::IsrChanged { partition, isr, has_shrunk: true } if isr.len() == 1 => {
-            Observation::Triggered(vec![("partition", partition.to_string()), ("leader", isr[0].to_string())])
+            Observation::Witnessed(vec![("partition", partition.to_string()), ("leader", isr[0].to_string())])
         }
         _ => Observation::NotApplicable,
     }))

@@ -6,7 +6,7 @@ use faultscope_framework::lab::linearizability;
 use faultscope_framework::lab::linearizability::{HistoryAdapter, KeyOperation, KeyResult};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::quorum::{Command, Note, Quorum, Records, Reply, dominates, items, merge};
-use faultscope_sim::{Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{Hints, Store, format_items, format_value, replicas, storage};
 use super::strings::setting;
@@ -80,10 +80,6 @@ fn issued_command(step: Step<'_>) -> Option<Command> {
     step.command().copied()
 }
 
-fn finding(facts: &[(&'static str, &dyn ToString)]) -> Observation {
-    Observation::Triggered(facts.iter().map(|(name, fact)| (*name, fact.to_string())).collect::<Evidence>())
-}
-
 /// The write history needed to detect stale reads.
 #[derive(Clone, Default, Hash)]
 struct WriteHistory {
@@ -130,7 +126,7 @@ fn reads_are_fresh(monitor: &mut WriteHistory, _: World<'_>, step: Step<'_>) -> 
             };
             let value = format_value(records);
             if is_stale {
-                finding(&[("node", &node), ("key", key), ("value", &value)])
+                Observation::violated(&[("node", &node), ("key", key), ("value", &value)])
             } else {
                 Observation::Held
             }
@@ -182,7 +178,7 @@ fn no_update_lost(monitor: &mut LiveItems, world: World<'_>, step: Step<'_>) -> 
         })
     };
     match monitor.items.iter().find(|item| !is_stored(item)).copied() {
-        Some((key, item)) => finding(&[("key", &key), ("value", &item)]),
+        Some((key, item)) => Observation::violated(&[("key", &key), ("value", &item)]),
         None if stored.is_some() => Observation::Held,
         None => Observation::NotApplicable,
     }
@@ -224,18 +220,18 @@ fn converges(monitor: &mut Divergence, world: World<'_>, step: Step<'_>) -> Obse
     };
     let is_late = |since_us: &u64| step.at_us.saturating_sub(*since_us) > monitor.timeout_us;
     match monitor.since_us.values().any(is_late) || !monitor.since_us.is_empty() && is_idle() {
-        true => Observation::Triggered(Evidence::new()),
+        true => Observation::Pending,
         false if has_converged => Observation::Held,
         false => Observation::NotApplicable,
     }
 }
 
-/// Triggers when a read returns concurrent versions.
+/// Detects when a read returns concurrent versions.
 fn siblings_read((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     match successful_reply(step) {
         Some((Reply::Value { key, records }, node)) if records.len() > 1 => {
             let values: Vec<String> = records.iter().map(|record| format_items(&record.items)).collect();
-            finding(&[("node", &node), ("key", key), ("values", &values.join(" | "))])
+            Observation::witnessed(&[("node", &node), ("key", key), ("values", &values.join(" | "))])
         }
         _ => Observation::NotApplicable,
     }
@@ -248,7 +244,7 @@ struct ReadHistory {
     reads: VecMap<u64, Records>,
 }
 
-/// Triggers when a read returns an older version than a read that completed before it began.
+/// Detects when a read returns an older version than a read that completed before it began.
 fn read_inversion(monitor: &mut ReadHistory, _: World<'_>, step: Step<'_>) -> Observation {
     if let (Some(Command::Read { key }), Some(op)) = (issued_command(step), step.op) {
         monitor.reads.insert(op, monitor.newest.get(&key).cloned().unwrap_or_default());
@@ -261,7 +257,7 @@ fn read_inversion(monitor: &mut ReadHistory, _: World<'_>, step: Step<'_>) -> Ob
     if dominates(records, &before) {
         return Observation::NotApplicable;
     }
-    finding(&[
+    Observation::witnessed(&[
         ("node", &node),
         ("key", key),
         ("value", &format_value(records)),

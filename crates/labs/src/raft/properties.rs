@@ -9,7 +9,7 @@ use faultscope_core::collections::PersistentMap;
 use faultscope_framework::lab::linearizability;
 use faultscope_framework::lab::linearizability::{HistoryAdapter, KeyOperation, KeyResult};
 use faultscope_protocol::raft::{Command, Config, Log, Op, Raft, Reply, Role, Server, Value, key_name};
-use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, TypedMonitor, stable_hash};
+use faultscope_sim::{Observation, Property, PropertyKind, Status, TypedMonitor, stable_hash};
 use rpds::VectorSync;
 use serde_json::{Value as Json, json};
 
@@ -153,10 +153,6 @@ fn step_server<'a>(world: World<'a>, step: Step<'_>) -> Option<(NodeId, &'a Serv
     Some((id, world.node(id)?.machine()?.as_server()?))
 }
 
-fn triggered(evidence: &[(&'static str, String)]) -> Observation {
-    Observation::Triggered(evidence.to_vec())
-}
-
 /// The leader of each term.
 #[derive(Clone, Default, Hash)]
 struct Leaders {
@@ -175,7 +171,7 @@ fn election_safety(leaders: &mut Leaders, world: World<'_>, step: Step<'_>) -> O
         return Observation::NotApplicable;
     };
     match leaders.by_term.get(&server.current_term) {
-        Some(&other) if other != id => triggered(&[
+        Some(&other) if other != id => Observation::Violated(vec![
             ("first", other.to_string()),
             ("second", id.to_string()),
             ("term", server.current_term.to_string()),
@@ -200,7 +196,7 @@ fn one_vote_per_term(votes: &mut Votes, world: World<'_>, step: Step<'_>) -> Obs
     let recorded = votes.get_or_default(id);
     match (*recorded, server.voted_for) {
         ((term, Some(first)), Some(second)) if term == server.current_term && first != second => {
-            triggered(&[
+            Observation::Violated(vec![
                 ("node", id.to_string()),
                 ("first", first.to_string()),
                 ("second", second.to_string()),
@@ -219,7 +215,7 @@ fn term_monotone(terms: &mut ByServer<u64>, world: World<'_>, step: Step<'_>) ->
     let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
     let recorded = terms.get_or_default(id);
     if server.current_term < *recorded {
-        return triggered(&[
+        return Observation::Violated(vec![
             ("node", id.to_string()),
             ("before", recorded.to_string()),
             ("after", server.current_term.to_string()),
@@ -243,7 +239,10 @@ fn leader_append_only(leader_logs: &mut LeaderLogs, world: World<'_>, step: Step
     let (term, previous) = leader_logs.get_or_default(id);
     let is_new = *term != server.current_term;
     if !is_new && !is_prefix(previous, &server.log) {
-        return triggered(&[("node", id.to_string()), ("term", server.current_term.to_string())]);
+        return Observation::Violated(vec![
+            ("node", id.to_string()),
+            ("term", server.current_term.to_string()),
+        ]);
     }
     if is_new || previous.last_index() != server.log.last_index() {
         (*term, *previous) = (server.current_term, server.log.clone());
@@ -293,7 +292,7 @@ fn log_matching(state: &mut LogMatchingState, world: World<'_>, step: Step<'_>) 
         let key = (index, entry.term);
         match state.entries.get(&key) {
             Some((known_before, known_op)) if *known_before != term_before || *known_op != entry.op => {
-                return triggered(&[
+                return Observation::Violated(vec![
                     ("node", id.to_string()),
                     ("index", index.to_string()),
                     ("term", entry.term.to_string()),
@@ -340,7 +339,7 @@ fn missing_entry(state: &CommittedEntries, id: NodeId, server: &Server) -> Optio
         index >= server.log.snapshot_index() && server.log.term_at(index) != Some(term)
     };
     let (offset, _) = earlier.find(|&(offset, &(term, _))| is_missing(offset as u64 + 1, term))?;
-    Some(triggered(&[
+    Some(Observation::Violated(vec![
         ("node", id.to_string()),
         ("term", server.current_term.to_string()),
         ("index", (offset + 1).to_string()),
@@ -370,7 +369,7 @@ fn state_machine_safety(state: &mut AppliedEntries, world: World<'_>, step: Step
             (None, _) => false,
         };
         if conflicts {
-            return triggered(&[("node", id.to_string()), ("index", index.to_string())]);
+            return Observation::Violated(vec![("node", id.to_string()), ("index", index.to_string())]);
         }
         if let (None, Some(entry)) = (recorded, server.log.get(index)) {
             state.entries.push_back_mut((entry.term, entry.op));
@@ -418,7 +417,7 @@ fn leader_elected(state: &mut LeaderLiveness, world: World<'_>, step: Step<'_>) 
     if step.at_us - since_us < world.node(id).map_or(0, handover_grace_us) {
         return Observation::NotApplicable;
     }
-    Observation::Triggered(Evidence::new())
+    Observation::Pending
 }
 
 /// Returns the tolerated leaderless time: ten election timeouts if clients can remove the leader, otherwise
@@ -449,7 +448,7 @@ fn has_established_leader(world: World<'_>) -> bool {
     })
 }
 
-/// Triggers when a term has at least two candidates and no server can still win a majority. Live servers that
+/// Detects when a term has at least two candidates and no server can still win a majority. Live servers that
 /// have not voted count as potential votes; crashed ones do not.
 fn split_vote(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     // The election is over if the server knows a leader.
@@ -472,7 +471,11 @@ fn split_vote(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if world.servers().any(|node| may_win(node.id)) {
         return Observation::NotApplicable;
     }
-    triggered(&[("first", first.to_string()), ("second", second.to_string()), ("term", term.to_string())])
+    Observation::Witnessed(vec![
+        ("first", first.to_string()),
+        ("second", second.to_string()),
+        ("term", term.to_string()),
+    ])
 }
 
 /// Returns whether `voter` has voted for `candidate` in `term`, or still can.
@@ -491,7 +494,7 @@ fn may_vote_for(voter: Node<'_>, candidate: NodeId, term: u64) -> bool {
 /// Whether each server was leader when last observed.
 type LeaderFlags = ByServer<bool>;
 
-/// Triggers when two servers consider themselves leader at once. This is safe and expected if their terms
+/// Detects when two servers consider themselves leader at once. This is safe and expected if their terms
 /// differ.
 fn concurrent_leaders(flags: &mut LeaderFlags, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node.filter(|id| !id.is_client()) else { return Observation::NotApplicable };
@@ -502,7 +505,7 @@ fn concurrent_leaders(flags: &mut LeaderFlags, world: World<'_>, step: Step<'_>)
         return Observation::NotApplicable;
     }
     other_leader(world, id).map_or(Observation::NotApplicable, |other| {
-        triggered(&[("first", other.to_string()), ("second", id.to_string())])
+        Observation::Witnessed(vec![("first", other.to_string()), ("second", id.to_string())])
     })
 }
 

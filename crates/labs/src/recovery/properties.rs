@@ -6,7 +6,7 @@ use faultscope_core::collections::VecMap;
 use faultscope_protocol::recovery::{
     Account, BranchStorage, CheckpointMethod, Message, OPENING_BALANCE, Reply,
 };
-use faultscope_sim::{Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{branch, recoverable_account};
 use super::{Node, Step, World};
@@ -30,12 +30,6 @@ pub(super) fn all() -> Vec<Property> {
             TypedMonitor::boxed(VecMap::new(), cascading_rollback),
         ),
     ]
-}
-
-fn triggered(evidence: &[(&'static str, &dyn ToString)]) -> Observation {
-    Observation::Triggered(
-        evidence.iter().map(|(name, value)| (*name, value.to_string())).collect::<Evidence>(),
-    )
 }
 
 /// A global checkpoint: one account per branch, and the amount in flight between them.
@@ -100,7 +94,7 @@ fn cut_consistent(line: &mut u32, world: World<'_>, step: Step<'_>) -> Observati
     let Some(cut) = completed_cut(line, world, step) else { return Observation::NotApplicable };
     match channel_totals(&cut.accounts).find(|(_, _, sent, received)| received > sent) {
         Some((from, to, sent, received)) => {
-            triggered(&[("from", &from), ("to", &to), ("amount", &(received - sent))])
+            Observation::violated(&[("from", &from), ("to", &to), ("amount", &(received - sent))])
         }
         None => Observation::Held,
     }
@@ -115,7 +109,7 @@ fn money_conserved(line: &mut u32, world: World<'_>, step: Step<'_>) -> Observat
     if sum == initial_total {
         Observation::Held
     } else {
-        triggered(&[("sum", &sum), ("all", &initial_total)])
+        Observation::violated(&[("sum", &sum), ("all", &initial_total)])
     }
 }
 
@@ -130,7 +124,11 @@ fn no_orphan((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
             receiver.saved.peer_incarnations.get(&other.id).copied().unwrap_or(0) == sender.saved.incarnation;
         let (sent, received) = (sender.account.link(id).sent, receiver.account.link(other.id).received);
         if knows_incarnation && received > sent {
-            return triggered(&[("node", &id), ("from", &other.id), ("amount", &(received - sent))]);
+            return Observation::violated(&[
+                ("node", &id),
+                ("from", &other.id),
+                ("amount", &(received - sent)),
+            ]);
         }
     }
     let message = step.message_body();
@@ -148,7 +146,11 @@ fn permanent_kept(lines: &mut VecMap<NodeId, u32>, world: World<'_>, step: Step<
     };
     let known = lines.entry(node.id).or_default();
     if let Some(branch) = branch(node).filter(|branch| branch.saved.recovery_line < *known) {
-        return triggered(&[("node", &node.id), ("from", known), ("to", &branch.saved.recovery_line)]);
+        return Observation::violated(&[
+            ("node", &node.id),
+            ("from", known),
+            ("to", &branch.saved.recovery_line),
+        ]);
     }
     match durable_storage(node).map(|saved| saved.recovery_line) {
         Some(line) if line > *known => {
@@ -181,21 +183,21 @@ fn answers_kept(
             && branch.account.served.get(&client).is_none_or(|served| served.number < number)
     };
     match answered.iter().find(has_forgotten) {
-        Some((&(node, client), _)) => triggered(&[("node", &node), ("client", &client)]),
+        Some((&(node, client), _)) => Observation::violated(&[("node", &node), ("client", &client)]),
         None if reply.is_some() => Observation::Held,
         None => Observation::NotApplicable,
     }
 }
 
-/// Triggers when a cut contains money in flight.
+/// Detects when a cut contains money in flight.
 fn money_in_flight(line: &mut u32, world: World<'_>, step: Step<'_>) -> Observation {
     match completed_cut(line, world, step) {
-        Some(cut) if cut.in_flight > 0 => triggered(&[("amount", &cut.in_flight)]),
+        Some(cut) if cut.in_flight > 0 => Observation::witnessed(&[("amount", &cut.in_flight)]),
         _ => Observation::NotApplicable,
     }
 }
 
-/// Triggers when a branch rolls back without having crashed.
+/// Detects when a branch rolls back without having crashed.
 fn cascading_rollback(
     incarnations: &mut VecMap<NodeId, u32>,
     world: World<'_>,
@@ -207,7 +209,7 @@ fn cascading_rollback(
     };
     let known = incarnations.insert(node.id, incarnation).unwrap_or(0);
     if incarnation > known && step.kind == StepKind::Deliver {
-        triggered(&[("node", &node.id)])
+        Observation::witnessed(&[("node", &node.id)])
     } else {
         Observation::NotApplicable
     }

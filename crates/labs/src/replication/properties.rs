@@ -5,7 +5,7 @@ use faultscope_core::collections::{PersistentSet, VecMap, VecSet};
 use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories, KeyOperation, KeyResult};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::replication::{Log, Message, Record, Reply, SERVER, Server, Write};
-use faultscope_sim::{Evidence, Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::state::{self, as_server, record_label};
 use super::strings::setting;
@@ -32,10 +32,6 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         Property::new("stale-read", PropertyKind::Sometimes, TypedMonitor::boxed(VecMap::new(), stale_read)),
         Property::new("two-primaries", PropertyKind::Sometimes, TypedMonitor::boxed((), two_primaries)),
     ]
-}
-
-fn finding(facts: &[(&'static str, &dyn ToString)]) -> Observation {
-    Observation::Triggered(facts.iter().map(|(name, fact)| (*name, fact.to_string())).collect())
 }
 
 /// Returns the data server that took this step, with its node.
@@ -73,7 +69,7 @@ fn acknowledged_survive(monitor: &mut DurabilityMonitor, world: World<'_>, step:
         return if has_write {
             Observation::Held
         } else {
-            finding(&[("write", &write), ("primary", &primary.id)])
+            Observation::violated(&[("write", &write), ("primary", &primary.id)])
         };
     }
     let Some((node, server)) = stepped_server(world, step).filter(|(_, server)| server.leading.is_some())
@@ -93,7 +89,7 @@ fn acknowledged_survive(monitor: &mut DurabilityMonitor, world: World<'_>, step:
     }
     let held: VecSet<Write> = server.log.iter().filter_map(|(_, record)| record.write).collect();
     match monitor.acknowledged.iter().find(|write| !held.contains(write)) {
-        Some(write) => finding(&[("write", write), ("primary", &node.id)]),
+        Some(write) => Observation::violated(&[("write", write), ("primary", &node.id)]),
         None => Observation::NotApplicable,
     }
 }
@@ -117,7 +113,7 @@ fn log_prefix(checked: &mut CheckedPrefixes, world: World<'_>, step: Step<'_>) -
     checked.insert(node.id, (server.epoch, primary.id, server.written));
     let differs = |lsn: &u64| server.log.get(*lsn) != theirs.log.get(*lsn);
     match (from + 1..=server.written).find(differs) {
-        Some(lsn) => finding(&[
+        Some(lsn) => Observation::violated(&[
             ("lsn", &lsn),
             ("standby", &node.id),
             ("ours", &label_at(&server.log, lsn)),
@@ -146,7 +142,7 @@ fn one_writer(writers: &mut VecMap<u32, NodeId>, world: World<'_>, step: Step<'_
     }
     match *writers.entry(server.epoch).or_insert(node.id) {
         first if first == node.id => Observation::Held,
-        first => finding(&[("epoch", &server.epoch), ("first", &first), ("second", &node.id)]),
+        first => Observation::violated(&[("epoch", &server.epoch), ("first", &first), ("second", &node.id)]),
     }
 }
 
@@ -196,7 +192,7 @@ fn primary_reads(monitor: &mut ReadMonitor, world: World<'_>, step: Step<'_>) ->
     monitor.rows.call(op, client, client.to_string(), operation);
     match monitor.rows.complete(op, step.at_us, &CallOutcome::Completed(result)) {
         Observation::Held if operation != KeyOperation::Read => Observation::NotApplicable,
-        Observation::Triggered(_) => finding(&[("client", &client)]),
+        Observation::Violated(_) => Observation::violated(&[("client", &client)]),
         observation => observation,
     }
 }
@@ -229,26 +225,26 @@ fn caught_up(monitor: &mut LagMonitor, world: World<'_>, step: Step<'_>) -> Obse
                 observation = Observation::Held;
             }
         } else if step.at_us.saturating_sub(since_us) > monitor.timeout_us {
-            observation = Observation::Triggered(Evidence::new());
+            observation = Observation::Pending;
         }
     }
     observation
 }
 
-/// Triggers when a client's read misses its own acknowledged write.
+/// Detects when a client's read misses its own acknowledged write.
 fn stale_read(last: &mut VecMap<NodeId, Write>, _: World<'_>, step: Step<'_>) -> Observation {
     let Some((client, reply)) = client_reply(step) else { return Observation::NotApplicable };
     match (reply, last.get(&client).copied()) {
         (Reply::Written { write }, _) => drop(last.insert(client, write)),
         (Reply::Found { at, write: found }, Some(write)) if found < Some(write) => {
-            return finding(&[("client", &client), ("write", &write), ("server", &at)]);
+            return Observation::witnessed(&[("client", &client), ("write", &write), ("server", &at)]);
         }
         _ => {}
     }
     Observation::NotApplicable
 }
 
-/// Triggers when two servers both act as primary.
+/// Detects when two servers both act as primary.
 fn two_primaries((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if stepped_server(world, step).is_none_or(|(_, server)| server.leading.is_none()) {
         return Observation::NotApplicable;
@@ -256,7 +252,7 @@ fn two_primaries((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let is_leading = |node: &Node<'_>| as_server(*node).is_some_and(|server| server.leading.is_some());
     let mut leading = world.servers().filter(is_leading).map(|node| node.id);
     match (leading.next(), leading.next()) {
-        (Some(first), Some(second)) => finding(&[("first", &first), ("second", &second)]),
+        (Some(first), Some(second)) => Observation::witnessed(&[("first", &first), ("second", &second)]),
         _ => Observation::NotApplicable,
     }
 }

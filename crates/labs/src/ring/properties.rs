@@ -84,7 +84,7 @@ fn one_owner(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Obser
         |key: u32| owner(key).and_then(|node| disks.get(&node)).is_some_and(|items| items.contains_key(&key));
     let mut missing = (0..params.key_count()).filter(|&key| !has_key(key));
     let Some(key) = missing.next() else { return Observation::Held };
-    Observation::Triggered(vec![
+    Observation::Violated(vec![
         ("view", view.version().to_string()),
         ("key", key.to_string()),
         ("owner", owner(key).map_or_else(|| "—".to_owned(), |node| node.to_string())),
@@ -104,7 +104,7 @@ fn minimal_movement(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -
     let moved = before.owners_changed(after);
     match moved.iter().find(|moved| new.contains(&moved.from) && old.contains(&moved.to)) {
         None => Observation::Held,
-        Some(wrong) => Observation::Triggered(vec![
+        Some(wrong) => Observation::Violated(vec![
             ("key", wrong.key.to_string()),
             ("from", wrong.from.to_string()),
             ("to", wrong.to.to_string()),
@@ -126,7 +126,7 @@ fn distinct_replicas(latest: &mut LatestView, world: World<'_>, step: Step<'_>) 
         let nodes: VecSet<NodeId> = view.replicas(key).into_iter().collect();
         if nodes.len() < expected {
             let names: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
-            return Observation::Triggered(vec![
+            return Observation::Violated(vec![
                 ("key", key.to_string()),
                 ("found", nodes.len().to_string()),
                 ("wanted", expected.to_string()),
@@ -187,7 +187,7 @@ fn check_read(
     if found.is_some_and(|found| found >= expected) {
         return Observation::Held;
     }
-    Observation::Triggered(vec![
+    Observation::Violated(vec![
         ("client", client.to_string()),
         ("key", key.to_string()),
         ("found", found.map_or_else(|| "∅".to_owned(), format_version)),
@@ -215,8 +215,8 @@ struct PlacementMonitor {
 fn fully_placed(monitor: &mut PlacementMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     if monitor.latest.update(world, step).is_some() {
         monitor.scanned_copies = None;
-        if let (true, Some(view)) = (std::mem::take(&mut monitor.is_met), &monitor.latest.view) {
-            return Observation::Triggered(vec![("view", view.version().to_string())]);
+        if std::mem::take(&mut monitor.is_met) && monitor.latest.view.is_some() {
+            return Observation::Pending;
         }
     }
     if monitor.is_met {
@@ -268,7 +268,7 @@ fn within_bound(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Ob
     if (count - 1) * nodes * 100 < total * percent {
         return Observation::Held;
     }
-    Observation::Triggered(vec![
+    Observation::Violated(vec![
         ("node", node.to_string()),
         ("keys", count.to_string()),
         ("ideal", (total / nodes).to_string()),
@@ -285,7 +285,7 @@ fn overloaded(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Obse
     if count * nodes * 5 < total * 6 {
         return Observation::Held;
     }
-    Observation::Triggered(vec![
+    Observation::Witnessed(vec![
         ("node", node.to_string()),
         ("keys", count.to_string()),
         ("ideal", (total / nodes).to_string()),

@@ -49,7 +49,7 @@ fn money_conserved((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
     }
     let money = Money::from_world(world);
     if money.sum() != money.initial {
-        return Observation::Triggered(vec![
+        return Observation::Violated(vec![
             ("sum", money.sum().to_string()),
             ("whole", money.initial.to_string()),
         ]);
@@ -69,7 +69,7 @@ fn all_or_nothing((): &mut (), world: World<'_>, step: Step<'_>) -> Observation 
         return Observation::Held;
     }
     let evidence = [("order", order.to_string()), ("done", done.to_string()), ("all", total.to_string())];
-    Observation::Triggered(evidence.into())
+    Observation::Violated(evidence.into())
 }
 
 /// Checks that no reservation outlives its order.
@@ -83,7 +83,7 @@ fn no_leaked_reservation((): &mut (), world: World<'_>, step: Step<'_>) -> Obser
             let amount = node.params().map_or(0, |params: &Params| params.amount(order, node.id).abs());
             let evidence =
                 [("order", order.to_string()), ("node", node.id.to_string()), ("amount", amount.to_string())];
-            return Observation::Triggered(evidence.into());
+            return Observation::Violated(evidence.into());
         }
         if !service.holds.is_empty() {
             signal = Observation::Held;
@@ -111,7 +111,7 @@ fn order_ends(monitor: &mut OpenOrders, world: World<'_>, step: Step<'_>) -> Obs
     }
     let overdue = monitor.open.iter().find(|(_, since_us)| step.at_us > since_us + monitor.timeout_us);
     match overdue {
-        Some((order, _)) => Observation::Triggered(vec![("order", order.to_string())]),
+        Some(_) => Observation::Pending,
         None if has_ended => Observation::Held,
         None => Observation::NotApplicable,
     }
@@ -126,7 +126,7 @@ fn dirty_read(observed: &mut Vec<(NodeId, Order)>, world: World<'_>, step: Step<
     };
     let is_undone = |order| service.state(order) == Some(State::Undone);
     if let Some((_, order)) = observed.iter().find(|&&(node, order)| node == id && is_undone(order)) {
-        return Observation::Triggered(vec![("node", id.to_string()), ("order", order.to_string())]);
+        return Observation::Witnessed(vec![("node", id.to_string()), ("order", order.to_string())]);
     }
     observed.retain(|&(_, order)| state::is_open(world, order));
     let is_read = matches!(step.reply(), Some(Reply::Balance(_)));
@@ -149,7 +149,7 @@ fn soft_state((): &mut (), world: World<'_>, _: Step<'_>) -> Observation {
             .is_some_and(|&(number, is_done)| is_done && number == order.number)
     };
     match orders.open.keys().find(is_acknowledged) {
-        Some(order) => Observation::Triggered(vec![("order", order.to_string())]),
+        Some(order) => Observation::Witnessed(vec![("order", order.to_string())]),
         None => Observation::NotApplicable,
     }
 }

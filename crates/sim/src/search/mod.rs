@@ -68,7 +68,7 @@ use crate::run::Run;
 /// let monitor = FnMonitor::boxed((), |_state, world, _step| {
 ///     let mut servers = world.servers().filter_map(|node| node.machine::<Server>());
 ///     if servers.any(|server| server.received > 0) {
-///         Observation::Triggered(Vec::new())
+///         Observation::Witnessed(Vec::new())
 ///     } else {
 ///         Observation::NotApplicable
 ///     }

@@ -39,7 +39,7 @@ fn first_input_is(kind: StepKind, just_resumed: &mut bool, step: &Step) -> Obser
     }
     let is_first = std::mem::replace(just_resumed, step.kind == StepKind::Resume);
     if is_first && step.kind == kind {
-        Observation::Triggered(Vec::new())
+        Observation::Witnessed(Vec::new())
     } else {
         Observation::NotApplicable
     }

@@ -17,8 +17,8 @@ const N3: NodeId = NodeId::server(3);
 
 type ObserveFn = fn(&mut bool, &World, &Step) -> Observation;
 
-fn trigger_if(seen: bool) -> Observation {
-    if seen { Observation::Triggered(Vec::new()) } else { Observation::NotApplicable }
+fn witness_if(seen: bool) -> Observation {
+    if seen { Observation::Witnessed(Vec::new()) } else { Observation::NotApplicable }
 }
 
 /// Returns a toy run with one reachability property.
@@ -70,7 +70,7 @@ fn explores_every_machine_choice() {
             .as_ref()
             .and_then(|body| body.get::<ToyMessage>())
             .is_some_and(|message| matches!(message, ToyMessage::Ask { .. }));
-        trigger_if(is_request && step.kind == StepKind::Deliver && step.node == Some(N3))
+        witness_if(is_request && step.kind == StepKind::Deliver && step.node == Some(N3))
     };
     let (depth, run) = expect_example(&run_search(&run_with_target(requests_n3, &[]), 0, small_bounds()));
     assert_eq!(depth, 2);
@@ -81,13 +81,13 @@ fn explores_every_machine_choice() {
 fn crash_loses_writes_only_in_pending_disk_model() {
     let remembers: ObserveFn = |_, world, step| {
         let count = world.node(N1).and_then(|node| node.machine::<Toy>()).map_or(0, |toy| toy.count);
-        trigger_if(step.kind == StepKind::Restart && step.node == Some(N1) && count == 1)
+        witness_if(step.kind == StepKind::Restart && step.node == Some(N1) && count == 1)
     };
     let forgets: ObserveFn = |has_fired, world, step| {
         // Every heartbeat issues a write.
         let is_blank = world.node(N1).is_some_and(|node| node.durable::<u64>().is_none());
         *has_fired |= step.kind == StepKind::Timer && step.node == Some(N1);
-        trigger_if(step.kind == StepKind::Crash && step.node == Some(N1) && is_blank && *has_fired)
+        witness_if(step.kind == StepKind::Crash && step.node == Some(N1) && is_blank && *has_fired)
     };
     let with = |disks| Bounds { crashes: Some(1), commands: Some(0), disks, ..small_bounds() };
     let (depth, run) =
@@ -103,10 +103,10 @@ fn crash_loses_writes_only_in_pending_disk_model() {
 
 #[test]
 fn faults_require_a_budget() {
-    let loses: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Lost);
-    let pauses: ObserveFn = |_, world, _| trigger_if(world.nodes().any(|node| node.status == Status::Paused));
+    let loses: ObserveFn = |_, _, step| witness_if(step.kind == StepKind::Lost);
+    let pauses: ObserveFn = |_, world, _| witness_if(world.nodes().any(|node| node.status == Status::Paused));
     let duplicates_message: ObserveFn = |_, world, step| {
-        trigger_if(
+        witness_if(
             matches!(step.action, Some(Action::Duplicate(_))) && world.messages_in_flight().count() > 1,
         )
     };
@@ -124,7 +124,7 @@ fn faults_require_a_budget() {
 fn starts_from_any_step_and_respects_partitions() {
     let n3_receives_from_n1: ObserveFn = |_, world, step| {
         let is_from = step.kind == StepKind::Deliver && step.from == Some(N1) && step.node == Some(N3);
-        trigger_if(is_from && !world.partitions().is_empty())
+        witness_if(is_from && !world.partitions().is_empty())
     };
     let actions = [(10_000, "oneway.n1.n3"), (90_000, "heal")];
     let mut run = run_with_target(n3_receives_from_n1, &actions);
@@ -136,7 +136,7 @@ fn starts_from_any_step_and_respects_partitions() {
     // Before the partition the message can arrive, but the search never creates a partition itself.
     assert!(is_unreachable(&run_search(&run, partition_step - 1, small_bounds())));
     let received: ObserveFn = |_, _, step| {
-        trigger_if(step.kind == StepKind::Deliver && step.from == Some(N1) && step.node == Some(N3))
+        witness_if(step.kind == StepKind::Deliver && step.from == Some(N1) && step.node == Some(N3))
     };
     let mut run = run_with_target(received, &[(10_000, "oneway.n1.n3"), (15_000, "heal")]);
     run.play_until(16_000, u64::MAX);
@@ -201,7 +201,7 @@ fn clock_read_makes_search_incomplete() {
 #[test]
 fn skips_liveness_and_reports_earlier_triggers() {
     let met: ObserveFn = |_, _, _| Observation::Held;
-    let booted: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Boot);
+    let booted: ObserveFn = |_, _, step| witness_if(step.kind == StepKind::Boot);
     let properties = vec![
         Property::new("met", PropertyKind::Eventually, FnMonitor::boxed(false, met)),
         Property::new("booted", PropertyKind::Sometimes, FnMonitor::boxed(false, booted)),
@@ -216,7 +216,7 @@ fn skips_liveness_and_reports_earlier_triggers() {
 
 #[test]
 fn counterexample_ends_at_triggering_step() {
-    let replies: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Reply);
+    let replies: ObserveFn = |_, _, step| witness_if(step.kind == StepKind::Reply);
     let run = run_with_target(replies, &[]);
     let (_, found) = expect_example(&run_search(&run, 0, small_bounds()));
     let mut replay = Run::new(run.config().clone(), found.actions.clone());
@@ -230,7 +230,7 @@ fn counterexample_ends_at_triggering_step() {
 /// A search can start partway through an earlier counterexample.
 #[test]
 fn starts_from_manual_run() {
-    let replies: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Reply);
+    let replies: ObserveFn = |_, _, step| witness_if(step.kind == StepKind::Reply);
     let run = run_with_target(replies, &[]);
     let (depth, first) = expect_example(&run_search(&run, 0, small_bounds()));
     let mut again = Run::new(run.config().clone(), first.actions[..first.actions.len() - 1].to_vec());
@@ -243,10 +243,10 @@ fn starts_from_manual_run() {
 /// If spacing the actions out would hide the result, they are all replayed at one instant.
 #[test]
 fn time_dependent_example_replays_at_one_instant() {
-    let early: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Reply && step.at_us < 1_000);
+    let early: ObserveFn = |_, _, step| witness_if(step.kind == StepKind::Reply && step.at_us < 1_000);
     let (_, run) = expect_example(&run_search(&run_with_target(early, &[]), 0, small_bounds()));
     assert!(run.actions.iter().all(|scheduled| scheduled.time.at_us == 0));
-    let late: ObserveFn = |_, _, step| trigger_if(step.kind == StepKind::Reply);
+    let late: ObserveFn = |_, _, step| witness_if(step.kind == StepKind::Reply);
     let (_, run) = expect_example(&run_search(&run_with_target(late, &[]), 0, small_bounds()));
     assert!(run.actions.last().is_some_and(|scheduled| scheduled.time.at_us > 2_000));
 }

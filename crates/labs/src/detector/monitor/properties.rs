@@ -81,7 +81,7 @@ fn on_call_knows(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>)
         return Observation::Held;
     }
     let ms = (world.now_us() - dead.since_us) / 1_000;
-    Observation::Triggered(vec![("service", dead.id.to_string()), ("ms", ms.to_string())])
+    Observation::Violated(vec![("service", dead.id.to_string()), ("ms", ms.to_string())])
 }
 
 /// Returns the services that are down or slower than their callers' timeout.
@@ -107,13 +107,13 @@ fn root_cause(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>) ->
             if *service == culprit {
                 return Observation::Held;
             }
-            Observation::Triggered(vec![("culprit", culprit.to_string()), ("service", service.to_string())])
+            Observation::Violated(vec![("culprit", culprit.to_string()), ("service", service.to_string())])
         }
         _ => Observation::NotApplicable,
     }
 }
 
-/// Triggers when a page resolves the alert for a service that is still down.
+/// Detects when a page resolves the alert for a service that is still down.
 fn false_all_clear((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let paged = step.sent().find_map(|sent| match sent.body {
         Message::Page { firing, is_watched: true, .. } => Some(firing),
@@ -124,7 +124,7 @@ fn false_all_clear((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
     let mut resolved =
         on_call.firing.iter().filter(|alert| alert.0 == AlertKind::Down && !paged.contains(alert));
     resolved.find(|(_, id)| is_dead(*id)).map_or(Observation::NotApplicable, |(_, id)| {
-        Observation::Triggered(vec![("service", id.to_string())])
+        Observation::Witnessed(vec![("service", id.to_string())])
     })
 }
 
@@ -136,7 +136,7 @@ fn all_alert_kinds(kinds: &mut Vec<AlertKind>, _: World<'_>, step: Step<'_>) -> 
         {
             kinds.push(cause);
             if kinds.len() == 3 {
-                return Observation::Triggered(Vec::new());
+                return Observation::Witnessed(Vec::new());
             }
         }
     }

@@ -71,7 +71,7 @@ fn key_result(reply: &Reply) -> Option<KeyResult> {
 fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(choice) = ledger.observe(world, step) else { return Observation::NotApplicable };
     match choice.previous.filter(|&previous| previous != choice.vote.entry) {
-        Some(previous) => Observation::Triggered(vec![
+        Some(previous) => Observation::Violated(vec![
             ("instance", choice.instance.to_string()),
             ("first", format_entry(&previous)),
             ("second", format_entry(&choice.vote.entry)),
@@ -99,7 +99,7 @@ fn validity(state: &mut ValidityState, world: World<'_>, step: Step<'_>) -> Obse
         Entry::Command { client, op, body } if state.commands.contains(&(client, op, body)) => {
             Observation::Held
         }
-        entry => Observation::Triggered(vec![
+        entry => Observation::Violated(vec![
             ("instance", choice.instance.to_string()),
             ("value", format_entry(&entry)),
         ]),
@@ -115,7 +115,7 @@ fn learned_is_chosen(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> O
         if ledger.chosen(slot) != Some(entry) {
             let node = step.node.map(|id| id.to_string()).unwrap_or_default();
             let evidence = [("node", node), ("instance", slot.to_string()), ("value", format_entry(&entry))];
-            return Observation::Triggered(evidence.to_vec());
+            return Observation::Violated(evidence.to_vec());
         }
         signal = Observation::Held;
     }
@@ -135,7 +135,7 @@ fn promise_kept(state: &mut Promises, _: World<'_>, step: Step<'_>) -> Observati
     for note in step.notes().copied() {
         let Note::Accepted { slot, ballot } = note else { continue };
         if let Some(promised) = state.promised.get(&id).filter(|promised| **promised > ballot) {
-            return Observation::Triggered(vec![
+            return Observation::Violated(vec![
                 ("node", id.to_string()),
                 ("instance", slot.to_string()),
                 ("ballot", ballot.to_string()),
@@ -153,7 +153,7 @@ fn promise_kept(state: &mut Promises, _: World<'_>, step: Step<'_>) -> Observati
     signal
 }
 
-/// Triggers when two proposers lead at once. Such a leader detector error affects only liveness.
+/// Detects when two proposers lead at once. Such a leader detector error affects only liveness.
 fn two_leaders(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if !step.notes().copied().any(|note| matches!(note, Note::BecameLeader { .. })) {
         return Observation::NotApplicable;
@@ -165,13 +165,13 @@ fn two_leaders(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let leaders: Vec<NodeId> = world.servers().filter_map(|node| as_leader(node.id)).collect();
     match leaders[..] {
         [first, second, ..] => {
-            Observation::Triggered(vec![("first", first.to_string()), ("second", second.to_string())])
+            Observation::Witnessed(vec![("first", first.to_string()), ("second", second.to_string())])
         }
         _ => Observation::NotApplicable,
     }
 }
 
-/// Triggers when a new leader fills a gap with a no-op.
+/// Detects when a new leader fills a gap with a no-op.
 fn gap_filled(_: &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     let gap = step.notes().copied().find_map(|note| match note {
         Note::FilledGap { slot } => Some(slot),
@@ -179,7 +179,7 @@ fn gap_filled(_: &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     });
     match (gap, step.node) {
         (Some(slot), Some(node)) => {
-            Observation::Triggered(vec![("node", node.to_string()), ("instance", slot.to_string())])
+            Observation::Witnessed(vec![("node", node.to_string()), ("instance", slot.to_string())])
         }
         _ => Observation::NotApplicable,
     }

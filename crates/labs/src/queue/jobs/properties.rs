@@ -35,10 +35,6 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
     all
 }
 
-fn triggered_by(value: u32) -> Observation {
-    Observation::Triggered(vec![("record", value.to_string())])
-}
-
 /// The unprocessed messages that publishers consider stored.
 #[derive(Clone, Default, Hash)]
 struct StoredMessages {
@@ -81,7 +77,7 @@ fn confirmed_kept(monitor: &mut StoredMessages, world: World<'_>, step: Step<'_>
     let Some(items) = broker.and_then(queued_messages) else { return observation };
     let mut lost =
         monitor.pending.iter().filter(|(stamp, _)| !items.values().any(|item| item.stamp == **stamp));
-    lost.next().map_or(observation, |(_, value)| triggered_by(*value))
+    lost.next().map_or(observation, |(_, value)| Observation::violated(&[("record", value)]))
 }
 
 /// Messages that the broker has removed but that are still in flight or held by a worker.
@@ -105,7 +101,7 @@ fn work_done(monitor: &mut Deliveries, _: World<'_>, step: Step<'_>) -> Observat
                 monitor.pending.insert(stamp, (worker, value));
             }
             Note::Dropped { stamp, value, .. } if !monitor.done.contains(&stamp) => {
-                return triggered_by(value);
+                return Observation::violated(&[("record", &value)]);
             }
             _ => {}
         }
@@ -115,7 +111,7 @@ fn work_done(monitor: &mut Deliveries, _: World<'_>, step: Step<'_>) -> Observat
         (StepKind::Lost, Some(Message::Deliver { stamp, .. })) => monitor.pending.get(stamp),
         _ => None,
     };
-    lost.map_or(observation, |(_, value)| triggered_by(*value))
+    lost.map_or(observation, |(_, value)| Observation::violated(&[("record", value)]))
 }
 
 fn processed_twice(done: &mut PersistentSet<RecordId>, _: World<'_>, step: Step<'_>) -> Observation {
@@ -123,5 +119,7 @@ fn processed_twice(done: &mut PersistentSet<RecordId>, _: World<'_>, step: Step<
         Note::Processed { stamp, value, .. } if !done.insert(stamp) => Some(value),
         _ => None,
     });
-    duplicates.next().map_or(Observation::NotApplicable, triggered_by)
+    duplicates
+        .next()
+        .map_or(Observation::NotApplicable, |value| Observation::witnessed(&[("record", &value)]))
 }
