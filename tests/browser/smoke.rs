@@ -17,8 +17,13 @@ checks![Once(site_opens_and_plays), Once(home_opens_in_every_view), EveryLab(lab
 const DEVICES: [View; 2] = [View::DESKTOP, View::PHONE];
 
 /// Needs only the page itself, so it also passes on the output of `trunk build`.
+/// `FAULTSCOPE_ORIGIN` selects a running server, such as `trunk serve`.
 fn site_opens_and_plays() {
-    let mut page = Page::open("", View::DESKTOP);
+    let mut page = match env::var("FAULTSCOPE_ORIGIN") {
+        Ok(origin) => Page::open_url(&origin, &format!("{origin}/"), View::DESKTOP),
+        Err(_) => Page::open("", View::DESKTOP),
+    };
+    page.wait_for_app();
     page.click(&format!("a[href^='#{0}:'][data-lab={0}]", LABS[0].id));
     wait_for_lab(&mut page, LABS[0].id);
     let (step, diagram) = (current_step(&mut page), diagram_svg(&mut page));

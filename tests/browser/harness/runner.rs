@@ -73,7 +73,7 @@ pub(crate) fn run(modules: &[&[Check]]) -> ExitCode {
     // The failures should be the last thing printed.
     if !conclusion.has_failed() {
         for (duration, name) in durations.iter() {
-            println!("{:6.1} s  {name}", duration.as_secs_f64());
+            println!("time {name}: {} ms", duration.as_millis());
         }
     }
     conclusion.exit_code()
