@@ -244,7 +244,6 @@ fn lessons_have_no_violations() {
         if advance_lesson_until(&mut audit.page, ".prompt .option") {
             audit.check("a question");
             audit.page.click(".prompt .option");
-            audit.page.click(".prompt .reveal");
             audit.page.wait_for("document.querySelector('.explanation')");
             audit.check("an answer");
         }

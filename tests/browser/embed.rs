@@ -8,6 +8,7 @@ use super::harness::{Page, Server, Theme, View, checks, dist_dir, serve, workspa
 use super::site_fixtures::{self, TempDir};
 
 checks![
+    Once(story_attribute_is_alias_of_lesson),
     Once(poster_defers_loading_until_clicked),
     Once(embedded_lesson_opens_immediately),
     Once(wheel_over_embed_scrolls_host_page),
@@ -135,13 +136,13 @@ fn poster_defers_loading_until_clicked() {
 fn embedded_lesson_opens_immediately() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
-    click_poster(&mut page, "#story");
-    wait_for_run(&mut page, "#story");
-    page.wait_for("inside('#story').querySelector('.lesson .lesson-nav .primary')");
+    click_poster(&mut page, "#lesson");
+    wait_for_run(&mut page, "#lesson");
+    page.wait_for("inside('#lesson').querySelector('.lesson .lesson-nav .primary')");
     let before = page.eval("history.length");
-    page.wait_for("inside('#story').querySelector('.lesson .narration:not(.past)')");
-    page.eval("inside('#story').querySelector('.lesson .lesson-nav .primary').click(), true");
-    page.wait_for("inside('#story').querySelector('.lesson .step-dots .visited')");
+    page.wait_for("inside('#lesson').querySelector('.lesson:not(.animating) .narration')");
+    page.eval("inside('#lesson').querySelector('.lesson .lesson-nav .primary').click(), true");
+    page.wait_for("inside('#lesson').querySelector('.lesson .step-dots .visited')");
     assert_eq!(page.eval("history.length"), before, "the host's history should be unchanged");
     page.finish();
 }
@@ -270,7 +271,9 @@ fn sandboxed_iframe_plays() {
     assert_eq!(page.eval_in_frame(frame_url, "self.origin").unwrap(), "null");
     let denied = "(() => { try { return String(localStorage) } catch (refusal) { return refusal.name } })()";
     assert_eq!(page.eval_in_frame(frame_url, denied).unwrap(), "SecurityError");
-    let response = page.eval_in_frame(frame_url, "faultscope_request('fingerprint commit:2pc 50')").unwrap();
+    let response = page
+        .eval_in_frame(frame_url, "faultscope_request({ fingerprint: { run: 'commit:2pc', steps: 50 } })")
+        .unwrap();
     assert!(
         response.as_str().is_some_and(|response| response.starts_with("50 ")),
         "the worker should respond: {response}"
@@ -459,5 +462,16 @@ fn share_snippet_keeps_height_in_narrow_column() {
     assert_eq!(page.eval("document.querySelector('#below').getBoundingClientRect().top"), below);
     let diagram_height = page.eval("inside('fault-scope').querySelector('.diagram-canvas').clientHeight");
     assert!(diagram_height.as_u64().unwrap() >= 240, "the diagram is only {diagram_height} px high");
+    page.finish();
+}
+
+fn story_attribute_is_alias_of_lesson() {
+    let fixture = EmbedFixture::new();
+    let mut page = fixture.open("plain/index.html", View::DESKTOP);
+    page.eval("document.querySelector('#lesson').removeAttribute('lesson'), true");
+    page.eval("document.querySelector('#lesson').setAttribute('story', 'first-election'), true");
+    click_poster(&mut page, "#lesson");
+    wait_for_run(&mut page, "#lesson");
+    page.wait_for("inside('#lesson').querySelector('.lesson-nav')");
     page.finish();
 }

@@ -29,8 +29,10 @@ fn browser_fingerprints_match_native(lab: &'static Lab) {
         let settings = Settings::defaults(&variant.settings());
         let last = first + SEEDS_PER_REQUEST - 1;
         let name = format!("{}:{}", lab.id, variant.info().id);
-        let request = format!("fingerprints {name} {first} {last} {STEPS_PER_RUN} faults");
-        let response = page.eval(&format!("faultscope_request('{request}')"));
+        let request = serde_json::json!({"fingerprints": {
+            "variant": name, "first": first, "last": last, "steps": STEPS_PER_RUN, "with_faults": true,
+        }});
+        let response = page.eval(&format!("faultscope_request({request})"));
         let expected: Vec<_> =
             (first..=last).map(|seed| native_fingerprint(variant, &settings, seed).1).collect();
         assert_eq!(response, expected.join("\n"), "{request}");
@@ -67,8 +69,10 @@ fn native_fingerprint(variant: &dyn Variant, settings: &Settings, seed: u64) -> 
 
 fn worker_rejects_invalid_requests() {
     let mut page = Page::open_static_home(View::DESKTOP);
-    for (request, needle) in [("dance", "no known question"), ("fingerprint nowhere:x 10", "nowhere")] {
-        let response = page.eval(&format!("faultscope_request('{request}')"));
+    for (request, needle) in
+        [("'dance'", "invalid request"), ("{ fingerprint: { run: 'nowhere:x', steps: 10 } }", "nowhere")]
+    {
+        let response = page.eval(&format!("faultscope_request({request})"));
         let response = response.as_str().unwrap_or_default();
         assert!(response.starts_with("error ") && response.contains(needle), "{request}: {response}");
     }

@@ -47,10 +47,10 @@ pub(crate) fn wait_for_lab(page: &mut Page, lab: &str) {
     page.settle();
 }
 
-/// Waits until the run reaches the current lesson step and its text appears.
+/// Waits until the run reaches the current lesson step.
 #[track_caller]
 pub(crate) fn wait_for_lesson_text(page: &mut Page) {
-    page.fast_forward_until("document.querySelector('.lesson .narration:not(.past)')");
+    page.fast_forward_until("document.querySelector('.lesson:not(.animating) .narration')");
     page.settle();
 }
 

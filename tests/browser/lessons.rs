@@ -10,6 +10,8 @@ use super::lab_page::{
 };
 
 checks![
+    Once(query_parameter_and_its_alias_open_lesson),
+    Once(play_button_advances_lesson_with_text_first),
     EveryLab(lesson_animates_between_steps),
     Once(reduced_motion_skips_transitions),
     EveryLab(open_question_hides_later_steps),
@@ -32,8 +34,8 @@ fn measure_transition(page: &mut Page) -> (u64, f64) {
     page.eval(
         "window.seen = new Set(), window.told = null, window.look = () => {
             seen.add(document.querySelector('.time-readout').textContent);
-            window.left ||= document.querySelector('.lesson .narration.past') || matchMedia('(prefers-reduced-motion: reduce)').matches;
-            if (left && document.querySelector('.lesson .narration:not(.past)')) told = harness.now() - pressed;
+            window.left ||= document.querySelector('.lesson.animating') || matchMedia('(prefers-reduced-motion: reduce)').matches;
+            if (left && document.querySelector('.lesson:not(.animating) .narration')) told = harness.now() - pressed;
             else requestAnimationFrame(look);
         }, window.left = false, document.querySelector('.lesson-nav .primary').click(), window.pressed = harness.now(), requestAnimationFrame(look), true",
     );
@@ -103,7 +105,6 @@ fn open_question_hides_revealing_verdicts() {
         "document.querySelectorAll('.violations li, .verdict-list li, .timeline .violation').length";
     assert_eq!(page.eval(count_verdicts_js), 0);
     page.click(".prompt .option");
-    page.click(".prompt .reveal");
     page.wait_for(
         "document.querySelector('.violations li') && document.querySelector('.verdict-list li.bad')",
     );
@@ -173,5 +174,26 @@ fn changing_variant_closes_lesson() {
     wait_for_lesson_text(&mut page);
     page.eval(&format!("location.hash = '#{}:{}', true", lab.id, lab.variants[1].info().id));
     page.wait_for("!document.querySelector('.lesson-nav')");
+    page.finish();
+}
+
+fn query_parameter_and_its_alias_open_lesson() {
+    let (lab, lesson) = (LABS[0].id, LABS[0].lessons[0].id);
+    for name in ["lesson", "story"] {
+        let mut page = Page::open(&format!("?{name}={lesson}#{lab}"), View::DESKTOP);
+        wait_for_url(&mut page, &format!("story_{lesson}_1"), true);
+        page.finish();
+    }
+}
+
+fn play_button_advances_lesson_with_text_first() {
+    let mut page = open_lesson(LABS[0], View::DESKTOP);
+    wait_for_lesson_text(&mut page);
+    let narration = "document.querySelector('.narration').textContent";
+    let first_text = page.eval(narration);
+    page.click(".playback .play");
+    page.wait_for(&format!("document.querySelector('.lesson.animating') && {narration} !== {first_text}"));
+    wait_for_lesson_text(&mut page);
+    assert_eq!(page.eval("document.querySelectorAll('.step-dots .visited').length"), 1);
     page.finish();
 }

@@ -47,7 +47,8 @@ fn missing_worker_falls_back_to_main_thread() {
     for script in BROKEN_WORKER_SCRIPTS {
         let mut page = open_lab_with_script(script, View::DESKTOP);
         let run = spec_at_step(LABS[0], 0);
-        let actual = page.eval(&format!("faultscope_request('fingerprint {run} 100')"));
+        let actual =
+            page.eval(&format!("faultscope_request({{ fingerprint: {{ run: '{run}', steps: 100 }} }})"));
         assert!(actual.as_str().is_some_and(|actual| actual.starts_with("100 ")), "{actual}");
         page.key("s");
         page.wait_for("document.querySelector('.sheet .btn-row .btn')");

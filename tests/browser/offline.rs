@@ -50,8 +50,11 @@ fn home_lab_and_lesson_work_offline() {
     wait_for_lab(&mut page, lab.id);
     page.click(".lesson-list button");
     page.wait_for("document.querySelector('.lesson .lesson-nav')");
-    let response =
-        page.eval(&format!("faultscope_request('fingerprint {}:{} 50')", lab.id, lab.variants[0].info().id));
+    let response = page.eval(&format!(
+        "faultscope_request({{ fingerprint: {{ run: '{}:{}', steps: 50 }} }})",
+        lab.id,
+        lab.variants[0].info().id
+    ));
     assert!(
         response.as_str().is_some_and(|response| response.starts_with("50 ")),
         "the worker should start offline: {response}"

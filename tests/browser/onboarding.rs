@@ -10,7 +10,7 @@ use super::lab_page::{lab_index, node_positions, text_content, wait_for_lesson_t
 
 checks![
     EveryLab(first_visit_shows_problem_and_start_button),
-    Once(full_interface_choice_is_persisted),
+    Once(view_choice_is_persisted_and_reversible),
     Once(page_keys_drive_lesson_in_presentation_mode),
     Once(first_question_fits_smallest_phone),
     Once(first_time_visitor_completes_goal_on_phone)
@@ -52,12 +52,20 @@ fn first_visit_shows_problem_and_start_button(lab: &'static Lab) {
     }
 }
 
-fn full_interface_choice_is_persisted() {
+fn view_choice_is_persisted_and_reversible() {
     let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), View::DESKTOP, FIRST_VISIT_JS);
-    page.wait_for("document.querySelector('.show-all')");
-    page.click(".show-all");
+    page.wait_for("document.querySelector('.toolbar > .view-switch [data-view=inspect]')");
+    page.click(".toolbar > .view-switch [data-view=inspect]");
     page.wait_for("document.querySelector('.sidebar')?.checkVisibility() && document.querySelector('.faults').checkVisibility()");
     assert_eq!(page.eval("localStorage.getItem('faultscope.whole')"), "yes");
+    page.click(".toolbar > .view-switch [data-view=play]");
+    page.wait_for("!document.querySelector('.sidebar, .lesson-pane')");
+    for selector in [".status-line", ".faults", ".playback"] {
+        page.wait_for(&format!("document.querySelector('{selector}').checkVisibility()"));
+    }
+    page.click(".toolbar > .view-switch [data-view=learn]");
+    page.wait_for("document.querySelector('.intro')?.checkVisibility()");
+    assert_eq!(page.eval("localStorage.getItem('faultscope.whole')"), "no");
     page.finish();
 }
 
@@ -70,7 +78,7 @@ fn page_keys_drive_lesson_in_presentation_mode() {
     page.wait_for(
         "document.querySelector('main.view-presentation') && !document.querySelector('.top-bar').checkVisibility()",
     );
-    page.wait_for("document.querySelector('.narration')");
+    wait_for_lesson_text(&mut page);
     let area_fraction = page.eval("(() => { const box = document.querySelector('.diagram-canvas').getBoundingClientRect(); return box.width * box.height / innerWidth / innerHeight })()");
     assert!(area_fraction.as_f64().unwrap() > 0.45, "{area_fraction}");
     let size = page.eval("parseFloat(getComputedStyle(document.querySelector('.narration')).fontSize)");
@@ -111,7 +119,7 @@ fn first_time_visitor_completes_goal_on_phone() {
     let view = View { width: 360, height: 640, ..View::PHONE };
     let mut page =
         Page::open_with_script("#raft:basic;r1;s1;clients=1;pstory_first-election_5", view, FIRST_VISIT_JS);
-    page.wait_for("document.querySelector('main.view-simple .hint')?.textContent.includes('freeze')");
+    page.wait_for("document.querySelector('main.view-learn .hint')?.textContent.includes('freeze')");
     let toggle_pause = |page: &mut Page| {
         page.settle();
         let (_, (x, y)) =
@@ -121,16 +129,16 @@ fn first_time_visitor_completes_goal_on_phone() {
         page.wait_for("!document.querySelector('.sheet')");
     };
     toggle_pause(&mut page);
-    page.wait_for("document.querySelector('.goal-status').textContent.includes('▶')");
-    page.tap(".dock .play");
+    page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
     page.fast_forward_until("document.querySelector('.app').dataset.nowUs > 620000");
     page.tap(".dock .play");
     toggle_pause(&mut page);
-    page.tap(".dock .play");
     page.fast_forward_until("document.querySelector('.goal-status.ok')");
     page.tap(".lesson-nav .primary");
     page.wait_for(
         "['.ending', '.faults', '.dock'].every(it => document.querySelector(it)?.checkVisibility())",
     );
+    page.tap(".ending .btn:not(.primary)");
+    page.wait_for("document.querySelector('.lesson-list [data-lesson=first-election] .pass')");
     page.finish();
 }

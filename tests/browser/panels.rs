@@ -16,7 +16,7 @@ checks![
     EveryLab(inspector_shows_changes_and_steps_by_node),
     EveryLab(fired_rule_is_highlighted_and_navigable),
     EveryLab(statistics_match_native),
-    Once(completed_lesson_is_marked_done)
+    Once(skipped_lesson_is_not_marked_done)
 ];
 
 fn width_of(page: &mut Page, selector: &str) -> f64 {
@@ -191,7 +191,7 @@ fn statistics_match_native(lab: &'static Lab) {
     page.finish();
 }
 
-fn completed_lesson_is_marked_done() {
+fn skipped_lesson_is_not_marked_done() {
     let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
     let mut page = open_at(lab, 0, View::DESKTOP);
     let lesson = format!(".lesson-list [data-lesson={:?}]", lab.lessons[0].id);
@@ -206,10 +206,11 @@ fn completed_lesson_is_marked_done() {
         page.click(".lesson-nav .primary");
         page.wait_for(&format!("document.querySelector('.lesson .label').textContent !== {progress}"));
         if clicks == 1 {
+            wait_for_lesson_text(&mut page);
             page.wait_for("faultscope_scene_svg().includes('opacity=\"0.45\"')");
         }
     }
     page.click(".ending .btn:not(.primary)");
-    page.wait_for(&format!("document.querySelector({lesson:?})?.textContent.includes('done')"));
+    page.wait_for(&format!("document.querySelector({lesson:?})?.querySelector('.pass') === null"));
     page.finish();
 }

@@ -99,8 +99,11 @@ fn labs_and_sheets_make_no_external_requests(lab: &'static Lab) {
     }
     page.key("Escape");
     // Exercise the worker, as search and experiments do.
-    let response =
-        page.eval(&format!("faultscope_request('fingerprint {}:{} 50')", lab.id, lab.variants[0].info().id));
+    let response = page.eval(&format!(
+        "faultscope_request({{ fingerprint: {{ run: '{}:{}', steps: 50 }} }})",
+        lab.id,
+        lab.variants[0].info().id
+    ));
     assert!(response.is_string(), "{response}");
     if !lab.lessons.is_empty() {
         page.click(".lesson-list button");

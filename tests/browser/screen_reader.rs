@@ -99,6 +99,7 @@ fn lesson_is_announced_in_order() {
             page.fast_forward_until(&format!(
                 "document.querySelector('.narration').textContent === {sentence:?}"
             ));
+            super::lab_page::wait_for_lesson_text(&mut page);
             let lines = transcript(&mut page, "region", region);
             if std::env::args().any(|arg| arg == "--nocapture") {
                 println!("---- {}\n{}", lab.id, lines.join("\n"));
@@ -131,16 +132,14 @@ fn press_next(page: &mut Page) {
     page.key("Enter");
 }
 
-/// Selects the first option, reveals the answer and checks the explanation and focus.
+/// Selects the first option and checks the explanation and focus.
 fn answer_question(page: &mut Page, explanation: String) {
     page.click(".prompt .option");
     page.wait_for("document.querySelector('.prompt .option[aria-pressed=true]')");
-    page.eval("document.querySelector('.prompt .reveal').focus(), true");
-    page.key("Enter");
     page.wait_for("document.querySelector('.explanation')");
     assert_eq!(text_content(page, ".option.on + .explanation"), explanation);
     let is_on_next = page.eval("document.activeElement.matches('.lesson-nav .primary')");
-    assert_eq!(is_on_next, true, "focus should move to Next when the reveal button disappears");
+    assert_eq!(is_on_next, true, "focus should move to Next when the options become disabled");
 }
 
 fn announcement(page: &mut Page) -> String {

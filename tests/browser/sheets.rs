@@ -12,6 +12,7 @@ use super::lab_page::{
 };
 
 checks![
+    Once(random_seed_comes_from_browser_and_goes_into_url),
     EveryLab(settings_are_validated_and_stored_in_url),
     Once(browser_back_reverts_setting),
     Once(product_links_to_run_and_experiment),
@@ -92,10 +93,11 @@ fn every_variant_can_be_chosen(lab: &'static Lab) {
     for about in lab.variants.iter().rev().map(|variant| variant.info()) {
         let title = about.title.get(Lang::En);
         if about.correctness == Correctness::Correct {
-            let is_menu = page.eval("!!document.querySelector('.top-bar .of-right')").as_bool() == Some(true);
+            let is_menu =
+                page.eval("!!document.querySelector('.top-bar .correct-variants')").as_bool() == Some(true);
             if is_menu {
-                page.click(".menu.of-right .menu-trigger");
-                click_by_label(&mut page, ".menu.of-right .choices button", title);
+                page.click(".menu.correct-variants .menu-trigger");
+                click_by_label(&mut page, ".menu.correct-variants .choices button", title);
             } else {
                 // A variant with the same title as its lab is labelled by its ID.
                 let name = if title == lab.title.get(Lang::En) { about.id } else { title };
@@ -195,5 +197,16 @@ fn shared_link_opens_same_run(lab: &'static Lab) {
     assert_eq!(current_step(&mut other), 20);
     assert_eq!(diagram_svg(&mut other), before);
     other.finish();
+    page.finish();
+}
+
+fn random_seed_comes_from_browser_and_goes_into_url() {
+    let script = "crypto.getRandomValues = (bytes) => bytes.fill(1)";
+    let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), View::DESKTOP, script);
+    page.click(".toolbar-wide .toolbar-btn:not(.small)");
+    page.click("#random-seed");
+    let seed = u64::from(u32::from_le_bytes([1; 4]));
+    wait_for_url(&mut page, &format!(";s{seed}"), true);
+    assert_eq!(native_session(&mut page).seed(), seed);
     page.finish();
 }

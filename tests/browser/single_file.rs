@@ -59,7 +59,8 @@ fn single_file_worker_responds_and_searches() {
     wait_for_lab(&mut page, lab.id);
     assert_eq!(current_step(&mut page), 20);
     let spec = format!("{}:{}", lab.id, lab.variants[0].info().id);
-    let response = page.eval(&format!("faultscope_request('fingerprint {spec} 50')"));
+    let response =
+        page.eval(&format!("faultscope_request({{ fingerprint: {{ run: '{spec}', steps: 50 }} }})"));
     assert!(response.as_str().is_some_and(|response| response.starts_with("50 ")), "{response}");
     page.key("s");
     page.click(".sheet .btn-row .btn");

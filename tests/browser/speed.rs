@@ -2,6 +2,7 @@
 //! repeats them and prints the times measured in the worker.
 
 use faultscope_labs::bench::{Workload, seek_positions};
+use serde_json::{Value, json};
 
 use super::harness::{Page, View, checks, is_exhaustive};
 
@@ -19,7 +20,9 @@ fn throughput_benchmark_matches_native() {
     for name in ["raft", "ring"] {
         let expected = expected_bench_response(name);
         for properties in ["without", "with"] {
-            let request = format!("bench {name} {RUN_SECONDS} {properties}");
+            let request = json!({"bench": {
+                "workload": name, "seconds": RUN_SECONDS, "with_properties": properties == "with",
+            }});
             let mut durations_ms = Vec::new();
             let measured_rounds = if is_exhaustive() { ROUNDS } else { 0 };
             for _ in 0..=measured_rounds {
@@ -47,18 +50,19 @@ fn seek_benchmark_reaches_requested_steps() {
     let seek_count = if is_exhaustive() { 500 } else { 25 };
     let mut page = Page::open_static_home(View::DESKTOP);
     for name in ["raft", "ring"] {
-        let (response, ms) = timed_request(&mut page, &format!("long {name} {SEEK_RUN_STEPS}"));
+        let (response, ms) =
+            timed_request(&mut page, &json!({"store_run": {"workload": name, "steps": SEEK_RUN_STEPS}}));
         let fields: Vec<&str> = response.split(' ').collect();
         assert_eq!(fields.len(), 3, "{response}");
         assert_eq!(fields[0], SEEK_RUN_STEPS.to_string(), "{response}");
         println!("{name}: {SEEK_RUN_STEPS} steps in {ms:.0} ms, {} snapshots", fields[1]);
         let mut durations_ms = Vec::new();
         for step in seek_positions(SEEK_RUN_STEPS, seek_count) {
-            let (response, ms) = timed_request(&mut page, &format!("seek {step}"));
+            let (response, ms) = timed_request(&mut page, &json!({"seek": {"step": step}}));
             assert!(response.starts_with(&format!("{step} ")), "{response}");
             durations_ms.push(ms);
         }
-        let (response, _) = timed_request(&mut page, &format!("seek {SEEK_RUN_STEPS}"));
+        let (response, _) = timed_request(&mut page, &json!({"seek": {"step": SEEK_RUN_STEPS}}));
         assert_eq!(response, format!("{SEEK_RUN_STEPS} {}", fields[2]));
         durations_ms.sort_by(f64::total_cmp);
         let percentile = |percent: usize| durations_ms[durations_ms.len() * percent / 100];
@@ -82,8 +86,8 @@ fn expected_bench_response(name: &str) -> String {
 }
 
 /// Returns the worker's response and the time it took, in milliseconds by the worker's clock.
-fn timed_request(page: &mut Page, request: &str) -> (String, f64) {
-    let response = page.eval(&format!("faultscope_request('timed {request}')"));
+fn timed_request(page: &mut Page, request: &Value) -> (String, f64) {
+    let response = page.eval(&format!("faultscope_request({{ timed: {request} }})"));
     let response = response.as_str().unwrap_or_else(|| panic!("{request}: {response}"));
     let (elapsed_ms, body) = response.split_once(' ').unwrap_or_else(|| panic!("{request}: {response}"));
     (body.to_owned(), elapsed_ms.parse().unwrap_or_else(|error| panic!("{request}: {response}: {error}")))

@@ -5,7 +5,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
 use faultscope_sim::PropertyKind;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::harness::{Page, View, checks};
 use super::lab_page::{current_step, native_session, open_at, text_content, wait_for_lab, wait_for_url};
@@ -136,8 +136,8 @@ fn branches_survive_variant_change() {
     page.key("n");
     page.key("c");
     page.wait_for("document.querySelector('.faults [data-branches]')?.dataset.branches === '2'");
-    page.click(".menu.of-right .menu-trigger");
-    page.click(".menu.of-right .choices li:nth-of-type(2) button");
+    page.click(".menu.correct-variants .menu-trigger");
+    page.click(".menu.correct-variants .choices li:nth-of-type(2) button");
     let other = LABS[0].variants[1].info().id;
     page.wait_for(&format!("document.querySelector('.app').dataset.variant === '{other}'"));
     page.wait_for("document.querySelector('.faults [data-branches]')?.dataset.branches === '2'");
@@ -198,16 +198,20 @@ fn url_records_open_sheet() {
 
 /// Runs a search to completion in the worker. Returns its final progress and result.
 fn search(page: &mut Page, run: &str, bounds: &str) -> (Value, Value) {
-    let mut call_worker = |request: &str| -> Value {
-        let response = page.eval(&format!("faultscope_request('{request}')"));
+    let mut call_worker = |request: Value| -> Value {
+        let response = page.eval(&format!("faultscope_request({request})"));
         let response = response.as_str().expect("the response should be a string").to_owned();
         serde_json::from_str(&response).unwrap_or_else(|_| panic!("{request}: {response}"))
     };
-    let mut progress = call_worker(&format!("search open {run} {bounds}"));
+    let (bounds, property) = bounds.split_once(" property=").unwrap();
+    let bounds: Vec<_> = bounds.split(' ').map(|bound| bound.split_once('=').unwrap()).collect();
+    let mut progress =
+        call_worker(json!({"open_search": {"run": run, "bounds": bounds, "property": property}}));
+    let id = progress["id"].clone();
     while progress["done"] != true {
-        progress = call_worker("search run 20000");
+        progress = call_worker(json!({"run_search": {"id": id, "states": 20_000}}));
     }
-    (progress, call_worker("search result en"))
+    (progress, call_worker(json!({"search_result": {"id": id, "lang": "en"}})))
 }
 
 /// Figure 8 of the Raft paper, up to the point where the first server leads for the second time and the
