@@ -9,6 +9,7 @@ use super::{messages, nodes};
 use crate::lab::Lab;
 use crate::lab::appearance::{Cell, Edge, LegendSymbol, NodeAppearance, NodePlacement, Side};
 use crate::lab::i18n::{Lang, LocalizedText};
+use crate::strings;
 
 /// One entry of the legend.
 #[derive(Clone, Debug, PartialEq)]
@@ -26,36 +27,12 @@ const SAMPLE_EPOCH: u64 = 2;
 
 /// The symbols that mean the same in every lab.
 const COMMON_SYMBOLS: [(CommonSymbol, LocalizedText); 6] = [
-    (
-        CommonSymbol::Message,
-        LocalizedText::new(
-            "A message on its way, in the colour of its kind. A hollow one is an answer.",
-            "传输中的消息，颜色表示种类；空心的是应答。",
-        ),
-    ),
-    (CommonSymbol::Lost, LocalizedText::new("A message that was lost there.", "消息在此处丢失。")),
-    (CommonSymbol::Partition, LocalizedText::new("A cut: no message gets across.", "网络切断：消息过不去。")),
-    (
-        CommonSymbol::Down,
-        LocalizedText::new(
-            "Crashed: only what it had written to its disk is left.",
-            "已崩溃：只剩下已写入磁盘的内容。",
-        ),
-    ),
-    (
-        CommonSymbol::Paused,
-        LocalizedText::new(
-            "Frozen: it does nothing, and does not know it. Messages wait at its door.",
-            "已冻结：什么也不做，自己也不知道；消息在门口等待。",
-        ),
-    ),
-    (
-        CommonSymbol::Disk,
-        LocalizedText::new(
-            "It is writing to its disk; what depends on that is not sent before.",
-            "正在写盘；依赖该写入的消息要等写完才发出。",
-        ),
-    ),
+    (CommonSymbol::Message, strings::LEGEND_MESSAGE),
+    (CommonSymbol::Lost, strings::LEGEND_LOST),
+    (CommonSymbol::Partition, strings::LEGEND_PARTITION),
+    (CommonSymbol::Down, strings::LEGEND_CRASHED),
+    (CommonSymbol::Paused, strings::LEGEND_PAUSED),
+    (CommonSymbol::Disk, strings::LEGEND_DISK),
 ];
 
 #[derive(Clone, Copy)]

@@ -6,8 +6,8 @@ use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextSty
 use faultscope_sim::{NetworkPartition, World};
 
 use crate::lab::appearance::{Diagram, NodePlacement, ScreenClass};
-use crate::lab::i18n::LocalizedText;
 use crate::lab::units::format_millis;
+use crate::strings;
 
 /// A partition and the line that separates its sides, if one exists.
 pub(super) struct PartitionLine {
@@ -135,11 +135,7 @@ fn draw_line(diagram: &mut Diagram<'_>, partition: &NetworkPartition, origin: Po
         return;
     }
     let since = format_millis(partition.since_us);
-    let text = if partition.one_way {
-        LocalizedText::new("one-way cut since {since}", "单向切断，始于 {since}")
-    } else {
-        LocalizedText::new("cut since {since}", "切断，始于 {since}")
-    };
+    let text = if partition.one_way { strings::ONE_WAY_PARTITION_SINCE } else { strings::PARTITION_SINCE };
     let content = text.fill(diagram.options.lang, &[("since", &since)]);
     let font = TextStyle::sans(12.0).bold().middle();
     let half = font.width_of(&content) / 2.0 + 4.0;
