@@ -139,7 +139,7 @@ impl Generator {
         match entry.keyword {
             // A property shared by several labs has its strings defined once, next to its monitor.
             "property" if id.contains("::") => {
-                self.properties += &format!("{location}faultscope_framework::lab::{id},\n")
+                self.properties += &format!("{location}faultscope_framework::lab::{id},\n");
             }
             "property" => {
                 let (title, [description, evidence]) =
@@ -171,7 +171,7 @@ impl Generator {
                 self.legend_symbols += &format!(
                     "{location}(faultscope_framework::lab::appearance::LegendSymbol::{id}, {}),\n",
                     text_expr(entry)?
-                )
+                );
             }
             "term" => {
                 let heading = heading(entry);

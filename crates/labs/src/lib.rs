@@ -3,6 +3,9 @@
 //! This is the only crate that combines protocols, simulation and rendering, but it contains no protocol
 //! logic, node drawing or file I/O itself. The web app and the CLI reach runs through the catalogue and
 //! [`Session`], where each lab is type-erased behind [`Variant`], so they never name a protocol.
+//!
+//! [`Session`]: faultscope_framework::run::session::Session
+//! [`Variant`]: faultscope_framework::lab::Variant
 
 pub mod balance;
 pub mod catalogue;

@@ -685,7 +685,7 @@ impl World {
             EventKind::Durable { node, write, .. } => self.make_durable(node, write, step),
             EventKind::Reply { number } => self.emit_reply(number, step),
             EventKind::Workload { node, number, .. } => {
-                self.issue_workload_command(node, number, step, effects)
+                self.issue_workload_command(node, number, step, effects);
             }
             EventKind::Dequeue { .. } => {
                 unreachable!("dequeue events are resolved to inputs before dispatch")
@@ -859,10 +859,10 @@ impl World {
                     context.write(node, stable, force);
                 }
                 ErasedEffect::Send { to, body } => {
-                    context.emit_or_buffer(node, Outgoing::Send { to, body }, step)
+                    context.emit_or_buffer(node, Outgoing::Send { to, body }, step);
                 }
                 ErasedEffect::Reply { op, body } => {
-                    context.emit_or_buffer(node, Outgoing::Reply { op, body }, step)
+                    context.emit_or_buffer(node, Outgoing::Reply { op, body }, step);
                 }
                 ErasedEffect::Note(note) => context.emit_or_buffer(node, Outgoing::Note(note), step),
             }

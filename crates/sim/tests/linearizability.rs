@@ -61,10 +61,10 @@ fn call_records(events: &[Event]) -> Vec<CallRecord> {
     for (index, event) in events.iter().enumerate() {
         match *event {
             Event::Call(_, operation) => {
-                records.push(CallRecord { operation, invoked_at: index, response: None, has_failed: false })
+                records.push(CallRecord { operation, invoked_at: index, response: None, has_failed: false });
             }
             Event::Completion(call, Completion::Returned(output)) => {
-                records[call as usize].response = Some((index, output))
+                records[call as usize].response = Some((index, output));
             }
             Event::Completion(call, Completion::Failed) => records[call as usize].has_failed = true,
             Event::Completion(_, Completion::Abandoned) => {}

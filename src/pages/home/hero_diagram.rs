@@ -42,7 +42,7 @@ pub(super) fn HeroDiagram(props: &HeroDiagramProps) -> Html {
     {
         let excerpt = excerpt.clone();
         use_effect_with((), move |()| {
-            spawn_local(async move { excerpt.set(Excerpt::from_first_lab().await) })
+            spawn_local(async move { excerpt.set(Excerpt::from_first_lab().await) });
         });
     }
     let Some(excerpt) = &*excerpt else { return html! { <div class="strip waiting" /> } };

@@ -17,7 +17,7 @@ use crate::lab::appearance::{Edge, NodeAppearance};
 use crate::lab::i18n::Lang;
 use crate::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use crate::lab::schema::{Setting, Settings, engine_settings};
-use crate::lab::{Assumptions, ClusterSpec, Lab, Variant};
+use crate::lab::{Assumptions, ClusterSpec, Lab};
 
 type World<'a> = TypedWorld<'a, Player>;
 type Node<'a> = TypedNode<'a, Player>;

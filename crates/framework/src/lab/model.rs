@@ -247,7 +247,7 @@ impl<M: LabModel> Variant for VariantRow<M> {
     }
 
     fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
-        self.model.draw_overlay(world.into(), diagram)
+        self.model.draw_overlay(world.into(), diagram);
     }
 
     fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {

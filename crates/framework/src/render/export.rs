@@ -17,7 +17,7 @@
 //! element-wise maximum (Fidge 1988, Mattern 1989). A lost message advances no clock; its line shows the
 //! clock that it carried.
 //!
-//! [`shiviz()`] and [`mermaid()`] target other tools. [`render`], [`spacetime()`] and [`animation()`] produce
+//! [`shiviz()`] and [`mermaid()`] target other tools. [`diagram_svg`], [`spacetime()`] and [`animation()`] produce
 //! SVG. [`run_file`] saves the run for [`crate::run::import`].
 
 mod animation;

@@ -4,8 +4,8 @@
 //! The two cost models give different figures for the same protocol:
 //! * **Textbook**: the coordinator is separate from the N participants and sends each a vote request.
 //! * **Gray–Lamport**: the first participant starts the transaction with its vote and needs no request.
-//! Messages within a host are free. With *none co-located*, only the leader and one acceptor share a host;
-//! with *co-located*, the coordinator and acceptors run on the participants' hosts.
+//!   Messages within a host are free. With *none co-located*, only the leader and one acceptor share a host;
+//!   with *co-located*, the coordinator and acceptors run on the participants' hosts.
 //!
 //! Both exclude client messages and, unless stated, acknowledgements. Message delays count messages on the
 //! critical path to the last participant's decision; write delays count forced writes on the critical path to

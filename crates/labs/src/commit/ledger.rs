@@ -164,7 +164,7 @@ impl Ledger {
                 events.push((*transaction, Event::VotedYes(from)));
             }
             Note::Decided { transaction, decision, .. } => {
-                self.record_decision(*transaction, from, *decision, events)
+                self.record_decision(*transaction, from, *decision, events);
             }
             // If the requester has already decided, the inquiry was stale.
             Note::PresumedAbort { transaction, asker } => {
@@ -181,10 +181,10 @@ impl Ledger {
     fn on_reply(&mut self, from: NodeId, reply: Reply, events: &mut Vec<(TransactionId, Event)>) {
         match reply {
             Reply::Committed { transaction } => {
-                self.record_decision(transaction, from, Decision::Commit, events)
+                self.record_decision(transaction, from, Decision::Commit, events);
             }
             Reply::Aborted { transaction } => {
-                self.record_decision(transaction, from, Decision::Abort, events)
+                self.record_decision(transaction, from, Decision::Abort, events);
             }
             Reply::Unknown { .. } | Reply::Malformed(_) | Reply::WillRefuse | Reply::WrongRole => {}
         }

@@ -207,7 +207,7 @@ impl DiskOracle {
                     oracle.record_decision(*transaction, node.id, Decision::Commit);
                 }
                 Some(Reply::Aborted { transaction }) => {
-                    oracle.record_decision(*transaction, node.id, Decision::Abort)
+                    oracle.record_decision(*transaction, node.id, Decision::Abort);
                 }
                 _ => {}
             }

@@ -94,9 +94,9 @@ impl Ledger {
             events.extend(self.on_note(world, params, step, note));
         }
         for sent in step.sent() {
-            match sent.body {
-                &Message::SetNx { owner, .. } => self.record_request(owner, step.at_us),
-                &Message::Value { owner, .. } => events.push(Event::Served { owner, is_write: false }),
+            match *sent.body {
+                Message::SetNx { owner, .. } => self.record_request(owner, step.at_us),
+                Message::Value { owner, .. } => events.push(Event::Served { owner, is_write: false }),
                 _ => {}
             }
         }

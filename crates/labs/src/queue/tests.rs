@@ -77,7 +77,7 @@ fn acked_values(session: &Session) -> Vec<u64> {
         let sent_value = |body: &Payload| body.value()["send"]["value"].as_u64();
         match (step.kind, step.op, &step.body) {
             (StepKind::Command, Some(op), Some(body)) => {
-                open.extend(sent_value(body).map(|value| (op, value)))
+                open.extend(sent_value(body).map(|value| (op, value)));
             }
             (StepKind::Reply, Some(op), Some(body)) if body.value() == "stored" => {
                 stored.extend(open.iter().filter(|it| it.0 == op).flat_map(|it| [it.1, it.1 + 1]));
@@ -96,7 +96,7 @@ fn by_incarnation(session: &Session, log: &[u64]) -> BTreeMap<u64, Vec<u64>> {
         match (step.kind, value) {
             (StepKind::Crash, _) if step.node == Some(NodeId::client(1)) => incarnation += 1,
             (StepKind::Command, Some(value)) => {
-                sent_by.extend([(value, incarnation), (value + 1, incarnation)])
+                sent_by.extend([(value, incarnation), (value + 1, incarnation)]);
             }
             _ => {}
         }

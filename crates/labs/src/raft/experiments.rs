@@ -319,7 +319,7 @@ impl Cluster {
         let mut observed = None;
         while observed.is_none() {
             let played = run.play_with_observer(self.trial_limit_us, 64, |state, step| {
-                observed = observed.or_else(|| observe(state, step))
+                observed = observed.or_else(|| observe(state, step));
             });
             if played == 0 {
                 return observed.map_or(Sample::Censored(self.trial_limit_us as f64), Sample::Value);

@@ -75,13 +75,13 @@ impl Oracle {
             let announced = self.announced.entry((sent.from, sent.to)).or_default();
             match sent.body.get::<Message>() {
                 Some(&Message::RolledBack { life, sent, .. }) if life > announced.0 => {
-                    *announced = (life, sent)
+                    *announced = (life, sent);
                 }
                 Some(&Message::Money { life, total, .. }) if life == announced.0 => {
-                    announced.1 = announced.1.max(total)
+                    announced.1 = announced.1.max(total);
                 }
                 Some(&Message::Marker { life, total, .. }) if life == announced.0 => {
-                    announced.1 = announced.1.max(total)
+                    announced.1 = announced.1.max(total);
                 }
                 Some(&Message::Received { of, total, .. }) => {
                     let announced = self.announced.get(&(sent.to, sent.from));

@@ -75,7 +75,7 @@ fn setting_bounds_run_or_are_rejected(lab: &'static Lab) {
                         assert_ne!(run.trial(0), Sample::Discarded, "{} {overrides:?}", experiment.id);
                     }
                     Err(error) => {
-                        assert!(matches!(error, ExperimentError::IncompatibleSettings(_)), "{error}")
+                        assert!(matches!(error, ExperimentError::IncompatibleSettings(_)), "{error}");
                     }
                 }
             }

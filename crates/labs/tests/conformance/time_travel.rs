@@ -59,19 +59,19 @@ fn assert_branch_round_trips(session: &Session, id: BranchId) {
 fn interactive_session_starts_after_boot_unless_cursor_is_set(lab: &'static Lab) {
     for variant in variants(lab) {
         let text = format!("{}:{}", lab.id, variant.info().id);
-        let interactive = faultscope_labs::catalogue::open_incrementally(&text).unwrap();
+        let interactive = faultscope_labs::catalogue::open_incrementally(&text).expect("the run should open");
         let world = interactive.world();
         assert!(world.nodes().all(|node| node.status == Status::Up), "{text}");
         assert_eq!((interactive.step(), world.now_us()), (world.nodes().count() as u64, 0), "{text}");
         for step in [0, 1, interactive.boot_steps(), 12] {
             let mut copy = interactive.clone();
             copy.seek_step(step);
-            let reopened =
-                faultscope_labs::catalogue::open_incrementally(&link::encode_link(&copy.spec())).unwrap();
+            let reopened = faultscope_labs::catalogue::open_incrementally(&link::encode_link(&copy.spec()))
+                .expect("the run should open");
             assert_eq!(reopened.step(), step, "{text}");
         }
         assert_eq!(
-            faultscope_labs::open(&text).unwrap().step(),
+            faultscope_labs::open(&text).expect("the run should open").step(),
             0,
             "a non-interactive session starts at step 0"
         );

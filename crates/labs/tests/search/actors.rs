@@ -101,7 +101,7 @@ impl<P: Protocol> Actor for ProtocolActor<P> {
             for (op, body) in self.commands.clone() {
                 pending_ops.insert(op);
                 self.with_effects(out, &mut pending_ops, |fx| {
-                    machine.handle(Input::Command { op, body }, fx)
+                    machine.handle(Input::Command { op, body }, fx);
                 });
             }
         }

@@ -97,7 +97,7 @@ impl Balancer {
             Input::Timer(Timer::Check(id)) => self.send_health_check(id, fx),
             Input::Timer(Timer::CheckTimeout(id)) => self.on_check_result(id, false, fx),
             Input::Timer(Timer::Eject(id)) => {
-                self.update_backend(id, fx, |backend| backend.is_ejected = false)
+                self.update_backend(id, fx, |backend| backend.is_ejected = false);
             }
             Input::Timer(Timer::Warm(id)) => self.advance_slow_start(id, fx),
             Input::Timer(Timer::Fetch) => self.send_fetch(fx),

@@ -53,7 +53,7 @@ impl Client {
     pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { body: Message::Response { number, status }, .. } => {
-                self.complete_request(number, status, fx)
+                self.complete_request(number, status, fx);
             }
             Input::Message { from, body: Message::Advertise } => self.address = from,
             Input::Timer(Timer::Patience(number)) => self.complete_request(number, Status::Timeout, fx),
@@ -110,7 +110,7 @@ impl Client {
         match origin {
             RequestOrigin::Command(op) => fx.reply(op, Reply::Ended(status)),
             RequestOrigin::User if status == Status::Unavailable => {
-                fx.set_timer(Timer::Again, USER_BACKOFF_US)
+                fx.set_timer(Timer::Again, USER_BACKOFF_US);
             }
             RequestOrigin::User => self.send_user_requests(fx),
             RequestOrigin::Rate => {}

@@ -305,7 +305,7 @@ impl Coordinator {
         match fx.params().variant {
             Variant::PaxosCommit => self.begin_ballot(transaction, fx),
             _ if !fx.params().is_enabled(Rule::CommitOnAllYes) => {
-                self.commit(transaction, Cause::Silence, fx)
+                self.commit(transaction, Cause::Silence, fx);
             }
             _ if fx.params().is_enabled(Rule::VoteTimeout) => self.abort(transaction, Cause::VoteTimeout, fx),
             _ => {}

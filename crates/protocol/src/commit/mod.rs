@@ -23,9 +23,9 @@
 //!
 //! * A participant forces `prepared` before sending YES, and `committed` before sending ACK.
 //! * The coordinator forces `commit` before sending COMMIT, and writes `end` unforced once all have
-//! acknowledged.
+//!   acknowledged.
 //! * A transaction with no record is presumed aborted. The coordinator does not log aborts, and participants
-//! neither force nor acknowledge an ABORT they receive.
+//!   neither force nor acknowledge an ABORT they receive.
 //!
 //! In-memory state changes as soon as an input is handled, but notes are deferred until earlier forced writes
 //! complete. [`Note::Decided`] therefore marks the point at which a decision is durable.
@@ -35,18 +35,18 @@
 //! R* communicates over sessions that a crash closes. Here messages may be lost, duplicated and reordered and
 //! any node may crash, so further safeguards are needed:
 //! * **Transaction IDs are never reused.** An ID consists of the client's ID and a serial number that the
-//! client has reserved on disk.
+//!   client has reserved on disk.
 //! * **Only one coordinator incarnation can begin a transaction.** The coordinator forces a new incarnation
-//! number at boot, and BEGIN carries the incarnation the client knew when it first sent it. A later
-//! incarnation never starts that transaction: it answers COMMIT if its log says so and ABORT otherwise. A
-//! transaction presumed aborted can thus never commit.
+//!   number at boot, and BEGIN carries the incarnation the client knew when it first sent it. A later
+//!   incarnation never starts that transaction: it answers COMMIT if its log says so and ABORT otherwise. A
+//!   transaction presumed aborted can thus never commit.
 //! * **A NO vote is final.** A participant forces `aborted` before sending NO. Otherwise a crash could lose
-//! the vote and a duplicate PREPARE could obtain a YES (AC2).
+//!   the vote and a duplicate PREPARE could obtain a YES (AC2).
 //! * **State is discarded only when no message can revive the transaction.** BEGIN and PREPARE carry the
-//! client's lowest open serial number (`open_from`). Requests below this low-water mark are ignored and
-//! decided transactions below it are discarded, which keeps logs short. A commit record is also kept until
-//! all have acknowledged it. A participant that receives COMMIT for a discarded transaction has already
-//! committed it.
+//!   client's lowest open serial number (`open_from`). Requests below this low-water mark are ignored and
+//!   decided transactions below it are discarded, which keeps logs short. A commit record is also kept until
+//!   all have acknowledged it. A participant that receives COMMIT for a discarded transaction has already
+//!   committed it.
 //!
 //! # Cost
 //!

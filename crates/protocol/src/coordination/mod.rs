@@ -25,10 +25,10 @@
 //!
 //! * Writes are linearizable and take effect once, in session order.
 //! * The leader serves reads from its committed state without contacting a quorum. A deposed leader may
-//! return stale data, but nothing older than the session has already seen.
+//!   return stale data, but nothing older than the session has already seen.
 //! * A watch notification is delivered before any response that reflects the change.
 //! * A client may be unaware that its session has expired. To guard against this, a resource can check a
-//! [`Zxid`] or a znode's sequence number as a fencing token.
+//!   [`Zxid`] or a znode's sequence number as a fencing token.
 //!
 //! # Embedding
 //!

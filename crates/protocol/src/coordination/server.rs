@@ -125,7 +125,7 @@ impl Server {
             Message::Refuse { epoch } => self.on_refuse(epoch, fx),
             Message::NewLeader { epoch, state } => self.on_snapshot(from, epoch, state, fx),
             Message::Proposal { zxid, entry, committed } => {
-                self.on_proposal(from, zxid, &entry, committed, fx)
+                self.on_proposal(from, zxid, &entry, committed, fx);
             }
             Message::Heartbeat { epoch, last, committed } => {
                 if self.accept_leader(from, epoch, fx) {

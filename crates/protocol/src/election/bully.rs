@@ -57,7 +57,7 @@ impl Bully {
     pub(super) fn handle(&mut self, input: Input<Election>, fx: &mut Fx<'_>) {
         match input {
             Input::Message { from, body: Message::Election { epoch, .. } } => {
-                self.on_election(from, epoch, fx)
+                self.on_election(from, epoch, fx);
             }
             Input::Message { from, body: Message::Ok { epoch } } => self.on_ok(from, epoch, fx),
             Input::Message {

@@ -124,9 +124,9 @@ impl Candidate {
         if fx.params().variant == Variant::ZnodeSameWord {
             // After the watch fires, the znode has to be recreated before it can be read.
             return if self.step == CandidatePhase::Joining {
-                self.read_master_znode(fx)
+                self.read_master_znode(fx);
             } else {
-                self.rejoin(fx)
+                self.rejoin(fx);
             };
         }
         if self.step != CandidatePhase::Leading {

@@ -67,7 +67,7 @@ impl Balancer {
                 self.start_attempt(Attempt { customer: from, number, shop: from, failed: Vec::new() }, fx);
             }
             Input::Message { body: Message::Served { number, trace }, .. } => {
-                self.complete_attempt(number, trace, fx)
+                self.complete_attempt(number, trace, fx);
             }
             Input::Timer(Timer::Try(number)) => {
                 let timed_out_span = self.open.get(&number).map(|attempt| (attempt.shop, SpanStatus::Silent));

@@ -232,7 +232,7 @@ impl Client {
             (RecipeStep::Watching, OpResult::Exists(None)) => self.on_watch_fired(fx),
             (RecipeStep::Checking, OpResult::Data { data, .. }) => self.on_parent_read(&data, fx),
             (RecipeStep::Numbering, OpResult::Set { version }) => {
-                self.on_service_grant(Some(u64::from(version)), fx)
+                self.on_service_grant(Some(u64::from(version)), fx);
             }
             (RecipeStep::Deleting, _) => {
                 service.step = RecipeStep::Idle;

@@ -85,7 +85,7 @@ impl Proposer {
     fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
             Message::Request { instance, value } => {
-                self.propose(instance, value, Requester::Client(from), fx)
+                self.propose(instance, value, Requester::Client(from), fx);
             }
             Message::Promise { instance, ballot, accepted } => {
                 self.on_promise(from, instance, ballot, accepted, fx);

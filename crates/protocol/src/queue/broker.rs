@@ -119,7 +119,7 @@ impl Replica {
                 producer.open = producer.open.or(Some(offset));
             }
             RecordKind::Commit | RecordKind::Abort => {
-                (producer.open, producer.ended) = (None, record.sequence)
+                (producer.open, producer.ended) = (None, record.sequence);
             }
         }
         self.producers.insert(record.producer, producer);
@@ -210,7 +210,7 @@ impl Broker {
                     self.version = version;
                     let partition_ids = fx.params().all_partitions();
                     partition_ids.zip(partitions).for_each(|(partition_id, partition)| {
-                        self.apply_metadata(partition_id, partition, fx)
+                        self.apply_metadata(partition_id, partition, fx);
                     });
                 } else if incarnation > self.incarnation {
                     // The disk was wiped, which reset the incarnation.

@@ -142,9 +142,9 @@ impl Consumer {
                 self.batch = Some(Batch { partition, records: records.into(), end, epoch: 0, done: 0 });
                 fx.cancel_timer(Timer::Poll);
                 if fx.params().commits == CommitMode::Before {
-                    self.commit(fx)
+                    self.commit(fx);
                 } else {
-                    self.process_next(fx)
+                    self.process_next(fx);
                 }
             }
             Message::OffsetCommitResponse { partition, offset, is_ok } => {
@@ -276,9 +276,9 @@ impl Consumer {
         }
         fx.cancel_timer(Timer::Request);
         if is_ok && fx.params().commits == CommitMode::Before {
-            self.process_next(fx)
+            self.process_next(fx);
         } else {
-            self.finish_poll(fx)
+            self.finish_poll(fx);
         }
     }
 

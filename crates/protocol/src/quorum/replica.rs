@@ -82,7 +82,7 @@ impl Replica {
     fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
         match body {
             Message::Get { op, key } => {
-                fx.send(from, Message::Found { op, key, records: self.versions_with_hints(key) })
+                fx.send(from, Message::Found { op, key, records: self.versions_with_hints(key) });
             }
             Message::Put { op, key, records, hint: None } => {
                 self.store(key, &records, fx);

@@ -51,7 +51,7 @@ impl Manager {
         match input {
             Input::Message { from, body: Message::Pong { epoch } } => self.on_pong(from, epoch, fx),
             Input::Message { from, body: Message::At { epoch, last } } => {
-                self.on_position(from, epoch, last, fx)
+                self.on_position(from, epoch, last, fx);
             }
             Input::Timer(Timer::Ping) => self.ping(fx),
             Input::Timer(Timer::Detect) => self.on_detection_timeout(fx),

@@ -62,13 +62,13 @@ impl OrderService {
         match body {
             Message::Begin { order } => self.on_begin(order, fx),
             Message::Done { order, act: action } => {
-                self.on_response(order, action, from, StepResult::Done, fx)
+                self.on_response(order, action, from, StepResult::Done, fx);
             }
             Message::Refused { order, act: action } => {
-                self.on_response(order, action, from, StepResult::Refused, fx)
+                self.on_response(order, action, from, StepResult::Refused, fx);
             }
             Message::Ack { order } => {
-                self.on_response(order, StepAction::Publish, from, StepResult::Done, fx)
+                self.on_response(order, StepAction::Publish, from, StepResult::Done, fx);
             }
             Message::StepDone { order } | Message::StepUndone { order } => {
                 if self.open.contains_key(&order) {

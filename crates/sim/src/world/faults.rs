@@ -346,7 +346,7 @@ impl World {
         let generation = self.messages_in_flight.bump_generation(slot);
         match outcome {
             DeliveryOutcome::Arrive => {
-                self.schedule(arrives_us.max(self.now_us), EventKind::Deliver { slot, generation })
+                self.schedule(arrives_us.max(self.now_us), EventKind::Deliver { slot, generation });
             }
             DeliveryOutcome::Lost | DeliveryOutcome::Partitioned => {
                 self.schedule(midpoint_us.max(self.now_us), EventKind::Drop { slot, generation });
@@ -412,7 +412,7 @@ impl World {
             Action::Latency { links, latency } => match links {
                 Links::All => self.network.latency = latency.clone(),
                 selected => {
-                    self.update_links(*selected, |overrides| overrides.latency = Some(latency.clone()))
+                    self.update_links(*selected, |overrides| overrides.latency = Some(latency.clone()));
                 }
             },
             Action::Loss { links: Links::All, probability_ppm } => self.network.loss_ppm = *probability_ppm,
@@ -420,13 +420,13 @@ impl World {
                 self.update_links(*links, |overrides| overrides.loss_ppm = Some(*probability_ppm));
             }
             Action::Duplication { links: Links::All, probability_ppm } => {
-                self.network.duplicate_ppm = *probability_ppm
+                self.network.duplicate_ppm = *probability_ppm;
             }
             Action::Duplication { links, probability_ppm } => {
                 self.update_links(*links, |overrides| overrides.duplicate_ppm = Some(*probability_ppm));
             }
             Action::Reordering { links: Links::All, probability_ppm } => {
-                self.network.reorder_ppm = *probability_ppm
+                self.network.reorder_ppm = *probability_ppm;
             }
             Action::Reordering { links, probability_ppm } => {
                 self.update_links(*links, |overrides| overrides.reorder_ppm = Some(*probability_ppm));

@@ -132,7 +132,7 @@ fn draw_common_symbol(common: CommonSymbol) -> Scene {
             messages::draw_dot(&mut pen, Point::new(43.0, middle.y), 1, true, 1.0);
         }
         CommonSymbol::Lost => {
-            messages::draw_loss(&mut pen, (left, Point::new(40.0, middle.y)), color, 1.0, 1.0)
+            messages::draw_loss(&mut pen, (left, Point::new(40.0, middle.y)), color, 1.0, 1.0);
         }
         CommonSymbol::Partition => {
             let (top, bottom) = (Point::new(middle.x, 4.0), Point::new(middle.x, 40.0));

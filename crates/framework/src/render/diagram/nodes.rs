@@ -290,7 +290,7 @@ fn draw_labels(
     match placement.side {
         Side::Hidden => draw_mini_strip(diagram, placement, appearance),
         _ if diagram.options.dragged.is_empty() => {
-            draw_labels_at_side(diagram, placement, appearance, &labels)
+            draw_labels_at_side(diagram, placement, appearance, &labels);
         }
         _ => draw_labels_on_best_side(diagram, placement, appearance, labels),
     }

@@ -99,7 +99,7 @@ pub fn panel(session: &Session, content: Content<'_>, options: &PanelOptions<'_>
     draw::draw_axis(&mut canvas, &mut labels);
     match content {
         Content::Detailed(chart, cone) => {
-            draw_detailed(&mut canvas, &mut labels, session, chart, cone, options)
+            draw_detailed(&mut canvas, &mut labels, session, chart, cone, options);
         }
         Content::Dense(density) => draw_dense(&mut canvas, &mut labels, density),
     }

@@ -159,7 +159,7 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
         }
         match canonical(entry.keyword) {
             "until" | "do" | "assert" => {
-                step.directives.push(parse_directive(entry.keyword, entry, bindings)?)
+                step.directives.push(parse_directive(entry.keyword, entry, bindings)?);
             }
             "highlight" => step.spotlight.extend(parse_node_list(entry, bindings)?),
             "mask" => step.masked.extend(parse_node_list(entry, bindings)?),

@@ -37,7 +37,7 @@ impl Oracle {
         if matches!(step.kind, StepKind::Crash | StepKind::Restart) {
             match step.node {
                 Some(MONITOR) => {
-                    (self.pending, self.missed_scrapes, self.due, self.fired) = Default::default()
+                    (self.pending, self.missed_scrapes, self.due, self.fired) = Default::default();
                 }
                 Some(NOTIFIER) => (self.active_alerts, self.last_update) = Default::default(),
                 _ => {}

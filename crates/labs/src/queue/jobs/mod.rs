@@ -15,9 +15,7 @@ use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
     Settings, disabled_rules_setting, engine, engine_settings, preset,
 };
-use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, merge_fields,
-};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, merge_fields};
 use faultscope_protocol::queue::jobs::{
     BROKER, Command, Params, QueuedMessage, Rule, Stable, WORKER, WorkQueueNode,
 };
