@@ -65,9 +65,12 @@
   });
   const waitForShell = () => shellPainted;
 
-  // Resolves when optional work may run. Not every browser has `requestIdleCallback`.
+  // Resolves when optional work may run. A busy device is never idle, so the wait is limited.
+  const IDLE_TIMEOUT_MS = 1000;
   const waitForIdle = () => new Promise((resolve) => {
-    if (!navigator.connection?.saveData) (globalThis.requestIdleCallback ?? setTimeout)(resolve);
+    if (navigator.connection?.saveData) return;
+    if (globalThis.requestIdleCallback) requestIdleCallback(resolve, { timeout: IDLE_TIMEOUT_MS });
+    else setTimeout(resolve);
   });
 
   const started = new Promise((resolve) => {
