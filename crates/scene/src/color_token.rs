@@ -39,7 +39,7 @@ pub enum ColorToken {
     Warn,
     /// A faint tint of `Warn`.
     WarnWash,
-    /// A message kind or an owner, 1 to 8. Other values wrap, so 9 is 1 and 0 is 8. Kinds 1 to 4 are drawn as
+    /// A message kind, 1 to 8. Other values wrap, so 9 is 1 and 0 is 8. Kinds 1 to 4 are drawn as
     /// discs and 5 to 8 as diamonds, so that colour is not the only cue.
     Kind(u8),
     /// The fill of an epoch (term, ballot, generation). Epoch `n` uses tint `(n - 1) mod 8 + 1`; 0 is "no epoch yet".
@@ -58,6 +58,16 @@ pub enum ColorToken {
     Key,
     /// Text on `Key`.
     OnKey,
+    /// The outline of an owner, such as a server on a hash ring, 1 to 8. Other values wrap like `Kind`.
+    Owner(u8),
+    /// The opaque fill of an owner's data, under `Ink` text.
+    OwnerFill(u8),
+    /// An opaque tint of `Ok`.
+    OkFill,
+    /// An opaque tint of `Warn`.
+    WarnFill,
+    /// An opaque tint of `Danger`.
+    DangerFill,
 }
 
 impl ColorToken {

@@ -21,6 +21,22 @@ pub enum Icon {
     Star,
     /// An hourglass for a slow processor.
     Processor,
+    /// A person for a client.
+    User,
+    /// Two stacked units for a server.
+    Server,
+    /// An eye for a monitor or controller.
+    Eye,
+    /// A branching line for a load balancer.
+    FanOut,
+    /// A key for a lock holder or fencing token.
+    Key,
+    /// A payment card.
+    Card,
+    /// An aeroplane for a flight booking.
+    Plane,
+    /// A bed for a hotel booking.
+    Bed,
 }
 
 /// The way one part of an icon uses its mark's style.
@@ -48,7 +64,7 @@ pub(crate) const ICON_BOX: f64 = 16.0;
 
 impl Icon {
     /// All icons.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 16] = [
         Self::Lock,
         Self::Cylinder,
         Self::Frozen,
@@ -57,6 +73,14 @@ impl Icon {
         Self::Tick,
         Self::Star,
         Self::Processor,
+        Self::User,
+        Self::Server,
+        Self::Eye,
+        Self::FanOut,
+        Self::Key,
+        Self::Card,
+        Self::Plane,
+        Self::Bed,
     ];
 
     /// Returns the icon's parts in paint order.
@@ -71,6 +95,14 @@ impl Icon {
             Self::Tick => TICK,
             Self::Star => STAR,
             Self::Processor => PROCESSOR,
+            Self::User => USER,
+            Self::Server => SERVER,
+            Self::Eye => EYE,
+            Self::FanOut => FAN_OUT,
+            Self::Key => KEY,
+            Self::Card => CARD,
+            Self::Plane => PLANE,
+            Self::Bed => BED,
         }
     }
 
@@ -183,6 +215,129 @@ static PROCESSOR: &[IconPart] = &[
     stroke(&[move_to(-4.5, -6.0), line_to(4.5, -6.0), move_to(-4.5, 6.0), line_to(4.5, 6.0)]),
     stroke(&[move_to(-3.2, -6.0), line_to(3.2, 6.0), move_to(3.2, -6.0), line_to(-3.2, 6.0)]),
     solid(&[move_to(0.0, 1.2), line_to(2.6, 6.0), line_to(-2.6, 6.0), Segment::Close]),
+];
+
+static USER: &[IconPart] = &[
+    stroke(&[
+        move_to(0.0, -5.8),
+        curve_to(1.55, -5.8, 2.8, -4.55, 2.8, -3.0),
+        curve_to(2.8, -1.45, 1.55, -0.2, 0.0, -0.2),
+        curve_to(-1.55, -0.2, -2.8, -1.45, -2.8, -3.0),
+        curve_to(-2.8, -4.55, -1.55, -5.8, 0.0, -5.8),
+        Segment::Close,
+    ]),
+    stroke(&[move_to(-5.5, 6.0), curve_to(-5.5, 0.8, 5.5, 0.8, 5.5, 6.0)]),
+];
+
+static SERVER: &[IconPart] = &[stroke(&[
+    move_to(-6.0, -5.5),
+    line_to(6.0, -5.5),
+    line_to(6.0, -1.0),
+    line_to(-6.0, -1.0),
+    Segment::Close,
+    move_to(-6.0, 1.0),
+    line_to(6.0, 1.0),
+    line_to(6.0, 5.5),
+    line_to(-6.0, 5.5),
+    Segment::Close,
+    move_to(-3.5, -3.25),
+    line_to(-2.5, -3.25),
+    move_to(-3.5, 3.25),
+    line_to(-2.5, 3.25),
+])];
+
+static EYE: &[IconPart] = &[
+    stroke(&[
+        move_to(-6.5, 0.0),
+        curve_to(-3.5, -5.5, 3.5, -5.5, 6.5, 0.0),
+        curve_to(3.5, 5.5, -3.5, 5.5, -6.5, 0.0),
+        Segment::Close,
+    ]),
+    stroke(&[
+        move_to(0.0, -1.8),
+        curve_to(0.99, -1.8, 1.8, -0.99, 1.8, 0.0),
+        curve_to(1.8, 0.99, 0.99, 1.8, 0.0, 1.8),
+        curve_to(-0.99, 1.8, -1.8, 0.99, -1.8, 0.0),
+        curve_to(-1.8, -0.99, -0.99, -1.8, 0.0, -1.8),
+        Segment::Close,
+    ]),
+];
+
+static FAN_OUT: &[IconPart] = &[stroke(&[
+    move_to(-6.0, 0.0),
+    line_to(6.0, 0.0),
+    move_to(-2.0, 0.0),
+    curve_to(1.0, 0.0, 1.0, -5.0, 6.0, -5.0),
+    move_to(-2.0, 0.0),
+    curve_to(1.0, 0.0, 1.0, 5.0, 6.0, 5.0),
+])];
+
+static KEY: &[IconPart] = &[
+    stroke(&[
+        move_to(-3.5, -2.8),
+        curve_to(-1.95, -2.8, -0.7, -1.55, -0.7, 0.0),
+        curve_to(-0.7, 1.55, -1.95, 2.8, -3.5, 2.8),
+        curve_to(-5.05, 2.8, -6.3, 1.55, -6.3, 0.0),
+        curve_to(-6.3, -1.55, -5.05, -2.8, -3.5, -2.8),
+        Segment::Close,
+    ]),
+    stroke(&[move_to(-0.7, 0.0), line_to(6.3, 0.0), line_to(6.3, 3.0), move_to(3.5, 0.0), line_to(3.5, 2.4)]),
+];
+
+static CARD: &[IconPart] = &[stroke(&[
+    move_to(-6.3, -4.5),
+    line_to(6.3, -4.5),
+    line_to(6.3, 4.5),
+    line_to(-6.3, 4.5),
+    Segment::Close,
+    move_to(-6.3, -1.5),
+    line_to(6.3, -1.5),
+    move_to(-4.0, 2.0),
+    line_to(-1.5, 2.0),
+])];
+
+static PLANE: &[IconPart] = &[stroke(&[
+    move_to(6.5, 0.0),
+    line_to(5.0, -1.1),
+    line_to(1.5, -1.1),
+    line_to(-1.5, -6.0),
+    line_to(-3.0, -6.0),
+    line_to(-1.5, -1.1),
+    line_to(-4.3, -1.1),
+    line_to(-5.5, -2.8),
+    line_to(-6.5, -2.8),
+    line_to(-5.7, 0.0),
+    line_to(-6.5, 2.8),
+    line_to(-5.5, 2.8),
+    line_to(-4.3, 1.1),
+    line_to(-1.5, 1.1),
+    line_to(-3.0, 6.0),
+    line_to(-1.5, 6.0),
+    line_to(1.5, 1.1),
+    line_to(5.0, 1.1),
+    Segment::Close,
+])];
+
+static BED: &[IconPart] = &[
+    stroke(&[
+        move_to(-6.3, -4.5),
+        line_to(-6.3, 5.0),
+        move_to(-6.3, 2.5),
+        line_to(6.3, 2.5),
+        move_to(-1.0, 2.5),
+        line_to(-1.0, -2.0),
+        line_to(4.0, -2.0),
+        curve_to(5.5, -2.0, 6.3, -1.0, 6.3, 0.5),
+        line_to(6.3, 5.0),
+    ]),
+    stroke(&[
+        move_to(-3.6, -1.6),
+        curve_to(-2.88, -1.6, -2.3, -1.02, -2.3, -0.3),
+        curve_to(-2.3, 0.42, -2.88, 1.0, -3.6, 1.0),
+        curve_to(-4.32, 1.0, -4.9, 0.42, -4.9, -0.3),
+        curve_to(-4.9, -1.02, -4.32, -1.6, -3.6, -1.6),
+        Segment::Close,
+    ]),
 ];
 
 #[cfg(test)]

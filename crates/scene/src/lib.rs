@@ -30,10 +30,12 @@ mod hit;
 mod icon;
 mod mark;
 mod measure;
+mod rect_layout;
 mod scene;
 mod svg;
 mod text;
 pub mod theme;
+mod transform;
 
 pub use check::{out_of_view, overlaps};
 pub use color_token::ColorToken;

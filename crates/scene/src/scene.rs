@@ -97,6 +97,33 @@ impl Scene {
         }
     }
 
+    /// Returns the body of a node or message: the bounds of its first circle, diamond or rectangle, which for a
+    /// node is on [`Layer::Nodes`].
+    #[must_use]
+    pub fn body_of(&self, target: HitTarget) -> Option<Rect> {
+        let is_node = matches!(target, HitTarget::Node(_));
+        let marks = self.marks().filter(|mark| mark.hit_target == target);
+        marks.filter(|mark| !is_node || mark.layer == Layer::Nodes).find_map(|mark| match mark.shape {
+            Shape::Circle { center, radius } | Shape::Diamond { center, radius } => {
+                Some(Rect::from_center(center, 2.0 * radius, 2.0 * radius))
+            }
+            Shape::Rect { rect, .. } => Some(rect),
+            _ => None,
+        })
+    }
+
+    /// Returns all marks in paint order, for modification. A mark's layer must not be changed.
+    pub fn marks_mut(&mut self) -> impl Iterator<Item = &mut Mark> {
+        self.layers.iter_mut().flatten()
+    }
+
+    /// Removes the marks for which `keep` returns `false`.
+    pub fn retain(&mut self, keep: &dyn Fn(&Mark) -> bool) {
+        for layer in &mut self.layers {
+            layer.retain(keep);
+        }
+    }
+
     /// Adds one mark on top of its layer.
     pub fn push(&mut self, mark: Mark) {
         self.layers[mark.layer as usize].push(mark);

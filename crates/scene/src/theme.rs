@@ -127,6 +127,10 @@ const FIRST_KIND: usize = 18;
 const FIRST_EPOCH: usize = 26;
 /// The palette index of the first of eight epoch label colours.
 const FIRST_EPOCH_INK: usize = 34;
+/// The palette index of the first of eight owner outlines.
+const FIRST_OWNER: usize = 48;
+/// The palette index of the first of eight owner fills.
+const FIRST_OWNER_FILL: usize = 56;
 
 /// Returns a token's palette index. Epoch 0 has no entry and uses the inset background with faint but legible
 /// text.
@@ -161,12 +165,17 @@ fn palette_index(color_token: ColorToken) -> usize {
         ColorToken::Dot => 45,
         ColorToken::Key => 46,
         ColorToken::OnKey => 47,
+        ColorToken::Owner(owner) => FIRST_OWNER + usize::from(wrap_kind(owner)) - 1,
+        ColorToken::OwnerFill(owner) => FIRST_OWNER_FILL + usize::from(wrap_kind(owner)) - 1,
+        ColorToken::OkFill => 64,
+        ColorToken::WarnFill => 65,
+        ColorToken::DangerFill => 66,
     }
 }
 
 /// The palette. Adjacent epochs also differ in lightness, and kinds of the same shape are distinguishable
 /// with any colour vision deficiency.
-static PALETTE: [PaletteEntry; 48] = [
+static PALETTE: [PaletteEntry; 67] = [
     entry(ColorToken::Paper, "--paper", "#F7F5F0", "#15171B"),
     entry(ColorToken::Sheet, "--sheet", "#FFFEFB", "#0F1114"),
     entry(ColorToken::Sunk, "--sunk", "#EFECE4", "#1D2025"),
@@ -215,6 +224,25 @@ static PALETTE: [PaletteEntry; 48] = [
     entry(ColorToken::Dot, "--dot", "#8F8B81", "#6B6F76"),
     entry(ColorToken::Key, "--key", "#1B1D20", "#ECE9E2"),
     entry(ColorToken::OnKey, "--on-key", "#FFFEFB", "#0F1114"),
+    entry(ColorToken::Owner(1), "--owner-1", "#3D5F9F", "#4F83E7"),
+    entry(ColorToken::Owner(2), "--owner-2", "#DD7907", "#E79F1A"),
+    entry(ColorToken::Owner(3), "--owner-3", "#0B8C6F", "#54CD9F"),
+    entry(ColorToken::Owner(4), "--owner-4", "#BA74AB", "#D25D97"),
+    entry(ColorToken::Owner(5), "--owner-5", "#683D26", "#946B3A"),
+    entry(ColorToken::Owner(6), "--owner-6", "#1698EC", "#A8E1FD"),
+    entry(ColorToken::Owner(7), "--owner-7", "#786A01", "#EFE151"),
+    entry(ColorToken::Owner(8), "--owner-8", "#493688", "#B4A5F2"),
+    entry(ColorToken::OwnerFill(1), "--owner-1-fill", "#D8DEE9", "#21314F"),
+    entry(ColorToken::OwnerFill(2), "--owner-2-fill", "#F8E3CA", "#4B3916"),
+    entry(ColorToken::OwnerFill(3), "--owner-3-fill", "#CEE7DF", "#22463B"),
+    entry(ColorToken::OwnerFill(4), "--owner-4-fill", "#F1E2EB", "#462639"),
+    entry(ColorToken::OwnerFill(5), "--owner-5-fill", "#E1D7D0", "#342A1F"),
+    entry(ColorToken::OwnerFill(6), "--owner-6-fill", "#D0EAF8", "#3A4B55"),
+    entry(ColorToken::OwnerFill(7), "--owner-7-fill", "#E4E0C9", "#4E4B25"),
+    entry(ColorToken::OwnerFill(8), "--owner-8-fill", "#DBD6E4", "#3D3A52"),
+    entry(ColorToken::OkFill, "--ok-fill", "#E4ECE4", "#1E2D27"),
+    entry(ColorToken::WarnFill, "--warn-fill", "#F1EADD", "#302B1F"),
+    entry(ColorToken::DangerFill, "--danger-fill", "#F6E1E2", "#352125"),
 ];
 
 #[cfg(test)]
@@ -285,6 +313,13 @@ mod tests {
                 check_contrast(color_token, background, 4.5);
             }
         }
+        for owner in 1..=8 {
+            check_contrast(ColorToken::Owner(owner), ColorToken::Sheet, 3.0);
+            check_contrast(ColorToken::Ink, ColorToken::OwnerFill(owner), 7.0);
+        }
+        check_contrast(ColorToken::Ok, ColorToken::OkFill, 4.5);
+        check_contrast(ColorToken::Warn, ColorToken::WarnFill, 4.5);
+        check_contrast(ColorToken::Danger, ColorToken::DangerFill, 4.5);
         check_contrast(ColorToken::OnAccent, ColorToken::Accent, 4.5);
         check_contrast(ColorToken::OnKey, ColorToken::Key, 4.5);
         for epoch in 0..=8 {

@@ -45,7 +45,7 @@ fn check_theme(sheet: &str, selector: &str, theme: Theme) {
         .map(|color_token| (theme::css_variable(color_token), theme::hex(color_token, theme)))
         .collect();
     assert_eq!(found, expected, "{selector}");
-    assert_eq!(expected.len(), 48, "every colour token should have its own CSS variable");
+    assert_eq!(expected.len(), 67, "every colour token should have its own CSS variable");
 }
 
 /// Writes a theme's colours into the block for `selector`, keeping its comments and appending new tokens.
