@@ -20,6 +20,7 @@ mod monitor;
 mod nemesis;
 mod network;
 mod node;
+mod recorder;
 mod run;
 mod run_spec;
 mod run_stats;
@@ -44,6 +45,7 @@ pub use network::{
     MessageId, NetworkConfig, NetworkPartition,
 };
 pub use node::{ArmedTimer, ClockSkew, DiskConfig, Node, PendingWrite, Status};
+pub use recorder::{History, Recorder, TypedRecorder};
 pub use run::{Run, SimState};
 pub use run_spec::{
     MAX_ACTIONS, MAX_PANELS, MAX_POSITIONS, MAX_SETTINGS, MAX_SPEC_BYTES, MAX_TIME_US, NodePosition,

@@ -11,6 +11,7 @@ use crate::config::SimConfig;
 use crate::index::{Entries, Index, IndexEntry};
 use crate::monitor::{ChangeFilter, Property};
 use crate::node::EffectList;
+use crate::recorder::Recorder;
 use crate::run_stats::RunStats;
 use crate::world::{Step, World};
 
@@ -23,6 +24,8 @@ pub struct SimState {
     pub properties: Vec<Property>,
     /// The statistics so far.
     pub stats: RunStats,
+    /// The history recorded for display, if the run has a recorder.
+    pub recorder: Option<Box<dyn Recorder>>,
     change_filter: ChangeFilter,
     next_action: usize,
     /// The remaining parts of a compound action.
@@ -79,12 +82,22 @@ pub struct Run {
 
 impl Run {
     /// Creates a run that has not executed any steps.
-    pub fn new(config: Arc<SimConfig>, mut actions: Vec<ScheduledAction>) -> Self {
+    pub fn new(config: Arc<SimConfig>, actions: Vec<ScheduledAction>) -> Self {
+        Self::with_recorder(config, actions, None)
+    }
+
+    /// Creates a run in which `recorder` sees every step. It does not affect the execution.
+    pub fn with_recorder(
+        config: Arc<SimConfig>,
+        mut actions: Vec<ScheduledAction>,
+        recorder: Option<Box<dyn Recorder>>,
+    ) -> Self {
         sort_by_time(&mut actions);
         let start = SimState {
             world: World::new(config.clone()),
             properties: config.properties.clone(),
             stats: RunStats::default(),
+            recorder,
             change_filter: ChangeFilter::default(),
             next_action: 0,
             pending_parts: VecDeque::new(),
@@ -403,12 +416,15 @@ impl Run {
 
 /// The estimated bytes of monitor state not shared with an earlier snapshot, confirmed by benchmarks.
 const PROPERTY_BYTES: usize = 512;
+/// The size that a recorder is expected to stay within.
+const RECORDER_BYTES: usize = 8 << 10;
 
 impl SimState {
     fn unshared_bytes(&self, earlier: &Self) -> usize {
         self.world.unshared_bytes(&earlier.world)
             + self.properties.len() * PROPERTY_BYTES
             + self.stats.estimated_bytes()
+            + self.recorder.as_ref().map_or(0, |_| RECORDER_BYTES)
     }
 
     /// Returns the number of actions applied so far.
@@ -449,6 +465,9 @@ impl SimState {
             }
         }
         self.stats.observe(step);
+        if let Some(recorder) = &mut self.recorder {
+            recorder.record(&self.world, step);
+        }
         Some(self.change_filter.dispatch(&mut self.properties, &self.world, step))
     }
 
