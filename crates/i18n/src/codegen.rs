@@ -276,8 +276,11 @@ impl Generator {
         let family = required_child(lab, "family")?.rest;
         let keywords = child(lab, "keywords").map(Entry::text).unwrap_or_default();
         let mut lessons = String::new();
-        let listed = child(lab, "lessons");
-        for id in listed.map(Entry::text).unwrap_or_default().split_whitespace() {
+        let ids = |keyword| child(lab, keyword).map(Entry::text).unwrap_or_default();
+        let (core_ids, more_ids) = (ids("lessons"), ids("more-lessons"));
+        let core = core_ids.split_whitespace().map(|id| (id, true));
+        for (id, is_core) in core.chain(more_ids.split_whitespace().map(|id| (id, false))) {
+            let listed = child(lab, if is_core { "lessons" } else { "more-lessons" });
             let path = folder.join("lessons").join(id).with_extension("lesson");
             let error =
                 |line, message: &str| CodegenError::new(line, format!("{}: {message}", path.display()));
@@ -287,10 +290,19 @@ impl Generator {
             let title = lesson.iter().find(|entry| entry.keyword == "title");
             let title = text_expr(title.ok_or_else(|| error(line, "has no title"))?)?;
             lessons += &format!(
-                "faultscope_framework::lab::LessonSource {{ id: {id:?}, title: {title}, text: faultscope_framework::lab::embedded(include_str!(\
+                "faultscope_framework::lab::LessonSource {{ id: {id:?}, title: {title}, is_core: {is_core}, text: faultscope_framework::lab::embedded(include_str!(\
                  concat!(env!(\"CARGO_MANIFEST_DIR\"), {:?}))) }},\n",
                 format!("/{}", path.display())
             );
+        }
+        let mut redirects = String::new();
+        for entry in lab.children.iter().filter(|entry| entry.keyword == "redirect") {
+            let is_listed = |id: &str| {
+                core_ids.split_whitespace().chain(more_ids.split_whitespace()).any(|known| known == id)
+            };
+            let ids = entry.rest.split_once(' ').filter(|(old, new)| !is_listed(old) && is_listed(new));
+            let message = "expected redirect REMOVED-LESSON LISTED-LESSON";
+            redirects += &format!("{:?},", ids.ok_or_else(|| CodegenError::new(entry.line, message))?);
         }
         let Self {
             properties,
@@ -311,8 +323,8 @@ impl Generator {
              problem: {problem}, broken_by: {broken_by}, keywords: {keywords:?},\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], spelling: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
-             scope: {scope}, claims: &[\n{claims}], metrics: &[\n{metrics}],\n\
-             variants: &[], tools: &[], experiments: &[], products: &[], rule_counterexamples: \"\", miniature: \"\",\n}};\n",
+             lesson_redirects: &[{redirects}], scope: {scope}, claims: &[\n{claims}], metrics: &[\n{metrics}],\n\
+             variants: &[], tools: &[], experiments: &[], products: &[], rule_counterexamples: \"\", miniature: \"\", opening: \"\",\n}};\n",
             location_comment(&self.file, lab),
             lab.rest,
         ))
@@ -322,7 +334,18 @@ impl Generator {
 /// Rejects unknown block types and unexpected child lines.
 fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
     let known: &[&str] = match entry.keyword {
-        "lab" => &["family", "title", "description", "problem", "broken-by", "keywords", "lessons", "import"],
+        "lab" => &[
+            "family",
+            "title",
+            "description",
+            "problem",
+            "broken-by",
+            "keywords",
+            "lessons",
+            "more-lessons",
+            "redirect",
+            "import",
+        ],
         "property" => &["en:", "zh:", "description", "evidence"],
         "term" => &["en:", "zh:", "legend"],
         "variant" => &["en:", "zh:", "description", "flaw", "code"],

@@ -7,6 +7,8 @@ use std::rc::Rc;
 use faultscope_core::collections::sort_by;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::render::diagram::Frame;
 use faultscope_labs::bench::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, large_cluster};
 use faultscope_scene::Theme;
 use faultscope_sim::Run;
@@ -124,8 +126,8 @@ impl Bench {
             ..RenderOptions::default()
         };
         let simulated_ms = now_ms();
-        let scene =
-            self.canvas.build_scene(&LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, &run.head().world, &frame);
+        let (lab, variant, settings) = (&LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, &Settings::defaults(&[]));
+        let scene = self.canvas.build_scene(Frame { lab, variant, settings, state: run.head() }, &frame);
         let drawn_ms = now_ms();
         self.canvas.present(scene, options);
         let painted_ms = now_ms();

@@ -6,13 +6,12 @@ use std::cell::{Cell, RefCell};
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::render::diagram::render_into;
+use faultscope_framework::render::diagram::{Frame, render_into};
 use faultscope_framework::run::session::Session;
 use faultscope_scene::{
-    ColorToken, HitTarget, Layer, Point, Scene, Shape, Style, SvgOptions, TextStyle, Theme, svg,
+    ColorToken, HitTarget, Layer, Point, Rect, Scene, Style, SvgOptions, TextStyle, Theme, svg,
 };
-use faultscope_sim::{NodePosition, World};
+use faultscope_sim::NodePosition;
 use serde_json::json;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
@@ -108,7 +107,7 @@ impl DiagramCanvas {
             return;
         }
         let frame = self.frame(session, options);
-        let mut scene = self.build_scene(session.lab(), session.variant(), session.world(), &frame);
+        let mut scene = self.build_scene(session.into(), &frame);
         let flight = |id| {
             session.world().message_in_flight(id).map(|flight| (flight.from, flight.to, flight.body.name()))
         };
@@ -117,15 +116,8 @@ impl DiagramCanvas {
     }
 
     /// Builds a world's scene, reusing the previous scene's allocations.
-    pub(crate) fn build_scene(
-        &self,
-        lab: &'static Lab,
-        variant: &dyn Variant,
-        world: &World,
-        frame: &RenderOptions,
-    ) -> Scene {
-        let previous = self.scene.take().unwrap_or_default();
-        render_into(previous, lab, variant, world, frame)
+    pub(crate) fn build_scene(&self, frame: Frame<'_>, options: &RenderOptions) -> Scene {
+        render_into(self.scene.take().unwrap_or_default(), frame, options)
     }
 
     /// Paints a scene and keeps it for hit testing.
@@ -168,6 +160,7 @@ impl DiagramCanvas {
             },
             is_question_open: options.hides_answer,
             masked_nodes: options.masked_nodes.clone(),
+            is_dashboard: false,
             dragged: with_drag(session.node_positions(), self.dragged.get()),
         }
     }
@@ -342,11 +335,11 @@ pub(crate) fn selection_of(subject: HitTarget) -> Option<Selection> {
 fn node_centers(scene: &Scene) -> Vec<(NodeId, Point)> {
     let mut positions: Vec<(NodeId, Point)> = Vec::new();
     for mark in scene.layer(Layer::Nodes) {
-        if let (HitTarget::Node(code), Shape::Circle { center, .. }) = (mark.hit_target, &mark.shape)
+        if let HitTarget::Node(code) = mark.hit_target
             && let Some(node) = NodeId::from_code(code)
             && positions.iter().all(|(other, _)| *other != node)
         {
-            positions.push((node, *center));
+            positions.push((node, mark.bounds().center()));
         }
     }
     positions
@@ -354,17 +347,7 @@ fn node_centers(scene: &Scene) -> Vec<(NodeId, Point)> {
 
 /// Returns the centre of a node or message.
 pub(super) fn center_of(scene: &Scene, subject: HitTarget) -> Option<Point> {
-    // Nodes also have badges on other layers, whereas a message has a single dot on any layer.
-    let is_disc = |layer: Layer| match subject {
-        HitTarget::Node(_) => layer == Layer::Nodes,
-        HitTarget::Message(_) => true,
-        _ => false,
-    };
-    let mut discs = scene.marks().filter(|mark| mark.hit_target == subject && is_disc(mark.layer));
-    discs.find_map(|mark| match mark.shape {
-        Shape::Circle { center, .. } | Shape::Diamond { center, .. } => Some(center),
-        _ => None,
-    })
+    scene.body_of(subject).map(Rect::center)
 }
 
 /// Draws the partition line being dragged, labelled with the nodes that it would isolate.
@@ -396,6 +379,8 @@ fn draw_partition_line(scene: &mut Scene, from: Point, to: Point, nodes: &[(Node
 
 #[cfg(test)]
 mod tests {
+    use faultscope_scene::Shape;
+
     use super::*;
 
     fn scene() -> Scene {

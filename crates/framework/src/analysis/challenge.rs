@@ -14,10 +14,10 @@ use crate::strings;
 
 /// The lesson that replays the stored counterexample.
 pub static REPLAY_LESSON: LessonSource =
-    LessonSource { id: "watch-it", title: strings::CHALLENGE_WATCH, text: "" };
+    LessonSource { id: "watch-it", title: strings::CHALLENGE_WATCH, is_core: false, text: "" };
 /// The lesson that starts from the same run without its actions and sets the violation as the goal.
 pub static CHALLENGE_LESSON: LessonSource =
-    LessonSource { id: "break-it", title: strings::CHALLENGE_TRY, text: "" };
+    LessonSource { id: "break-it", title: strings::CHALLENGE_TRY, is_core: false, text: "" };
 
 /// The time simulated after a counterexample's last action, in microseconds. Matches the tests.
 const TAIL_US: u64 = 10_000_000;

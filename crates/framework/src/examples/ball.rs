@@ -144,6 +144,7 @@ pub static LAB: Lab = Lab {
         },
     ],
     miniature: "ball:again;r1;s1",
+    opening: "ball:again;r1;s1;players=3",
     ..strings::LAB
 };
 
@@ -171,6 +172,7 @@ fn round(world: World<'_>, caught: u64) -> u64 {
 
 impl LabModel for BallModel {
     type Machine = Player;
+    type History = ();
 
     const FORMATTERS: Formatters<Player> = Formatters::without_commands(strings::message, strings::note);
     const STATE: StateFn<Player> = state;

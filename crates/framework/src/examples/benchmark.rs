@@ -31,7 +31,7 @@ enum SendPattern {
     ToOne,
 }
 
-/// Four message types, so that the diagram uses four colours.
+/// Four message types, so that the space-time diagram uses four colours.
 static KINDS: [MessageKind; 4] = [kind("One", 1), kind("Two", 2), kind("Three", 5), kind("Four", 6)];
 
 const fn kind(name: &'static str, color: u8) -> MessageKind {
@@ -187,6 +187,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     timers: &[],
     spelling: &[],
     lessons: &[],
+    lesson_redirects: &[],
     tools: &[],
     experiments: &[],
     products: &[],
@@ -196,6 +197,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     keywords: "",
     rule_counterexamples: "",
     miniature: "",
+    opening: "",
 };
 
 /// The only variant of the large-cluster lab.
@@ -216,6 +218,7 @@ static INFO: VariantInfo = VariantInfo {
 
 impl LabModel for LargeClusterModel {
     type Machine = BenchNode;
+    type History = ();
 
     const FORMATTERS: Formatters<BenchNode> = Formatters::<BenchNode>::without_commands(
         |message, _| message.name().to_owned(),

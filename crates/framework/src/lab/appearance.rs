@@ -1,10 +1,8 @@
-//! A lab's visual description: node layout ([`NodeLayout`]), node appearance ([`NodeAppearance`]) and a
-//! surface for overlays ([`Diagram`]). The framework draws nodes, links and messages.
+//! The summary of a node that all views share ([`NodeAppearance`]), and the options for rendering a frame.
 
 use faultscope_core::NodeId;
-use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene, Style, TextStyle};
 
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::Lang;
 
 /// Returns every unordered pair of `ids`.
 pub fn all_pairs(ids: impl IntoIterator<Item = NodeId>) -> Vec<(NodeId, NodeId)> {
@@ -13,19 +11,7 @@ pub fn all_pairs(ids: impl IntoIterator<Item = NodeId>) -> Vec<(NodeId, NodeId)>
     ids.iter().enumerate().flat_map(|(index, &id)| after(index).map(move |other| (id, other))).collect()
 }
 
-/// The layout of nodes in the diagram.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum NodeLayout {
-    /// Servers on an ellipse; clients beside them.
-    Circle,
-    /// One node in the middle, the other servers on an ellipse around it; clients beside them.
-    Star(NodeId),
-    /// Servers on a circle, at positions in thousandths of a turn clockwise from the top; clients beside
-    /// them. The centre is left free for the lab's overlay.
-    Ring(Vec<(NodeId, u16)>),
-}
-
-/// The edge of a node's disc.
+/// The outline of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Edge {
     /// A follower, a replica, a participant: a plain edge.
@@ -49,7 +35,7 @@ pub enum Severity {
     Danger,
 }
 
-/// One cell in the strip beside a node, such as a log entry or record.
+/// One entry of a replicated log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cell {
     /// The label, shown if space permits.
@@ -60,11 +46,11 @@ pub struct Cell {
     pub is_tentative: bool,
 }
 
-/// The maximum number of cells displayed. The diagram shows only the newest of them; the log table shows
-/// more.
+/// The maximum number of entries in the log table.
 pub const MAX_VISIBLE_CELLS: usize = 12;
 
-/// A node's appearance, in the visual vocabulary that all labs share.
+/// A summary of a node's state, for the space-time diagram, the inspector, the log table and screen readers. It
+/// also supplies the node's default style in the diagram.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeAppearance {
     /// The epoch (term, ballot or generation) that tints the disc, or 0 for none.
@@ -73,7 +59,7 @@ pub struct NodeAppearance {
     pub epoch_label: String,
     /// The outline style of the disc.
     pub edge: Edge,
-    /// The role label beside the disc.
+    /// The current role, such as "leader".
     pub role: String,
     /// A status remark beside the role.
     pub remark: String,
@@ -82,9 +68,9 @@ pub struct NodeAppearance {
     pub remark_is_input: bool,
     /// The severity of the remark.
     pub severity: Severity,
-    /// The strip of cells beside the disc. Only the newest are shown if space is short.
+    /// The newest entries of the node's replicated log, for the log table.
     pub cells: Vec<Cell>,
-    /// The index of each cell in a replicated log, or `None` if the strip is not a log.
+    /// The index of each cell, or `None` if the node has no replicated log.
     pub log_indices: Option<Vec<u64>>,
     /// The number of older cells omitted, so that a long log need not be listed for every frame.
     pub earlier_cells: usize,
@@ -94,8 +80,6 @@ pub struct NodeAppearance {
     pub timer_arc: Option<&'static str>,
     /// Whether the node is waiting for something that may never happen.
     pub is_blocked: bool,
-    /// Labelled icons beside the disc, such as a lock and the resource it guards.
-    pub badges: Vec<(Icon, String)>,
 }
 
 /// A visual symbol whose meaning each lab defines.
@@ -109,7 +93,7 @@ pub enum LegendSymbol {
     Tentative,
     /// The arc around a disc.
     Arc,
-    /// A wide amber ring.
+    /// An amber outline.
     Blocked,
     /// A cell in a strip.
     Cell,
@@ -119,10 +103,30 @@ pub enum LegendSymbol {
     Bar,
     /// A small lock.
     Lock,
+    /// A key icon.
+    Key,
+    /// The colours of owners.
+    Owner,
+    /// A red cell with a cross.
+    LostCell,
+    /// A pointer into a strip.
+    Cursor,
+    /// Votes that fill up to a threshold.
+    Tally,
+    /// A horizontal bar.
+    Gauge,
+    /// A stack of coins.
+    Coins,
+    /// Pulses on a track.
+    Pulse,
+    /// The arcs of a hash ring.
+    Dial,
+    /// An outline around a group of nodes.
+    Zone,
 }
 
 impl LegendSymbol {
-    /// Returns whether a node with this appearance displays the symbol.
+    /// Returns whether a node with this appearance may display the symbol.
     pub fn appears_in(self, appearance: &NodeAppearance) -> bool {
         match self {
             Self::Epoch => appearance.epoch > 0,
@@ -130,10 +134,7 @@ impl LegendSymbol {
             Self::Tentative => appearance.edge == Edge::Tentative,
             Self::Arc => appearance.timer_arc.is_some(),
             Self::Blocked => appearance.is_blocked,
-            Self::Cell => !appearance.cells.is_empty(),
-            Self::TentativeCell => appearance.cells.iter().any(|cell| cell.is_tentative),
-            Self::Bar => appearance.commit_bar.is_some_and(|bar| bar > 0),
-            Self::Lock => !appearance.badges.is_empty(),
+            _ => true,
         }
     }
 }
@@ -148,7 +149,7 @@ pub enum ScreenClass {
     /// Wider than 1180 px.
     #[default]
     Desktop,
-    /// A home page preview, without text.
+    /// A home page preview, which is the diagram scaled down.
     Miniature,
 }
 
@@ -186,191 +187,9 @@ pub struct RenderOptions {
     pub is_question_open: bool,
     /// Nodes whose labels are hidden because they would reveal the answer.
     pub masked_nodes: Vec<NodeId>,
+    /// Whether to show only what an operator can observe, for an on-call exercise. The lab then draws no nodes,
+    /// and the renderer adds nothing.
+    pub is_dashboard: bool,
     /// Positions of dragged nodes, in thousandths of the width and height.
     pub dragged: Vec<(NodeId, u16, u16)>,
-}
-
-impl RenderOptions {
-    /// Returns whether strips fit beside nodes with cell labels. Otherwise they go above or below,
-    /// unlabelled.
-    pub(crate) fn is_wide(&self) -> bool {
-        self.width >= 620.0 && self.class != ScreenClass::Miniature
-    }
-
-    /// Returns the overlay area at the bottom, provided that enough height remains for the nodes.
-    pub(crate) fn bottom_area(&self, height: f64) -> Option<Rect> {
-        let top = self.height - height;
-        (height > 0.0 && self.is_wide() && top >= MIN_NODE_AREA_HEIGHT)
-            .then(|| Rect::new(0.0, top, self.width, height))
-    }
-}
-
-/// The minimum height left for nodes above the overlay area, in pixels.
-const MIN_NODE_AREA_HEIGHT: f64 = 400.0;
-
-/// A diagram being drawn: the node placements and the scene.
-pub struct Diagram<'a> {
-    /// The options for this frame.
-    pub options: &'a RenderOptions,
-    /// The marks drawn so far.
-    pub scene: Scene,
-    /// The node placements, sorted by node id.
-    pub placements: Vec<NodePlacement>,
-    /// The centre of the layout.
-    pub center: Point,
-    /// In a ring layout, the radius around the centre that the lab may draw in.
-    pub center_radius: f64,
-    /// In a ring layout on a wide screen, the side area that the lab may draw in.
-    pub side_area: Option<Rect>,
-    /// In a large diagram, the bottom area reserved for the lab.
-    pub bottom_area: Option<Rect>,
-    /// Whether labels above and below nodes shift outwards to clear the links in a small diagram.
-    pub(crate) shifts_labels_outward: bool,
-    /// Whether nodes span several zones and therefore show a zone label.
-    pub(crate) has_zones: bool,
-    /// Whether cell labels are omitted even in a wide diagram, because it has many nodes.
-    pub(crate) is_compact: bool,
-    /// The left edge of the server area, to the right of any client column.
-    pub(crate) servers_left: f64,
-    /// In a ring layout, the original positions of dragged nodes.
-    pub(crate) original_positions: Vec<(NodeId, Point)>,
-    /// Areas already covered by text, which later labels must avoid.
-    pub(crate) occupied: Vec<Rect>,
-}
-
-/// The position and size of a node, and the side for its labels.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct NodePlacement {
-    /// The node being placed.
-    pub id: NodeId,
-    /// The centre of the disc.
-    pub center: Point,
-    /// The radius of the disc, in pixels.
-    pub radius: f64,
-    /// The side on which labels are drawn.
-    pub side: Side,
-}
-
-/// The side of a node on which its labels are drawn, facing away from other nodes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Side {
-    /// Left of the disc.
-    Left,
-    /// Right of the disc.
-    Right,
-    /// Above the disc.
-    Above,
-    /// Below the disc.
-    Below,
-    /// No labels except the node's name.
-    Hidden,
-}
-
-/// The maximum margin around a disc, in pixels. It contains the timer arc, and messages start and end outside
-/// it.
-pub(crate) const MAX_RIM: f64 = 12.0;
-/// The maximum margin as a fraction of the radius.
-pub(crate) const MAX_RIM_FRACTION: f64 = 0.5;
-/// The distance from the timer arc to a blocked node's ring.
-pub(crate) const BLOCKED_RING_OFFSET: f64 = 2.0;
-
-/// Returns the radius of a disc whose outer radius, including the margin, is `outer_radius`.
-pub(crate) fn radius_within(outer_radius: f64) -> f64 {
-    (outer_radius - MAX_RIM).max(outer_radius / (1.0 + MAX_RIM_FRACTION))
-}
-
-impl NodePlacement {
-    /// Returns the point outside the timer arc at which a line to `target` leaves the node.
-    pub fn rim_towards(&self, target: Point) -> Point {
-        self.center.towards(target, self.radius + self.rim())
-    }
-
-    /// Returns the margin around the disc. It shrinks with the radius, and the smallest discs have no arc.
-    pub(crate) fn rim(&self) -> f64 {
-        if self.radius < MIN_LABELED_RADIUS { 3.0 } else { MAX_RIM.min(self.radius * MAX_RIM_FRACTION) }
-    }
-}
-
-/// The radius below which a disc has no name, arc or badges, in pixels.
-pub(crate) const MIN_LABELED_RADIUS: f64 = 16.0;
-
-impl Diagram<'_> {
-    /// Returns the placement of node `id`.
-    pub fn placement(&self, id: NodeId) -> Option<NodePlacement> {
-        // Placements are sorted by node id.
-        let index = self.placements.binary_search_by_key(&id, |placement| placement.id).ok()?;
-        self.placements.get(index).copied()
-    }
-
-    /// Returns `text` in the diagram's language.
-    pub fn localize(&self, text: LocalizedText) -> &'static str {
-        text.get(self.options.lang)
-    }
-
-    /// Marks `rect` as occupied so that message labels avoid it.
-    pub fn reserve(&mut self, rect: Rect) {
-        self.occupied.push(rect);
-    }
-
-    /// Returns whether `rect` is inside the viewport and overlaps no occupied area.
-    pub fn is_free(&self, rect: Rect) -> bool {
-        self.is_in_view(rect) && !self.occupied.iter().any(|other| overlaps(rect, *other))
-    }
-
-    fn is_in_view(&self, rect: Rect) -> bool {
-        rect.x >= 2.0
-            && rect.y >= 2.0
-            && rect.right() <= self.options.width - 2.0
-            && rect.bottom() <= self.options.height - 2.0
-    }
-
-    /// Calls `draw` and rolls it back if an area it reserved overlaps an earlier one or leaves the viewport.
-    /// On success, returns the number of areas reserved.
-    pub(crate) fn draw_if_free(&mut self, draw: impl FnOnce(&mut Self)) -> Option<usize> {
-        let (scene_lengths, occupied_len) = (self.scene.layer_lengths(), self.occupied.len());
-        draw(self);
-        let (before, new) = self.occupied.split_at(occupied_len);
-        let is_free =
-            |rect: &Rect| self.is_in_view(*rect) && !before.iter().any(|other| overlaps(*rect, *other));
-        if new.iter().all(is_free) {
-            return Some(new.len());
-        }
-        self.scene.truncate_layers(scene_lengths);
-        self.occupied.truncate(occupied_len);
-        None
-    }
-
-    /// Draws a label with a halo at the first free baseline position in `candidates`. Returns whether one was
-    /// free.
-    pub fn try_draw_label(
-        &mut self,
-        candidates: &[Point],
-        content: &str,
-        font: TextStyle,
-        ink: ColorToken,
-        subject: HitTarget,
-    ) -> bool {
-        let free = candidates.iter().copied().find(|&at| self.is_free(font.bounds_of(at, content)));
-        let Some(at) = free else { return false };
-        self.draw_label(at, content, font, ink, subject);
-        true
-    }
-
-    /// Draws a label with a halo and reserves its area.
-    pub fn draw_label(
-        &mut self,
-        at: Point,
-        content: &str,
-        font: TextStyle,
-        ink: ColorToken,
-        subject: HitTarget,
-    ) {
-        self.occupied.push(font.bounds_of(at, content));
-        let style = Style::fill(ink).with_halo(ColorToken::Sheet);
-        self.scene.pen(Layer::Labels, subject).text(at, content.to_owned(), font, style);
-    }
-}
-
-fn overlaps(a: Rect, b: Rect) -> bool {
-    a.x < b.right() && b.x < a.right() && a.y < b.bottom() && b.y < a.bottom()
 }

@@ -3,6 +3,8 @@
 pub mod appearance;
 pub mod builder;
 pub mod console;
+pub mod control;
+pub mod diagram;
 pub mod experiment;
 pub mod i18n;
 pub mod linearizability;
@@ -19,14 +21,17 @@ use std::sync::Arc;
 
 use faultscope_core::{NodeId, Protocol};
 use faultscope_sim::{
-    Evidence, Factory, FaultKind, Node, NodeSpec, Payload, Property, Step, TypedFactory, World,
+    Evidence, Factory, FaultKind, InFlightMessage, Node, NodeSpec, Payload, Property, Recorder, SimState,
+    Step, TypedFactory, World,
 };
 use serde_json::{Map, Value};
 
 use self::console::Console;
 use self::experiment::{Experiment, ProductPreset};
 use self::request_liveness::StallReason;
-use crate::lab::appearance::{Diagram, LegendSymbol, NodeAppearance, NodeLayout};
+use crate::lab::appearance::{LegendSymbol, NodeAppearance};
+use crate::lab::control::Control;
+use crate::lab::diagram::{Diagram, MessageStyle};
 use crate::lab::i18n::{Lang, LocalizedText, fill};
 use crate::lab::metric::{MetricSpec, ModelScope, SourcedClaim};
 use crate::lab::schema::{CommandSchema, Setting, Settings};
@@ -100,8 +105,10 @@ pub struct Lab {
     pub timers: &'static [(&'static str, LocalizedText)],
     /// Pairs of a state field's trace key and its display label, spelled as in the paper.
     pub spelling: &'static [(&'static str, &'static str)],
-    /// The lesson files.
+    /// The lesson files, starting with the core path.
     pub lessons: &'static [LessonSource],
+    /// The id of each lesson that was merged into another, with the other's id.
+    pub lesson_redirects: &'static [(&'static str, &'static str)],
     /// Lab-specific command-line tools.
     pub tools: &'static [Tool],
     /// Experiments that reproduce published figures and formulas.
@@ -121,6 +128,9 @@ pub struct Lab {
     pub rule_counterexamples: &'static str,
     /// The run spec of the home page preview, such as `raft:basic;r1;s4`.
     pub miniature: &'static str,
+    /// The run spec, without actions, of the small scenario that the home page opens. Its settings are explicit,
+    /// so that it can change without affecting defaults or old links.
+    pub opening: &'static str,
 }
 
 /// The minimum fault-free time before a liveness property counts as unmet, in microseconds.
@@ -140,6 +150,12 @@ impl Lab {
     /// Looks up a variant by id.
     pub fn variant(&self, id: &str) -> Option<&'static dyn Variant> {
         self.variants.iter().copied().find(|variant| variant.info().id == id)
+    }
+
+    /// Looks up a lesson by id, following a redirect if it was merged into another.
+    pub fn lesson(&self, id: &str) -> Option<&'static LessonSource> {
+        let id = self.lesson_redirects.iter().find(|(old, _)| *old == id).map_or(id, |(_, new)| new);
+        self.lessons.iter().find(|lesson| lesson.id == id)
     }
 
     /// Looks up a property's strings by id.
@@ -247,6 +263,8 @@ pub struct LessonSource {
     pub id: &'static str,
     /// The display name.
     pub title: LocalizedText,
+    /// Whether the lesson is on the lab's core path, rather than under *More*.
+    pub is_core: bool,
     /// The file's contents. Empty in the web build, which fetches lessons per lab as JSON.
     pub text: &'static str,
 }
@@ -518,20 +536,25 @@ pub trait Variant: Sync {
     /// Returns the on-call console, built from the data that one node has received, if the lab has one.
     fn console(&self, world: &World, lang: Lang) -> Option<Console>;
 
-    /// Returns the layout of nodes in the diagram. Defaults to a circle.
-    fn layout(&self, world: &World) -> NodeLayout;
+    /// Returns a node's name, such as "Bank A", or an empty string if it is known only by its id. The name must
+    /// not change during a run, even while the node is down. A name that several nodes share, such as "Client",
+    /// is followed by the id in text.
+    fn node_name(&self, world: &World, node: &Node, lang: Lang) -> String;
 
-    /// Returns a node's appearance in the diagram.
+    /// Returns a summary of a node's state.
     fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance;
 
-    /// Returns the height reserved for the lab's overlay at the bottom of a large diagram, in pixels.
-    fn overlay_height(&self) -> f64;
+    /// Creates the recorder of the history that the diagram needs, if any.
+    fn recorder(&self) -> Option<Box<dyn Recorder>>;
 
-    /// Draws lab-specific content in addition to nodes, links and messages.
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>);
+    /// Draws every node and the lab's data. The renderer adds messages and partitions.
+    fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>);
 
-    /// Returns the node pairs that are joined by a faint line even when no message is in flight.
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)>;
+    /// Returns the presentation of a message in flight.
+    fn message_style(&self, world: &World, message: &InFlightMessage, lang: Lang) -> MessageStyle;
+
+    /// Returns the two to four direct controls. Their number and kinds must not change during a run.
+    fn controls(&self, world: &World, settings: &Settings) -> Vec<Control>;
 
     /// Returns the term, ballot or view that tints the timeline, or 0 before the first.
     fn timeline_epoch(&self, world: &World) -> u64;

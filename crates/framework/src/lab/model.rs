@@ -1,11 +1,16 @@
 //! The typed interface that labs implement, and its adapter to the type-erased [`Variant`].
 
 use faultscope_core::{NodeId, Protocol, Uninhabited};
-use faultscope_sim::{Node, Payload, Property, TypedFactory, TypedNode, TypedWorld, World};
+use faultscope_sim::{
+    History, InFlightMessage, Node, Payload, Property, Recorder, SimState, TypedFactory, TypedNode,
+    TypedRecorder, TypedWorld, World,
+};
 use serde_json::{Map, Value};
 
-use crate::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
+use crate::lab::appearance::NodeAppearance;
 use crate::lab::console::Console;
+use crate::lab::control::Control;
+use crate::lab::diagram::{Diagram, MessageStyle};
 use crate::lab::i18n::Lang;
 use crate::lab::request_liveness::StallReason;
 use crate::lab::schema::{CommandSchema, Setting, Settings, preset};
@@ -57,6 +62,8 @@ impl<P: Protocol<Command = Uninhabited, Reply = Uninhabited>> Formatters<P> {
 pub trait LabModel: Sync {
     /// The state machine that every node runs.
     type Machine: Protocol;
+    /// The history that the diagram needs beyond the current state, or `()` for none.
+    type History: History<Self::Machine>;
 
     /// The descriptions of messages, notes, commands and replies.
     const FORMATTERS: Formatters<Self::Machine>;
@@ -116,13 +123,18 @@ pub trait LabModel: Sync {
         None
     }
 
-    /// Returns the layout of nodes in the diagram.
-    fn layout(&self, world: TypedWorld<'_, Self::Machine>) -> NodeLayout {
-        let _ = world;
-        NodeLayout::Circle
+    /// Returns a node's constant name, such as "Bank A".
+    fn node_name(
+        &self,
+        world: TypedWorld<'_, Self::Machine>,
+        node: TypedNode<'_, Self::Machine>,
+        lang: Lang,
+    ) -> String {
+        let _ = (world, node, lang);
+        String::new()
     }
 
-    /// Returns a node's appearance in the diagram.
+    /// Returns a summary of a node's state.
     fn appearance(
         &self,
         world: TypedWorld<'_, Self::Machine>,
@@ -130,19 +142,29 @@ pub trait LabModel: Sync {
         lang: Lang,
     ) -> NodeAppearance;
 
-    /// Returns the height reserved for the lab's overlay at the bottom of a large diagram, in pixels.
-    fn overlay_height(&self) -> f64 {
-        0.0
+    /// Draws every node and the lab's data with the [toolkit](crate::lab::diagram). The default is a circle of
+    /// discs.
+    fn draw(&self, world: TypedWorld<'_, Self::Machine>, history: &Self::History, diagram: &mut Diagram<'_>) {
+        let _ = (world, history);
+        diagram.peers();
     }
 
-    /// Draws lab-specific content in addition to nodes, links and messages.
-    fn draw_overlay(&self, world: TypedWorld<'_, Self::Machine>, diagram: &mut Diagram<'_>) {
-        let _ = (world, diagram);
+    /// Returns the presentation of a message that travels between the nodes `(from, to)`. The default is its
+    /// short description.
+    fn message_style(
+        &self,
+        world: TypedWorld<'_, Self::Machine>,
+        ends: (NodeId, NodeId),
+        message: &<Self::Machine as Protocol>::Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let _ = (world, ends, lang);
+        MessageStyle::labeled((Self::FORMATTERS.message)(message, false))
     }
 
-    /// Returns the node pairs that are joined by a faint line even when no message is in flight.
-    fn links(&self, world: TypedWorld<'_, Self::Machine>) -> Vec<(NodeId, NodeId)> {
-        let _ = world;
+    /// Returns the two to four direct controls.
+    fn controls(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Vec<Control> {
+        let _ = (world, settings);
         Vec::new()
     }
 
@@ -234,24 +256,31 @@ impl<M: LabModel> Variant for VariantRow<M> {
         self.model.console(world.into(), lang)
     }
 
-    fn layout(&self, world: &World) -> NodeLayout {
-        self.model.layout(world.into())
+    fn node_name(&self, world: &World, node: &Node, lang: Lang) -> String {
+        self.model.node_name(world.into(), node.into(), lang)
     }
 
     fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
         self.model.appearance(world.into(), node.into(), lang)
     }
 
-    fn overlay_height(&self) -> f64 {
-        self.model.overlay_height()
+    fn recorder(&self) -> Option<Box<dyn Recorder>> {
+        TypedRecorder::<M::History, M::Machine>::boxed()
     }
 
-    fn draw_overlay(&self, world: &World, diagram: &mut Diagram<'_>) {
-        self.model.draw_overlay(world.into(), diagram);
+    fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>) {
+        let empty = M::History::default();
+        let history = state.recorder.as_ref().and_then(|recorder| recorder.history().downcast_ref());
+        self.model.draw((&state.world).into(), history.unwrap_or(&empty), diagram);
     }
 
-    fn links(&self, world: &World) -> Vec<(NodeId, NodeId)> {
-        self.model.links(world.into())
+    fn message_style(&self, world: &World, message: &InFlightMessage, lang: Lang) -> MessageStyle {
+        let style = |body| self.model.message_style(world.into(), (message.from, message.to), body, lang);
+        message.body.get().map_or_else(MessageStyle::background, style)
+    }
+
+    fn controls(&self, world: &World, settings: &Settings) -> Vec<Control> {
+        self.model.controls(world.into(), settings)
     }
 
     fn timeline_epoch(&self, world: &World) -> u64 {

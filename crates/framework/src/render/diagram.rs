@@ -1,89 +1,123 @@
-//! The main diagram: nodes, links, messages, partitions, timer arcs and badges.
-//!
-//! All labs share one visual vocabulary, so a reader has to learn it only once.
+//! Renders the main diagram. The lab draws its nodes and data with [`crate::lab::diagram`]; this module moves
+//! dragged nodes, adds links, partitions, messages and the selection, and scales the result.
 
-mod large_cluster;
-mod layout;
+mod drag;
 mod legend;
 mod messages;
-mod nodes;
 mod partitions;
+mod route;
+#[cfg(test)]
+mod tests;
 
 use faultscope_core::NodeId;
-use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Scene, Style};
-use faultscope_sim::{Node, World};
+use faultscope_core::collections::sort_by_key;
+use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Scene, Shape, Style};
+use faultscope_sim::{Node, SimState, World};
 pub use legend::{LegendEntry, legend};
 
-use crate::lab::appearance::{Diagram, RenderOptions};
+use self::route::Route;
+use crate::lab::appearance::{RenderOptions, ScreenClass};
+use crate::lab::diagram::{Diagram, DiagramSource, MAX_SIZE, MIN_SIZE};
+use crate::lab::schema::Settings;
 use crate::lab::{Lab, Variant};
+use crate::run::session::Session;
 
-/// Renders the diagram of `world`.
-pub fn render(lab: &'static Lab, variant: &dyn Variant, world: &World, options: &RenderOptions) -> Scene {
-    render_into(Scene::default(), lab, variant, world, options)
+/// The state of a run at one step, and the lab that draws it.
+#[derive(Clone, Copy)]
+pub struct Frame<'a> {
+    /// The lab being run.
+    pub lab: &'a Lab,
+    /// The variant being run.
+    pub variant: &'a dyn Variant,
+    /// The run's settings.
+    pub settings: &'a Settings,
+    /// The world, properties and recorded history.
+    pub state: &'a SimState,
 }
 
-/// Renders the diagram of `world`, reusing the allocations of `scene`.
-pub fn render_into(
-    mut scene: Scene,
-    lab: &'static Lab,
-    variant: &dyn Variant,
-    world: &World,
-    options: &RenderOptions,
-) -> Scene {
+impl<'a> From<&'a Session> for Frame<'a> {
+    fn from(session: &'a Session) -> Self {
+        Self {
+            lab: session.lab(),
+            variant: session.variant(),
+            settings: session.settings(),
+            state: session.state(),
+        }
+    }
+}
+
+/// The size at which a preview is laid out before it is scaled down.
+const PREVIEW_LAYOUT_SIZE: (f64, f64) = (680.0, 430.0);
+
+/// Renders the diagram at the session's cursor.
+pub fn render(session: &Session, options: &RenderOptions) -> Scene {
+    render_into(Scene::default(), session.into(), options)
+}
+
+/// Renders the diagram of `frame`, reusing the allocations of `scene`.
+pub fn render_into(mut scene: Scene, frame: Frame<'_>, options: &RenderOptions) -> Scene {
+    let Frame { lab, variant, settings, state } = frame;
+    let (world, lang, zoom) = (&state.world, options.lang, zoom(options));
+    let layout =
+        RenderOptions { width: options.width / zoom, height: options.height / zoom, ..options.clone() };
     scene.clear();
-    (scene.width, scene.height) = (options.width, options.height);
-    scene.label = format!("{}, {}", lab.title.get(options.lang), variant.info().id);
-    let mut diagram = Diagram {
-        options,
-        scene,
-        placements: Vec::new(),
-        center: Point::new(options.width / 2.0, options.height / 2.0),
-        center_radius: 0.0,
-        side_area: None,
-        bottom_area: options.bottom_area(variant.overlay_height()),
-        shifts_labels_outward: false,
-        has_zones: world.nodes().any(|node| node.zone > 0),
-        is_compact: false,
-        servers_left: 0.0,
-        original_positions: Vec::new(),
-        occupied: Vec::new(),
+    (scene.width, scene.height) = (layout.width, layout.height);
+    scene.label = format!("{}, {}", lab.title.get(lang), variant.info().id);
+    let source = DiagramSource {
+        world,
+        properties: &state.properties,
+        settings,
+        name: &|node| variant.node_name(world, node, lang),
+        appearance: &|node| variant.appearance(world, node, lang),
     };
-    layout::arrange(&mut diagram, &variant.layout(world), world);
-    if diagram.placements.len() <= MAX_NODES_WITH_LINKS {
-        draw_links(&mut diagram, variant, world);
+    let mut diagram = Diagram::new(scene, source, &layout);
+    variant.draw(state, &mut diagram);
+    sort_by_key(&mut diagram.placements, |placement| placement.id);
+    if !options.is_dashboard {
+        drag::apply(&mut diagram);
+        draw_links(&mut diagram, world);
+        let barriers = partitions::draw(&mut diagram, world);
+        messages::draw(&mut diagram, variant, world, &barriers);
+        draw_selection(&mut diagram);
     }
-    draw_ring_anchors(&mut diagram);
-    nodes::draw(&mut diagram, variant, world);
-    variant.draw_overlay(world, &mut diagram);
-    let partition_lines = partitions::draw(&mut diagram, world);
-    messages::draw(&mut diagram, lab, variant, world, &partition_lines);
-    diagram.scene.remove_overlapping_texts();
-    diagram.scene
+    let mut scene = diagram.scene;
+    hide_masked_data(&mut scene, &options.masked_nodes);
+    scene.remove_overlapping_texts();
+    if zoom != 1.0 {
+        scene.marks_mut().for_each(|mark| mark.transform(zoom, Point::default()));
+        (scene.width, scene.height) = (options.width, options.height);
+    }
+    scene
 }
 
-/// The node count above which links are omitted, because they would hide everything else.
-const MAX_NODES_WITH_LINKS: usize = 40;
-
-fn draw_links(diagram: &mut Diagram<'_>, variant: &dyn Variant, world: &World) {
-    for (from, to) in variant.links(world) {
-        let (Some(start), Some(end)) = (diagram.placement(from), diagram.placement(to)) else { continue };
-        let (a, b) = (start.rim_towards(end.center), end.rim_towards(start.center));
-        let target = HitTarget::Link(from.code(), to.code());
-        let style = match is_altered(world, from, to) {
-            true => Style::stroke(ColorToken::Warn, 1.0).dashed(2.0, 4.0),
-            false => Style::stroke(ColorToken::Link, 1.0),
-        };
-        diagram.scene.pen(Layer::Links, target).line(a, b, style);
+/// Returns the factor by which the picture is scaled after layout.
+fn zoom(options: &RenderOptions) -> f64 {
+    let ratio = |(width, height): (f64, f64)| (options.width / width).min(options.height / height).max(0.01);
+    match options.class {
+        ScreenClass::Miniature => ratio(PREVIEW_LAYOUT_SIZE),
+        _ => ratio(MIN_SIZE).min(ratio(MAX_SIZE).max(1.0)),
     }
 }
 
-/// Connects dragged nodes to their original positions, which are meaningful in a ring layout.
-fn draw_ring_anchors(diagram: &mut Diagram<'_>) {
-    for (id, origin) in diagram.original_positions.clone() {
-        let Some(placement) = diagram.placement(id) else { continue };
-        let style = Style::stroke(ColorToken::Control, 1.0);
-        let mut pen = diagram.scene.pen(Layer::Links, HitTarget::Node(id.code()));
-        pen.line(origin, placement.center, style).circle(origin, 3.0, Style::fill(ColorToken::Control));
+/// Removes the text of masked nodes, except for their names.
+fn hide_masked_data(scene: &mut Scene, masked: &[NodeId]) {
+    for target in masked.iter().map(|id| HitTarget::Node(id.code())) {
+        scene.retain(&|mark| {
+            mark.hit_target != target || mark.layer == Layer::Nodes || !matches!(mark.shape, Shape::Text(_))
+        });
+    }
+}
+
+fn draw_links(diagram: &mut Diagram<'_>, world: &World) {
+    for (from, to, style) in std::mem::take(&mut diagram.links) {
+        let Some(route) = Route::between(diagram, from, to) else { continue };
+        let is_marked = style.width < 3.0 && is_altered(world, from, to);
+        let style = if is_marked { Style::stroke(ColorToken::Warn, 1.0).dashed(2.0, 4.0) } else { style };
+        route.draw(
+            &mut diagram.scene.pen(Layer::Links, HitTarget::Link(from.code(), to.code())),
+            0.0..1.0,
+            style,
+        );
     }
 }
 
@@ -95,4 +129,17 @@ fn is_altered(world: &World, from: NodeId, to: NodeId) -> bool {
         overrides.any(|(end, config)| end == to && config.differs_from(network))
     };
     world.network() != network || is_overridden(from, to) || is_overridden(to, from)
+}
+
+/// Draws brackets at the corners of the selected node.
+fn draw_selection(diagram: &mut Diagram<'_>) {
+    let Some(placement) = diagram.options.selected.and_then(|id| diagram.placement(id)) else { return };
+    let bounds = placement.bounds.inflated(5.0);
+    let mut pen = diagram.scene.pen(Layer::Selection, HitTarget::Node(placement.id.code()));
+    for corner in bounds.corners() {
+        let inwards = bounds.center() - corner;
+        let (x, y) = (inwards.x.clamp(-9.0, 9.0), inwards.y.clamp(-9.0, 9.0));
+        let points = [corner + Point::new(x, 0.0), corner, corner + Point::new(0.0, y)];
+        pen.polyline(&points, false, Style::stroke(ColorToken::Accent, 2.0));
+    }
 }

@@ -152,7 +152,7 @@ pub fn history(session: &Session, span: impl Into<Span>, out: &mut dyn Write) ->
 
 /// Renders the diagram at the cursor as SVG.
 pub fn diagram_svg(session: &Session, options: &RenderOptions, theme: Theme) -> String {
-    let scene = diagram::render(session.lab(), session.variant(), session.world(), options);
+    let scene = diagram::render(session, options);
     svg(
         &with_assumption_note(scene, session, session.now_us(), options.lang),
         theme,

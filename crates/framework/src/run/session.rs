@@ -5,6 +5,7 @@
 
 mod branch_state;
 mod branches;
+mod node_names;
 mod random_faults;
 mod until;
 
@@ -18,7 +19,7 @@ pub use branches::{
 };
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    MAX_PANELS, NodePosition, Property, Run, RunSpec, RunStats, Step, StepKind, World, is_panel_id,
+    MAX_PANELS, NodePosition, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 use serde_json::Value;
@@ -194,7 +195,11 @@ impl Session {
             schema,
             seed: spec.seed,
             manual: spec.manual,
-            active: BranchState::new(Run::new(Arc::new(config), spec.actions.clone())),
+            active: BranchState::new(Run::with_recorder(
+                Arc::new(config),
+                spec.actions.clone(),
+                variant.recorder(),
+            )),
             tree: BranchTree::new(),
             panels: spec.panels.clone(),
             node_positions: spec.positions.clone(),
@@ -416,6 +421,11 @@ impl Session {
         &self.active.cursor.world
     }
 
+    /// Returns the world, properties and recorded history at the cursor.
+    pub fn state(&self) -> &SimState {
+        &self.active.cursor
+    }
+
     /// Returns the run's statistics up to the cursor.
     pub fn stats(&self) -> &RunStats {
         &self.active.cursor.stats
@@ -565,8 +575,12 @@ impl Session {
         }
     }
 
-    /// Describes a step as a sentence without its subject.
+    /// Describes a step as a sentence without its subject. Nodes are called by their names.
     pub fn describe_step(&self, step: &Step, lang: Lang) -> String {
+        self.with_node_names(&self.describe_step_with_ids(step, lang), lang)
+    }
+
+    fn describe_step_with_ids(&self, step: &Step, lang: Lang) -> String {
         let description = self.describe_trigger(step, lang);
         let notes: Vec<String> =
             step.notes.iter().map(|note| self.variant.describe_note(note, lang)).collect();

@@ -36,5 +36,6 @@ pub static LAB: Lab = Lab {
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "balance:round-robin;r1;s4;@500000crash.n3;@2000000restart.n3",
+    opening: "balance:round-robin;r1;s1",
     ..strings::LAB
 };

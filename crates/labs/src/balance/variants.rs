@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance, NodeLayout};
+use faultscope_framework::lab::appearance::{NodeAppearance};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -140,6 +140,7 @@ fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Comma
 
 impl LabModel for BalanceModel {
     type Machine = Balance;
+    type History = ();
 
     const FORMATTERS: Formatters<Balance> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -239,21 +240,8 @@ impl LabModel for BalanceModel {
         properties::all(settings)
     }
 
-    fn layout(&self, world: World<'_>) -> NodeLayout {
-        let has_pair = world.servers().filter(|node| node.role() == BALANCER).count() > 1;
-        if has_pair { NodeLayout::Circle } else { NodeLayout::Star(NodeId::server(1)) }
-    }
-
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    /// Links every balancer to each node that is not a balancer.
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        let nodes_by_role =
-            |is_balancer: bool| world.nodes().filter(move |node| (node.role() == BALANCER) == is_balancer);
-        let others = nodes_by_role(false).map(|node| node.id).collect::<Vec<_>>();
-        nodes_by_role(true).flat_map(|node| others.iter().map(move |&other| (node.id, other))).collect()
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

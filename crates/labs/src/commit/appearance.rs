@@ -1,7 +1,7 @@
 //! Node appearance. The coordinator has a thick ring and an uncertain participant a dashed one. Log records
 //! are drawn as cells, locks as icons, and the tint identifies the transaction.
 
-use faultscope_framework::lab::appearance::{Cell, Diagram, Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::commit::{
     ACCEPTOR, Client, Commit, Coordinator, CoordinatorTransaction, Participant, Phase, TransactionId,
@@ -32,25 +32,6 @@ pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAp
         None => {}
     }
     appearance
-}
-
-/// Draws the number of blocked participants and their locks at the edge of the diagram.
-pub(super) fn draw_blocked(world: World<'_>, diagram: &mut Diagram<'_>) {
-    let (participants, locks) = node_view::blocked_totals(world);
-    if locks == 0 {
-        return;
-    }
-    let text = strings::BLOCKED;
-    let counts = [("count", participants.to_string()), ("locks", locks.to_string())];
-    let values: Vec<(&str, &str)> = counts.iter().map(|(key, count)| (*key, count.as_str())).collect();
-    let label = text.fill(diagram.options.lang, &values);
-    // Prefer a corner; fall back to the centre if log strips or labels occupy the corners.
-    let font = TextStyle::sans(12.0);
-    let (bottom_y, half_width) = (diagram.options.height - 8.0, font.width_of(&label) / 2.0);
-    let (left, middle) = (8.0, diagram.center.x - half_width);
-    let positions =
-        [(left, 18.0), (left, bottom_y), (middle, 18.0), (middle, bottom_y)].map(|(x, y)| Point::new(x, y));
-    diagram.try_draw_label(&positions, &label, font, ColorToken::Warn, HitTarget::None);
 }
 
 fn set_tint(appearance: &mut NodeAppearance, transaction: TransactionId) {
@@ -112,7 +93,6 @@ fn style_participant(
     focus: Option<(TransactionId, TransactionStatus)>,
     lang: Lang,
 ) {
-    appearance.badges = lock_icons(participant, lang);
     let Some((transaction, status)) = focus else {
         appearance.role = strings::READY.get(lang).to_owned();
         appearance.remark = refusal_label(participant, lang);

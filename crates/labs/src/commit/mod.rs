@@ -33,5 +33,6 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::COMMIT_COSTS],
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "commit:2pc;r1;s4;@313000crash.n1;@1100000restart.n1",
+    opening: "commit:2pc;r1;s1",
     ..strings::LAB
 };

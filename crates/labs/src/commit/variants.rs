@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
+use faultscope_framework::lab::appearance::{NodeAppearance};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -118,6 +118,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
 
 impl LabModel for CommitModel {
     type Machine = Commit;
+    type History = ();
 
     const FORMATTERS: Formatters<Commit> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -185,21 +186,8 @@ impl LabModel for CommitModel {
         properties::all(settings, self.protocol == Protocol::ThreePhase)
     }
 
-    fn layout(&self, _: World<'_>) -> NodeLayout {
-        NodeLayout::Star(NodeId::server(1))
-    }
-
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
-        appearance::draw_blocked(world, diagram);
-    }
-
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        let hub = NodeId::server(1);
-        world.nodes().map(|node| (hub, node.id)).filter(|&(_, id)| id != hub).collect()
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

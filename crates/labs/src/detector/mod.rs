@@ -36,5 +36,6 @@ pub static LAB: Lab = Lab {
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "detector:swim;r1;s4;@700000crash.n3;@3000000restart.n3",
+    opening: "detector:swim;r1;s1",
     ..strings::LAB
 };

@@ -105,6 +105,7 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
 
 impl LabModel for DetectorModel {
     type Machine = Member;
+    type History = ();
 
     const FORMATTERS: Formatters<Member> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -172,16 +173,6 @@ impl LabModel for DetectorModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    /// Returns a full mesh.
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        let ids: Vec<NodeId> = world.servers().map(|node| node.id).collect();
-        let pairs = ids
-            .iter()
-            .enumerate()
-            .flat_map(|(index, &id)| ids[..index].iter().map(move |&earlier| (earlier, id)));
-        pairs.collect()
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

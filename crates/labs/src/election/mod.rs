@@ -32,5 +32,6 @@ pub static LAB: Lab = Lab {
     products: experiments::takeover::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "election:bully;r1;s4;@500000crash.n5;@1200000restart.n5",
+    opening: "election:bully;r1;s1",
     ..strings::LAB
 };

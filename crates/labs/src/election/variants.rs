@@ -139,6 +139,7 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
 
 impl LabModel for ElectionModel {
     type Machine = Election;
+    type History = ();
 
     const FORMATTERS: Formatters<Election> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -196,26 +197,6 @@ impl LabModel for ElectionModel {
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(node, lang)
-    }
-
-    /// Returns the topology. Ring nodes link only to their neighbours, and candidates only to the
-    /// coordination servers.
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        let all: Vec<Node<'_>> = world.servers().collect();
-        if self.algorithm == Algorithm::Ring {
-            let next = all.iter().cycle().skip(1);
-            return all.iter().zip(next).map(|(from, to)| (from.id, to.id)).filter(|(a, b)| a != b).collect();
-        }
-        let is_linked = |from: Node<'_>, to: Node<'_>| {
-            !self.algorithm.uses_service() || from.role() != PARTICIPANT || to.role() != PARTICIPANT
-        };
-        let mut links = Vec::new();
-        for (index, from) in all.iter().enumerate() {
-            links.extend(
-                all[index + 1..].iter().filter(|to| is_linked(*from, **to)).map(|to| (from.id, to.id)),
-            );
-        }
-        links
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

@@ -4,9 +4,7 @@
 //! records, and the bar marks how far both sites have the log, so the records after it would be lost with the
 //! active site.
 
-use faultscope_framework::lab::appearance::{
-    Cell, Diagram, Edge, MAX_VISIBLE_CELLS, NodeAppearance, ScreenClass, Severity,
-};
+use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, ScreenClass, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::failover::{Client, Failover, FailoverTrigger, Rule, Site, Witness};
@@ -122,66 +120,3 @@ fn format_duration(us: u64) -> String {
     format_seconds(us / 10_000 * 10_000)
 }
 
-/// Draws the completed phases of the last outage as a waterfall chart, or as a one-line sum if space is
-/// short.
-pub(super) fn draw_outage_chart(world: World<'_>, diagram: &mut Diagram<'_>) {
-    let with_outage = state::sites(world).filter(|(_, site)| site.outage.detected_us > 0);
-    let Some((id, site)) = with_outage.max_by_key(|(_, site)| site.outage.detected_us) else { return };
-    if diagram.options.class == ScreenClass::Miniature || diagram.options.is_question_open {
-        return;
-    }
-    let target = HitTarget::Node(id.code());
-    let phases: Vec<u64> =
-        state::outage_phases(site.outage).into_iter().map_while(|phase_us| phase_us).collect();
-    let total_us: u64 = phases.iter().sum();
-    // The total is a lower bound until a client has been served.
-    let prefix = if phases.len() < 4 { "> " } else { "" };
-    let title = format!("RTO {prefix}{}", format_duration(total_us));
-    let names = [strings::TO_NOTICE, strings::TO_DECIDE, strings::TO_START, strings::TO_FIND]
-        .map(|name| diagram.localize(name));
-    let label_width = names.iter().map(|name| LABEL_STYLE.width_of(name)).fold(0.0, f64::max) + 8.0;
-    let (width, height) = (label_width + BARS_WIDTH + 44.0, ROW_HEIGHT * 5.0);
-    let Some(corner) = find_free_area(diagram, width, height) else {
-        let summands: Vec<String> =
-            phases.iter().map(|phase_us| format_duration(*phase_us).replace(" s", "")).collect();
-        let line = if summands.len() > 1 { format!("{title} = {}", summands.join(" + ")) } else { title };
-        let (right, bottom) =
-            (diagram.options.width - TITLE_STYLE.width_of(&line) - 8.0, diagram.options.height - 6.0);
-        let candidates = [
-            Point::new(8.0, 14.0),
-            Point::new(right, 14.0),
-            Point::new(8.0, bottom),
-            Point::new(right, bottom),
-        ];
-        diagram.try_draw_label(&candidates, &line, TITLE_STYLE, ColorToken::Ink, target);
-        return;
-    };
-    diagram.draw_label(Point::new(corner.x, corner.y + 12.0), &title, TITLE_STYLE, ColorToken::Ink, target);
-    let (epoch, mut from_us) = (u64::from(site.view.epoch), 0);
-    for (row, (phase_us, name)) in phases.into_iter().zip(names).enumerate() {
-        let top = corner.y + ROW_HEIGHT * (row as f64 + 1.0);
-        diagram.draw_label(Point::new(corner.x, top + 12.0), name, LABEL_STYLE, ColorToken::InkSoft, target);
-        let to_x = |us: u64| corner.x + label_width + BARS_WIDTH * us as f64 / total_us.max(1) as f64;
-        let (left, right) = (to_x(from_us), to_x(from_us + phase_us));
-        let style = Style::fill(ColorToken::Epoch(epoch)).with_stroke(ColorToken::EpochInk(epoch), 1.0);
-        let rect = Rect::new(left, top + 3.0, (right - left).max(1.0), ROW_HEIGHT - 6.0);
-        diagram.scene.pen(Layer::Strips, target).rect(rect, 1.0, style);
-        let position = Point::new(corner.x + label_width + BARS_WIDTH + 6.0, top + 12.0);
-        diagram.draw_label(position, &format_duration(phase_us), LABEL_STYLE, ColorToken::Ink, target);
-        from_us += phase_us;
-    }
-    diagram.reserve(Rect::new(corner.x - 4.0, corner.y, width + 8.0, height));
-}
-
-/// Returns the top-left point of the first free area: one of the corners, or else the centre.
-fn find_free_area(diagram: &Diagram<'_>, width: f64, height: f64) -> Option<Point> {
-    let (right, bottom) = (diagram.options.width - width - 10.0, diagram.options.height - height - 8.0);
-    let candidates = [
-        Point::new(10.0, 6.0),
-        Point::new(right, 6.0),
-        Point::new(10.0, bottom),
-        Point::new(right, bottom),
-        Point::new(diagram.center.x - width / 2.0, diagram.center.y - height / 2.0),
-    ];
-    candidates.into_iter().find(|at| diagram.is_free(Rect::new(at.x - 4.0, at.y, width + 8.0, height)))
-}

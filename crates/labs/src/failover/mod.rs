@@ -26,5 +26,6 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::RTO, &experiments::RPO, &experiments::SYNC_LATENCY],
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "failover:witness;r1;s1;@600000crash.z1;@2600000restart.z1",
+    opening: "failover:witness;r1;s1",
     ..strings::LAB
 };

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{Diagram, NodeAppearance};
+use faultscope_framework::lab::appearance::{NodeAppearance};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -96,6 +96,7 @@ fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Comma
 
 impl LabModel for FailoverModel {
     type Machine = Failover;
+    type History = ();
 
     const FORMATTERS: Formatters<Failover> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -171,14 +172,6 @@ impl LabModel for FailoverModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
-        appearance::draw_outage_chart(world, diagram);
-    }
-
-    fn links(&self, _: World<'_>) -> Vec<(NodeId, NodeId)> {
-        vec![(SITES[0], SITES[1]), (SITES[0], WITNESS_ID), (SITES[1], WITNESS_ID)]
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

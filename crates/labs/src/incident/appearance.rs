@@ -3,7 +3,7 @@
 //! A host is tinted by its service, has a dashed edge until its replica is ready, and has an amber ring while
 //! the monitor blames it. The chart shows the duration of each stage of the last incident.
 
-use faultscope_framework::lab::appearance::{Diagram, Edge, NodeAppearance, ScreenClass, Severity};
+use faultscope_framework::lab::appearance::{Edge, NodeAppearance, ScreenClass, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::incident::{
@@ -138,109 +138,3 @@ fn durations_so_far(incident: &Incident, now_us: u64) -> Vec<u64> {
     durations
 }
 
-/// Draws the stages of the last incident as a waterfall chart.
-pub(super) fn draw_incident_chart(world: World<'_>, diagram: &mut Diagram<'_>) {
-    let Some(incident) = monitor(world).map(|monitor| &monitor.incident) else { return };
-    if incident.alerted_us == 0
-        || diagram.options.class == ScreenClass::Miniature
-        || diagram.options.is_question_open
-    {
-        return;
-    }
-    let clock = world
-        .node(MONITOR_ID)
-        .map_or(diagram.options.now_us, |node| node.clock.wall_us(diagram.options.now_us));
-    let durations = durations_so_far(incident, clock);
-    let total_us: u64 = durations.iter().sum();
-    // The total is a lower bound while the incident is open. Afterwards it is an upper bound, because the
-    // fault occurred at an unknown time after the last healthy check.
-    let prefix = if incident.is_open() { "> " } else { "≤ " };
-    let title = format!("{} {prefix}{}", diagram.localize(strings::INCIDENT), format_duration(total_us));
-    let names = [strings::TO_DETECT, strings::TO_LOCATE, strings::TO_RECOVER, strings::TO_N]
-        .map(|name| diagram.localize(name));
-    let label_width = names.iter().map(|name| LABEL_STYLE.width_of(name)).fold(0.0, f64::max) + 10.0;
-    let (corner, bars_width) = match diagram.bottom_area {
-        Some(area) => (Point::new(area.x + 12.0, area.y + 4.0), area.width - label_width - 80.0),
-        None => match free_corner(diagram, label_width + BARS_WIDTH + 44.0) {
-            Some(corner) => (corner, BARS_WIDTH),
-            None => return draw_summary_line(diagram, &title, &durations),
-        },
-    };
-    diagram.draw_label(
-        Point::new(corner.x, corner.y + 12.0),
-        &title,
-        TITLE_STYLE,
-        ColorToken::Ink,
-        HitTarget::None,
-    );
-    let mut from_us = 0;
-    for (row, (duration_us, name)) in durations.into_iter().zip(names).enumerate() {
-        let top = corner.y + ROW_HEIGHT * (row as f64 + 1.0);
-        diagram.draw_label(
-            Point::new(corner.x, top + 12.0),
-            name,
-            LABEL_STYLE,
-            ColorToken::InkSoft,
-            HitTarget::None,
-        );
-        let to_x = |us: u64| corner.x + label_width + bars_width * us as f64 / total_us.max(1) as f64;
-        let (left, right) = (to_x(from_us), to_x(from_us + duration_us));
-        let epoch = row as u64 + 3;
-        let style = Style::fill(ColorToken::Epoch(epoch)).with_stroke(ColorToken::EpochInk(epoch), 1.0);
-        let rect = Rect::new(left, top + 3.0, (right - left).max(1.0), ROW_HEIGHT - 6.0);
-        diagram.scene.pen(Layer::Strips, HitTarget::None).rect(rect, 1.0, style);
-        let position = Point::new(corner.x + label_width + bars_width + 6.0, top + 12.0);
-        let prefix = if row == 0 { "≤ " } else { "" };
-        diagram.draw_label(
-            position,
-            &format!("{prefix}{}", format_duration(duration_us)),
-            LABEL_STYLE,
-            ColorToken::Ink,
-            HitTarget::None,
-        );
-        from_us += duration_us;
-    }
-    // Mark the operator's actions.
-    for (at_us, action) in &incident.actions {
-        let after_us = at_us.saturating_sub(incident.last_healthy_us).min(total_us);
-        let x = corner.x + label_width + bars_width * after_us as f64 / total_us.max(1) as f64;
-        let (from, until) = (Point::new(x, corner.y + 3.0), Point::new(x, corner.y + ROW_HEIGHT * 5.0 - 4.0));
-        diagram.scene.pen(Layer::Strips, HitTarget::None).line(
-            from,
-            until,
-            Style::stroke(ColorToken::Accent, 2.0),
-        );
-        if diagram.bottom_area.is_none() {
-            continue;
-        }
-        let label = strings::operator_action(action, diagram.options.lang);
-        let candidates = [
-            Point::new(x + 5.0, corner.y + 12.0),
-            Point::new(x - LABEL_STYLE.width_of(&label) - 5.0, corner.y + 12.0),
-        ];
-        diagram.try_draw_label(&candidates, &label, LABEL_STYLE, ColorToken::Ink, HitTarget::None);
-    }
-    diagram.reserve(Rect::new(corner.x - 4.0, corner.y, label_width + bars_width + 52.0, ROW_HEIGHT * 5.0));
-}
-
-/// Draws the stage durations as a one-line sum, for when the chart does not fit.
-fn draw_summary_line(diagram: &mut Diagram<'_>, title: &str, durations: &[u64]) {
-    let summands: Vec<String> =
-        durations.iter().map(|duration_us| format_duration(*duration_us).replace(" s", "")).collect();
-    let line =
-        if summands.len() > 1 { format!("{title} = {}", summands.join(" + ")) } else { title.to_owned() };
-    let (right, bottom) =
-        (diagram.options.width - TITLE_STYLE.width_of(&line) - 8.0, diagram.options.height - 6.0);
-    let candidates =
-        [Point::new(8.0, 14.0), Point::new(right, 14.0), Point::new(8.0, bottom), Point::new(right, bottom)];
-    diagram.try_draw_label(&candidates, &line, TITLE_STYLE, ColorToken::Ink, HitTarget::None);
-}
-
-/// Returns the top-left point of the first free corner.
-fn free_corner(diagram: &Diagram<'_>, width: f64) -> Option<Point> {
-    let height = ROW_HEIGHT * 5.0;
-    let (right, bottom) = (diagram.options.width - width - 10.0, diagram.options.height - height - 8.0);
-    let candidates =
-        [Point::new(10.0, 6.0), Point::new(right, 6.0), Point::new(10.0, bottom), Point::new(right, bottom)];
-    candidates.into_iter().find(|at| diagram.is_free(Rect::new(at.x - 4.0, at.y, width + 8.0, height)))
-}

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
+use faultscope_framework::lab::appearance::{NodeAppearance};
 use faultscope_framework::lab::console::Console;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
@@ -113,6 +113,7 @@ fn next_command(params: &Params, client: NodeId, _: u64, _: &mut dyn Environment
 
 impl LabModel for IncidentModel {
     type Machine = IncidentNode;
+    type History = ();
 
     const FORMATTERS: Formatters<IncidentNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -185,31 +186,14 @@ impl LabModel for IncidentModel {
         properties::all(settings)
     }
 
-    fn layout(&self, _: World<'_>) -> NodeLayout {
-        NodeLayout::Star(BALANCER_ID)
-    }
-
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    fn overlay_height(&self) -> f64 {
-        appearance::CHART_HEIGHT
-    }
-
-    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
-        appearance::draw_incident_chart(world, diagram);
     }
 
     fn console(&self, world: World<'_>, lang: Lang) -> Option<Console> {
         console::console(world, lang)
     }
 
-    /// Links the balancer to every host and customer.
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        let others = world.nodes().filter(|node| node.role() == HOST || node.role() == 0);
-        others.map(|node| (BALANCER_ID, node.id)).collect()
-    }
 }
 
 fn params(settings: &Settings) -> Params {

@@ -5,7 +5,7 @@
 //! service takes the tint of its holder, and the counter that of its last writer.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Cell, Diagram, Edge, NodeAppearance, ScreenClass, Severity};
+use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, ScreenClass, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::coordination::{Role, Server};
 use faultscope_protocol::lock::{Client, Job, Lock, Mutex, Phase, Resource, Store, Variant};
@@ -156,67 +156,7 @@ fn client_role(job: Option<&Job>, lang: Lang) -> String {
 const ROW_HEIGHT: f64 = 18.0;
 const LABEL_FONT: TextStyle = TextStyle::sans(11.0);
 
-/// Draws the overlay in an unoccupied part of the diagram.
-pub(super) fn draw_holders(world: World<'_>, diagram: &mut Diagram<'_>) {
-    let clients: Vec<NodeId> = world.clients().map(|node| node.id).collect();
-    let has_service = world.servers().count() > 1;
-    if clients.is_empty() || !has_service || diagram.options.class == ScreenClass::Miniature {
-        return;
-    }
-    let labels = [strings::BELIEVES, strings::SERVICE_SAYS].map(|text| diagram.localize(text));
-    let label_width = labels.iter().map(|label| LABEL_FONT.width_of(label)).fold(0.0, f64::max) + 8.0;
-    let column_width = if clients.len() > 6 { 19.0 } else { 24.0 };
-    let (width, height) = (label_width + column_width * clients.len() as f64, 3.0 * ROW_HEIGHT);
-    let Some(origin) = find_free_position(diagram, width, height) else { return };
-    let claimants: Vec<NodeId> =
-        world.clients().filter(|node| claims_lock(*node)).map(|node| node.id).collect();
-    let rows = [claimants, state::holders(world)];
-    for (index, &client) in clients.iter().enumerate() {
-        let x = origin.x + label_width + column_width * (index as f64 + 0.5);
-        let at = Point::new(x, origin.y + 12.0);
-        diagram.draw_label(
-            at,
-            &client.to_string(),
-            LABEL_FONT.middle(),
-            ColorToken::InkSoft,
-            HitTarget::Node(client.code()),
-        );
-    }
-    for (row, (label, holders)) in labels.into_iter().zip(&rows).enumerate() {
-        let top = origin.y + ROW_HEIGHT * (row as f64 + 1.0);
-        let ink = if holders.len() > 1 { ColorToken::Danger } else { ColorToken::InkSoft };
-        diagram.draw_label(Point::new(origin.x, top + 13.0), label, LABEL_FONT, ink, HitTarget::None);
-        for (index, &client) in clients.iter().enumerate() {
-            let left = origin.x + label_width + column_width * index as f64 + 2.0;
-            let rect = Rect::new(left, top + 2.0, column_width - 4.0, ROW_HEIGHT - 4.0);
-            let style = match holders.contains(&client) {
-                true => Style::fill(ColorToken::Epoch(client_epoch(client)))
-                    .with_stroke(ColorToken::EpochInk(client_epoch(client)), 2.0),
-                false => Style::stroke(ColorToken::Hair, 1.0),
-            };
-            diagram.scene.pen(Layer::Strips, HitTarget::Node(client.code())).rect(rect, 0.0, style);
-        }
-    }
-    diagram.reserve(Rect::new(origin.x - 4.0, origin.y, width + 8.0, height));
-}
-
 fn claims_lock(node: Node<'_>) -> bool {
     node.status != Status::Down && state::as_client(node).is_some_and(|client| client.holding.is_some())
 }
 
-/// Returns the first unoccupied position, trying right of centre, centre, left of centre and then the edges.
-fn find_free_position(diagram: &Diagram<'_>, width: f64, height: f64) -> Option<Point> {
-    let (middle, frame) = (diagram.center, diagram.options);
-    let y = middle.y - height / 2.0;
-    let right = frame.width - width - 12.0;
-    let positions = [
-        Point::new((middle.x + 40.0).min(right), y),
-        Point::new(middle.x - width / 2.0, y),
-        Point::new(middle.x - width - 40.0, y),
-        Point::new(right, 12.0),
-        Point::new(right, frame.height - height - 12.0),
-        Point::new(12.0, 12.0),
-        Point::new(right, y),
-    ];
-    positions.into_iter().find(|at| diagram.is_free(Rect::new(at.x - 4.0, at.y, width + 8.0, height)))
-}

@@ -29,5 +29,6 @@ pub static LAB: Lab = Lab {
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "lock:ttl-fenced;r1;s4;@400000pause.c1;@900000resume.c1",
+    opening: "lock:ttl-fenced;r1;s1",
     ..strings::LAB
 };

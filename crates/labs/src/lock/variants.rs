@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{Diagram, NodeAppearance};
+use faultscope_framework::lab::appearance::{NodeAppearance};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -177,6 +177,7 @@ fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Comma
 
 impl LabModel for LockModel {
     type Machine = Lock;
+    type History = ();
 
     const FORMATTERS: Formatters<Lock> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -240,29 +241,6 @@ impl LabModel for LockModel {
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(node, lang)
-    }
-
-    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
-        appearance::draw_holders(world, diagram);
-    }
-
-    /// Links each client to the resource and to the lock service or its local mutex.
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        let Some(params) = world.params() else {
-            return Vec::new();
-        };
-        let service = |client: NodeId| -> Vec<NodeId> {
-            match self.protocol {
-                LockKind::LocalMutex => vec![params.machine_of(client)],
-                protocol if protocol.uses_service() => params.service.ensemble().collect(),
-                _ => params.stores().collect(),
-            }
-        };
-        let clients: Vec<NodeId> = world.clients().map(|node| node.id).collect();
-        let links = clients.into_iter().flat_map(|client| {
-            std::iter::once(params.resource()).chain(service(client)).map(move |server| (client, server))
-        });
-        links.collect()
     }
 
     /// Returns the epoch of the service's current holder.

@@ -31,5 +31,6 @@ pub static LAB: Lab = Lab {
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "mapreduce:mapreduce;r1;s1;@700000crash.n3;@1500000restart.n3",
+    opening: "mapreduce:mapreduce;r1;s1",
     ..strings::LAB
 };

@@ -5,7 +5,6 @@
 use std::sync::Arc;
 
 use faultscope_core::collections::sort;
-use faultscope_framework::lab::appearance::Diagram;
 use faultscope_protocol::mapreduce::{BlockId, Lines, Master, Output, Params, Rule, part_name};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle};
 
@@ -120,55 +119,6 @@ fn final_output(world: World<'_>, master: &Master, params: &Params, part: u16) -
         chunks.chain(&work.counts).flat_map(|lines| lines.iter().cloned()).collect();
     sort(&mut lines);
     (work.is_finalized || !lines.is_empty()).then(|| lines.join(", "))
-}
-
-/// Draws the table in the area reserved below the diagram, if there is one.
-pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>) {
-    let params = world.params();
-    let (Some(area), Some(params)) = (diagram.bottom_area, params) else { return };
-    let lines = rows(world, params);
-    let code = lines.iter().map(|(code, _)| CODE.width_of(code)).fold(0.0, f64::max) + 12.0;
-    let job = master(world).map_or(0, |master| u64::from(master.jobs_started));
-    for (row, (statement, parts)) in lines.into_iter().enumerate() {
-        let top = area.y + 6.0 + ROW_HEIGHT * row as f64;
-        diagram.draw_label(
-            Point::new(area.x + 10.0, top + 12.5),
-            statement,
-            CODE,
-            ColorToken::Ink,
-            HitTarget::None,
-        );
-        let left = area.x + 10.0 + code;
-        let width = (area.right() - 10.0 - left) / parts.len().max(1) as f64;
-        // The input belongs to no job.
-        let job = (row > 0).then_some(job);
-        for (index, part) in parts.into_iter().enumerate() {
-            let cell = Rect::new(left + width * index as f64, top, width - GAP, ROW_HEIGHT - 3.0);
-            draw_cell(diagram, cell, &part, job);
-        }
-    }
-}
-
-/// Draws a cell in the colour of `job`, which is `None` for input blocks.
-fn draw_cell(diagram: &mut Diagram<'_>, cell: Rect, part: &PartitionCell, job: Option<u64>) {
-    let (style, ink) = match (&part.contents, job) {
-        (Some(_), Some(job)) => (Style::fill(ColorToken::Epoch(job)), ColorToken::EpochInk(job)),
-        (Some(_), None) => (Style::stroke(ColorToken::Control, 1.0), ColorToken::Ink),
-        (None, _) => (Style::stroke(ColorToken::Hair, 1.0).dashed(3.0, 2.0), ColorToken::InkSoft),
-    };
-    diagram.scene.pen(Layer::Strips, HitTarget::None).rect(cell, 2.0, style);
-    let (start, baseline) = (cell.x + GAP, cell.y + 11.0);
-    diagram.draw_label(Point::new(start, baseline), &part.name, LABEL.bold(), ink, HitTarget::None);
-    let from = start + LABEL.bold().width_of(&part.name) + 5.0;
-    // Highlight a missing input block, since no job can recompute it.
-    let (text, ink) = match &part.contents {
-        None if job.is_none() => (diagram.localize(strings::NOBODY), ColorToken::Danger),
-        contents => (contents.as_deref().unwrap_or_default(), ink),
-    };
-    let text = truncate_to_width(text, cell.right() - GAP - from);
-    if !text.is_empty() {
-        diagram.draw_label(Point::new(from, baseline), &text, LABEL, ink, HitTarget::None);
-    }
 }
 
 /// Truncates text with an ellipsis to fit `width`.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
+use faultscope_framework::lab::appearance::{NodeAppearance};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
@@ -108,6 +108,7 @@ const MAX_WORDS: u64 = 200;
 
 impl LabModel for MapReduceModel {
     type Machine = MapReduce;
+    type History = ();
 
     const FORMATTERS: Formatters<MapReduce> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -166,24 +167,8 @@ impl LabModel for MapReduceModel {
         properties::all(self.settle_time_us(settings))
     }
 
-    fn layout(&self, _: World<'_>) -> NodeLayout {
-        NodeLayout::Star(state::MASTER)
-    }
-
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(node, lang)
-    }
-
-    fn overlay_height(&self) -> f64 {
-        program::HEIGHT
-    }
-
-    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
-        program::draw(world, diagram);
-    }
-
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        world.servers().skip(1).map(|worker| (state::MASTER, worker.id)).collect()
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

@@ -29,5 +29,6 @@ pub static LAB: Lab = Lab {
     variants: variants::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "paxos:single;r1;s4;@400000crash.n1;@900000restart.n1",
+    opening: "paxos:single;r1;s1",
     ..strings::LAB
 };

@@ -122,6 +122,7 @@ fn next_command(_: &Params, client: NodeId, number: u64, _: &mut dyn Environment
 
 impl LabModel for PaxosModel {
     type Machine = Paxos;
+    type History = ();
 
     const FORMATTERS: Formatters<Paxos> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -191,10 +192,6 @@ impl LabModel for PaxosModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        links(&world)
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

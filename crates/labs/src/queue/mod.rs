@@ -30,5 +30,6 @@ pub static LAB: Lab = Lab {
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "queue:eligible-leader-replicas;r1;s4;@500000crash.n2;@1100000restart.n2",
+    opening: "queue:eligible-leader-replicas;r1;s1",
     ..strings::LAB
 };

@@ -285,6 +285,7 @@ fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Enviro
 
 impl LabModel for QueueModel {
     type Machine = Queue;
+    type History = ();
 
     const FORMATTERS: Formatters<Queue> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -380,11 +381,6 @@ impl LabModel for QueueModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    /// Links all servers, since brokers talk to the controller and to each other.
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        all_pairs(world.servers().map(|node| node.id))
     }
 
     /// Returns the highest leader epoch.

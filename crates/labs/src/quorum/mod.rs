@@ -26,5 +26,6 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::STALENESS],
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "quorum:strict;r1;s4;@400000crash.n1;@900000restart.n1",
+    opening: "quorum:strict;r1;s1",
     ..strings::LAB
 };

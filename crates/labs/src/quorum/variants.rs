@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, all_pairs};
+use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
@@ -153,6 +153,7 @@ fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Enviro
 
 impl LabModel for QuorumModel {
     type Machine = Quorum;
+    type History = ();
 
     const FORMATTERS: Formatters<Quorum> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -226,15 +227,6 @@ impl LabModel for QuorumModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
-        merkle_tree::draw(world, diagram);
-    }
-
-    /// Links all servers, since they run anti-entropy with each other.
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        all_pairs(world.servers().map(|node| node.id))
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

@@ -31,5 +31,6 @@ pub static LAB: Lab = Lab {
     products: experiments::etcd::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "raft:basic;r1;s4;servers=5;clients=1;@900000crash.n1;@1500000restart.n1;t40",
+    opening: "raft:basic;r1;s1",
     ..strings::LAB
 };

@@ -302,6 +302,7 @@ impl RaftModel {
 
 impl LabModel for RaftModel {
     type Machine = Raft;
+    type History = ();
 
     const FORMATTERS: Formatters<Raft> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -395,12 +396,6 @@ impl LabModel for RaftModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        let members = appearance::members(world);
-        let is_voter = |id: &NodeId| members.is_none_or(|members| members.contains(*id));
-        all_pairs(world.servers().map(|node| node.id).filter(is_voter))
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

@@ -26,5 +26,6 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::RESPONSE_LATENCY, &experiments::INTERVAL],
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "recovery:coordinated;r1;s4;@450000crash.n2;@800000restart.n2",
+    opening: "recovery:coordinated;r1;s1",
     ..strings::LAB
 };

@@ -108,6 +108,7 @@ fn next_command(params: &Params, _: NodeId, _: u64, env: &mut dyn Environment) -
 
 impl LabModel for BankModel {
     type Machine = Bank;
+    type History = ();
 
     const FORMATTERS: Formatters<Bank> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -178,11 +179,6 @@ impl LabModel for BankModel {
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(node, lang)
-    }
-
-    /// Returns a full mesh of the branches.
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        all_pairs(world.servers().map(|node| node.id))
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

@@ -4,9 +4,7 @@
 //! records, dashed until flushed, and the bar is the applied position. One write is tracked, and each server
 //! shows its progress.
 
-use faultscope_framework::lab::appearance::{
-    Cell, Diagram, Edge, MAX_VISIBLE_CELLS, NodeAppearance, ScreenClass, Severity,
-};
+use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, ScreenClass, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::replication::{
     Client, Log, Manager, Replication, ReplicationMode, SERVER, Server, Write,
@@ -145,59 +143,6 @@ const NAME_COLUMN_WIDTH: f64 = 30.0;
 const LABEL: TextStyle = TextStyle::sans(11.0);
 const NUMBER: TextStyle = TextStyle::sans(11.0).bold();
 
-/// Draws each standby's sent, written, flushed and applied positions in a free area, highlighting those that
-/// include the tracked write.
-pub(super) fn draw_positions(world: World<'_>, diagram: &mut Diagram<'_>) {
-    let Some(primary) = state::primary(world) else { return };
-    let Some(server) = as_server(primary).filter(|_| diagram.options.class != ScreenClass::Miniature) else {
-        return;
-    };
-    let standbys: Vec<Node<'_>> =
-        world.servers().filter(|node| node.role() == SERVER && node.id != primary.id).collect();
-    let headers: [LocalizedText; 4] =
-        [strings::SENT_WORD, strings::WRITTEN_WORD, strings::FLUSHED_WORD, strings::APPLIED_WORD];
-    let headers = headers.map(|header| diagram.localize(header));
-    let column = headers.iter().map(|header| LABEL.width_of(header)).fold(30.0, f64::max) + 6.0;
-    let (width, height) = (NAME_COLUMN_WIDTH + column * 4.0, ROW_HEIGHT * (standbys.len() as f64 + 1.0));
-    let Some(corner) = find_free_position(diagram, width, height) else { return };
-    let tracked = tracked_write(world).map(|(write, _)| write);
-    if let Some(write) = tracked {
-        let at = Point::new(corner.x, corner.y + 12.0);
-        diagram.draw_label(at, &write.to_string(), NUMBER, ColorToken::Ink, HitTarget::None);
-    }
-    let tracked = tracked.and_then(|write| find_lsn(&server.log, write));
-    let middle = |index: usize| corner.x + NAME_COLUMN_WIDTH + column * (index as f64 + 0.5);
-    for (index, header) in headers.into_iter().enumerate() {
-        let at = Point::new(middle(index), corner.y + 12.0);
-        diagram.draw_label(at, header, LABEL.middle(), ColorToken::InkSoft, HitTarget::None);
-    }
-    for (row, standby) in standbys.into_iter().enumerate() {
-        let (top, subject) = (corner.y + ROW_HEIGHT * (row as f64 + 1.0), HitTarget::Node(standby.id.code()));
-        diagram.draw_label(
-            Point::new(corner.x, top + 12.5),
-            &standby.id.to_string(),
-            LABEL,
-            ColorToken::InkSoft,
-            subject,
-        );
-        for (index, lsn) in standby_positions(server, standby).into_iter().enumerate() {
-            let rect =
-                Rect::new(middle(index) - column / 2.0 + 1.0, top + 1.0, column - 2.0, ROW_HEIGHT - 2.0);
-            let has_tracked = tracked.is_some_and(|tracked| lsn >= Some(tracked));
-            let epoch = u64::from(server.epoch);
-            let (style, ink) = match has_tracked {
-                true => (Style::fill(ColorToken::Epoch(epoch)), ColorToken::EpochInk(epoch)),
-                false => (Style::stroke(ColorToken::Hair, 1.0), ColorToken::InkSoft),
-            };
-            diagram.scene.pen(Layer::Strips, subject).rect(rect, 2.0, style);
-            let at = Point::new(middle(index), top + 12.5);
-            let label = lsn.map_or_else(|| "–".to_owned(), |lsn| lsn.to_string());
-            diagram.draw_label(at, &label, NUMBER.middle(), ink, subject);
-        }
-    }
-    diagram.reserve(Rect::new(corner.x - 4.0, corner.y, width + 8.0, height));
-}
-
 /// Returns a standby's actual sent, written, flushed and applied LSNs in the primary's log. A crashed standby
 /// has no written or applied position.
 fn standby_positions(primary: &Server, standby: Node<'_>) -> [Option<u64>; 4] {
@@ -219,16 +164,3 @@ fn common_prefix_end(ours: &Log, theirs: &Log) -> u64 {
     lsn
 }
 
-/// Returns the first free position, trying the left corners, the centre and then the right corners.
-fn find_free_position(diagram: &Diagram<'_>, width: f64, height: f64) -> Option<Point> {
-    let (middle, frame) = (diagram.center, diagram.options);
-    let (right, bottom) = (frame.width - width - 12.0, frame.height - height - 8.0);
-    let candidates = [
-        Point::new(12.0, bottom),
-        Point::new(12.0, 6.0),
-        Point::new(middle.x - width / 2.0, middle.y - height / 2.0),
-        Point::new(right, bottom),
-        Point::new(right, 6.0),
-    ];
-    candidates.into_iter().find(|at| diagram.is_free(Rect::new(at.x - 4.0, at.y, width + 8.0, height)))
-}

@@ -33,5 +33,6 @@ pub static LAB: Lab = Lab {
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "replication:quorum-ack;r1;s1;@600000crash.n1;@1800000restart.n1",
+    opening: "replication:quorum-ack;r1;s1",
     ..strings::LAB
 };

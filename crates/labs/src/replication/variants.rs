@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{Diagram, NodeAppearance};
+use faultscope_framework::lab::appearance::{NodeAppearance};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -158,6 +158,7 @@ fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Enviro
 
 impl LabModel for ReplicationModel {
     type Machine = Replication;
+    type History = ();
 
     const FORMATTERS: Formatters<Replication> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -243,17 +244,6 @@ impl LabModel for ReplicationModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
-        appearance::draw_positions(world, diagram);
-    }
-
-    /// Links the primary to its standbys, omitting the manager.
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        let Some(primary) = state::primary(world) else { return Vec::new() };
-        let standbys = world.servers().filter(|node| node.role() == SERVER && node.id != primary.id);
-        standbys.map(|standby| (primary.id, standby.id)).collect()
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

@@ -1,11 +1,9 @@
 //! The hash ring lab: key placement, and key migration when nodes join or leave.
 
 mod appearance;
-mod dial;
 mod experiments;
 mod keys;
 mod nutcracker;
-mod panel;
 mod properties;
 mod state;
 mod strings;
@@ -41,6 +39,7 @@ pub static LAB: Lab = Lab {
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "ring:ring;r1;s1;join_after_us=200000;leave_after_us=1600000",
+    opening: "ring:ring;r1;s1",
     ..strings::LAB
 };
 

@@ -315,7 +315,7 @@ fn diagrams_have_no_overlap_or_clipping() {
                         now_us: session.now_us(),
                         ..RenderOptions::default()
                     };
-                    let scene = render(session.lab(), session.variant(), session.world(), &frame);
+                    let scene = render(&session, &frame);
                     let context = format!("{spec} at {at_us}, {class:?} {lang:?}");
                     assert_eq!(overlaps(&scene), [], "{context}");
                     assert_eq!(out_of_view(&scene), Vec::<String>::new(), "{context}");

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
+use faultscope_framework::lab::appearance::{NodeAppearance};
 use faultscope_framework::lab::builder::parse_settings;
 use faultscope_framework::lab::experiment::ProductPreset;
 use faultscope_framework::lab::i18n::Lang;
@@ -18,7 +18,7 @@ use faultscope_protocol::ring::{Command, Params, Ring, Rule};
 use faultscope_sim::{ClientWorkload, FaultKind, MakeCommand, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, dial, newest_view, properties, state};
+use super::{Node, World, appearance, newest_view, properties, state};
 
 /// The role of every storage node except the first, which is the coordinator.
 const STORE: u8 = 0;
@@ -230,6 +230,7 @@ impl RingModel {
 
 impl LabModel for RingModel {
     type Machine = Ring;
+    type History = ();
 
     const FORMATTERS: Formatters<Ring> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -295,19 +296,8 @@ impl LabModel for RingModel {
         properties::for_algorithm(self.algorithm)
     }
 
-    fn layout(&self, world: World<'_>) -> NodeLayout {
-        let order = dial_order(world);
-        let count = order.len().max(1);
-        let position = |(position, id): (usize, NodeId)| (id, (position * 1000 / count) as u16);
-        NodeLayout::Ring(order.into_iter().enumerate().map(position).collect())
-    }
-
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
-        dial::draw(world, diagram);
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

@@ -4,7 +4,7 @@
 //! undone. The order service's cells are the completed steps.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Cell, Diagram, Edge, NodeAppearance, ScreenClass, Severity};
+use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, ScreenClass, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::saga::{Client, Order, OrderService, Params, Saga, Service, StepAction, Style};
 use faultscope_scene::{ColorToken, HitTarget, Point, Rect, TextStyle};
@@ -147,44 +147,6 @@ fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
         set_tint(&mut appearance, order);
     }
     appearance
-}
-
-/// Draws the money total and its breakdown in a free corner of the diagram, or between the corners.
-pub(super) fn draw_money(world: World<'_>, diagram: &mut Diagram<'_>) {
-    if diagram.options.class == ScreenClass::Miniature {
-        return;
-    }
-    let money = Money::from_world(world);
-    let has_reservations = world.servers().filter_map(Node::params).any(|it| it.style == Style::Tcc);
-    let is_conserved = money.sum() == money.initial;
-    let counts = [money.accounts, money.held, money.in_transit, money.sum(), money.initial];
-    let counts = counts.map(|count| count.to_string().replace('-', "−"));
-    let names = ["accounts", "held", "way", "sum", "whole"];
-    let values: Vec<(&str, &str)> = names.into_iter().zip(counts.iter().map(String::as_str)).collect();
-    let suffix = if is_conserved { strings::IS } else { strings::IS_NOT };
-    let (long, short) = if has_reservations {
-        (strings::SUM_WITH_HOLDS, strings::SHORT_SUM_WITH_HOLDS)
-    } else {
-        (strings::SUM, strings::SHORT_SUM)
-    };
-    let ink = if is_conserved { ColorToken::InkSoft } else { ColorToken::Danger };
-    for (text, size, margin) in
-        [(long, 13.0_f32, 4.0), (long, 11.0, 4.0), (long, 11.0, 0.0), (short, 11.0, 0.0), (short, 9.0, 0.0)]
-    {
-        let label = [text, suffix].map(|part| part.fill(diagram.options.lang, &values)).join(" ");
-        let font = TextStyle::sans(size);
-        let width = font.width_of(&label);
-        let (top_y, bottom_y) = (f64::from(size) + 5.0, diagram.options.height - 8.0);
-        let positions = [8.0, diagram.options.width - width - 8.0, diagram.center.x - width / 2.0]
-            .map(|x| [Point::new(x, top_y), Point::new(x, bottom_y)]);
-        let is_free = |at: &Point| {
-            let it = font.bounds_of(*at, &label);
-            diagram.is_free(Rect::new(it.x, it.y - margin, it.width, it.height + 2.0 * margin))
-        };
-        if let Some(at) = positions.into_iter().flatten().find(is_free) {
-            return diagram.draw_label(at, &label, font, ink, HitTarget::None);
-        }
-    }
 }
 
 /// Offset, among the eight tints, between equal order numbers of consecutive clients.

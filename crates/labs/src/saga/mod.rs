@@ -26,5 +26,6 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::LATENCY],
     rule_counterexamples: include_str!("ablations.txt"),
     miniature: "saga:orchestrated;r1;s4;@400000crash.n1;@900000restart.n1",
+    opening: "saga:orchestrated;r1;s1",
     ..strings::LAB
 };

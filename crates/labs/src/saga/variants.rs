@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{Diagram, NodeAppearance, NodeLayout};
+use faultscope_framework::lab::appearance::{NodeAppearance};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -130,6 +130,7 @@ impl SagaModel {
 
 impl LabModel for SagaModel {
     type Machine = Saga;
+    type History = ();
 
     const FORMATTERS: Formatters<Saga> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -219,28 +220,8 @@ impl LabModel for SagaModel {
         properties::all(self.style, self.settle_time_us(settings))
     }
 
-    fn layout(&self, _: World<'_>) -> NodeLayout {
-        if self.is_event_driven() { NodeLayout::Circle } else { NodeLayout::Star(ORDER_SERVICE) }
-    }
-
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    fn draw_overlay(&self, world: World<'_>, diagram: &mut Diagram<'_>) {
-        appearance::draw_money(world, diagram);
-    }
-
-    /// Links the servers in a ring for event-driven styles, and in a star around the order service otherwise.
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        let clients = world.nodes().map(|node| node.id).filter(|id| id.is_client());
-        let servers: Vec<NodeId> = world.servers().map(|node| node.id).collect();
-        let others = servers.iter().copied().skip(1);
-        let pairs: Vec<(NodeId, NodeId)> = match self.is_event_driven() {
-            true => servers.iter().copied().zip(others.chain([ORDER_SERVICE])).collect(),
-            false => others.map(|id| (ORDER_SERVICE, id)).collect(),
-        };
-        pairs.into_iter().chain(clients.map(|id| (ORDER_SERVICE, id))).collect()
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

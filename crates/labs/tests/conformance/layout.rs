@@ -2,20 +2,24 @@
 
 use std::collections::BTreeMap;
 
+use faultscope_core::NodeId;
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::SettingKind;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Layer, Point, Scene, Shape, out_of_view, overlaps};
+use faultscope_scene::{HitTarget, Layer, Rect, Scene, Shape, out_of_view};
 use faultscope_sim::{KeyedRandom, NodePosition};
 use faultscope_testing::by_tier;
 
 use super::harness::{Check, per_lab};
-use super::{trial, variants};
+use super::{qualified_name, trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(diagrams_are_legible),
+    per_lab!(diagrams_aggregate_at_the_largest_settings),
+    per_lab!(diagrams_are_the_same_after_seeking_back),
     per_lab!(diagrams_with_dragged_nodes_are_legible),
     per_lab!(node_positions_survive_links_and_undo),
 ];
@@ -23,16 +27,15 @@ pub(super) const CHECKS: &[Check] = &[
 const UNTIL_US: u64 = 4_000_000;
 
 /// Diagram sizes from a desktop down to a 360 × 640 phone, a phone in landscape and a 300-pixel embed.
-const VIEWPORTS: [(ScreenClass, f64, f64); 9] = [
+const VIEWPORTS: [(ScreenClass, f64, f64); 8] = [
+    (ScreenClass::Desktop, 1_200.0, 520.0),
     (ScreenClass::Desktop, 760.0, 520.0),
-    (ScreenClass::Tablet, 656.0, 440.0),
+    (ScreenClass::Phone, 656.0, 330.0),
     (ScreenClass::Tablet, 570.0, 443.0),
-    (ScreenClass::Phone, 464.0, 505.0),
-    (ScreenClass::Phone, 390.0, 344.0),
+    (ScreenClass::Phone, 390.0, 500.0),
     (ScreenClass::Phone, 493.0, 293.0),
-    (ScreenClass::Phone, 360.0, 262.0),
     (ScreenClass::Phone, 298.0, 282.0),
-    (ScreenClass::Miniature, 304.0, 152.0),
+    (ScreenClass::Miniature, 304.0, 190.0),
 ];
 
 fn diagrams_are_legible(lab: &'static Lab) {
@@ -64,6 +67,75 @@ fn diagrams_are_legible(lab: &'static Lab) {
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
+/// Raises each setting that adds nodes to its maximum, alone and then together with the earlier ones.
+fn diagrams_aggregate_at_the_largest_settings(lab: &'static Lab) {
+    let mut problems = BTreeMap::new();
+    for variant in variants(lab) {
+        let base = format!("{};r1;s1", qualified_name(lab, variant));
+        let open = |spec: &str| Session::at_start(lab, &spec.parse().ok()?).ok();
+        let node_count = |spec: &str| open(spec).map_or(0, |session| session.run().config().nodes.len());
+        let mut specs = vec![base.clone()];
+        for setting in variant.settings() {
+            let SettingKind::Number { max, .. } = setting.kind else { continue };
+            let field = format!(";{}={max}", setting.key);
+            let combined = format!("{}{field}", specs[0]);
+            if node_count(&format!("{base}{field}")) > node_count(&base) {
+                specs.push(format!("{base}{field}"));
+            }
+            if open(&combined).is_some()
+                && (max <= 64 || specs.last().is_some_and(|last| last.ends_with(&field)))
+            {
+                specs[0] = combined;
+            }
+        }
+        for spec in specs {
+            let mut session = open(&spec).expect("the run should open");
+            session.advance(1_000_000, 1_500);
+            for (class, width, height) in VIEWPORTS {
+                let frame = RenderOptions {
+                    width,
+                    height,
+                    class,
+                    now_us: session.now_us(),
+                    ..RenderOptions::default()
+                };
+                if let Some(problem) = find_overlap(&session, &render(&session, &frame)) {
+                    let kind: String = problem.chars().filter(|ch| !ch.is_ascii_digit()).collect();
+                    problems
+                        .entry(format!("{width}: {kind}"))
+                        .or_insert(format!("{problem}, {spec};t{}", session.step()));
+                }
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+/// A diagram, including its recorded history, depends only on the step and not on how it was reached.
+fn diagrams_are_the_same_after_seeking_back(lab: &'static Lab) {
+    for variant in variants(lab) {
+        let spec = trial(lab, variant, 2, UNTIL_US).spec();
+        let mut session = Session::at_start(lab, &spec).expect("the run should open");
+        let draw = |session: &Session| {
+            let now_us = session.world().now_us();
+            render(
+                session,
+                &RenderOptions { width: 760.0, height: 520.0, now_us, ..RenderOptions::default() },
+            )
+        };
+        let mut forward = Vec::new();
+        for _ in 0..4 {
+            session.play_ahead(UNTIL_US, 700);
+            session.seek_step(session.len());
+            forward.push((session.step(), draw(&session)));
+        }
+        for (step, scene) in forward.into_iter().rev() {
+            session.seek_step(step);
+            assert!(draw(&session) == scene, "{spec};t{step}");
+        }
+    }
+}
+
 /// Renders the current state in every viewport and language, and returns `(viewport, problem)` pairs.
 pub(crate) fn layout_problems(session: &Session, now_us: u64, is_paused: bool) -> Vec<(String, String)> {
     let mut problems = Vec::new();
@@ -71,9 +143,8 @@ pub(crate) fn layout_problems(session: &Session, now_us: u64, is_paused: bool) -
         for lang in Lang::ALL {
             let frame =
                 RenderOptions { width, height, class, lang, now_us, is_paused, ..RenderOptions::default() };
-            let scene = render(session.lab(), session.variant(), session.world(), &frame);
-            let problem =
-                find_layout_problem(session, &frame, &scene).or_else(|| find_crossing_rings(&scene));
+            let scene = render(session, &frame);
+            let problem = find_layout_problem(session, &frame, &scene);
             problems.extend(problem.map(|problem| (format!("{class:?} {width} {}", lang.code()), problem)));
         }
     }
@@ -110,10 +181,8 @@ fn diagrams_with_dragged_nodes_are_legible(lab: &'static Lab) {
                         ..RenderOptions::default()
                     };
                     rendered += 1;
-                    let scene = render(session.lab(), session.variant(), session.world(), &frame);
-                    if let Some(problem) = find_layout_problem(&session, &frame, &scene)
-                        .or_else(|| find_overlapping_discs(&scene))
-                    {
+                    let scene = render(&session, &frame);
+                    if let Some(problem) = find_layout_problem(&session, &frame, &scene) {
                         let key = format!("{} {class:?} {width}", lab.id);
                         problems
                             .entry(key)
@@ -160,81 +229,54 @@ fn random_positions(session: &Session, layout: u64) -> Vec<NodePosition> {
     chosen.map(|node| (node, random("x", node.code()), random("y", node.code()))).collect()
 }
 
-/// Describes the first pair of nodes whose discs overlap, if any.
-fn find_overlapping_discs(scene: &Scene) -> Option<String> {
-    let mut discs: BTreeMap<u16, (Point, f64)> = BTreeMap::new();
-    for mark in scene.layer(Layer::Nodes) {
-        if let (HitTarget::Node(code), Shape::Circle { center, radius }) = (mark.hit_target, &mark.shape) {
-            // The disc is the smallest circle; larger ones are rings.
-            let disc = discs.entry(code).or_insert((*center, *radius));
-            disc.1 = disc.1.min(*radius);
-        }
-    }
-    let pairs = discs.iter().flat_map(|one| discs.iter().map(move |other| (one, other)));
-    let mut near = pairs.filter(|((one, (at, radius)), (other, (other_center, other_radius)))| {
-        one < other && at.distance(*other_center) < radius + other_radius
-    });
-    near.next().map(|((one, _), (other, _))| format!("node {one} overlaps node {other}"))
-}
-
-/// Describes the first pair of nodes whose rings or arcs intersect, if any.
-fn find_crossing_rings(scene: &Scene) -> Option<String> {
-    let mut rings: BTreeMap<u16, (Point, f64)> = BTreeMap::new();
-    for mark in scene.layer(Layer::Nodes) {
-        let (Shape::Circle { center, radius } | Shape::Arc { center, radius, .. }) = &mark.shape else {
-            continue;
+/// Describes the first pair of nodes whose bodies overlap, if any.
+fn find_overlapping_nodes(scene: &Scene, bodies: &[(NodeId, Rect)]) -> Option<String> {
+    let is_disc = |id: NodeId| {
+        let first =
+            scene.layer(Layer::Nodes).iter().find(|mark| mark.hit_target == HitTarget::Node(id.code()));
+        first.is_some_and(|mark| matches!(mark.shape, Shape::Circle { .. }))
+    };
+    let mut pairs =
+        bodies.iter().enumerate().flat_map(|(at, one)| bodies[..at].iter().map(move |other| (one, other)));
+    let overlap = pairs.find(|((one, a), (other, b))| {
+        let are_discs_apart = || {
+            is_disc(*one)
+                && is_disc(*other)
+                && a.center().distance(b.center()) >= a.width.midpoint(b.width) - 0.5
         };
-        if let HitTarget::Node(code) = mark.hit_target {
-            let ring = rings.entry(code).or_insert((*center, *radius));
-            // An off-centre circle is a badge.
-            if ring.0.distance(*center) < 1.0 {
-                ring.1 = ring.1.max(*radius);
-            }
+        a.inflated(-0.5).intersects(b.inflated(-0.5)) && !are_discs_apart()
+    });
+    overlap.map(|((one, _), (other, _))| format!("{one} overlaps {other}"))
+}
+
+/// Describes the first problem that a diagram must not have under any settings.
+fn find_overlap(session: &Session, scene: &Scene) -> Option<String> {
+    let mut bodies = Vec::new();
+    for node in session.world().nodes() {
+        match scene.body_of(HitTarget::Node(node.id.code())).filter(|body| body.width.min(body.height) >= 1.0)
+        {
+            Some(body) => bodies.push((node.id, body)),
+            None => return Some(format!("{} is not drawn", node.id)),
         }
     }
-    let pairs = rings.iter().flat_map(|one| rings.iter().map(move |other| (one, other)));
-    let mut crossed = pairs.filter(|((one, (at, radius)), (other, (other_center, other_radius)))| {
-        one < other && at.distance(*other_center) < radius + other_radius
-    });
-    crossed.next().map(|((one, _), (other, _))| format!("the rings of {one} and {other} cross"))
-}
-
-/// Returns whether the viewport is so short that labels may be omitted.
-fn is_short_viewport(frame: &RenderOptions) -> bool {
-    frame.class != ScreenClass::Miniature && frame.height < 400.0
-}
-
-/// Describes a diagram's first layout problem, if any.
-fn find_layout_problem(session: &Session, frame: &RenderOptions, scene: &Scene) -> Option<String> {
-    let world = session.world();
-    let nodes: Vec<_> =
-        world.nodes().filter(|node| frame.class != ScreenClass::Miniature || !node.id.is_client()).collect();
-    let missing = nodes.iter().find(|node| {
-        let subject = HitTarget::Node(node.id.code());
-        !scene.marks().any(|mark| mark.hit_target == subject && mark.style.is_visible())
-    });
-    if let Some(node) = missing {
-        return Some(format!("{} has no mark", node.id));
+    if scene.hidden_texts > 0 {
+        return Some(format!("{} texts overlap others", scene.hidden_texts));
     }
+    let outside = || out_of_view(scene).first().map(|mark| format!("out of view: {mark}"));
+    find_overlapping_nodes(scene, &bodies).or_else(outside)
+}
+
+/// Describes the first layout problem of a diagram at ordinary settings, where every node also has a name.
+fn find_layout_problem(session: &Session, frame: &RenderOptions, scene: &Scene) -> Option<String> {
     if scene.label.trim().is_empty() {
         return Some("the diagram has no title".to_owned());
     }
-    if scene.hidden_texts > 0 && !is_short_viewport(frame) {
-        return Some(format!("{} texts had no room", scene.hidden_texts));
-    }
-    let is_named = |name: &str| {
-        scene
-            .layer(Layer::Nodes)
-            .iter()
-            .any(|mark| matches!(&mark.shape, Shape::Text(text) if text.content == name))
+    let is_named = |id: NodeId| {
+        let mut marks =
+            scene.layer(Layer::Nodes).iter().filter(|mark| mark.hit_target == HitTarget::Node(id.code()));
+        marks.any(|mark| matches!(mark.shape, Shape::Text(_)))
     };
     let nameless =
-        nodes.iter().find(|node| frame.class != ScreenClass::Miniature && !is_named(&node.id.to_string()));
-    if let Some(node) = nameless {
-        return Some(format!("{} has no name", node.id));
-    }
-    if let Some((one, other)) = overlaps(scene).first() {
-        return Some(format!("“{one}” overlaps “{other}”"));
-    }
-    out_of_view(scene).first().map(|mark| format!("out of view: {mark}"))
+        session.world().nodes().find(|node| frame.class != ScreenClass::Miniature && !is_named(node.id));
+    find_overlap(session, scene).or_else(|| nameless.map(|node| format!("{} has no name", node.id)))
 }

@@ -70,9 +70,7 @@ fn verify_lesson(
         }
         // Every node must be visible, named and unobscured, since the narration may refer to it.
         let hidden = layout_problems(&session, session.now_us(), true);
-        // Omitted labels are never node names, and the layout tests cover them for ordinary runs.
-        let hidden = hidden.iter().filter(|(_, problem)| !problem.ends_with("had no room"));
-        problems.extend(hidden.map(|(frame, problem)| {
+        problems.extend(hidden.iter().map(|(frame, problem)| {
             format!("{}/{id}, step {:?}, {frame}: {problem}", lab.id, player.position())
         }));
         for lang in Lang::ALL {
@@ -122,7 +120,7 @@ fn is_visible_on_phone(session: &Session, label: &str) -> bool {
         is_paused: true,
         ..RenderOptions::default()
     };
-    let scene = render(session.lab(), session.variant(), session.world(), &frame);
+    let scene = render(session, &frame);
     scene.marks().any(|mark| matches!(&mark.shape, Shape::Text(text) if text.content == label))
 }
 

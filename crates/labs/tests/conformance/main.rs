@@ -4,6 +4,7 @@
 //! `FAULTSCOPE_TIER` sets the number of seeds and samples. A failure prints its run spec, which opens in the
 //! web app and the CLI.
 
+mod controls;
 mod determinism;
 mod experiments;
 mod explain;
@@ -31,6 +32,7 @@ use faultscope_labs::LABS;
 
 fn main() -> ExitCode {
     harness::run(&[
+        controls::CHECKS,
         determinism::CHECKS,
         experiments::CHECKS,
         explain::CHECKS,

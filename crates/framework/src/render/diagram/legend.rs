@@ -1,13 +1,16 @@
 //! The diagram's legend: a sample of each symbol with its meaning. Labs describe their own symbols in
 //! [`crate::lab::Lab::legend`]; the common ones are described here.
 
-use faultscope_core::NodeId;
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene, Style};
 use faultscope_sim::Status;
 
-use super::{messages, nodes};
+use super::{messages, partitions};
 use crate::lab::Lab;
-use crate::lab::appearance::{Cell, Edge, LegendSymbol, NodeAppearance, NodePlacement, Side};
+use crate::lab::appearance::{Edge, LegendSymbol};
+use crate::lab::diagram::{
+    Chip, ChipState, DialArc, NodeStyle, StripWindow, TimeAxis, Tint, Vote, VoteState, Widgets, draw_badge,
+    draw_disc, draw_timer_arc,
+};
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::strings;
 
@@ -55,99 +58,102 @@ pub fn legend(lab: &Lab, lang: Lang) -> Vec<LegendEntry> {
         .collect()
 }
 
-fn sample() -> (Scene, NodePlacement) {
-    let (width, height) = SAMPLE_SIZE;
-    let placement = NodePlacement {
-        id: NodeId::server(1),
-        center: Point::new(width / 2.0, height / 2.0),
-        radius: 13.0,
-        side: Side::Hidden,
-    };
-    (Scene::new(width, height, ""), placement)
-}
-
 fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
-    let (mut scene, placement) = sample();
-    let appearance = |edge: Edge| NodeAppearance { epoch: SAMPLE_EPOCH, edge, ..NodeAppearance::default() };
-    let mut pen = scene.pen(Layer::Nodes, HitTarget::None);
-    let mut disc =
-        |appearance: &NodeAppearance| nodes::paint_disc(&mut pen, placement, Status::Up, appearance, false);
+    let (mut scene, mut occupied) = (Scene::new(SAMPLE_SIZE.0, SAMPLE_SIZE.1, ""), Vec::new());
+    let (area, tint) = (scene.viewport().inset(4.0, 4.0), Tint::Epoch(SAMPLE_EPOCH));
+    let (center, row) = (area.center(), area.centered(area.width, 16.0));
+    let mut widgets = Widgets::new(&mut scene, &mut occupied, None);
+    let mut disc = |center: Point, tint: Tint, edge: Edge| {
+        draw_disc(
+            &mut widgets.pen(),
+            center,
+            12.0,
+            Status::Up,
+            &NodeStyle { tint, edge, ..NodeStyle::default() },
+        );
+    };
+    let window = StripWindow { first: 0, slots: 3 };
+    let cell = |state| Some(Chip::new("", Tint::owner(0)).with_state(state));
     match symbol {
         LegendSymbol::Epoch => {
-            for (shift, epoch) in [(-14.0, SAMPLE_EPOCH), (14.0, SAMPLE_EPOCH + 1)] {
-                let center = Point::new(placement.center.x + shift, placement.center.y);
-                let placement = NodePlacement { center, radius: 11.0, ..placement };
-                nodes::paint_disc(
-                    &mut pen,
-                    placement,
-                    Status::Up,
-                    &NodeAppearance { epoch, ..NodeAppearance::default() },
-                    false,
-                );
-            }
+            disc(area.at(0.25, 0.5), tint, Edge::Plain);
+            disc(area.at(0.75, 0.5), Tint::Epoch(SAMPLE_EPOCH + 1), Edge::Plain);
         }
-        LegendSymbol::Thick => disc(&appearance(Edge::Thick)),
-        LegendSymbol::Tentative => disc(&appearance(Edge::Tentative)),
-        LegendSymbol::Blocked => disc(&NodeAppearance { is_blocked: true, ..appearance(Edge::Tentative) }),
+        LegendSymbol::Thick => disc(center, Tint::Neutral, Edge::Thick),
+        LegendSymbol::Tentative => disc(center, Tint::Neutral, Edge::Tentative),
+        LegendSymbol::Blocked => disc(center, Tint::Warn, Edge::Plain),
         LegendSymbol::Arc => {
-            disc(&appearance(Edge::Plain));
-            nodes::paint_arc(&mut pen, placement, 0.7, false);
+            disc(center, tint, Edge::Plain);
+            draw_timer_arc(&mut widgets.pen(), center, 17.0, 0.7);
         }
-        LegendSymbol::Cell | LegendSymbol::TentativeCell | LegendSymbol::Bar => {
-            for at in 0..3_u8 {
-                let rect = Rect::new(11.0 + 14.0 * f64::from(at), placement.center.y - 8.0, 14.0, 16.0);
-                let is_tentative =
-                    symbol == LegendSymbol::TentativeCell || (symbol == LegendSymbol::Bar && at == 2);
-                let epoch = if at == 0 { SAMPLE_EPOCH - 1 } else { SAMPLE_EPOCH };
-                nodes::draw_cell(&mut pen, rect, &Cell { label: String::new(), epoch, is_tentative }, false);
-            }
-            if symbol == LegendSymbol::Bar {
-                nodes::draw_commit_bar(&mut pen, Rect::new(39.0, placement.center.y - 12.0, 0.0, 24.0));
-            }
+        LegendSymbol::Owner => {
+            widgets.strip(row, window, &|index| Some(Chip::new("", Tint::owner(index as usize))))
         }
-        LegendSymbol::Lock => {
-            pen.glyph(
-                Icon::Lock,
-                placement.center,
-                18.0,
-                Style::fill(ColorToken::Ink).with_stroke(ColorToken::Ink, 1.2),
-            );
+        LegendSymbol::Cell => widgets.strip(row, window, &|_| cell(ChipState::Stored)),
+        LegendSymbol::TentativeCell => widgets.strip(row, window, &|_| cell(ChipState::Pending)),
+        LegendSymbol::LostCell => {
+            widgets.chip(row.inset(14.0, 0.0), &Chip::default().with_state(ChipState::Lost))
         }
+        LegendSymbol::Bar => {
+            widgets.strip(row, window, &|index| {
+                cell(if index < 2 { ChipState::Stored } else { ChipState::Pending })
+            });
+            widgets.marker(row, window.edge_x(row, 2), ColorToken::Ink);
+        }
+        LegendSymbol::Cursor => {
+            widgets.strip(row, window, &|_| cell(ChipState::Stored));
+            widgets.cursor(Rect { y: row.bottom(), height: 13.0, ..row }, center.x, "", Tint::Neutral, false);
+        }
+        LegendSymbol::Tally => {
+            let vote = |state| Vote { label: String::new(), state, tint };
+            widgets.tally(row, &[VoteState::Yes, VoteState::Missing, VoteState::Missing].map(vote), 2);
+        }
+        LegendSymbol::Gauge => widgets.bar(row.inset(0.0, 3.0), 0.6, 0.0, Tint::owner(0)),
+        LegendSymbol::Coins => widgets.coins(area.inflated(3.0).centered(24.0, 42.0), 3, 2, 5),
+        LegendSymbol::Pulse => widgets.pulses(row, TimeAxis::sliding(4, 4), 4, &[1, 2], Tint::owner(0)),
+        LegendSymbol::Dial => {
+            let arc = |index| DialArc {
+                start: index as f64 / 3.0,
+                sweep: 1.0 / 3.0,
+                tint: Tint::owner(index),
+                is_pending: false,
+            };
+            widgets.dial(center, 15.0, 5.0, &[0, 1, 2].map(arc));
+        }
+        LegendSymbol::Zone => _ = widgets.zone(area, "", Tint::owner(1)),
+        LegendSymbol::Lock => widgets.icon(area.inset(8.0, 8.0), Icon::Lock, ColorToken::Ink),
+        LegendSymbol::Key => widgets.icon(area.inset(4.0, 4.0), Icon::Key, ColorToken::Ink),
     }
     scene
 }
 
 fn draw_common_symbol(common: CommonSymbol) -> Scene {
-    let (mut scene, placement) = sample();
+    let mut scene = Scene::new(SAMPLE_SIZE.0, SAMPLE_SIZE.1, "");
+    let area = scene.viewport().inset(6.0, 4.0);
     let mut pen = scene.pen(Layer::Nodes, HitTarget::None);
-    let middle = placement.center;
-    let (left, right) = (Point::new(6.0, middle.y), Point::new(58.0, middle.y));
-    let color = ColorToken::Kind(1);
-    let appearance = NodeAppearance { epoch: SAMPLE_EPOCH, ..NodeAppearance::default() };
-    let badge_at = Point::new(middle.x + 12.0, middle.y - 10.0);
-    match common {
+    let (left, center, right) = (area.at(0.0, 0.5), area.center(), area.at(1.0, 0.5));
+    let (status, icon, color) = match common {
         CommonSymbol::Message => {
-            pen.line(left, right, Style::stroke(color, 1.5).faded(0.75));
-            messages::draw_dot(&mut pen, Point::new(22.0, middle.y), 1, false, 1.0);
-            messages::draw_dot(&mut pen, Point::new(43.0, middle.y), 1, true, 1.0);
+            for (row, is_reply) in [(0, false), (1, true)] {
+                messages::paint_pill(&mut pen, area.row(row, 2, 4.0).inset(6.0, 0.0), " ", None, is_reply);
+            }
+            return scene;
         }
         CommonSymbol::Lost => {
-            messages::draw_loss(&mut pen, (left, Point::new(40.0, middle.y)), color, 1.0, 1.0);
+            pen.line(left, center, Style::stroke(ColorToken::Quiet, 1.25).dashed(2.0, 3.0));
+            messages::paint_cross(&mut pen, area.at(0.65, 0.5), 1.0);
+            return scene;
         }
         CommonSymbol::Partition => {
-            let (top, bottom) = (Point::new(middle.x, 4.0), Point::new(middle.x, 40.0));
             pen.line(left, right, Style::stroke(ColorToken::Link, 1.0));
-            pen.line(top, bottom, Style::stroke(ColorToken::Danger, 2.0).dashed(8.0, 6.0));
+            pen.line(area.at(0.5, 0.0), area.at(0.5, 1.0), partitions::stroke());
+            return scene;
         }
-        CommonSymbol::Down => nodes::paint_disc(&mut pen, placement, Status::Down, &appearance, false),
-        CommonSymbol::Paused => {
-            nodes::paint_disc(&mut pen, placement, Status::Paused, &appearance, false);
-            nodes::paint_badge(&mut pen, badge_at, Icon::Frozen, ColorToken::InkSoft);
-        }
-        CommonSymbol::Disk => {
-            nodes::paint_disc(&mut pen, placement, Status::Up, &appearance, false);
-            nodes::paint_badge(&mut pen, badge_at, Icon::Cylinder, ColorToken::InkSoft);
-        }
-    }
+        CommonSymbol::Down => (Status::Down, Icon::Cross, ColorToken::Danger),
+        CommonSymbol::Paused => (Status::Paused, Icon::Frozen, ColorToken::Warn),
+        CommonSymbol::Disk => (Status::Up, Icon::Cylinder, ColorToken::InkSoft),
+    };
+    draw_disc(&mut pen, center, 13.0, status, &NodeStyle::default());
+    draw_badge(&mut pen, center.polar(15.0, 0.125), icon, color);
     scene
 }

@@ -1,327 +1,231 @@
-//! Draws in-flight messages as dots on their paths. Responses are hollow, and lost messages fade out.
+//! Draws messages in flight: as pills with their payload while there are few, and otherwise as dots. Requests
+//! are filled and responses hollow. A lost message ends in a cross that fades out.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_scene::{Anchor, ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Style, TextStyle};
+use faultscope_core::collections::{sort, sort_by_key};
+use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Style};
 use faultscope_sim::{DeliveryOutcome, DroppedMessage, InFlightMessage, World};
 
-use super::large_cluster;
-use super::partitions::PartitionLine;
-use crate::lab::appearance::{Diagram, MIN_LABELED_RADIUS, ScreenClass};
-use crate::lab::{Lab, Variant};
+use super::partitions::Barrier;
+use super::route::Route;
+use crate::lab::Variant;
+use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
 
 /// The fade-out time of a lost message, in microseconds of virtual time.
 const FADE_US: u64 = 20_000;
-/// The sideways offset that separates the two directions of a link, in pixels.
-const DIRECTION_OFFSET: f64 = 6.0;
+/// The largest number of messages drawn as pills.
+const MAX_PILLS: usize = 8;
+/// The in-flight count above which messages have no trails.
+const MAX_TRAILS: usize = 24;
+/// The in-flight count above which messages are plain dots, batched by style.
+const MAX_STYLED_MESSAGES: usize = 200;
+/// The maximum number of queued messages drawn apart. Further ones overlap the last.
+const MAX_VISIBLE_QUEUE: usize = 6;
+const PILL_HEIGHT: f64 = 22.0;
 
-pub(super) fn draw(
-    diagram: &mut Diagram<'_>,
-    lab: &Lab,
-    variant: &dyn Variant,
-    world: &World,
-    partition_lines: &[PartitionLine],
-) {
+pub(super) fn draw(diagram: &mut Diagram<'_>, variant: &dyn Variant, world: &World, barriers: &[Barrier]) {
     for lost in world.recently_dropped() {
-        draw_lost(diagram, lab, lost, partition_lines);
+        draw_lost(diagram, lost, barriers);
     }
     let mut in_flight: Vec<&InFlightMessage> = world.messages_in_flight().collect();
-    if in_flight.len() > large_cluster::MAX_DETAILED_MESSAGES {
-        let paths: Vec<(&InFlightMessage, MessagePath, u8)> = in_flight
-            .into_iter()
-            .filter_map(|message| {
-                Some((
-                    message,
-                    MessagePath::new(diagram, message, partition_lines)?,
-                    message_color(lab, message),
-                ))
-            })
-            .collect();
-        return large_cluster::draw_messages(diagram, &paths);
+    if in_flight.len() > MAX_STYLED_MESSAGES {
+        return draw_batched(diagram, &in_flight, barriers);
     }
     sort_by_key(&mut in_flight, |message| message.id);
-    let mut queues = InboxQueues::default();
-    let hides_labels =
-        in_flight.len() > MAX_LABELED_MESSAGES || diagram.options.class == ScreenClass::Miniature;
-    let drawn: Vec<(&InFlightMessage, MessagePath, Point)> = in_flight
-        .into_iter()
-        .filter_map(|message| {
-            let mut path = MessagePath::new(diagram, message, partition_lines)?;
-            if message.waiting {
-                path.step_back(queues.enqueue(message));
-            }
-            let at = draw_message(diagram, lab, message, &path);
-            diagram.reserve(Rect::from_center(at, 9.0, 9.0));
-            Some((message, path, at))
-        })
-        .collect();
-    if !hides_labels {
-        label_all(diagram, variant, &drawn);
-    }
-}
-
-/// The in-flight count above which message labels are omitted.
-const MAX_LABELED_MESSAGES: usize = 60;
-
-/// Labels messages, using one label for a broadcast or for nearby messages of the same type.
-fn label_all(
-    diagram: &mut Diagram<'_>,
-    variant: &dyn Variant,
-    drawn: &[(&InFlightMessage, MessagePath, Point)],
-) {
-    let mut labeled: Vec<(Point, NodeId, &'static str)> = Vec::new();
-    for (message, path, at) in drawn {
-        let name = message.body.name();
-        let is_repeated = labeled.iter().any(|&(other, from, known)| {
-            known == name && other.distance(*at) < if from == message.from { 130.0 } else { 34.0 }
+    let styles: Vec<MessageStyle> =
+        in_flight.iter().map(|message| variant.message_style(world, message, diagram.lang())).collect();
+    let foreground = styles.iter().filter(|style| !style.is_background).count();
+    let mut pills_left = if foreground > MAX_TRAILS { 0 } else { MAX_PILLS };
+    for (index, (message, style)) in in_flight.iter().zip(&styles).enumerate() {
+        let Some(route) = Route::between(diagram, message.from, message.to) else { continue };
+        let mut progress = progress(diagram, message, &route, barriers);
+        if message.waiting {
+            let is_ahead = |other: &&&InFlightMessage| {
+                other.waiting && (other.from, other.to) == (message.from, message.to)
+            };
+            let ahead = in_flight[..index].iter().filter(is_ahead).count().min(MAX_VISIBLE_QUEUE);
+            progress =
+                (progress - (6.0 + 12.0 * ahead as f64) / route.span().max(1.0)).max(progress.min(0.3));
+        }
+        let is_pill = !style.is_background && pills_left > 0 && !message.waiting;
+        let pill = is_pill.then(|| draw_pill(diagram, message, style, &route, progress)).flatten();
+        pills_left -= usize::from(pill.is_some());
+        let target = HitTarget::Message(message.id);
+        let (progress, bounds) = pill.unwrap_or_else(|| {
+            let (at, radius) = (route.at(progress), if style.is_background { 3.0 } else { 5.5 });
+            let tint = style.payload.as_ref().map_or(Tint::Neutral, |payload| payload.tint);
+            let quiet = if style.is_background { ColorToken::Dot } else { ColorToken::InkSoft };
+            let color = if tint == Tint::Neutral { quiet } else { tint.stroke() };
+            diagram.scene.pen(Layer::Labels, target).circle(
+                at,
+                radius,
+                dot_style(color, message.body.is_reply()),
+            );
+            (progress, Rect::from_center(at, 2.0 * radius, 2.0 * radius))
         });
-        if !is_repeated && draw_label(diagram, variant, message, path, *at) {
-            labeled.push((*at, message.from, name));
+        if !style.is_background && foreground <= MAX_TRAILS {
+            draw_trail(diagram, target, &route, progress, bounds);
         }
-    }
-}
-
-/// The maximum queue depth drawn. Further messages overlap the last position.
-const MAX_VISIBLE_QUEUE: usize = 6;
-
-/// Per-link counts of the messages queued at paused nodes. The oldest is drawn nearest the node.
-#[derive(Default)]
-struct InboxQueues {
-    waiting: Vec<(NodeId, NodeId, usize)>,
-}
-
-impl InboxQueues {
-    /// Adds a message to its link's queue and returns the number ahead of it.
-    fn enqueue(&mut self, message: &InFlightMessage) -> usize {
-        let known = self.waiting.iter_mut().find(|(from, to, _)| (*from, *to) == (message.from, message.to));
-        match known {
-            Some((.., ahead)) => {
-                *ahead += 1;
-                *ahead
-            }
-            None => {
-                self.waiting.push((message.from, message.to, 0));
-                0
-            }
-        }
-    }
-}
-
-/// A message's path in the diagram.
-pub(super) struct MessagePath {
-    start: Point,
-    end: Point,
-    /// The fraction of the path travelled.
-    progress: f64,
-}
-
-impl MessagePath {
-    fn new(
-        diagram: &Diagram<'_>,
-        message: &InFlightMessage,
-        partition_lines: &[PartitionLine],
-    ) -> Option<Self> {
-        let (start, end) = endpoints(diagram, message)?;
-        let total_us = (message.arrives_us - message.sent_us).max(1);
-        let elapsed_us = diagram.options.now_us.saturating_sub(message.sent_us).min(total_us);
-        let mut progress = elapsed_us as f64 / total_us as f64;
         if message.held {
-            progress = progress.min(0.5);
+            let at = Rect::from_center(bounds.at(0.5, 0.0) - Point::new(0.0, 8.0), 14.0, 14.0);
+            let at = at.moved_into(diagram.scene.viewport()).center();
+            diagram.scene.pen(Layer::Labels, target).glyph(
+                Icon::Frozen,
+                at,
+                12.0,
+                Style::stroke(ColorToken::Warn, 1.5),
+            );
         }
-        Some(Self {
-            start,
-            end,
-            progress: progress_to_partition(progress, message, start, end, partition_lines),
-        })
-    }
-
-    /// Moves the message back to leave space for those queued ahead of it.
-    fn step_back(&mut self, ahead: usize) {
-        let space = 12.0 * ahead.min(MAX_VISIBLE_QUEUE) as f64 / self.start.distance(self.end).max(1.0);
-        self.progress = (self.progress - space).max(self.progress.min(0.4));
-    }
-
-    pub(super) fn position(&self) -> Point {
-        self.at(self.progress)
-    }
-
-    /// Returns the point `pixels` behind the message, clamped to the start.
-    pub(super) fn tail_start(&self, pixels: f64) -> Point {
-        let at = self.position();
-        if at.distance(self.start) <= pixels { self.start } else { at.towards(self.start, pixels) }
-    }
-
-    fn at(&self, progress: f64) -> Point {
-        self.start.lerp(self.end, progress)
+        draw_selection(diagram, message, bounds);
     }
 }
 
-/// Rescales progress so that a blocked message stops on the partition's line.
-fn progress_to_partition(
-    progress: f64,
-    message: &InFlightMessage,
-    start: Point,
-    end: Point,
-    partition_lines: &[PartitionLine],
-) -> f64 {
+/// Returns the fraction of its route that a message has travelled.
+fn progress(diagram: &Diagram<'_>, message: &InFlightMessage, route: &Route, barriers: &[Barrier]) -> f64 {
+    let total_us = message.arrives_us.saturating_sub(message.sent_us).max(1);
+    let elapsed = diagram.now_us().saturating_sub(message.sent_us).min(total_us) as f64 / total_us as f64;
+    stop_at_barrier(if message.held { elapsed.min(0.5) } else { elapsed }, message, route, barriers)
+}
+
+/// Rescales progress so that a message that a partition drops halfway through its flight stops at the barrier.
+fn stop_at_barrier(progress: f64, message: &InFlightMessage, route: &Route, barriers: &[Barrier]) -> f64 {
     if message.outcome != DeliveryOutcome::Partitioned {
         return progress;
     }
-    let crossing = partition_lines
-        .iter()
-        .find(|partition| partition.blocks(message.from, message.to))
-        .map_or(0.5, |partition| partition.crossing(start, end));
-    (progress * 2.0).min(1.0) * crossing
+    let barrier = barriers.iter().find(|barrier| barrier.blocks(message.from, message.to));
+    (2.0 * progress).min(1.0) * barrier.map_or(0.5, |barrier| barrier.crossing(route))
 }
 
-/// Returns a path's endpoints on the node rims, offset sideways by direction.
-fn endpoints(diagram: &Diagram<'_>, message: &InFlightMessage) -> Option<(Point, Point)> {
-    let (from, to) = (diagram.placement(message.from)?, diagram.placement(message.to)?);
-    if message.from == message.to {
-        let out = from.center.polar(from.radius + 12.0, 0.1);
-        return Some((out, from.center.polar(from.radius + 26.0, 0.15)));
-    }
-    let lane = from.center.direction(to.center).perpendicular()
-        * if diagram.options.class == ScreenClass::Miniature || from.radius < MIN_LABELED_RADIUS {
-            1.5
-        } else {
-            DIRECTION_OFFSET
-        };
-    Some((from.rim_towards(to.center) + lane, to.rim_towards(from.center) + lane))
-}
-
-fn message_color(lab: &Lab, message: &InFlightMessage) -> u8 {
-    lab.message_kind(message.body.name()).map_or(7, |kind| kind.ink)
-}
-
-fn draw_message(
+/// Draws the fullest form of a message that covers nothing, and returns its progress and bounds.
+fn draw_pill(
     diagram: &mut Diagram<'_>,
-    lab: &Lab,
     message: &InFlightMessage,
-    path: &MessagePath,
-) -> Point {
-    let kind = message_color(lab, message);
-    let color = ColorToken::Kind(kind);
-    let at = path.at(path.progress);
-    let is_mini = diagram.options.class == ScreenClass::Miniature;
-    let is_selected = diagram.options.selected_message == Some(message.id);
-    let is_paused = diagram.options.is_paused;
-    let mut pen = diagram.scene.pen(Layer::Messages, HitTarget::Message(message.id));
-    pen.line(path.start, at, Style::stroke(color, if is_mini { 1.0 } else { 1.5 }).faded(0.75));
-    pen.line(at, path.end, Style::stroke(color, 1.0).dashed(1.0, if is_mini { 3.0 } else { 5.0 }));
-    // Draw the dot above log strips so that it is never hidden.
-    let mut pen = diagram.scene.pen(Layer::Strips, HitTarget::Message(message.id));
-    draw_dot(&mut pen, at, kind, message.body.is_reply(), if is_mini { 0.6 } else { 1.0 });
-    let remaining = at.distance(path.end);
-    if is_paused && !is_mini && remaining > 24.0 && !message.held {
-        pen.arrowhead(at, at.towards(path.end, 18.0), 10.0, 8.0, Style::fill(color));
-    }
-    if message.held {
-        pen.glyph(
-            Icon::Frozen,
-            Point::new(at.x, at.y - 14.0),
-            12.0,
-            Style::fill(ColorToken::Sheet).with_stroke(ColorToken::Warn, 1.5),
-        );
-    }
-    if is_selected {
-        let mut pen = diagram.scene.pen(Layer::Selection, HitTarget::Message(message.id));
-        pen.circle(at, 13.0, Style::stroke(ColorToken::Accent, 2.0));
-    }
-    at
-}
-
-pub(super) fn draw_dot(pen: &mut Pen<'_>, at: Point, kind: u8, is_reply: bool, scale: f64) {
-    let color = ColorToken::Kind(kind);
-    let style =
-        if is_reply { Style::fill(ColorToken::Sheet).with_stroke(color, 2.0) } else { Style::fill(color) };
-    match (ColorToken::kind_is_diamond(kind), is_reply) {
-        (true, _) => pen.diamond(at, 7.0 * scale, style),
-        (false, true) => pen.circle(at, 5.5 * scale, style),
-        (false, false) => pen.circle(at, 6.0 * scale, style),
-    };
-}
-
-/// Draws a label beside the dot, preferring the link's outer side. Returns whether it fitted.
-fn draw_label(
-    diagram: &mut Diagram<'_>,
-    variant: &dyn Variant,
-    message: &InFlightMessage,
-    path: &MessagePath,
-    at: Point,
-) -> bool {
-    let content = variant.describe_message(&message.body, diagram.options.is_wide());
-    let font = TextStyle::sans(12.0).bold();
-    let normal = path.start.direction(path.end).perpendicular();
-    // The outer side faces away from the diagram's centre.
-    let outwards = at - diagram.center;
-    let side = if normal.x * outwards.x + normal.y * outwards.y < 0.0 { -1.0 } else { 1.0 };
-    let beside = |side: f64| {
-        let position = at + normal * (side * 13.0);
-        (
-            Point::new(position.x, position.y + 4.0),
-            if normal.x * side < -0.3 {
-                Anchor::End
-            } else if normal.x * side > 0.3 {
-                Anchor::Start
-            } else {
-                Anchor::Middle
-            },
-        )
-    };
-    for (position, anchor) in [beside(side), beside(-side)] {
-        let position = if anchor == Anchor::Middle {
-            Point::new(position.x, position.y + normal.y * side * 3.0)
-        } else {
-            position
+    style: &MessageStyle,
+    route: &Route,
+    progress: f64,
+) -> Option<(f64, Rect)> {
+    let (label, payload) = (style.label.as_str(), style.payload.as_ref());
+    for (label, payload) in [(label, payload), ("", payload), (label, None)] {
+        let width = pill_width(label, payload);
+        let bounds_at = |progress: f64| {
+            Rect::from_center(route.at(progress), width, PILL_HEIGHT)
+                .moved_into(diagram.scene.viewport().inset(4.0, 4.0))
         };
-        let anchored = TextStyle { anchor, ..font };
-        if diagram.try_draw_label(
-            &[position],
-            &content,
-            anchored,
-            ColorToken::Ink,
-            HitTarget::Message(message.id),
-        ) {
-            return true;
+        // The pill travels over the part of the route on which it is clear of both ends.
+        let is_clear = |progress: &f64| {
+            !route.ends.iter().any(|end| end.inflated(-4.0).intersects(bounds_at(*progress)))
+        };
+        let mut clear = (0..=20).map(|step| f64::from(step) / 20.0).filter(is_clear);
+        let Some(first) = clear.next().filter(|_| width > 0.0) else { continue };
+        let last = clear.next_back().unwrap_or(first);
+        let progress = match message.outcome {
+            DeliveryOutcome::Partitioned => progress.clamp(first, last),
+            _ => first + progress * (last - first),
+        };
+        let bounds = bounds_at(progress);
+        if diagram.is_uncovered(bounds) {
+            let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id));
+            paint_pill(&mut pen, bounds, label, payload, message.body.is_reply());
+            diagram.occupied.push((bounds, None));
+            return Some((progress, bounds));
         }
     }
-    false
+    None
 }
 
-fn draw_lost(diagram: &mut Diagram<'_>, lab: &Lab, lost: &DroppedMessage, partition_lines: &[PartitionLine]) {
-    let since_us = diagram.options.now_us.saturating_sub(lost.lost_us);
+fn pill_width(label: &str, payload: Option<&Chip>) -> f64 {
+    let payload_width = payload.map_or(0.0, Chip::width);
+    let padding = if payload.is_some() { 14.0 } else { 12.0 };
+    if label.is_empty() {
+        payload_width
+    } else {
+        font::CAPTION.bold().width_of(label) + padding + payload_width
+    }
+}
+
+pub(super) fn paint_pill(
+    pen: &mut Pen<'_>,
+    mut bounds: Rect,
+    label: &str,
+    payload: Option<&Chip>,
+    is_reply: bool,
+) {
+    if label.is_empty() {
+        return payload.into_iter().for_each(|payload| payload.draw(pen, bounds));
+    }
+    pen.rect(bounds, PILL_HEIGHT / 2.0, dot_style(ColorToken::InkSoft, is_reply));
+    if let Some(payload) = payload {
+        bounds.take_right(7.0);
+        payload.draw(pen, bounds.take_right(payload.width()).inset(0.0, 3.0));
+        bounds.take_left(5.0);
+    }
+    let color = if is_reply { ColorToken::Ink } else { ColorToken::Sheet };
+    pen.text(
+        bounds.center() + Point::new(0.0, 3.8),
+        label.to_owned(),
+        font::CAPTION.bold().middle(),
+        Style::fill(color),
+    );
+}
+
+fn dot_style(color: ColorToken, is_reply: bool) -> Style {
+    if is_reply { Style::fill(ColorToken::Sheet).with_stroke(color, 1.5) } else { Style::fill(color) }
+}
+
+/// Draws the route solid behind a message and dotted ahead of it, with an arrowhead while playback is paused.
+fn draw_trail(diagram: &mut Diagram<'_>, target: HitTarget, route: &Route, progress: f64, bounds: Rect) {
+    let is_paused = diagram.options.is_paused;
+    let mut pen = diagram.scene.pen(Layer::Messages, target);
+    route.draw(&mut pen, 0.0..progress, Style::stroke(ColorToken::Quiet, 1.25));
+    route.draw(&mut pen, progress..1.0, Style::stroke(ColorToken::Quiet, 1.0).dashed(1.5, 4.0));
+    let mut ahead = (1..=32).map(|step| progress + (1.0 - progress) * f64::from(step) / 32.0);
+    if is_paused && let Some(tip) = ahead.find(|&ahead| !bounds.inflated(11.0).contains(route.at(ahead))) {
+        pen.arrowhead(route.at(tip - 0.01), route.at(tip), 8.0, 7.0, Style::fill(ColorToken::InkSoft));
+    }
+}
+
+fn draw_selection(diagram: &mut Diagram<'_>, message: &InFlightMessage, bounds: Rect) {
+    if diagram.options.selected_message == Some(message.id) {
+        let (ring, style) = (bounds.inflated(4.0), Style::stroke(ColorToken::Accent, 2.0));
+        diagram.scene.pen(Layer::Selection, HitTarget::Message(message.id)).rect(
+            ring,
+            ring.height / 2.0,
+            style,
+        );
+    }
+}
+
+/// Draws many messages as small dots, requests first, so that a painter can batch them.
+fn draw_batched(diagram: &mut Diagram<'_>, in_flight: &[&InFlightMessage], barriers: &[Barrier]) {
+    let mut order: Vec<(bool, usize)> =
+        in_flight.iter().map(|message| message.body.is_reply()).zip(0..).collect();
+    sort(&mut order);
+    for (is_reply, index) in order {
+        let message = in_flight[index];
+        let Some(route) = Route::between(diagram, message.from, message.to) else { continue };
+        let at = route.at(progress(diagram, message, &route, barriers));
+        let color = if is_reply { ColorToken::Dot } else { ColorToken::InkSoft };
+        diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id)).circle(at, 2.0, Style::fill(color));
+        draw_selection(diagram, message, Rect::from_center(at, 8.0, 8.0));
+    }
+}
+
+fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[Barrier]) {
+    let since_us = diagram.now_us().saturating_sub(lost.lost_us);
     if since_us >= FADE_US {
         return;
     }
-    let Some((start, end)) = endpoints(diagram, &lost.message) else { return };
+    let Some(route) = Route::between(diagram, lost.message.from, lost.message.to) else { return };
     let opacity = 1.0 - since_us as f32 / FADE_US as f32;
-    let progress = progress_to_partition(
-        f64::from(lost.progress_permille) / 1000.0,
-        &lost.message,
-        start,
-        end,
-        partition_lines,
-    );
-    let scale = if diagram.options.class == ScreenClass::Miniature { 0.6 } else { 1.0 };
-    let color = ColorToken::Kind(message_color(lab, &lost.message));
-    let mut pen = diagram.scene.pen(Layer::Messages, HitTarget::None);
-    draw_loss(&mut pen, (start, start.lerp(end, progress)), color, scale, opacity);
+    let progress =
+        stop_at_barrier(f64::from(lost.progress_permille) / 1000.0, &lost.message, &route, barriers);
+    let trail = Style::stroke(ColorToken::Quiet, 1.25).dashed(2.0, 3.0).faded(opacity);
+    route.draw(&mut diagram.scene.pen(Layer::Messages, HitTarget::None), 0.0..progress, trail);
+    let at = Rect::from_center(route.at(progress), 18.0, 18.0).moved_into(diagram.scene.viewport()).center();
+    paint_cross(&mut diagram.scene.pen(Layer::Labels, HitTarget::None), at, opacity);
 }
 
-/// Draws a lost message's path, ending in a cross.
-pub(super) fn draw_loss(
-    pen: &mut Pen<'_>,
-    (start, at): (Point, Point),
-    color: ColorToken,
-    scale: f64,
-    opacity: f32,
-) {
-    pen.line(start, at, Style::stroke(color, 1.5).dashed(2.0, 3.0).faded(opacity));
-    pen.circle(at, 6.0 * scale, Style::fill(ColorToken::Sheet).with_stroke(color, 1.5).faded(opacity));
-    let arm = 3.2 * scale;
-    for (x, y) in [(arm, arm), (arm, -arm)] {
-        let (a, b) = (Point::new(at.x - x, at.y - y), Point::new(at.x + x, at.y + y));
-        pen.line(a, b, Style::stroke(ColorToken::Danger, 1.5).faded(opacity));
-    }
+/// Draws the cross at which a message was lost.
+pub(super) fn paint_cross(pen: &mut Pen<'_>, at: Point, opacity: f32) {
+    let stroke = Style::stroke(ColorToken::Danger, 1.5).faded(opacity);
+    pen.circle(at, 7.0, stroke.with_fill(ColorToken::Sheet)).glyph(Icon::Cross, at, 14.0, stroke);
 }

@@ -1,198 +1,211 @@
-//! Draws a network partition as a dashed line between its sides or, if no straight line separates them, as a
-//! bar on each blocked link.
+//! Draws a network partition in red dashes: as a line between its sides, as outlines around the smaller side
+//! if no straight line separates them, or as a bar on each blocked link if it leaves other servers connected.
 
 use faultscope_core::NodeId;
-use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle, unit_vector};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Pen, Point, Rect, Style, unit_vector};
 use faultscope_sim::{NetworkPartition, World};
 
-use crate::lab::appearance::{Diagram, NodePlacement, ScreenClass};
-use crate::lab::units::format_millis;
+use super::route::Route;
+use crate::lab::diagram::{Diagram, NodePlacement, font};
 use crate::strings;
 
-/// A partition and the line that separates its sides, if one exists.
-pub(super) struct PartitionLine {
-    /// A point on the line and the line's direction.
-    line: Option<(Point, Point)>,
+/// The largest number of blocked links that get a bar each.
+const MAX_BARS: usize = 12;
+
+/// A partition and the shape that represents it.
+pub(super) struct Barrier {
     partition: NetworkPartition,
+    shape: BarrierShape,
 }
 
-impl PartitionLine {
-    /// Returns the fraction of the path from `start` to `end` at which it crosses the line, or one half if
-    /// there is no line.
-    pub(super) fn crossing(&self, start: Point, end: Point) -> f64 {
-        let Some((origin, direction)) = self.line else { return 0.5 };
-        let normal = direction.perpendicular();
-        let dot = |a: Point, b: Point| a.x * b.x + a.y * b.y;
-        let delta = dot(end - start, normal);
-        if delta.abs() < 1e-9 { 0.5 } else { (dot(origin - start, normal) / delta).clamp(0.05, 0.95) }
-    }
+enum BarrierShape {
+    /// The points whose dot product with `normal` is `offset`. The normal points from the first side to the second.
+    Line {
+        normal: Point,
+        offset: f64,
+    },
+    Outlines(Vec<Rect>),
+    Bars,
+}
 
+fn dot(a: Point, b: Point) -> f64 {
+    a.x * b.x + a.y * b.y
+}
+
+impl Barrier {
     pub(super) fn blocks(&self, from: NodeId, to: NodeId) -> bool {
         self.partition.blocks(from, to)
     }
+
+    /// Returns the fraction of a route at which it first crosses the barrier, or one half if it does not.
+    pub(super) fn crossing(&self, route: &Route) -> f64 {
+        let side = |progress: f64| match &self.shape {
+            BarrierShape::Line { normal, offset } => dot(route.at(progress), *normal) > *offset,
+            BarrierShape::Outlines(outlines) => {
+                outlines.iter().any(|outline| outline.contains(route.at(progress)))
+            }
+            BarrierShape::Bars => progress >= 0.5,
+        };
+        let start = side(0.0);
+        (1..64).map(|step| f64::from(step) / 64.0).find(|&progress| side(progress) != start).unwrap_or(0.5)
+    }
 }
 
-pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World) -> Vec<PartitionLine> {
-    let lines: Vec<PartitionLine> = world
-        .partitions()
-        .iter()
-        .map(|partition| PartitionLine {
-            line: separating_line(diagram, world, partition),
-            partition: partition.clone(),
-        })
-        .collect();
-    for line in &lines {
-        match line.line {
-            Some((origin, direction)) => draw_line(diagram, &line.partition, origin, direction),
-            None => draw_bars(diagram, &line.partition),
+pub(super) fn stroke() -> Style {
+    Style::stroke(ColorToken::Danger, 2.0).dashed(8.0, 6.0)
+}
+
+pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World) -> Vec<Barrier> {
+    let draw_one = |partition: &NetworkPartition| {
+        let barrier =
+            Barrier { shape: choose_shape(diagram, world, partition), partition: partition.clone() };
+        match &barrier.shape {
+            BarrierShape::Line { normal, offset } => draw_line(diagram, partition, *normal, *offset),
+            BarrierShape::Outlines(outlines) => draw_outlines(diagram, partition, outlines),
+            BarrierShape::Bars => draw_bars(diagram, partition),
+        }
+        barrier
+    };
+    world.partitions().iter().map(draw_one).collect()
+}
+
+fn choose_shape(diagram: &Diagram<'_>, world: &World, partition: &NetworkPartition) -> BarrierShape {
+    let bodies = |side: &[NodeId]| -> Vec<NodePlacement> {
+        diagram.placements.iter().filter(|placement| side.contains(&placement.id)).copied().collect()
+    };
+    let (one, other) = (bodies(&partition.from), bodies(&partition.to));
+    let is_outside = |id: NodeId| !partition.from.contains(&id) && !partition.to.contains(&id);
+    let is_partial = world.servers().any(|server| is_outside(server.id));
+    if one.is_empty() || other.is_empty() || (is_partial && one.len() * other.len() <= MAX_BARS) {
+        return BarrierShape::Bars;
+    }
+    if let Some(line) = separating_line(diagram, &one, &other).filter(|_| !is_partial) {
+        return line;
+    }
+    let side = if one.len() <= other.len() { one } else { other };
+    let view = diagram.scene.viewport().inset(2.0, 2.0);
+    let mut outlines: Vec<Rect> = Vec::new();
+    for body in &side {
+        let outline = body.bounds.inflated(5.0).intersection(view).unwrap_or(body.bounds);
+        let strangers = diagram.placements.iter().filter(|placement| !side.contains(placement));
+        let can_merge = |known: &&mut Rect| {
+            let merged = known.union(outline);
+            merged.area() < 2.0 * (known.area() + outline.area())
+                && !strangers.clone().any(|stranger| stranger.bounds.intersects(merged))
+        };
+        match outlines.iter_mut().find(can_merge) {
+            Some(known) => *known = known.union(outline),
+            None => outlines.push(outline),
         }
     }
-    lines
+    BarrierShape::Outlines(outlines)
 }
 
-/// Finds a straight line between the two sides that has a wide gap and crosses no nodes and few labels. There
-/// is none if a server belongs to neither side.
+/// Finds a line between the two sides that has a wide gap, crosses no node, and crosses few labels.
 fn separating_line(
     diagram: &Diagram<'_>,
-    world: &World,
-    partition: &NetworkPartition,
-) -> Option<(Point, Point)> {
-    let is_in = |group: &[NodeId], placement: &&NodePlacement| group.contains(&placement.id);
-    let discs = |group: &[NodeId]| -> Vec<(Point, f64)> {
-        let placements = diagram.placements.iter().filter(|placement| is_in(group, placement));
-        placements.map(|placement| (placement.center, placement.radius)).collect()
-    };
-    let (left, right) = (discs(&partition.from), discs(&partition.to));
-    let is_outside = |id: NodeId| !partition.from.contains(&id) && !partition.to.contains(&id);
-    if left.is_empty() || right.is_empty() || world.servers().any(|server| is_outside(server.id)) {
-        return None;
-    }
-    let others = diagram.placements.iter().filter(|placement| is_outside(placement.id));
-    let others: Vec<(Point, f64)> = others.map(|placement| (placement.center, placement.radius)).collect();
-    let mut best: Option<(f64, Point, Point)> = None;
-    for step in 0..72 {
-        let normal = unit_vector(f64::from(step) / 72.0);
-        let project = |point: &Point| point.x * normal.x + point.y * normal.y;
-        let near = left.iter().map(|(at, radius)| project(at) + radius).fold(f64::NEG_INFINITY, f64::max);
-        let far = right.iter().map(|(at, radius)| project(at) - radius).fold(f64::INFINITY, f64::min);
+    one: &[NodePlacement],
+    other: &[NodePlacement],
+) -> Option<BarrierShape> {
+    /// The penalty for crossing one label, in pixels of gap.
+    const CROSSING_COST: f64 = 60.0;
+    let mut best: Option<(f64, BarrierShape)> = None;
+    for normal in (0..48).map(|step| unit_vector(f64::from(step) / 48.0)) {
+        let reach = |rect: Rect| (rect.width * normal.x.abs() + rect.height * normal.y.abs()) / 2.0;
+        let extent = |body: &NodePlacement| {
+            (
+                dot(body.bounds.center(), normal),
+                if body.is_round { body.bounds.width / 2.0 } else { reach(body.bounds) },
+            )
+        };
+        let near = one.iter().map(extent).fold(f64::NEG_INFINITY, |near, (at, reach)| near.max(at + reach));
+        let far = other.iter().map(extent).fold(f64::INFINITY, |far, (at, reach)| far.min(at - reach));
         let offset = f64::midpoint(near, far);
-        if far - near < 4.0 || others.iter().any(|(at, radius)| (project(at) - offset).abs() < *radius) {
+        let is_crossed = |(at, reach): (f64, f64)| (at - offset).abs() < reach;
+        if far - near < 4.0 || diagram.placements.iter().map(extent).any(is_crossed) {
             continue;
         }
-        let (origin, direction) = line_at(diagram.center, normal, offset);
-        let score = far - near - CROSSING_COST * count_crossings(diagram, origin, direction) as f64;
-        if best.is_none_or(|(best_score, ..)| score > best_score) {
-            best = Some((score, origin, direction));
+        let labels = diagram.occupied.iter().map(|(rect, _)| (dot(rect.center(), normal), reach(*rect)));
+        let crossed = labels.filter(|&label| is_crossed(label)).count();
+        let score = far - near - CROSSING_COST * crossed as f64;
+        if crossed <= 3 && best.as_ref().is_none_or(|(best_score, _)| score > *best_score) {
+            best = Some((score, BarrierShape::Line { normal, offset }));
         }
     }
-    best.map(|(_, origin, direction)| (origin, direction))
+    best.map(|(_, line)| line)
 }
 
-/// The penalty for crossing one label, in pixels of gap.
-const CROSSING_COST: f64 = 60.0;
-
-/// Returns the line with this normal and offset, as its point nearest the centre and its direction.
-fn line_at(middle: Point, normal: Point, offset: f64) -> (Point, Point) {
-    let shift = offset - (middle.x * normal.x + middle.y * normal.y);
-    (middle + normal * shift, normal.perpendicular())
-}
-
-/// Counts the occupied areas that a line crosses.
-fn count_crossings(diagram: &Diagram<'_>, origin: Point, direction: Point) -> usize {
-    let normal = direction.perpendicular();
-    let side = |corner: Point| (corner - origin).x * normal.x + (corner - origin).y * normal.y;
-    let is_crossed = |rect: &&Rect| {
-        let sides = rect.corners().map(side);
-        sides.iter().any(|&side| side > 0.0) && sides.iter().any(|&side| side < 0.0)
-    };
-    diagram.occupied.iter().filter(is_crossed).count()
-}
-
-fn draw_line(diagram: &mut Diagram<'_>, partition: &NetworkPartition, origin: Point, direction: Point) {
-    let margin = if diagram.options.class == ScreenClass::Miniature { 8.0 } else { 22.0 };
-    let (mut from, mut to) = clip(origin, direction, diagram.options.width, diagram.options.height, margin);
-    if from.y > to.y {
-        (from, to) = (to, from);
+fn draw_line(diagram: &mut Diagram<'_>, partition: &NetworkPartition, normal: Point, offset: f64) {
+    let area = diagram.area();
+    let origin = area.center() + normal * (offset - dot(area.center(), normal));
+    let direction = normal.perpendicular();
+    let (mut first, mut last) = (f64::NEG_INFINITY, f64::INFINITY);
+    let axes =
+        [(origin.x, direction.x, area.x, area.right()), (origin.y, direction.y, area.y, area.bottom())];
+    for (start, delta, low, high) in axes.into_iter().filter(|(_, delta, ..)| delta.abs() > 1e-9) {
+        let (a, b) = ((low - start) / delta, (high - start) / delta);
+        (first, last) = (first.max(a.min(b)), last.min(a.max(b)));
     }
-    let normal = direction.perpendicular();
+    let (from, to) = (origin + direction * first, origin + direction * last);
     let mut pen = diagram.scene.pen(Layer::Partitions, HitTarget::Partition(partition.id));
-    pen.line(from, to, Style::stroke(ColorToken::Danger, 2.0).dashed(8.0, 6.0));
+    pen.line(from, to, stroke());
     for end in [from, to] {
         pen.line(end + normal * 6.0, end - normal * 6.0, Style::stroke(ColorToken::Danger, 2.0));
     }
-    if partition.one_way {
-        let side = partition
-            .from
-            .iter()
-            .find_map(|&id| diagram.placement(id))
-            .map_or(origin, |placement| placement.center - origin);
-        let towards = if side.x * normal.x + side.y * normal.y > 0.0 { normal * -1.0 } else { normal };
-        for fraction in [0.12, 0.5, 0.88] {
-            draw_blocked_arrow(diagram, partition, from.lerp(to, fraction), towards);
-        }
+    for fraction in [0.2, 0.5, 0.8].into_iter().filter(|_| partition.one_way) {
+        draw_blocked_arrow(&mut pen, from.lerp(to, fraction), normal);
     }
-    if diagram.options.class == ScreenClass::Miniature {
-        return;
-    }
-    let since = format_millis(partition.since_us);
-    let text = if partition.one_way { strings::ONE_WAY_PARTITION_SINCE } else { strings::PARTITION_SINCE };
-    let content = text.fill(diagram.options.lang, &[("since", &since)]);
-    let font = TextStyle::sans(12.0).bold().middle();
-    let half = font.width_of(&content) / 2.0 + 4.0;
-    let x = from.x.clamp(half, (diagram.options.width - half).max(half));
-    let candidates = [
-        Point::new(x, from.y - 8.0),
-        Point::new((x + half + 12.0).min(diagram.options.width - half), from.y + 14.0),
-        Point::new((x - half - 12.0).max(half), from.y + 14.0),
-        Point::new(to.x.clamp(half, (diagram.options.width - half).max(half)), to.y + 16.0),
-    ];
-    diagram.try_draw_label(
-        &candidates,
-        &content,
-        font,
-        ColorToken::Danger,
-        HitTarget::Partition(partition.id),
-    );
+    let anchors = [0.03, 0.97, 0.15, 0.85, 0.3, 0.7].map(|fraction| from.lerp(to, fraction));
+    draw_label(diagram, partition, &anchors);
 }
 
-/// Clips a line to the diagram's margins.
-fn clip(origin: Point, direction: Point, width: f64, height: f64, margin: f64) -> (Point, Point) {
-    let (mut first, mut last) = (f64::NEG_INFINITY, f64::INFINITY);
-    for (start, delta, end) in [(origin.x, direction.x, width), (origin.y, direction.y, height)] {
-        if delta.abs() > 1e-9 {
-            let (a, b) = ((margin - start) / delta, (end - margin - start) / delta);
-            first = first.max(a.min(b));
-            last = last.min(a.max(b));
-        }
+fn draw_outlines(diagram: &mut Diagram<'_>, partition: &NetworkPartition, outlines: &[Rect]) {
+    for outline in outlines {
+        diagram.scene.pen(Layer::Partitions, HitTarget::Partition(partition.id)).rect(
+            *outline,
+            10.0,
+            stroke(),
+        );
     }
-    (origin + direction * first.min(last), origin + direction * last.max(first))
+    let around = |outline: &Rect| [outline.inflated(9.0).at(0.5, 0.0), outline.inflated(9.0).at(0.5, 1.0)];
+    draw_label(diagram, partition, &outlines.iter().take(3).flat_map(around).collect::<Vec<_>>());
 }
 
 fn draw_bars(diagram: &mut Diagram<'_>, partition: &NetworkPartition) {
-    for &from in &partition.from {
-        for &to in &partition.to {
-            let (Some(start), Some(end)) = (diagram.placement(from), diagram.placement(to)) else { continue };
-            let middle = start.center.lerp(end.center, 0.5);
-            let delta = start.center.direction(end.center);
-            let half = delta.perpendicular() * 10.0;
-            let mut pen = diagram.scene.pen(Layer::Partitions, HitTarget::Partition(partition.id));
-            pen.line(middle + half, middle - half, Style::stroke(ColorToken::Danger, 3.0));
-            if partition.one_way {
-                draw_blocked_arrow(diagram, partition, middle, delta);
-            }
+    for (&from, &to) in partition.from.iter().flat_map(|from| partition.to.iter().map(move |to| (from, to))) {
+        let Some(route) = Route::between(diagram, from, to) else { continue };
+        let middle =
+            Rect::from_center(route.at(0.5), 44.0, 44.0).moved_into(diagram.scene.viewport()).center();
+        let direction = route.at(0.45).direction(route.at(0.55));
+        let half = direction.perpendicular() * 10.0;
+        let mut pen = diagram.scene.pen(Layer::Partitions, HitTarget::Partition(partition.id));
+        route.draw(&mut pen, 0.0..1.0, Style::stroke(ColorToken::Danger, 1.0).dashed(2.0, 4.0));
+        pen.line(middle + half, middle - half, Style::stroke(ColorToken::Danger, 3.0));
+        if partition.one_way {
+            draw_blocked_arrow(&mut pen, middle, direction);
         }
     }
 }
 
+/// Names the partition at the first of `anchors` where the label covers nothing.
+fn draw_label(diagram: &mut Diagram<'_>, partition: &NetworkPartition, anchors: &[Point]) {
+    let content =
+        diagram.localize(if partition.one_way { strings::ONE_WAY_PARTITION } else { strings::PARTITION });
+    let font = font::BODY.bold().middle();
+    let place = |at: &Point| {
+        Rect::from_center(*at, font.width_of(content), 15.0)
+            .moved_into(diagram.scene.viewport().inset(2.0, 2.0))
+    };
+    let Some(bounds) = anchors.iter().map(place).find(|bounds| diagram.is_free(*bounds)) else { return };
+    diagram.occupied.push((bounds, None));
+    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Partition(partition.id));
+    pen.rect(bounds, 3.0, Style::fill(ColorToken::Sheet));
+    pen.text(bounds.center() + Point::new(0.0, 3.9), content, font, Style::fill(ColorToken::Danger));
+}
+
 /// Draws an arrow that ends at a one-way partition, to show the blocked direction.
-fn draw_blocked_arrow(diagram: &mut Diagram<'_>, partition: &NetworkPartition, at: Point, towards: Point) {
-    let (tail, tip) = (at + towards * -18.0, at + towards * -2.0);
-    let mut pen = diagram.scene.pen(Layer::Partitions, HitTarget::Partition(partition.id));
-    pen.line(tail, tip, Style::stroke(ColorToken::Danger, 2.0)).arrowhead(
-        tail,
-        tip,
-        9.0,
-        9.0,
-        Style::fill(ColorToken::Danger),
-    );
+fn draw_blocked_arrow(pen: &mut Pen<'_>, at: Point, direction: Point) {
+    let (tail, tip) = (at - direction * 16.0, at - direction * 2.0);
+    pen.line(tail, tip, Style::stroke(ColorToken::Danger, 2.0));
+    pen.arrowhead(tail, tip, 9.0, 9.0, Style::fill(ColorToken::Danger));
 }

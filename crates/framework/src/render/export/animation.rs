@@ -98,7 +98,11 @@ pub fn animation(
 fn scene_at(session: &Session, at_us: u64, timing: &AnimationOptions, options: &RenderOptions) -> Scene {
     let sim_state = session.run().state_after(session.run().steps_until(at_us));
     let options = RenderOptions { now_us: at_us, is_paused: false, ..options.clone() };
-    let scene = diagram::render(session.lab(), session.variant(), &sim_state.world, &options);
+    let scene = diagram::render_into(
+        Scene::default(),
+        diagram::Frame { state: &sim_state, ..session.into() },
+        &options,
+    );
     let mut scene = with_assumption_note(scene, session, timing.window.until_us, options.lang);
     let top = scene.height;
     scene.height += PROGRESS_BAR_HEIGHT;

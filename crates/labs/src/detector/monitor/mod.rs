@@ -90,6 +90,7 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
 
 impl LabModel for MonitorModel {
     type Machine = MonitoringNode;
+    type History = ();
 
     const FORMATTERS: Formatters<MonitoringNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -154,15 +155,6 @@ impl LabModel for MonitorModel {
             Some(MonitoringNode::OnCall(on_call)) => on_call_appearance(on_call, lang),
             None => NodeAppearance::default(),
         }
-    }
-
-    /// Returns the service call graph and the path from the monitor to the on-call engineer.
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        let [monitor, notifier] = [1, 2].map(NodeId::server);
-        let n = NodeId::server;
-        let calls = [(SHOP, n(4)), (SHOP, n(5)), (n(4), n(6)), (n(5), n(6)), (monitor, notifier)];
-        let pages = world.clients().map(|on_call| (notifier, on_call.id));
-        calls.into_iter().chain(pages).collect()
     }
 
     /// Returns the number of firing alerts.

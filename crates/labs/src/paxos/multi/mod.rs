@@ -78,6 +78,7 @@ fn next_command(_: &Params, client: NodeId, number: u64, env: &mut dyn Environme
 
 impl LabModel for MultiPaxosModel {
     type Machine = MultiPaxosNode;
+    type History = ();
 
     const FORMATTERS: Formatters<MultiPaxosNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -144,10 +145,6 @@ impl LabModel for MultiPaxosModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
-    }
-
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        super::variants::links(&world)
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

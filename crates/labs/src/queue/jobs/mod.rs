@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use faultscope_core::collections::PersistentMap;
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, NodeLayout, Severity};
+use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -113,6 +113,7 @@ fn queued_messages(node: Node<'_>) -> Option<&PersistentMap<u64, QueuedMessage>>
 
 impl LabModel for WorkQueueModel {
     type Machine = WorkQueueNode;
+    type History = ();
 
     const FORMATTERS: Formatters<WorkQueueNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -186,18 +187,10 @@ impl LabModel for WorkQueueModel {
         properties::all(settings)
     }
 
-    fn layout(&self, world: World<'_>) -> NodeLayout {
-        NodeLayout::Star(world.servers().next().map_or(NodeId::server(1), |node| node.id))
-    }
-
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance(node, lang)
     }
 
-    fn links(&self, world: World<'_>) -> Vec<(NodeId, NodeId)> {
-        let ids: Vec<NodeId> = world.servers().map(|node| node.id).collect();
-        ids.iter().skip(1).map(|worker| (ids[0], *worker)).collect()
-    }
 }
 
 fn state(node: Node<'_>) -> Map<String, Value> {

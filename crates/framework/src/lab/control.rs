@@ -1,0 +1,80 @@
+//! Direct controls: the few buttons and sliders beside a lab's diagram. Each applies ordinary actions or changes
+//! an ordinary setting, so its effect is part of the link.
+
+use faultscope_core::NodeId;
+use faultscope_sim::{Action, Status, World};
+
+use crate::lab::i18n::LocalizedText;
+use crate::strings;
+
+/// One direct control.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Control {
+    /// The label, such as "Crash the leader".
+    pub label: LocalizedText,
+    /// The effect.
+    pub kind: ControlKind,
+}
+
+/// The effect of a [`Control`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ControlKind {
+    /// Applies these actions, in order, at the cursor. Without actions, the button is disabled.
+    Button(Vec<Action>),
+    /// Sets a numeric setting.
+    Slider {
+        /// The setting's key.
+        key: &'static str,
+        /// The values offered, in ascending order. Each must be valid under the other settings.
+        stops: Vec<u64>,
+    },
+    /// Sets the text setting with this key.
+    TextField(&'static str),
+}
+
+impl Control {
+    /// Creates a button, which is disabled if there are no actions.
+    pub fn button(label: LocalizedText, actions: impl IntoIterator<Item = Action>) -> Self {
+        Self { label, kind: ControlKind::Button(actions.into_iter().collect()) }
+    }
+
+    /// Creates a slider for a numeric setting.
+    pub fn slider(label: LocalizedText, key: &'static str, stops: impl IntoIterator<Item = u64>) -> Self {
+        Self { label, kind: ControlKind::Slider { key, stops: stops.into_iter().collect() } }
+    }
+
+    /// Creates a button that sends a command, written as in a link without its node: `transfer.10.n2.n3`. It is
+    /// disabled unless `node` is running.
+    pub fn command(label: LocalizedText, world: &World, node: Option<NodeId>, command: &str) -> Self {
+        let node = node.filter(|&id| world.node(id).is_some_and(|node| node.status == Status::Up));
+        let tokens = command.split('.').map(str::to_owned).collect();
+        Self::button(label, node.map(|node| Action::Command { node, tokens }))
+    }
+
+    /// Creates a button that crashes `node`. It is disabled if there is none or it is already down.
+    pub fn crash(label: LocalizedText, world: &World, node: Option<NodeId>) -> Self {
+        let node = node.filter(|&id| world.node(id).is_some_and(|node| node.status != Status::Down));
+        Self::button(label, node.map(|node| Action::Crash { node, keep: 0 }))
+    }
+
+    /// Creates a button that separates `side` from all other nodes. It is disabled if `side` is empty or the
+    /// network is already partitioned.
+    pub fn partition(label: LocalizedText, world: &World, side: Vec<NodeId>) -> Self {
+        let is_enabled = !side.is_empty() && world.partitions().is_empty();
+        Self::button(
+            label,
+            is_enabled.then(|| Action::Partition { from: side, to: Vec::new(), one_way: false }),
+        )
+    }
+
+    /// Creates the *Heal* button, which heals partitions, restarts crashed nodes and resumes frozen ones.
+    pub fn heal(world: &World) -> Self {
+        let nodes = world.nodes().filter_map(|node| match node.status {
+            Status::Down => Some(Action::Restart(node.id)),
+            Status::Paused => Some(Action::Resume(node.id)),
+            Status::Up | Status::Absent => None,
+        });
+        let network = (!world.partitions().is_empty()).then_some(Action::Heal);
+        Self::button(strings::CONTROL_HEAL, network.into_iter().chain(nodes))
+    }
+}

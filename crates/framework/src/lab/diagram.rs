@@ -1,0 +1,266 @@
+//! The toolkit from which a lab composes its diagram.
+//!
+//! A lab divides [`Diagram::area`] into rectangles, by hand or with one of the four [`layout`]s. It draws each
+//! node with [`Diagram::node`] and the node's data with [`Widgets`]. A widget never leaves its rectangle: it
+//! shortens text and aggregates data instead, so disjoint rectangles give a diagram without overlaps. The
+//! renderer then moves dragged nodes and adds partitions and messages.
+//!
+//! Lengths are pixels. The area is between [`MIN_SIZE`] and about [`MAX_SIZE`]; outside that range, and for
+//! previews, the renderer scales the finished picture.
+
+mod chart;
+mod chip;
+mod cluster;
+mod gauge;
+pub mod layout;
+mod node;
+mod text;
+mod tint;
+mod track;
+
+use faultscope_core::NodeId;
+use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Scene, Style};
+use faultscope_sim::{Evidence, MonitorStatus, Node, Property, World};
+
+pub use self::chart::{Chart, Series};
+pub use self::chip::{Chip, ChipState, StripWindow};
+pub use self::gauge::{DialArc, Vote, VoteState};
+pub use self::node::{NodeShape, NodeStyle};
+pub(crate) use self::node::{draw_badge, draw_disc, draw_timer_arc};
+pub use self::text::font;
+pub use self::tint::Tint;
+pub use self::track::TimeAxis;
+use crate::lab::appearance::{NodeAppearance, RenderOptions};
+use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::schema::Settings;
+
+/// The smallest width and height that a lab must lay out.
+pub const MIN_SIZE: (f64, f64) = (344.0, 320.0);
+/// The size beyond which the picture is enlarged. Only one of the two dimensions can exceed it.
+pub const MAX_SIZE: (f64, f64) = (1_000.0, 600.0);
+/// The margin around [`Diagram::area`], which leaves space for badges and selection marks.
+const MARGIN: f64 = 12.0;
+
+/// The presentation of a message in flight.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MessageStyle {
+    /// The text of the message's pill, such as `PREPARE`. If empty, the payload travels alone.
+    pub label: String,
+    /// The data that the message carries, drawn as it is when stored. It is kept longer than the label when
+    /// space is short, and colours the dot that replaces both.
+    pub payload: Option<Chip>,
+    /// Whether the message is routine traffic, such as a heartbeat, which is drawn as a small dot.
+    pub is_background: bool,
+}
+
+impl MessageStyle {
+    /// Creates the style of a message with a label and no payload.
+    pub fn labeled(label: impl Into<String>) -> Self {
+        Self { label: label.into(), ..Self::default() }
+    }
+
+    /// Creates the style of routine traffic.
+    pub fn background() -> Self {
+        Self { is_background: true, ..Self::default() }
+    }
+
+    /// Adds a payload.
+    #[must_use]
+    pub fn with_payload(self, payload: Chip) -> Self {
+        Self { payload: Some(payload), ..self }
+    }
+}
+
+/// The position of a node's body.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct NodePlacement {
+    /// The node.
+    pub id: NodeId,
+    /// The bounds of the body, including a disc's timer arc. Messages start and end at its edge.
+    pub bounds: Rect,
+    /// Whether the body is a disc.
+    pub is_round: bool,
+}
+
+/// The run that a diagram shows.
+#[derive(Clone, Copy)]
+pub(crate) struct DiagramSource<'a> {
+    pub(crate) world: &'a World,
+    pub(crate) properties: &'a [Property],
+    pub(crate) settings: &'a Settings,
+    pub(crate) name: &'a dyn Fn(&Node) -> String,
+    pub(crate) appearance: &'a dyn Fn(&Node) -> NodeAppearance,
+}
+
+/// A diagram being drawn.
+pub struct Diagram<'a> {
+    /// The options for this frame. The size is the one to lay out, before any scaling.
+    pub options: &'a RenderOptions,
+    pub(crate) source: DiagramSource<'a>,
+    pub(crate) scene: Scene,
+    /// The nodes drawn so far. The renderer sorts them by id when the lab has finished.
+    pub(crate) placements: Vec<NodePlacement>,
+    pub(crate) links: Vec<(NodeId, NodeId, Style)>,
+    /// The areas covered by text and chips, which labels and messages avoid, with the node that owns each.
+    pub(crate) occupied: Vec<(Rect, Option<NodeId>)>,
+}
+
+impl<'a> Diagram<'a> {
+    pub(crate) fn new(scene: Scene, source: DiagramSource<'a>, options: &'a RenderOptions) -> Self {
+        Self { options, source, scene, placements: Vec::new(), links: Vec::new(), occupied: Vec::new() }
+    }
+
+    /// Returns the area to draw in.
+    pub fn area(&self) -> Rect {
+        self.scene.viewport().inset(MARGIN, MARGIN)
+    }
+
+    /// Returns whether there is space for side panels: at least 620 px.
+    pub fn is_wide(&self) -> bool {
+        self.options.width >= 620.0
+    }
+
+    /// Returns whether height is scarce: less than 420 px.
+    pub fn is_short(&self) -> bool {
+        self.options.height < 420.0
+    }
+
+    /// Returns the language of labels.
+    pub fn lang(&self) -> Lang {
+        self.options.lang
+    }
+
+    /// Returns the virtual time to draw, in microseconds. It may fall between two steps.
+    pub fn now_us(&self) -> u64 {
+        self.options.now_us
+    }
+
+    /// Returns the run's settings.
+    pub fn settings(&self) -> &'a Settings {
+        self.source.settings
+    }
+
+    /// Returns `text` in the diagram's language.
+    pub fn localize(&self, text: LocalizedText) -> &'static str {
+        text.get(self.lang())
+    }
+
+    /// Returns the time in microseconds and the evidence of the first violation of an invariant, if it has
+    /// happened by now and no open question would be answered by it.
+    pub fn violation(&self, property: &str) -> Option<(u64, &'a Evidence)> {
+        let found =
+            self.source.properties.iter().find(|known| known.id == property && known.is_violated())?;
+        match &found.status {
+            MonitorStatus::Triggered { at_us, evidence, .. } if !self.options.is_question_open => {
+                Some((*at_us, evidence))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the placement of a node that has been drawn.
+    pub fn placement(&self, id: NodeId) -> Option<NodePlacement> {
+        self.placements.iter().find(|placement| placement.id == id).copied()
+    }
+
+    /// Joins two nodes by a faint line, along the path that their messages take.
+    pub fn link(&mut self, from: NodeId, to: NodeId) {
+        self.styled_link(from, to, Style::stroke(ColorToken::Link, 1.25));
+    }
+
+    /// Joins two nodes by a line with the given stroke, such as a wide one for a stream of requests.
+    pub fn styled_link(&mut self, from: NodeId, to: NodeId, style: Style) {
+        self.links.push((from, to, style));
+    }
+
+    /// Returns whether `rect` is in view and covers no text, chip or node.
+    pub fn is_free(&self, rect: Rect) -> bool {
+        self.is_uncovered(rect) && !self.placements.iter().any(|other| other.bounds.intersects(rect))
+    }
+
+    /// Returns whether `rect` is in view and covers no text or chip.
+    pub(crate) fn is_uncovered(&self, rect: Rect) -> bool {
+        self.scene.viewport().inset(1.0, 1.0).contains_rect(rect)
+            && !self.occupied.iter().any(|(other, _)| other.intersects(rect))
+    }
+
+    /// Returns the widgets for the data of `owner`, or for shared data if it is `None`. Clicking a node's data
+    /// selects the node, and dragging the node moves its data.
+    pub fn widgets(&mut self, owner: impl Into<Option<NodeId>>) -> Widgets<'_> {
+        Widgets::new(&mut self.scene, &mut self.occupied, owner.into())
+    }
+}
+
+/// Draws widgets, each within a given rectangle. Later widgets are painted over earlier ones.
+pub struct Widgets<'a> {
+    scene: &'a mut Scene,
+    occupied: &'a mut Vec<(Rect, Option<NodeId>)>,
+    owner: Option<NodeId>,
+    layer: Layer,
+}
+
+impl<'a> Widgets<'a> {
+    pub(crate) fn new(
+        scene: &'a mut Scene,
+        occupied: &'a mut Vec<(Rect, Option<NodeId>)>,
+        owner: Option<NodeId>,
+    ) -> Self {
+        Self { scene, occupied, owner, layer: Layer::Strips }
+    }
+
+    /// Draws below all nodes and messages instead of above the nodes.
+    #[must_use]
+    pub fn behind(self) -> Self {
+        Self { layer: Layer::Links, ..self }
+    }
+
+    /// Returns a pen for shapes that no widget provides. Use [`Widgets::text`] for text.
+    pub fn pen(&mut self) -> Pen<'_> {
+        self.scene.pen(self.layer, self.owner.map_or(HitTarget::None, |id| HitTarget::Node(id.code())))
+    }
+
+    /// Keeps message labels away from `rect`.
+    pub fn reserve(&mut self, rect: Rect) {
+        self.occupied.push((rect, self.owner));
+    }
+
+    /// Draws the largest icon that fits.
+    pub fn icon(&mut self, rect: Rect, icon: Icon, color: ColorToken) {
+        let size = rect.width.min(rect.height);
+        let width = (size as f32 / 14.0).clamp(1.2, 2.4);
+        self.pen().glyph(icon, rect.center(), size, Style::stroke(color, width));
+    }
+
+    /// Draws an icon in a circle of radius 9, such as a cross on a lost record.
+    pub fn badge(&mut self, at: Point, icon: Icon, color: ColorToken) {
+        draw_badge(&mut self.pen(), at, icon, color);
+    }
+
+    /// Draws a straight arrow.
+    pub fn arrow(&mut self, from: Point, to: Point, color: ColorToken) {
+        if from.distance(to) >= 8.0 {
+            let mut pen = self.pen();
+            pen.line(from, to.towards(from, 6.0), Style::stroke(color, 1.5));
+            pen.arrowhead(from, to, 8.0, 7.0, Style::fill(color));
+        }
+    }
+
+    /// Draws a zone, such as a rack, site or quorum, behind the nodes, and returns the area for its contents. A
+    /// neutral zone is shaded; any other is outlined. The title is omitted if it is empty.
+    pub fn zone(&mut self, rect: Rect, title: &str, tint: Tint) -> Rect {
+        let style = match tint {
+            Tint::Neutral => Style::fill(ColorToken::Sunk).faded(0.6),
+            _ => Style::stroke(tint.stroke(), 2.0),
+        };
+        let mut pen = self.scene.pen(Layer::Links, HitTarget::None);
+        if tint != Tint::Neutral {
+            pen.rect(rect, 10.0, Style::fill(tint.fill()).faded(0.45));
+        }
+        pen.rect(rect, 10.0, style);
+        let mut inner = rect.inset(8.0, 6.0);
+        if !title.is_empty() {
+            self.text(inner.take_top(18.0), title, font::CAPTION.bold(), ColorToken::InkSoft);
+        }
+        inner
+    }
+}

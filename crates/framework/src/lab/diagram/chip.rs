@@ -1,0 +1,217 @@
+//! Chips, each of which is one datum, and strips, which are logs or queues of chips.
+
+use std::ops::Range;
+
+use faultscope_scene::{ColorToken, Icon, Pen, Point, Rect, Style};
+
+use super::{Tint, Widgets, font};
+
+/// The state of a datum.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ChipState {
+    /// Present: filled.
+    #[default]
+    Stored,
+    /// Uncommitted, not yet durable or still to arrive: dashed.
+    Pending,
+    /// New or under discussion: filled, with a heavy outline.
+    Emphasized,
+    /// Removed or absent: a faint dotted outline.
+    Absent,
+    /// Lost or wrong: red, with a cross.
+    Lost,
+}
+
+/// One datum, such as a key, record or amount. It looks the same at rest and in flight.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Chip {
+    /// The label, shown if it fits in full.
+    pub label: String,
+    /// The colour.
+    pub tint: Tint,
+    /// The state.
+    pub state: ChipState,
+}
+
+impl Chip {
+    /// The usual height of a chip, in pixels. Below 13 px it has no label.
+    pub const HEIGHT: f64 = 22.0;
+
+    /// Creates a stored datum.
+    pub fn new(label: impl Into<String>, tint: Tint) -> Self {
+        Self { label: label.into(), tint, state: ChipState::Stored }
+    }
+
+    /// Sets the state.
+    #[must_use]
+    pub fn with_state(self, state: ChipState) -> Self {
+        Self { state, ..self }
+    }
+
+    /// Marks the datum as pending if `is_pending` is true.
+    #[must_use]
+    pub fn pending_if(self, is_pending: bool) -> Self {
+        if is_pending { self.with_state(ChipState::Pending) } else { self }
+    }
+
+    /// Returns the width that shows the label with padding, in pixels.
+    pub fn width(&self) -> f64 {
+        (font::BODY.width_of(&self.label) + 8.0).max(Self::HEIGHT)
+    }
+
+    pub(crate) fn draw(&self, pen: &mut Pen<'_>, rect: Rect) {
+        let (fill, stroke) = (Style::fill(self.tint.fill()), self.tint.stroke());
+        let sheet = Style::fill(ColorToken::Sheet);
+        let (style, color) = match self.state {
+            ChipState::Stored => (fill.with_stroke(stroke, 1.0), ColorToken::Ink),
+            ChipState::Pending => (sheet.with_stroke(stroke, 1.5).dashed(4.0, 3.0), ColorToken::Ink),
+            ChipState::Emphasized => (fill.with_stroke(stroke, 2.5), ColorToken::Ink),
+            ChipState::Absent => {
+                (sheet.with_stroke(ColorToken::Control, 1.0).dashed(2.0, 3.0), ColorToken::Quiet)
+            }
+            ChipState::Lost => {
+                (Style::fill(ColorToken::DangerFill).with_stroke(ColorToken::Danger, 2.0), ColorToken::Danger)
+            }
+        };
+        pen.rect(rect, 3.0_f64.min(rect.width / 4.0), style);
+        let font = [font::BODY, font::CAPTION].into_iter().find(|font| {
+            font.width_of(&self.label) <= rect.width && 1.15 * f64::from(font.size) <= rect.height + 0.5
+        });
+        let font = font.filter(|_| !self.label.is_empty());
+        if let Some(font) = font {
+            let at = rect.center() + Point::new(0.0, 0.325 * f64::from(font.size));
+            pen.text(at, self.label.clone(), font.middle(), Style::fill(color));
+        }
+        if self.state == ChipState::Lost {
+            let (at, cross) = (if font.is_some() { rect.at(1.0, 0.0) } else { rect.center() }, Icon::Cross);
+            pen.circle(at, 5.0, Style::fill(ColorToken::Danger));
+            pen.glyph(cross, at, 10.0, Style::stroke(ColorToken::Sheet, 1.4));
+        }
+    }
+}
+
+/// The visible positions of a log. Strips that share a window and a horizontal extent are aligned.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct StripWindow {
+    /// The index of the leftmost slot.
+    pub first: u64,
+    /// The number of slots, at least 1.
+    pub slots: u64,
+}
+
+impl StripWindow {
+    /// Returns the window over the newest of `indices` for a strip `width` wide whose cells are at least
+    /// `cell_width` wide. A short log starts at the left and is followed by empty slots.
+    pub fn newest(indices: Range<u64>, width: f64, cell_width: f64) -> Self {
+        let slots = ((width / (cell_width + CELL_GAP)) as u64).max(1);
+        Self { first: indices.end.saturating_sub(slots).max(indices.start), slots }
+    }
+
+    /// Returns the visible indices.
+    pub fn indices(self) -> Range<u64> {
+        self.first..self.first.saturating_add(self.slots)
+    }
+
+    /// Returns the x coordinate of the boundary before `index`, clamped to the strip.
+    pub fn edge_x(self, strip: Rect, index: u64) -> f64 {
+        strip.x + strip.width * index.saturating_sub(self.first).min(self.slots) as f64 / self.slots as f64
+    }
+
+    /// Returns the cell at `index`, if it is visible.
+    pub fn cell(self, strip: Rect, index: u64) -> Option<Rect> {
+        let slot = Rect { x: self.edge_x(strip, index), width: strip.width / self.slots as f64, ..strip };
+        self.indices().contains(&index).then(|| slot.inset((CELL_GAP / 2.0).min(slot.width / 6.0), 0.0))
+    }
+}
+
+const CELL_GAP: f64 = 3.0;
+
+impl Widgets<'_> {
+    /// Draws a chip that fills the rectangle.
+    pub fn chip(&mut self, rect: Rect, chip: &Chip) {
+        if rect.width >= 1.0 && rect.height >= 1.0 {
+            chip.draw(&mut self.pen(), rect);
+            self.reserve(rect);
+        }
+    }
+
+    /// Draws chips at their natural widths, in rows from the top left, and returns the rectangles of those that
+    /// fit. The rest are counted, as in "+3".
+    pub fn chips(&mut self, mut rect: Rect, chips: &[Chip]) -> Vec<Rect> {
+        let height = Chip::HEIGHT.min(rect.height);
+        let mut row = rect.take_top(height);
+        let mut drawn = Vec::new();
+        for (index, chip) in chips.iter().enumerate() {
+            if chip.width() > row.width && rect.height >= height + CELL_GAP {
+                rect.take_top(CELL_GAP);
+                row = rect.take_top(height);
+            }
+            let count = format!("+{}", chips.len() - index);
+            let needs_count = rect.height < height + CELL_GAP && index + 1 < chips.len();
+            let reserved = if needs_count { font::BODY.width_of(&count) + CELL_GAP } else { 0.0 };
+            if chip.width() + reserved > row.width {
+                self.text(row, &count, font::BODY, ColorToken::InkSoft);
+                break;
+            }
+            let cell = row.take_left(chip.width());
+            self.chip(cell, chip);
+            drawn.push(cell);
+            row.take_left(CELL_GAP);
+        }
+        drawn
+    }
+
+    /// Draws the visible part of a log or queue. `cell` returns the datum at an index, or `None` for an empty
+    /// slot.
+    pub fn strip(&mut self, rect: Rect, window: StripWindow, cell: &dyn Fn(u64) -> Option<Chip>) {
+        for index in window.indices() {
+            let Some(slot) = window.cell(rect, index) else { continue };
+            match cell(index) {
+                Some(chip) => self.chip(slot, &chip),
+                None => _ = self.pen().rect(slot, 3.0, Style::fill(ColorToken::Sunk).faded(0.6)),
+            }
+        }
+    }
+
+    /// Draws a bar across a strip or tally at `x`, such as the commit index. It overhangs by 3 px.
+    pub fn marker(&mut self, rect: Rect, x: f64, color: ColorToken) {
+        self.pen().line(
+            Point::new(x, rect.y - 3.0),
+            Point::new(x, rect.bottom() + 3.0),
+            Style::stroke(color, 2.0),
+        );
+    }
+
+    /// Draws a pointer at `x` in a row of at least 13 px above or below a strip, such as a consumer's offset.
+    /// Its label goes on a side where it covers nothing, or is omitted.
+    pub fn cursor(&mut self, row: Rect, x: f64, label: &str, tint: Tint, is_above: bool) {
+        let (from, tip) = if is_above { (row.y, row.bottom() - 1.0) } else { (row.bottom(), row.y + 1.0) };
+        let color = if tint == Tint::Neutral { ColorToken::Ink } else { tint.stroke() };
+        self.pen().arrowhead(Point::new(x, from), Point::new(x, tip), 8.0, 9.0, Style::fill(color));
+        let width = font::CAPTION.width_of(label);
+        let sides = [(x - 7.0 - width, font::CAPTION.end()), (x + 7.0, font::CAPTION)];
+        let free = sides.into_iter().map(|(x, font)| (Rect { x, width, ..row }, font)).find(|(rect, _)| {
+            row.inflated(0.1).contains_rect(*rect)
+                && !self.occupied.iter().any(|(other, _)| other.intersects(rect.inset(0.0, 0.5)))
+        });
+        if let Some((rect, font)) = free {
+            self.text(rect, label, font, tint.text());
+        }
+        self.reserve(Rect { x: x - 5.0, width: 10.0, ..row });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn window_shows_the_newest_cells() {
+        assert_eq!(StripWindow::newest(1..3, 100.0, 22.0).indices(), 1..5);
+        let window = StripWindow::newest(0..100, 100.0, 22.0);
+        assert_eq!(window.indices(), 96..100);
+        let strip = Rect::new(10.0, 0.0, 100.0, 20.0);
+        assert_eq!([0, 97, 500].map(|index| window.edge_x(strip, index)), [10.0, 35.0, 110.0]);
+        assert_eq!(window.cell(strip, 95), None);
+    }
+}

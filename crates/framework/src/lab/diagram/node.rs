@@ -1,0 +1,369 @@
+//! Nodes: their bodies, names, timer arcs and the marks of faults.
+
+use faultscope_core::NodeId;
+use faultscope_scene::{Anchor, ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Style, TextStyle};
+use faultscope_sim::{Node, Status};
+
+use super::gauge::cylinder;
+use super::{Diagram, NodePlacement, Tint, Widgets, font};
+use crate::lab::appearance::Edge;
+use crate::lab::i18n::status_label;
+
+/// The outline of a node.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum NodeShape {
+    /// A disc that holds the id and a short subtitle. Its name and status are left to [`Diagram::caption`].
+    #[default]
+    Disc,
+    /// A box whose header holds the icon, name, id and status.
+    Box,
+    /// A building whose roof holds the name and id, and whose base holds the status.
+    Bank,
+    /// A cylinder, for a database or replica, with the name and id at the top and the status at the bottom.
+    Cylinder,
+}
+
+/// The presentation of one node. [`Diagram::node_style`] supplies the defaults.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct NodeStyle {
+    /// The outline.
+    pub shape: NodeShape,
+    /// The icon before a box's name, or in place of a disc's id.
+    pub icon: Option<Icon>,
+    /// The name or role, such as "Bank A".
+    pub name: String,
+    /// A short line below a disc's id, such as "term 2".
+    pub subtitle: String,
+    /// A short status, such as "voted YES". That of a crashed or frozen node is replaced.
+    pub status: String,
+    /// The colour of the status.
+    pub status_tint: Tint,
+    /// The colour of a disc, or of the outline of another shape.
+    pub tint: Tint,
+    /// The outline style.
+    pub edge: Edge,
+    /// The name of the timer whose remaining time is drawn around a disc.
+    pub timer_arc: Option<&'static str>,
+    /// Whether a disc leaves space for a timer arc even while it has none, so that its size is constant.
+    pub has_rim: bool,
+}
+
+/// The smallest radius at which a disc holds its id.
+const MIN_LABELED_RADIUS: f64 = 9.0;
+/// The remaining fraction of a timer below which its arc turns red.
+const URGENT_FRACTION: f64 = 0.15;
+
+fn is_down(status: Status) -> bool {
+    matches!(status, Status::Down | Status::Absent)
+}
+
+/// Returns whether a remark contains a standalone number, as in `1 of 3 votes` or `commit 4`.
+fn contains_number(remark: &str) -> bool {
+    let mut words = remark.split(|ch: char| !ch.is_ascii_alphanumeric());
+    words.any(|word| !word.is_empty() && word.bytes().all(|ch| ch.is_ascii_digit()))
+}
+
+impl Diagram<'_> {
+    /// Returns a node's default style, from the lab's `node_name` and `appearance`. A node without a name is
+    /// named by its role. Discs are tinted by epoch, and clients have an icon.
+    pub fn node_style(&self, id: NodeId, shape: NodeShape) -> NodeStyle {
+        let Some(node) = self.source.world.node(id) else { return NodeStyle::default() };
+        let (name, appearance) = ((self.source.name)(node), (self.source.appearance)(node));
+        let is_hidden = self.options.is_question_open
+            && !appearance.remark_is_input
+            && contains_number(&appearance.remark);
+        let is_disc = shape == NodeShape::Disc;
+        NodeStyle {
+            shape,
+            icon: id.is_client().then_some(Icon::User),
+            name: if name.is_empty() { appearance.role } else { name },
+            subtitle: appearance.epoch_label,
+            status: if is_hidden { String::new() } else { appearance.remark },
+            status_tint: appearance.severity.into(),
+            tint: match appearance.epoch {
+                _ if appearance.is_blocked => Tint::Warn,
+                epoch if epoch > 0 && is_disc => Tint::Epoch(epoch),
+                _ => Tint::Neutral,
+            },
+            edge: appearance.edge,
+            timer_arc: appearance.timer_arc,
+            has_rim: !id.is_client(),
+        }
+    }
+
+    /// Draws a node within `rect` and returns the area inside it for data, which is empty for a disc. Every node
+    /// must be drawn exactly once.
+    ///
+    /// A box needs 16 px of height for its header alone, and offers its height minus 36 px. A bank offers its
+    /// height minus about 75 px, and a cylinder minus about 60 px; both become boxes below 90 px.
+    pub fn node(&mut self, id: NodeId, rect: Rect, style: &NodeStyle) -> Rect {
+        let Some(node) = self.source.world.node(id) else { return rect.centered(0.0, 0.0) };
+        let is_round = style.shape == NodeShape::Disc;
+        let bounds = if is_round { rect.centered(rect.height, rect.width) } else { rect };
+        self.placements.push(NodePlacement { id, bounds, is_round });
+        let (content, corner) = match style.shape {
+            NodeShape::Disc => (rect.centered(0.0, 0.0), self.disc(node, bounds, style)),
+            NodeShape::Bank | NodeShape::Cylinder if rect.height >= 90.0 && rect.width >= 48.0 => {
+                self.building(node, rect, style)
+            }
+            _ => (self.boxed(node, rect, style), rect.at(1.0, 0.0) + Point::new(-3.0, -1.0)),
+        };
+        if bounds.width.min(bounds.height) >= 2.0 * MIN_LABELED_RADIUS {
+            self.fault_badges(node, corner);
+        }
+        content
+    }
+
+    /// Draws a disc's name and status in `rect`, on one line or, given 30 px of height, on two. The id follows
+    /// the name if the disc shows an icon instead.
+    pub fn caption(&mut self, id: NodeId, mut rect: Rect, style: &NodeStyle, anchor: Anchor) {
+        let Some(node) = self.source.world.node(id) else { return };
+        let (status, color) = self.status(node, style);
+        let mut widgets = self.name_widgets(id);
+        if rect.height >= 30.0 {
+            let first = rect.take_top(16.0);
+            widgets.text(rect.take_top(15.0), status, font::BODY.anchored(anchor), color);
+            rect = first;
+        } else if style.icon.is_none() {
+            return widgets.titled_line(rect, &style.name, (status, color), anchor);
+        }
+        match style.icon {
+            Some(_) => _ = widgets.name(rect, id, &style.name, anchor),
+            None => _ = widgets.text(rect, &style.name, font::TITLE.anchored(anchor), ColorToken::Ink),
+        }
+    }
+
+    /// Draws a disc with its caption below it, both within `rect`. Clients are usually drawn like this, in about
+    /// 80 × 72 px. Below 44 px of height, the disc shows its id and has no caption.
+    pub fn captioned_disc(&mut self, id: NodeId, mut rect: Rect, style: &NodeStyle) {
+        if rect.height < 44.0 || rect.width < 24.0 {
+            self.node(id, rect, &NodeStyle { icon: None, ..style.clone() });
+            return;
+        }
+        let caption = rect.take_bottom(if rect.height >= 64.0 { 32.0 } else { 17.0 });
+        self.node(id, rect, style);
+        self.caption(id, caption.inset(0.0, 0.5), style, Anchor::Middle);
+    }
+
+    /// Returns widgets on the layer of names, which stay visible when a lesson masks the node's data.
+    fn name_widgets(&mut self, id: NodeId) -> Widgets<'_> {
+        Widgets { layer: Layer::Nodes, ..self.widgets(id) }
+    }
+
+    /// Returns the status text and its colour. A fault overrides the lab's text.
+    fn status<'s>(&self, node: &Node, style: &'s NodeStyle) -> (&'s str, ColorToken) {
+        match node.status {
+            Status::Up if self.options.masked_nodes.contains(&node.id) => ("", ColorToken::InkSoft),
+            Status::Up => (&style.status, style.status_tint.text()),
+            Status::Paused => (self.localize(status_label(node.status)), ColorToken::Warn),
+            Status::Down | Status::Absent => (self.localize(status_label(node.status)), ColorToken::Danger),
+        }
+    }
+
+    /// Draws a disc and returns the position of its first badge.
+    fn disc(&mut self, node: &Node, bounds: Rect, style: &NodeStyle) -> Point {
+        let (center, outer) = (bounds.center(), bounds.width / 2.0);
+        let has_rim = style.has_rim && outer >= 20.0;
+        let radius = outer - if has_rim { (outer / 4.5).min(10.0) } else { 1.5_f64.min(outer / 4.0) };
+        let timer = node.timers().find(|timer| Some(node.timer_name(timer)) == style.timer_arc);
+        let now_us = self.now_us();
+        let mut widgets = self.name_widgets(node.id);
+        draw_disc(&mut widgets.pen(), center, radius, node.status, style);
+        if let Some(timer) = timer.filter(|_| has_rim) {
+            let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
+            let remaining = timer.fires_us.saturating_sub(now_us).min(total_us) as f64 / total_us as f64;
+            draw_timer_arc(&mut widgets.pen(), center, outer - 2.0, remaining);
+        }
+        let mut inside = Rect::from_center(center, 2.0 * radius, (1.4 * radius).clamp(13.0, 36.0));
+        let name = node.id.to_string();
+        let size = (0.55 * radius as f32).floor().clamp(11.0, 17.0);
+        let name_font = if radius < 12.0 { TextStyle::sans(size) } else { TextStyle::sans(size).bold() };
+        if is_down(node.status) && radius >= MIN_LABELED_RADIUS {
+            widgets.pen().circle(center, (0.62 * radius).max(8.0), Style::fill(ColorToken::NodeDown));
+        }
+        match style.icon {
+            Some(icon) if radius >= 8.0 => {
+                widgets.icon(inside.centered(1.2 * radius, inside.height), icon, ColorToken::InkSoft)
+            }
+            _ if radius < MIN_LABELED_RADIUS - 1.0 => {}
+            _ => {
+                let fits = font::CAPTION.width_of(&style.subtitle) <= 1.8 * radius;
+                if radius >= 19.0 && fits && !style.subtitle.is_empty() && !is_down(node.status) {
+                    widgets.text(
+                        inside.take_bottom(13.0),
+                        &style.subtitle,
+                        font::CAPTION.middle(),
+                        style.tint.text(),
+                    );
+                }
+                widgets.first_fitting(inside, &[&name], name_font.middle(), ColorToken::Ink);
+            }
+        }
+        center.polar(radius + 2.0, 0.125)
+    }
+
+    fn boxed(&mut self, node: &Node, rect: Rect, style: &NodeStyle) -> Rect {
+        let (status, color) = self.status(node, style);
+        let mut widgets = self.name_widgets(node.id);
+        widgets.pen().rect(rect, 6.0, body_style(node.status, style));
+        if is_down(node.status) && rect.height >= 16.0 {
+            widgets.pen().rect(
+                rect.inset(5.0, 5.0_f64.min((rect.height - 14.0) / 2.0)),
+                3.0,
+                Style::fill(ColorToken::NodeDown),
+            );
+        }
+        let mut content = rect.inset(if rect.width < 110.0 { 4.0 } else { 10.0 }, 0.0);
+        let mut header = if rect.height < 42.0 {
+            content.take_top(rect.height)
+        } else {
+            content.take_top(30.0).inset(0.0, 5.0)
+        };
+        content.take_bottom(6.0);
+        let name_width = font::TITLE.width_of(&style.name) + font::BODY.width_of(&node.id.to_string()) + 4.0;
+        let status_width = font::BODY.width_of(status) + 4.0;
+        if let Some(icon) = style.icon.filter(|_| header.width >= name_width + 22.0 && header.height >= 16.0)
+        {
+            widgets.icon(header.take_left(17.0), icon, ColorToken::InkSoft);
+            header.take_left(5.0);
+        }
+        // The status takes precedence over the id, but not over the name.
+        if !status.is_empty() && header.width >= font::TITLE.width_of(&style.name).max(22.0) + status_width {
+            widgets.text(header.take_right(status_width), status, font::BODY.end(), color);
+        }
+        widgets.name(header, node.id, &style.name, Anchor::Start);
+        content
+    }
+
+    /// Draws a bank or cylinder, and returns its content area and the position of its first badge.
+    fn building(&mut self, node: &Node, rect: Rect, style: &NodeStyle) -> (Rect, Point) {
+        let (status, color) = self.status(node, style);
+        let body = body_style(node.status, style);
+        let plate = Style::fill(ColorToken::NodeDown);
+        let mut widgets = self.name_widgets(node.id);
+        // The invisible rectangle makes the whole body selectable and gives it a centre.
+        widgets.pen().rect(rect, 0.0, Style::default());
+        let mut walls = rect;
+        let (header, footer, corner);
+        if style.shape == NodeShape::Bank {
+            let mut roof = walls.take_top((rect.height / 4.0).clamp(30.0, 44.0));
+            footer = walls.take_bottom(if rect.height < 130.0 { 20.0 } else { 26.0 });
+            header = roof.take_bottom(20.0);
+            let trim = Style { hatch: false, ..body.with_fill(ColorToken::Paper) };
+            let outline = [
+                header.at(0.0, 1.0),
+                header.at(0.0, 0.3),
+                roof.at(0.5, 0.0),
+                header.at(1.0, 0.3),
+                header.at(1.0, 1.0),
+            ];
+            walls = walls.inset(4.0, 0.0);
+            widgets.pen().rect(walls, 0.0, body).polyline(&outline, true, trim).rect(footer, 0.0, trim);
+            if is_down(node.status) {
+                widgets.pen().rect(walls.inset(5.0, 5.0), 2.0, plate);
+            }
+            corner = header.at(1.0, 0.0) + Point::new(-4.0, -4.0);
+        } else {
+            let depth = (rect.width / 10.0).min(9.0);
+            widgets.pen().path(cylinder(rect, depth), body);
+            corner = walls.take_top(2.0 * depth + 1.0).at(1.0, 0.3) + Point::new(-4.0, 0.0);
+            walls.take_bottom(0.7 * depth);
+            if is_down(node.status) {
+                widgets.pen().rect(walls.inset(5.0, 1.0), 3.0, plate);
+            }
+            (header, footer) = (walls.take_top(18.0), walls.take_bottom(16.0));
+        }
+        widgets.name(header.inset(3.0, 0.0), node.id, &style.name, Anchor::Middle);
+        widgets.text(footer.inset(2.0, 0.0), status, font::BODY.middle(), color);
+        (walls.inset(if walls.width < 110.0 { 4.0 } else { 10.0 }, 3.0), corner)
+    }
+
+    /// Draws a badge for each fault and for a forced write, leftwards from `corner`.
+    fn fault_badges(&mut self, node: &Node, corner: Point) {
+        let is_writing = node.status != Status::Down && node.pending_writes().any(|write| write.force);
+        let badges = [
+            (node.status == Status::Down, Icon::Cross, ColorToken::Danger),
+            (node.status == Status::Paused, Icon::Frozen, ColorToken::Warn),
+            (node.has_lost_disk(), Icon::Cylinder, ColorToken::Danger),
+            (node.clock.is_skewed(), Icon::Clock, ColorToken::InkSoft),
+            (
+                node.status == Status::Up && node.slow_processor_us().is_some(),
+                Icon::Processor,
+                ColorToken::InkSoft,
+            ),
+            (is_writing, Icon::Cylinder, ColorToken::InkSoft),
+        ];
+        let view = self.scene.viewport().inset(1.0, 1.0);
+        let mut pen = self.scene.pen(Layer::Labels, HitTarget::Node(node.id.code()));
+        for (index, (_, icon, color)) in badges.into_iter().filter(|(is_shown, ..)| *is_shown).enumerate() {
+            let at = corner - Point::new(17.0 * index as f64, 0.0);
+            draw_badge(&mut pen, Rect::from_center(at, 20.0, 20.0).moved_into(view).center(), icon, color);
+        }
+    }
+}
+
+impl Widgets<'_> {
+    /// Draws a name and an id. The id is dropped first, and is used alone if the name does not fit.
+    fn name(&mut self, rect: Rect, id: NodeId, name: &str, anchor: Anchor) {
+        let id = id.to_string();
+        if !name.is_empty() && font::TITLE.width_of(name) <= rect.width && rect.height >= 15.0 {
+            self.titled_line(rect, name, (&id, ColorToken::Quiet), anchor);
+        } else {
+            let choices = [if name.is_empty() { id.as_str() } else { name }, &id];
+            self.first_fitting(rect, &choices, font::CAPTION.bold().anchored(anchor), ColorToken::Ink);
+        }
+    }
+}
+
+fn body_style(status: Status, style: &NodeStyle) -> Style {
+    let sheet = Style::fill(ColorToken::Sheet);
+    match (style.edge, style.tint) {
+        _ if is_down(status) => Style::down(),
+        (Edge::Thick, Tint::Neutral) => sheet.with_stroke(ColorToken::Ink, 3.0),
+        (Edge::Thick, tint) => sheet.with_stroke(tint.stroke(), 3.5),
+        (Edge::Tentative, tint) => sheet.with_stroke(tint.stroke(), 2.0).dashed(6.0, 4.0),
+        (Edge::Plain, Tint::Neutral) => sheet.with_stroke(ColorToken::Control, 1.5),
+        (Edge::Plain, tint) => sheet.with_stroke(tint.stroke(), 2.0),
+    }
+}
+
+/// Draws a disc without its text.
+pub(crate) fn draw_disc(pen: &mut Pen<'_>, center: Point, radius: f64, status: Status, style: &NodeStyle) {
+    let fill = Style::fill(if style.tint == Tint::Neutral { ColorToken::Sheet } else { style.tint.fill() });
+    let width = (radius as f32 / 7.0).clamp(1.0, 4.5);
+    match style.edge {
+        _ if is_down(status) => pen.circle(center, radius, Style::down()),
+        Edge::Thick => pen.circle(center, radius, fill.with_stroke(ColorToken::Ink, width.max(2.5))),
+        Edge::Tentative => {
+            pen.circle(center, radius, fill.with_stroke(style.tint.stroke(), width.min(2.5)).dashed(6.0, 4.0))
+        }
+        Edge::Plain => pen.circle(center, radius, fill.with_stroke(style.tint.stroke(), width.min(1.75))),
+    };
+}
+
+/// Draws a timer arc with the given fraction remaining.
+pub(crate) fn draw_timer_arc(pen: &mut Pen<'_>, center: Point, radius: f64, remaining: f64) {
+    let style = match remaining < URGENT_FRACTION {
+        true => Style::stroke(ColorToken::Danger, 3.0),
+        false => Style::stroke(ColorToken::Quiet, 2.0),
+    };
+    pen.circle(center, radius, Style::stroke(ColorToken::Hair, 1.0));
+    pen.arc(center, radius, 0.0, remaining, style);
+    pen.line(center.polar(radius - 3.0, remaining), center.polar(radius + 2.0, remaining), style);
+}
+
+pub(crate) fn draw_badge(pen: &mut Pen<'_>, at: Point, icon: Icon, color: ColorToken) {
+    pen.circle(at, 8.5, Style::fill(ColorToken::Sheet).with_stroke(color, 1.25));
+    pen.glyph(icon, at, if icon == Icon::Cross { 15.0 } else { 12.0 }, Style::stroke(color, 1.5));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::contains_number;
+
+    #[test]
+    fn distinguishes_numbers_from_node_names() {
+        assert!(["1 of 3 votes", "1/3 票", "commit 0"].into_iter().all(contains_number));
+        assert!(!["", "voted n3", "follows n1", "T3"].into_iter().any(contains_number));
+    }
+}

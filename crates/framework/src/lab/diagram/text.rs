@@ -1,0 +1,161 @@
+//! Text that fits its rectangle.
+
+use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style, TextStyle};
+
+use super::{Tint, Widgets};
+
+/// The diagram's text styles. A line needs a height of 1.15 times the font size.
+pub mod font {
+    use faultscope_scene::TextStyle;
+
+    /// Axis labels and column headings.
+    pub const CAPTION: TextStyle = TextStyle::sans(11.0);
+    /// Status lines and data.
+    pub const BODY: TextStyle = TextStyle::sans(12.0);
+    /// Names and roles.
+    pub const TITLE: TextStyle = TextStyle::sans(13.0).bold();
+}
+
+/// Returns the height of one line.
+fn line_height(font: TextStyle) -> f64 {
+    1.15 * f64::from(font.size)
+}
+
+/// Returns the length in bytes of the longest prefix of `content` that is at most `width` wide.
+fn fitting_len(content: &str, font: TextStyle, width: f64) -> usize {
+    let mut used = 0.0;
+    let overflow = content.char_indices().find(|&(at, ch)| {
+        used += font.width_of(&content[at..at + ch.len_utf8()]);
+        used > width + 0.01
+    });
+    overflow.map_or(content.len(), |(at, _)| at)
+}
+
+/// Shortens `content` to `width` with an ellipsis. Returns `None` if too little would remain, or if the cut
+/// would fall inside a number, which would then read as a different one.
+fn elide(content: &str, font: TextStyle, width: f64) -> Option<String> {
+    if fitting_len(content, font, width) == content.len() {
+        return Some(content.to_owned());
+    }
+    let (mut kept, rest) = content.split_at(fitting_len(content, font, width - font.width_of("…")));
+    let is_numeric = |ch: char| ch.is_ascii_digit() || ch == '.' || ch == ',';
+    if rest.starts_with(is_numeric) {
+        kept = kept.trim_end_matches(is_numeric);
+    }
+    let kept = kept.trim_end();
+    (kept.chars().count() >= 3).then(|| format!("{kept}…"))
+}
+
+impl Widgets<'_> {
+    /// Draws one line, centred vertically and aligned by the font's anchor, and returns its width. Text that is
+    /// too wide ends in an ellipsis; if the rectangle is too small even for that, nothing is drawn.
+    pub fn text(&mut self, rect: Rect, content: &str, font: TextStyle, color: ColorToken) -> f64 {
+        if content.is_empty() || rect.height + 0.5 < line_height(font) {
+            return 0.0;
+        }
+        let Some(content) = elide(content, font, rect.width) else { return 0.0 };
+        let x = match font.anchor {
+            Anchor::Start => rect.x,
+            Anchor::Middle => rect.center().x,
+            Anchor::End => rect.right(),
+        };
+        let at = Point::new(x, rect.center().y + 0.325 * f64::from(font.size));
+        let bounds = font.bounds_of(at, &content);
+        self.reserve(bounds);
+        self.pen().text(at, content, font, Style::fill(color));
+        bounds.width
+    }
+
+    /// Draws the first of `choices` that fits in full, if any, and returns its width. List the longest first.
+    pub fn first_fitting(&mut self, rect: Rect, choices: &[&str], font: TextStyle, color: ColorToken) -> f64 {
+        let fitting = choices.iter().find(|content| font.width_of(content) <= rect.width + 0.01);
+        fitting.map_or(0.0, |content| self.text(rect, content, font, color))
+    }
+
+    /// Draws a bold title followed by a detail, as in "**Leader** won 3 of 5". The detail is omitted unless it
+    /// fits in full.
+    pub fn titled_line(&mut self, mut rect: Rect, title: &str, detail: (&str, ColorToken), anchor: Anchor) {
+        let gap = if title.is_empty() { 0.0 } else { 4.0 };
+        let title_width = font::TITLE.width_of(title);
+        let full_width = title_width + gap + font::BODY.width_of(detail.0);
+        let has_detail = !detail.0.is_empty() && full_width <= rect.width;
+        let spare = rect.width - if has_detail { full_width } else { title_width };
+        rect.take_left(match anchor {
+            Anchor::Start => 0.0,
+            Anchor::Middle => spare / 2.0,
+            Anchor::End => spare,
+        });
+        // Measured widths are upper bounds, so align the two parts on the gap between them if possible.
+        let title_font = if has_detail && anchor != Anchor::Start { font::TITLE.end() } else { font::TITLE };
+        let title_font = if has_detail { title_font } else { title_font.anchored(anchor) };
+        self.text(rect.take_left(title_width), title, title_font, ColorToken::Ink);
+        if has_detail {
+            rect.take_left(gap);
+            self.text(rect, detail.0, font::BODY, detail.1);
+        }
+    }
+
+    /// Draws wrapped text from the top of the rectangle, and returns the height used. The last line that fits
+    /// ends in an ellipsis if text remains.
+    pub fn paragraph(&mut self, mut rect: Rect, content: &str, font: TextStyle, color: ColorToken) -> f64 {
+        let (pitch, top) = (line_height(font) + 2.0, rect.y);
+        let mut rest = content.trim();
+        while !rest.is_empty() && rect.height >= line_height(font) {
+            let line = rect.take_top(pitch);
+            let mut len = fitting_len(rest, font, line.width);
+            if len == 0 || rect.height < line_height(font) {
+                len = rest.len();
+            } else if len < rest.len() && rest[len..].starts_with(|ch: char| ch.is_ascii_graphic()) {
+                // Chinese may break anywhere, but Latin words stay whole.
+                let start = rest[..len].trim_end_matches(|ch: char| ch.is_ascii_graphic()).len();
+                len = if start > 0 { start } else { len };
+            }
+            self.text(line, rest[..len].trim_end(), font, color);
+            rest = rest[len..].trim_start();
+        }
+        rect.y - top
+    }
+
+    /// Draws a value in the largest font up to `max_size` that fits, and returns its width.
+    pub fn value(
+        &mut self,
+        rect: Rect,
+        content: &str,
+        max_size: f32,
+        anchor: Anchor,
+        color: ColorToken,
+    ) -> f64 {
+        let fitting = (rect.width / TextStyle::sans(1.0).width_of(content).max(0.1)).min(rect.height / 1.15);
+        let size = (fitting as f32).floor().min(max_size).max(font::CAPTION.size);
+        self.text(rect, content, TextStyle::sans(size).anchored(anchor), color)
+    }
+
+    /// Draws the diagram's main figure with its caption, such as "3 of 12" and "keys moved". The caption goes
+    /// below the figure if the rectangle is at least 46 px high, and otherwise beside it.
+    pub fn headline(&mut self, mut rect: Rect, figure: &str, caption: &str, tint: Tint) {
+        let color = if tint.text() == ColorToken::InkSoft { ColorToken::Ink } else { tint.text() };
+        if rect.height >= 46.0 {
+            self.value(rect.take_top(31.0), figure, 26.0, Anchor::Start, color);
+            self.paragraph(rect, caption, font::BODY, ColorToken::InkSoft);
+        } else {
+            let width = (rect.width - font::BODY.width_of(caption) - 6.0).max(rect.width / 3.0);
+            let used = self.value(Rect { width, ..rect }, figure, 24.0, Anchor::Start, color);
+            rect.take_left(used + 4.0);
+            self.text(rect, caption, font::BODY, ColorToken::InkSoft);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn elision_never_changes_a_number() {
+        let elided = |content, shown| elide(content, font::BODY, font::BODY.width_of(shown));
+        assert_eq!(elided("lag 1234", "lag 1234").as_deref(), Some("lag 1234"));
+        assert_eq!(elided("lag 123456", "lag 12…").as_deref(), Some("lag…"));
+        assert_eq!(elided("123456789", "1234…"), None);
+        assert_eq!(elided("coordinator", "coord…").as_deref(), Some("coord…"));
+    }
+}

@@ -1,0 +1,138 @@
+//! The path between two nodes, which their link and their messages follow.
+
+use std::ops::Range;
+
+use faultscope_core::NodeId;
+use faultscope_scene::{Pen, Point, Rect, Segment, Style};
+
+use crate::lab::diagram::{Diagram, NodePlacement};
+
+/// The node count above which routes ignore obstacles, to keep frames cheap.
+const MAX_ROUTED_NODES: usize = 40;
+
+/// A cubic Bézier curve from the edge of one node to the edge of another.
+#[derive(Clone, Copy)]
+pub(super) struct Route {
+    points: [Point; 4],
+    is_straight: bool,
+    /// The bodies of the sender and the receiver.
+    pub(super) ends: [Rect; 2],
+}
+
+impl Route {
+    /// Returns the route between two nodes, which is the same in both directions, if both are drawn.
+    pub(super) fn between(diagram: &Diagram<'_>, from: NodeId, to: NodeId) -> Option<Self> {
+        let find = |id| {
+            let index = diagram.placements.binary_search_by_key(&id, |placement| placement.id).ok()?;
+            diagram.placements.get(index).copied()
+        };
+        let (one, other) = (find(from.min(to))?, find(from.max(to))?);
+        let is_straight = one.is_round && other.is_round && from != to;
+        let mut points = if is_straight { straight(one, other) } else { curved(diagram, one, other) };
+        let mut ends = [one.bounds, other.bounds];
+        if from > to {
+            points.reverse();
+            ends.reverse();
+        }
+        Some(Self { points, is_straight, ends })
+    }
+
+    /// Returns the point at a fraction of the route.
+    pub(super) fn at(&self, progress: f64) -> Point {
+        blossom(self.points, [progress; 3])
+    }
+
+    /// Returns the straight distance between the ends, in pixels.
+    pub(super) fn span(&self) -> f64 {
+        self.points[0].distance(self.points[3])
+    }
+
+    /// Draws the part between two fractions of the route.
+    pub(super) fn draw(&self, pen: &mut Pen<'_>, Range { start, end }: Range<f64>, style: Style) {
+        if self.is_straight {
+            pen.line(self.at(start), self.at(end), style);
+        } else {
+            let control = |middle| blossom(self.points, [start, middle, end]);
+            pen.path(
+                vec![
+                    Segment::Move(self.at(start)),
+                    Segment::Cubic(control(start), control(end), self.at(end)),
+                ],
+                style,
+            );
+        }
+    }
+}
+
+/// Evaluates de Casteljau's algorithm with one parameter per level, which gives both the points of a curve and
+/// the control points of its parts (Ramshaw 1987, "Blossoming").
+fn blossom([a, b, c, d]: [Point; 4], [t, u, v]: [f64; 3]) -> Point {
+    let [e, f, g] = [a.lerp(b, t), b.lerp(c, t), c.lerp(d, t)];
+    e.lerp(f, u).lerp(f.lerp(g, u), v)
+}
+
+fn straight(one: NodePlacement, other: NodePlacement) -> [Point; 4] {
+    let rim = |from: Rect, to: Rect| from.center().towards(to.center(), from.width / 2.0 + 1.0);
+    let (start, end) = (rim(one.bounds, other.bounds), rim(other.bounds, one.bounds));
+    [start, start.lerp(end, 1.0 / 3.0), start.lerp(end, 2.0 / 3.0), end]
+}
+
+/// Chooses among curves between facing sides and detours on either side, preferring the one that passes behind
+/// the fewest other nodes.
+fn curved(diagram: &Diagram<'_>, one: NodePlacement, other: NodePlacement) -> [Point; 4] {
+    let (a, b) = (one.bounds, other.bounds);
+    let (gap_x, gap_y) = ((b.x - a.right()).max(a.x - b.right()), (b.y - a.bottom()).max(a.y - b.bottom()));
+    let delta = b.center() - a.center();
+    let (across, down) =
+        (Point::new(1.0_f64.copysign(delta.x), 0.0), Point::new(0.0, 1.0_f64.copysign(delta.y)));
+    let view = diagram.scene.viewport().inset(3.0, 3.0);
+    let curve = |out: Point, back: Point, reach: f64| {
+        let (start, end) = (port(one, out, b.center()), port(other, back, a.center()));
+        let in_view = |point| Rect::from_center(point, 0.0, 0.0).moved_into(view).center();
+        [start, start + out * reach, end + back * reach, end].map(in_view)
+    };
+    if one.id == other.id {
+        return curve(Point::new(0.0, -1.0), Point::new(1.0, 0.0), 30.0);
+    }
+    let vertical = (gap_y > 0.0).then(|| curve(down, down * -1.0, gap_y / 2.0));
+    let horizontal = (gap_x > 0.0).then(|| curve(across, across * -1.0, gap_x / 2.0));
+    let facing = if gap_y >= gap_x.min(36.0) { [vertical, horizontal] } else { [horizontal, vertical] };
+    let side = if gap_y > gap_x { Point::new(1.0, 0.0) } else { Point::new(0.0, -1.0) };
+    let detours = [side, side * -1.0].map(|side| Some(curve(side, side, 44.0)));
+    let hidden_samples = |points: [Point; 4]| {
+        let others =
+            diagram.placements.iter().filter(|placement| ![one.id, other.id].contains(&placement.id));
+        let is_hidden = |step: &u8| {
+            let at = blossom(points, [f64::from(*step) / 10.0; 3]);
+            others.clone().any(|placement| placement.bounds.contains(at))
+        };
+        if diagram.placements.len() > MAX_ROUTED_NODES { 0 } else { (1..10).filter(is_hidden).count() }
+    };
+    let mut best = (usize::MAX, straight(one, other));
+    for points in facing.into_iter().chain(detours).flatten() {
+        let hidden = hidden_samples(points);
+        if hidden < best.0 {
+            best = (hidden, points);
+        }
+        if hidden == 0 {
+            break;
+        }
+    }
+    best.1
+}
+
+/// Returns the point on the side of a node that faces `direction`, shifted towards `target` so that the routes
+/// of a box fan out.
+fn port(placement: NodePlacement, direction: Point, target: Point) -> Point {
+    let NodePlacement { bounds, is_round, .. } = placement;
+    let middle = bounds.at(0.5 + direction.x / 2.0, 0.5 + direction.y / 2.0);
+    if is_round {
+        return middle;
+    }
+    let shift = |offset: f64, length: f64| 0.35 * length * offset / (offset.abs() + 0.35 * length + 1.0);
+    let offset = target - middle;
+    match direction.x == 0.0 {
+        true => middle + Point::new(shift(offset.x, bounds.width), 0.0),
+        false => middle + Point::new(0.0, shift(offset.y, bounds.height)),
+    }
+}

@@ -1,0 +1,137 @@
+//! Tests of the renderer on the example labs, with up to a thousand nodes.
+
+use faultscope_scene::{Rect, out_of_view, overlaps};
+
+use super::*;
+use crate::examples::benchmark::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, cluster_with_size};
+use crate::examples::open;
+
+const VIEWPORTS: [(ScreenClass, f64, f64); 3] = [
+    (ScreenClass::Desktop, 760.0, 520.0),
+    (ScreenClass::Tablet, 560.0, 440.0),
+    (ScreenClass::Phone, 390.0, 408.0),
+];
+
+fn render_cluster(count: u16, (class, width, height): (ScreenClass, f64, f64)) -> (Scene, usize) {
+    let mut run = cluster_with_size(count);
+    run.play_until(60_000, u64::MAX);
+    let world = &run.head().world;
+    let settings = Settings::defaults(&[]);
+    let frame = Frame {
+        lab: &LARGE_CLUSTER_LAB,
+        variant: LARGE_CLUSTER_VARIANT,
+        settings: &settings,
+        state: run.head(),
+    };
+    let options = RenderOptions { width, height, class, now_us: 60_000, ..RenderOptions::default() };
+    (render_into(Scene::default(), frame, &options), world.messages_in_flight().count())
+}
+
+fn discs(scene: &Scene) -> Vec<(u16, Point, f64)> {
+    let mut discs: Vec<(u16, Point, f64)> = Vec::new();
+    for mark in scene.layer(Layer::Nodes) {
+        if let (HitTarget::Node(code), Shape::Circle { center, radius }) = (mark.hit_target, &mark.shape) {
+            match discs.iter_mut().find(|(known, ..)| *known == code) {
+                Some(disc) => disc.2 = disc.2.max(*radius),
+                None => discs.push((code, *center, *radius)),
+            }
+        }
+    }
+    discs
+}
+
+#[test]
+fn ten_to_a_thousand_nodes_stay_readable() {
+    for viewport in VIEWPORTS {
+        for count in [10, 16, 24, 28, 34, 40, 100, 300, 1_000] {
+            let (scene, _) = render_cluster(count, viewport);
+            let context = format!("{count} nodes on {:?}", viewport.0);
+            assert_eq!(out_of_view(&scene), [] as [String; 0], "{context}");
+            assert_eq!(overlaps(&scene), [], "{context}");
+            let discs = discs(&scene);
+            assert_eq!(discs.len(), usize::from(count), "{context}");
+            for (one, (code, center, radius)) in discs.iter().enumerate() {
+                let is_apart = |(_, other, other_radius): &(u16, Point, f64)| {
+                    center.distance(*other) > radius + other_radius
+                };
+                assert!(discs[one + 1..].iter().all(is_apart), "{context}: {code} touches another");
+            }
+            for mark in scene.marks() {
+                if let Shape::Text(text) = &mark.shape {
+                    assert!(text.text_style.size >= 11.0, "{context}: {text:?}");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn detail_decreases_with_cluster_size() {
+    let texts = |count, viewport| {
+        let (scene, _) = render_cluster(count, viewport);
+        let texts = scene.marks().filter(|mark| matches!(mark.shape, Shape::Text(_))).count();
+        let arcs = scene.marks().filter(|mark| matches!(mark.shape, Shape::Arc { .. })).count();
+        (texts, arcs)
+    };
+    let [desk, _, phone] = VIEWPORTS;
+    assert!(texts(24, desk).0 >= 24 && texts(24, desk).1 >= 24, "names and arcs");
+    assert!(texts(18, phone).0 >= 18, "names");
+    assert_eq!(texts(1_000, desk), (0, 0), "only discs should remain");
+}
+
+#[test]
+fn hit_test_finds_nearest_node() {
+    let (scene, _) = render_cluster(1_000, VIEWPORTS[2]);
+    for (code, center, _) in discs(&scene) {
+        let beside = Point::new(center.x + 1.0, center.y + 1.0);
+        let nodes_alone = {
+            let mut scene = scene.clone();
+            let mut lengths = [0; Layer::ALL.len()];
+            lengths[Layer::Nodes as usize] = scene.layer(Layer::Nodes).len();
+            scene.truncate_layers(lengths);
+            scene
+        };
+        assert_eq!(nodes_alone.hit_test(beside, 22.0), Some(HitTarget::Node(code)));
+    }
+}
+
+#[test]
+fn all_messages_are_drawn_and_batched_by_style() {
+    let (scene, in_flight) = render_cluster(1_000, VIEWPORTS[0]);
+    assert!(in_flight > 1_900, "{in_flight}");
+    let dots = scene.layer(Layer::Labels);
+    assert_eq!(dots.len(), in_flight);
+    let changes =
+        scene.marks().zip(scene.marks().skip(1)).filter(|(one, next)| one.style != next.style).count();
+    assert!(changes < 60, "{changes} changes of style");
+}
+
+#[test]
+fn picture_is_scaled_outside_the_layout_range() {
+    let session = open("ball:again;r1;s1;t20").unwrap();
+    let body = |width: f64, height: f64| {
+        let scene = render(&session, &RenderOptions { width, height, ..RenderOptions::default() });
+        assert_eq!(out_of_view(&scene), [] as [String; 0]);
+        scene.body_of(HitTarget::Node(1)).unwrap()
+    };
+    assert!((body(2_000.0, 1_200.0).width - 2.0 * body(1_000.0, 600.0).width).abs() < 1e-6);
+    assert!((2.0 * body(172.0, 160.0).width - body(344.0, 320.0).width).abs() < 1e-6);
+}
+
+#[test]
+fn dragged_node_moves_without_covering_another() {
+    let session = open("ball:again;r1;s1;t20").unwrap();
+    let bodies = |dragged| -> [Rect; 2] {
+        let scene = render(
+            &session,
+            &RenderOptions { width: 1_000.0, height: 500.0, dragged, ..RenderOptions::default() },
+        );
+        [1, 2].map(|node| scene.body_of(HitTarget::Node(node)).unwrap())
+    };
+    let [moved, _] = bodies(vec![(NodeId::server(1), 100, 800)]);
+    assert!(moved.center().distance(Point::new(100.0, 400.0)) < 1e-6);
+    let [_, other] = bodies(Vec::new());
+    let [moved, unmoved] =
+        bodies(vec![(NodeId::server(1), other.center().x as u16, 2 * other.center().y as u16)]);
+    assert!(unmoved == other && !moved.intersects(other));
+}

@@ -1,0 +1,69 @@
+//! Role names, such as "Bank A", in place of node ids in text.
+
+use faultscope_core::NodeId;
+
+use super::Session;
+use crate::lab::i18n::Lang;
+
+impl Session {
+    /// Returns the name by which text refers to a node: "Bank A" if the name is unique, "Client c1" if other
+    /// nodes share it, and the id if the node has none.
+    pub fn node_name(&self, id: NodeId, lang: Lang) -> String {
+        // The head has every node that ever joins, so a name does not depend on the cursor.
+        let world = &self.run().head().world;
+        let name_of = |node| self.variant.node_name(world, node, lang);
+        let Some(name) = world.node(id).map(name_of).filter(|name| !name.is_empty()) else {
+            return id.to_string();
+        };
+        let is_shared = world.nodes().any(|other| other.id != id && name_of(other) == name);
+        if is_shared { format!("{name} {id}") } else { name }
+    }
+
+    /// Replaces the node ids in generated text by [`Session::node_name`]. Ids within longer identifiers, such as
+    /// `c1.2` and `/lock/n1`, are kept.
+    pub fn with_node_names(&self, text: &str, lang: Lang) -> String {
+        replace_ids(text, &|id| self.node_name(id, lang))
+    }
+}
+
+fn replace_ids(mut rest: &str, name: &dyn Fn(NodeId) -> String) -> String {
+    let is_part = |ch: char| ch.is_ascii_alphanumeric() || "._-/#=@".contains(ch);
+    let is_han = |ch: char| ch >= '\u{2E80}';
+    let mut text = String::with_capacity(rest.len());
+    while let Some(start) = rest.find(is_part) {
+        let (before, from_word) = rest.split_at(start);
+        let len = from_word.find(|ch| !is_part(ch)).unwrap_or(from_word.len());
+        let word = from_word[..len].trim_end_matches('.');
+        let word = if word.is_empty() { &from_word[..len] } else { word };
+        text.push_str(before);
+        rest = &from_word[word.len()..];
+        let Ok(id) = word.parse::<NodeId>() else {
+            text.push_str(word);
+            continue;
+        };
+        // Chinese has spaces around an id, but not between two Chinese words.
+        let name = name(id);
+        if name.starts_with(is_han) && text.strip_suffix(' ').is_some_and(|text| text.ends_with(is_han)) {
+            text.pop();
+        }
+        if name.ends_with(is_han) {
+            rest = rest.strip_prefix(' ').filter(|rest| rest.starts_with(is_han)).unwrap_or(rest);
+        }
+        text.push_str(&name);
+    }
+    text + rest
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_whole_ids_are_replaced() {
+        let english = |id: NodeId| format!("Bank {}", id.number());
+        assert_eq!(replace_ids("n1 pays n2, then n3.", &english), "Bank 1 pays Bank 2, then Bank 3.");
+        let identifiers = "c1.2 /lock/n1 n1-n2.7 fn1 n1x ... n";
+        assert_eq!(replace_ids(identifiers, &english), identifiers);
+        assert_eq!(replace_ids("收到 n1 的 ACK", &|_| "协调者".to_owned()), "收到协调者的 ACK");
+    }
+}

@@ -1,0 +1,76 @@
+//! Tests of what a newcomer meets first: the opening scenario, the direct controls and the core lessons.
+
+use std::mem::discriminant;
+
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::control::{Control, ControlKind};
+use faultscope_framework::run::session::Session;
+
+use super::harness::{Check, per_lab};
+use super::{trial, variants};
+
+pub(super) const CHECKS: &[Check] =
+    &[per_lab!(controls_apply_and_go_into_the_link), per_lab!(core_path_is_short)];
+
+fn controls(session: &Session) -> Vec<Control> {
+    session.variant().controls(session.world(), session.settings())
+}
+
+fn controls_apply_and_go_into_the_link(lab: &'static Lab) {
+    let opening = faultscope_labs::open(lab.opening).expect("the opening scenario should open");
+    assert!(opening.lab().id == lab.id && opening.run().actions().is_empty(), "{}", lab.opening);
+    let open =
+        |variant| Session::open(lab, &trial(lab, variant, 1, 3_000_000).spec()).expect("the run should open");
+    for mut session in variants(lab).map(open).chain([opening]) {
+        let spec = session.spec_without_cursor();
+        let kinds = |session: &Session| {
+            controls(session).iter().map(|control| discriminant(&control.kind)).collect::<Vec<_>>()
+        };
+        let initial = kinds(&session);
+        assert!((2..=4).contains(&initial.len()), "{spec} has {} controls", initial.len());
+        let mut enabled = 0;
+        for at_us in [400_000, 1_500_000] {
+            session.advance(at_us, 20_000);
+            assert_eq!(kinds(&session), initial, "the controls of {spec} changed");
+            enabled += controls(&session).iter().filter(|control| check_control(&session, control)).count();
+        }
+        assert!(enabled > 0, "no control of {spec} is ever enabled");
+    }
+}
+
+/// Uses a control on a copy of the session, and returns whether it is enabled.
+fn check_control(session: &Session, control: &Control) -> bool {
+    let mut copy = session.fork();
+    match &control.kind {
+        ControlKind::Button(actions) => {
+            for action in actions {
+                copy.apply_action(action.clone()).unwrap_or_else(|error| panic!("{control:?}: {error}"));
+            }
+            let reopened = faultscope_labs::open(&copy.link()).expect("the link should open");
+            assert_eq!(reopened.world().fingerprint(), copy.world().fingerprint(), "{control:?}");
+            return !actions.is_empty();
+        }
+        ControlKind::Slider { key, stops } => {
+            assert!(stops.len() > 1 && stops.is_sorted(), "{control:?}");
+            for stop in stops {
+                let mut spec = session.spec_without_cursor();
+                spec.actions.clear();
+                spec.settings.retain(|(other, _)| other != key);
+                spec.settings.push(((*key).to_owned(), stop.to_string()));
+                let opened =
+                    Session::at_start(session.lab(), &spec).unwrap_or_else(|error| panic!("{spec}: {error}"));
+                assert!(opened.settings().get(key).is_some(), "{control:?}");
+            }
+        }
+        ControlKind::TextField(key) => assert!(session.settings().get(key).is_some(), "{control:?}"),
+    }
+    true
+}
+
+fn core_path_is_short(lab: &'static Lab) {
+    let core = lab.lessons.iter().filter(|lesson| lesson.is_core).count();
+    assert!((3..=5).contains(&core), "{} has {core} core lessons", lab.id);
+    for (old, new) in lab.lesson_redirects {
+        assert_eq!(lab.lesson(old).map(|lesson| lesson.id), Some(*new));
+    }
+}
