@@ -1,9 +1,11 @@
 //! UI components that the pages are composed of.
 
 pub(crate) mod diagram;
+pub(crate) mod direct_controls;
 pub(crate) mod error_card;
 pub(crate) mod header_controls;
 pub(crate) mod icons;
+pub(crate) mod lab_link;
 pub(crate) mod notice;
 pub(crate) mod panels;
 pub(crate) mod playback_controls;

@@ -149,6 +149,27 @@ pub(crate) fn from_event(event: &KeyboardEvent) -> Option<Shortcut> {
     (!is_consumed).then_some(shortcut)
 }
 
+impl Shortcut {
+    /// Returns whether an operator may use the shortcut. The others would reveal or alter the hidden system.
+    pub(crate) const fn is_available_on_call(self) -> bool {
+        matches!(
+            self,
+            Self::TogglePlay
+                | Self::StepBack
+                | Self::StepForward
+                | Self::Slower
+                | Self::Faster
+                | Self::Undo
+                | Self::Redo
+                | Self::Presentation
+                | Self::LessonBack
+                | Self::LessonNext
+                | Self::Help
+                | Self::Escape
+        )
+    }
+}
+
 /// Returns whether an element consumes a key: text fields take all but Escape, buttons take Space, and
 /// sliders and lists take navigation keys.
 fn consumes_key(element: &Element, shortcut: Shortcut) -> bool {

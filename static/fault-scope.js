@@ -24,8 +24,8 @@
     :host([hidden]) { display: none; }
     button { all: unset; display: block; position: relative; cursor: pointer; overflow: hidden; }
     /* Height follows width, with extra space for a lesson, and is the same before and after loading. */
-    button, iframe { box-sizing: border-box; display: block; width: 100%; aspect-ratio: 16 / 10; min-height: 340px; max-height: 560px; }
-    :host(:is([lesson], [story])) :is(button, iframe) { min-height: 560px; max-height: 640px; }
+    button, iframe { box-sizing: border-box; display: block; width: 100%; aspect-ratio: 4 / 3; min-height: 500px; max-height: 640px; }
+    :host(:is([lesson], [story])) :is(button, iframe) { min-height: 640px; }
     :host([height]) :is(button, iframe) { aspect-ratio: auto; height: var(--height); min-height: 0; max-height: none; }
     /* The transition reports any change of text colour. */
     button, iframe { transition: color 1ms; border: 1px solid color-mix(in srgb, currentColor 24%, transparent); border-radius: 4px; }

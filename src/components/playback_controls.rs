@@ -109,7 +109,7 @@ fn step_readout(props: &PlaybackControlsProps) -> Html {
         "total" => html! { <span ref={props.playhead.total_steps.clone()}></span> },
         text => Html::from(text),
     });
-    html! { <p class="stepno">{ for parts }</p> }
+    html! { <p class="step-readout">{ for parts }</p> }
 }
 
 /// Formats a speed such as `1/20×`.

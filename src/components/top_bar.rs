@@ -57,7 +57,7 @@ fn variant_picker(
     let is_correct = is_correct_variant && disabled_rules.is_empty();
     let disabled_badge = (!disabled_rules.is_empty()).then(|| {
         let title = strings::WITHOUT_RULES.fill(lang, &[("rules", &disabled_rules.join(", "))]);
-        html! { <span class="disabled-rules" title={title.clone()} aria-label={title}>{ format!("−{}", disabled_rules.len()) }</span> }
+        html! { <span class="disabled-rules" {title}>{ strings::DISABLED_RULE_COUNT.fill(lang, &[("count", &disabled_rules.len().to_string())]) }</span> }
     });
     let overlay = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Variants)));
     let columns: usize = correct.iter().map(|variant| display_width(short_title(lab, *variant, lang))).sum();
@@ -141,11 +141,10 @@ fn variant_menu(
     }
 }
 
-/// Returns a variant's title, or its id if the title repeats the lab's.
+/// Returns a variant's title, or a generic one if it repeats the lab's.
 fn short_title(lab: &Lab, variant: &dyn Variant, lang: Lang) -> &'static str {
-    let about = variant.info();
-    let title = about.title.get(lang);
-    if title == lab.title.get(lang) { about.id } else { title }
+    let title = variant.info().title.get(lang);
+    if title == lab.title.get(lang) { strings::STANDARD_VARIANT.get(lang) } else { title }
 }
 
 fn flawed_count_label(count: usize, lang: Lang) -> String {

@@ -302,6 +302,18 @@ impl LabPage {
             .chain(self.spacetime.url_params())
             .chain(self.lesson_state.url_param());
         self.handle.write(|session| session.set_panels(params));
+        self.store_scenario_link();
+    }
+
+    /// Keeps an on-call exercise's fault out of the address bar.
+    fn store_scenario_link(&self) {
+        let link = self.lesson_state.active().and_then(LessonProgress::scenario_link);
+        self.handle.write(|session| session.set_scenario_link(link));
+    }
+
+    /// Returns whether a lesson shows the operator's dashboard in place of the diagram.
+    fn is_on_call(&self) -> bool {
+        self.lesson_state.active().is_some_and(LessonProgress::is_diagram_hidden)
     }
 
     /// Records the visible panels in the URL.
@@ -327,6 +339,7 @@ impl LabPage {
     fn refresh_panels(&mut self) {
         self.refresh_timer = None;
         self.lesson_state.sync(&self.handle);
+        self.store_scenario_link();
         self.handle.mark_changed();
         self.save_panic_context();
     }
@@ -334,17 +347,22 @@ impl LabPage {
     /// Paints the canvases and updates the readouts.
     fn paint(&mut self, ctx: &Context<Self>) {
         let session = self.handle.read();
+        let is_dashboard = self.is_on_call();
+        // A lesson selects its subject for the inspector, and the diagram already outlines it.
+        let is_outlined = matches!(self.selection, Selection::Node(node) if !self.shows_popover && self.spotlight.contains(&node));
         let view = PaintOptions {
             lang: ctx.props().lang,
             theme: ctx.props().resolved_theme,
             is_preview: false,
             is_presentation: self.view_mode == ViewMode::Presentation,
+            is_dashboard,
             is_playing: self.playback.is_playing(),
             reduce_motion: listeners::prefers_reduced_motion(),
             hides_answer: self.lesson_state.lesson().is_some_and(LessonProgress::is_question_open),
             masked_nodes: self.lesson_state.lesson().map_or_else(Vec::new, LessonProgress::masked_nodes),
-            selection: self.selection,
+            selection: if is_outlined { Selection::Nothing } else { self.selection },
             highlight: match self.highlight {
+                _ if is_dashboard => ResolvedHighlight::default(),
                 Highlight::Nothing => ResolvedHighlight::spotlight(&self.spotlight),
                 highlight => ResolvedHighlight::resolve(highlight, &session),
             },
@@ -417,6 +435,10 @@ impl LabPage {
     fn play_animation(&mut self, ctx: &Context<Self>, animation: Transition) {
         self.playback.set_target(PlaybackTarget::Transition(animation));
         self.spotlight.clear();
+        // A step's text appears first and says what to watch.
+        if self.lesson_state.active().is_some_and(LessonProgress::is_in_transition) {
+            self.apply_spotlight();
+        }
         self.live_region.on_playback_start(self.handle.read().step());
         if listeners::prefers_reduced_motion() {
             self.skip_animation(ctx);

@@ -54,6 +54,13 @@ pub(crate) fn fragment(spec: &str) -> String {
     out
 }
 
+/// Navigates to a run, as following a link to it does.
+pub(crate) fn navigate(spec: &str) {
+    if let Err(error) = gloo::utils::window().location().set_hash(&fragment(spec)) {
+        web_sys::console::debug_2(&"failed to update the URL:".into(), &error);
+    }
+}
+
 /// Returns the page's URL without its query and fragment.
 pub(crate) fn base_url() -> String {
     let Some(location) = web_sys::window().map(|window| window.location()) else { return String::new() };
@@ -84,9 +91,11 @@ pub(crate) fn restore_branches(session: &mut Session) {
 
 fn write_history(session: &Session, update: impl FnOnce(&History, &JsValue, &str) -> Result<(), JsValue>) {
     let Some(history) = web_sys::window().and_then(|window| window.history().ok()) else { return };
-    if let Err(error) =
-        update(&history, &history_state::serialize_branches(session).into(), &fragment(&session.link()))
-    {
+    if let Err(error) = update(
+        &history,
+        &history_state::serialize_branches(session).into(),
+        &fragment(&session.displayed_link()),
+    ) {
         // A sandboxed frame cannot write history. The run continues, and the share sheet still shows its
         // spec.
         web_sys::console::debug_2(&"failed to update the URL:".into(), &error);

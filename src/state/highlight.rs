@@ -1,5 +1,5 @@
-//! Cross-view highlighting. Hovering a lesson term or legend entry dims everything else in both diagrams and
-//! the log.
+//! Cross-view highlighting of the nodes or messages that a lesson or legend entry refers to. They are outlined
+//! in the diagram and marked in the log; the space-time diagram fades all other lines.
 
 use std::rc::Rc;
 
@@ -7,7 +7,12 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::appearance::LegendSymbol;
 use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Scene};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Scene, Shape, Style};
+
+/// The opacity of the lines in the space-time diagram that are not highlighted.
+const DIMMED_OPACITY: f32 = 0.2;
+/// The distance from a node or message to the middle of its outline, in pixels.
+const OUTLINE_OFFSET_PX: f64 = 4.0;
 
 /// The item to highlight.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -24,8 +29,6 @@ pub(crate) enum Highlight {
 /// A [`Highlight`] resolved against the run at its cursor.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct ResolvedHighlight {
-    /// The opacity of everything that is not highlighted.
-    dimmed_opacity: f32,
     /// The highlighted nodes, or `None` for all.
     nodes: Option<Rc<[NodeId]>>,
     /// The colour index of the highlighted messages, or `None` for all.
@@ -43,19 +46,18 @@ impl ResolvedHighlight {
                 let has_symbol = |node: &&faultscope_sim::Node| {
                     symbol.appears_in(&session.variant().appearance(session.world(), node, lang))
                 };
-                Some(session.world().nodes().filter(has_symbol).map(|node| node.id).collect())
+                let nodes: Rc<[NodeId]> =
+                    session.world().nodes().filter(has_symbol).map(|node| node.id).collect();
+                // Marking every node would single out nothing.
+                (nodes.len() < session.world().nodes().count()).then_some(nodes)
             }
         };
-        Self {
-            dimmed_opacity: 0.2,
-            nodes,
-            kind: if let Highlight::MessageKind(kind) = highlight { Some(kind) } else { None },
-        }
+        Self { nodes, kind: if let Highlight::MessageKind(kind) = highlight { Some(kind) } else { None } }
     }
 
-    /// Creates a lesson's spotlight, which dims other nodes only mildly so that they stay readable.
+    /// Highlights the nodes that a lesson step is about.
     pub(crate) fn spotlight(nodes: &[NodeId]) -> Self {
-        Self { dimmed_opacity: 0.45, nodes: (!nodes.is_empty()).then(|| Rc::from(nodes)), kind: None }
+        Self { nodes: (!nodes.is_empty()).then(|| Rc::from(nodes)), kind: None }
     }
 
     /// Returns whether a node is highlighted.
@@ -73,8 +75,30 @@ impl ResolvedHighlight {
         self.kind.is_none_or(|kind| Some(kind) == color) && node.is_none_or(|node| self.has_node(node))
     }
 
-    /// Dims everything else in `scene`. `message` maps a message id to its sender, receiver and name.
-    pub(crate) fn apply(
+    /// Outlines the highlighted nodes or messages in the diagram of `session`.
+    pub(crate) fn outline(&self, scene: &mut Scene, session: &Session) {
+        let nodes = self.nodes.iter().flat_map(|nodes| nodes.iter()).map(|node| HitTarget::Node(node.code()));
+        let messages = self.kind.into_iter().flat_map(|ink| {
+            let has_ink = move |name| session.lab().message_kind(name).is_some_and(|kind| kind.ink == ink);
+            let in_flight = session.world().messages_in_flight();
+            in_flight
+                .filter(move |flight| has_ink(flight.body.name()))
+                .map(|flight| HitTarget::Message(flight.id))
+        });
+        for target in nodes.chain(messages) {
+            let Some(body) = scene.body_of(target) else { continue };
+            let is_box = scene.layer(Layer::Nodes).iter().find(|mark| mark.hit_target == target);
+            let is_box = is_box.is_some_and(|mark| !matches!(mark.shape, Shape::Circle { .. }));
+            let outline = body.inflated(OUTLINE_OFFSET_PX);
+            let corner = if is_box { 2.0 * OUTLINE_OFFSET_PX } else { outline.height / 2.0 };
+            // The outline lies under labels, so that it covers no text.
+            let style = Style::stroke(ColorToken::Accent, 7.0).faded(0.45);
+            scene.pen(Layer::Links, HitTarget::None).rect(outline, corner, style);
+        }
+    }
+
+    /// Fades everything else in a space-time diagram, except for text. `message` maps a message id to its sender, receiver and name.
+    pub(crate) fn dim_others(
         &self,
         scene: &mut Scene,
         lab: &Lab,
@@ -83,7 +107,7 @@ impl ResolvedHighlight {
         if self.nodes.is_none() && self.kind.is_none() {
             return;
         }
-        scene.dim(self.dimmed_opacity, |subject| match subject {
+        scene.dim(DIMMED_OPACITY, |subject| match subject {
             HitTarget::Node(code) | HitTarget::Part { node: code, .. } => {
                 NodeId::from_code(code).is_none_or(|node| self.has_node(node))
             }

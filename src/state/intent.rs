@@ -57,6 +57,8 @@ pub(crate) enum Intent {
     Speed(i32),
     /// Applies an action at the cursor.
     Act(Action),
+    /// Applies actions at the cursor and starts playback, so that their effect is seen.
+    ActAndPlay(Vec<Action>),
     /// Replaces the run's actions.
     ReplaceActions(Vec<ScheduledAction>),
     /// Undoes the last action.
@@ -75,6 +77,8 @@ pub(crate) enum Intent {
     Variant(&'static str),
     /// Changes a setting, given as key and value, and restarts with the same actions.
     Setting(&'static str, String),
+    /// Changes a setting, given as key and value, and keeps the actions and the cursor's time.
+    AdjustSetting(&'static str, String),
     /// Changes the seed.
     Seed(u64),
     /// Opens a run spec.

@@ -6,6 +6,8 @@ pub(crate) const SLOWEST: i32 = -300;
 pub(crate) const FASTEST: i32 = 100;
 /// About one twentieth of real time.
 pub(crate) const DEFAULT_SPEED: i32 = -130;
+/// One fifth of real time, at which a repair takes seconds and an operator can still follow the dashboard.
+pub(crate) const ON_CALL_SPEED: i32 = -70;
 /// The change per key press: a quarter of a power of ten.
 pub(crate) const SPEED_STEP: i32 = 25;
 

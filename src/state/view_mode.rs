@@ -10,9 +10,9 @@ const STORAGE_KEY: &str = "faultscope.whole";
 /// The set of panels that the lab page shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ViewMode {
-    /// The problem statement, the diagram and one button, plus any panels that a lesson needs.
+    /// The diagram beside a lesson, or beside the problem statement and the list of lessons.
     Learn,
-    /// The diagram, the fault tools, the playback controls and one status line.
+    /// The diagram, its direct controls, the playback controls and one status line.
     Play,
     /// All panels.
     Inspect,

@@ -90,9 +90,11 @@ impl Scene {
         }
     }
 
-    /// Multiplies the opacity of every mark whose hit target is not highlighted.
+    /// Multiplies the opacity of every mark, except text, whose hit target is not highlighted.
     pub fn dim(&mut self, opacity: f32, is_highlighted: impl Fn(HitTarget) -> bool) {
-        for mark in self.layers.iter_mut().flatten().filter(|mark| !is_highlighted(mark.hit_target)) {
+        // Text keeps its contrast.
+        let shapes = self.marks_mut().filter(|mark| !matches!(mark.shape, Shape::Text(_)));
+        for mark in shapes.filter(|mark| !is_highlighted(mark.hit_target)) {
             mark.style = mark.style.faded(opacity);
         }
     }

@@ -70,6 +70,7 @@ fn paint_options(props: &BenchProps) -> PaintOptions {
         theme: props.resolved_theme,
         is_preview: false,
         is_presentation: false,
+        is_dashboard: false,
         is_playing: true,
         reduce_motion: false,
         hides_answer: false,

@@ -28,8 +28,9 @@ use crate::state::intent::{Selection, Tool};
 const TOUCH_HIT_RADIUS_PX: f64 = 22.0;
 const MOUSE_HIT_RADIUS_PX: f64 = 8.0;
 
-/// The zoom in presentation mode. Cell labels still fit beside a lesson on a 1,280 px screen.
-const PRESENTATION_ZOOM: f64 = 1.35;
+/// The smallest width and height at which the projector view lays out the diagram before enlarging it. Every lab
+/// shows all of its data at this size.
+const PRESENTATION_LAYOUT_SIZE: (f64, f64) = (740.0, 460.0);
 
 /// Display options for one paint.
 #[derive(Clone, Debug, PartialEq)]
@@ -41,6 +42,8 @@ pub(crate) struct PaintOptions {
     pub(crate) is_preview: bool,
     /// Whether to enlarge everything for a projector.
     pub(crate) is_presentation: bool,
+    /// Whether to draw only what an operator can observe.
+    pub(crate) is_dashboard: bool,
     pub(crate) is_playing: bool,
     /// Whether to jump between steps instead of interpolating.
     pub(crate) reduce_motion: bool,
@@ -61,6 +64,8 @@ pub(crate) struct DiagramCanvas {
     size: Cell<(f64, f64)>,
     scale: Cell<f64>,
     is_presentation: Cell<bool>,
+    /// The enlargement in the projector view, which depends on the canvas's size.
+    presentation_zoom: Cell<f64>,
     scene: RefCell<Option<Scene>>,
     theme: Cell<Theme>,
     lang: Cell<Lang>,
@@ -76,8 +81,11 @@ impl DiagramCanvas {
     pub(crate) fn fit(&self) -> bool {
         let Some(canvas) = self.node.cast::<HtmlCanvasElement>() else { return false };
         let scale = web_sys::window().map_or(1.0, |window| window.device_pixel_ratio()).clamp(0.5, 4.0);
+        let (width, height) = (f64::from(canvas.client_width()), f64::from(canvas.client_height()));
+        self.presentation_zoom
+            .set((width / PRESENTATION_LAYOUT_SIZE.0).min(height / PRESENTATION_LAYOUT_SIZE.1));
         let zoom = self.zoom();
-        let size = (f64::from(canvas.client_width()) / zoom, f64::from(canvas.client_height()) / zoom);
+        let size = (width / zoom, height / zoom);
         let scale = scale * zoom;
         let pixels = |length: f64| (length * scale).round() as u32;
         if size == self.size.get() && scale == self.scale.get() {
@@ -92,7 +100,7 @@ impl DiagramCanvas {
 
     /// Returns the number of CSS pixels per scene unit.
     pub(crate) fn zoom(&self) -> f64 {
-        if self.is_presentation.get() { PRESENTATION_ZOOM } else { 1.0 }
+        if self.is_presentation.get() { self.presentation_zoom.get().max(1.0) } else { 1.0 }
     }
 
     /// Returns the width and height in scene units.
@@ -108,10 +116,7 @@ impl DiagramCanvas {
         }
         let frame = self.frame(session, options);
         let mut scene = self.build_scene(session.into(), &frame);
-        let flight = |id| {
-            session.world().message_in_flight(id).map(|flight| (flight.from, flight.to, flight.body.name()))
-        };
-        options.highlight.apply(&mut scene, session.lab(), flight);
+        options.highlight.outline(&mut scene, session);
         self.present(scene, options);
     }
 
@@ -160,7 +165,7 @@ impl DiagramCanvas {
             },
             is_question_open: options.hides_answer,
             masked_nodes: options.masked_nodes.clone(),
-            is_dashboard: false,
+            is_dashboard: options.is_dashboard,
             dragged: with_drag(session.node_positions(), self.dragged.get()),
         }
     }

@@ -1,6 +1,7 @@
 //! The diagram's accessible equivalent for screen readers and keyboards: a button for each node and in-flight
 //! message.
 
+use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_time;
@@ -86,11 +87,17 @@ fn node_items(session: &Session, selection: Selection, lang: Lang) -> (Vec<Item>
     (items, omitted)
 }
 
+/// Returns a node's name with its id, which links and conditions use, such as "Bank A (n2)".
+pub(crate) fn name_and_id(session: &Session, node: NodeId, lang: Lang) -> String {
+    let (name, id) = (session.node_name(node, lang), node.to_string());
+    if name.ends_with(&id) { name } else { strings::NAME_AND_ID.fill(lang, &[("name", &name), ("id", &id)]) }
+}
+
 /// Describes a node's name, role, status and annotation.
 pub(crate) fn describe_node(session: &Session, node: &Node, lang: Lang) -> String {
     let appearance = session.variant().appearance(session.world(), node, lang);
     let status = i18n::status_label(node.status).get(lang);
-    let mut parts = vec![node.id.to_string()];
+    let mut parts = vec![name_and_id(session, node.id, lang)];
     parts.extend(
         [appearance.role, status.to_owned(), appearance.remark].into_iter().filter(|part| !part.is_empty()),
     );
@@ -117,7 +124,7 @@ fn message_items(session: &Session, lang: Lang) -> (Vec<Item>, usize) {
 /// Describes a message's content and endpoints, and its arrival time or why it is delayed.
 pub(crate) fn describe_message(session: &Session, flight: &InFlightMessage, lang: Lang) -> String {
     let message = session.variant().describe_message(&flight.body, true);
-    let (from, to) = (flight.from.to_string(), flight.to.to_string());
+    let (from, to) = (session.node_name(flight.from, lang), session.node_name(flight.to, lang));
     let text = match (flight.held, flight.waiting) {
         (true, _) => strings::MESSAGE_HELD,
         (false, true) => strings::MESSAGE_WAITING,

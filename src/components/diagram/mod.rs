@@ -1,12 +1,11 @@
 //! The diagram of the run at its cursor, on a canvas and as an accessible list.
 //!
 //! The canvas is painted outside Yew, once per frame during playback. Yew manages only the canvas element,
-//! fault toolbar, legend and list.
+//! fault toolbar and list.
 
 pub(crate) mod bench;
 pub(crate) mod canvas;
 mod gesture;
-mod legend;
 pub(crate) mod list;
 mod painter;
 mod pointer;
@@ -15,7 +14,6 @@ pub(crate) mod test_api;
 
 pub(crate) use canvas::{DiagramCanvas, PaintOptions};
 pub(crate) use gesture::GestureEvent;
-pub(crate) use legend::legend;
 pub(crate) use list::accessible_list;
 pub(crate) use painter::Painter;
 pub(crate) use pointer::{PointerListeners, listen};

@@ -31,7 +31,8 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
     let row = |index: usize| {
         let pinned = &actions[index];
         let node = pinned.action.node().map(|node| format!("{node} ")).unwrap_or_default();
-        let description = format!("{node}{}", i18n::describe_action(&pinned.action, lang));
+        let description =
+            session.with_node_names(&(node + &i18n::describe_action(&pinned.action, lang)), lang);
         let (at_us, all) = (pinned.time.at_us, actions.to_vec());
         let remove = {
             let mut rest = all.clone();

@@ -10,6 +10,9 @@ use crate::state::highlight::Highlight;
 use crate::state::intent::Intent;
 use crate::state::session_handle::SessionHandle;
 
+/// The number of nodes whose role names are looked for in the text.
+const MAX_NAMED_NODES: usize = 24;
+
 /// Properties of [`AnnotatedText`].
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct AnnotatedTextProps {
@@ -52,7 +55,10 @@ pub(super) fn AnnotatedText(props: &AnnotatedTextProps) -> Html {
                 onblur={clear_highlight.reform(|_: FocusEvent| ())}>{ word.to_owned() }</button>
         }
     };
-    let segments = split_segments(&props.text, terms, is_node);
+    let nodes = session.world().nodes().take(MAX_NAMED_NODES);
+    let names: Vec<(NodeId, String)> =
+        nodes.map(|node| (node.id, session.node_name(node.id, props.lang))).collect();
+    let segments = split_segments(&props.text, terms, &names, is_node);
     let text_at = |index: usize| match segments.get(index) {
         Some(Segment::Plain(text)) => split_affixes(text),
         _ => ["", "", ""],
@@ -106,10 +112,12 @@ fn split_affixes(text: &str) -> [&str; 3] {
     [before, middle, after]
 }
 
-/// Splits text at node names and terms.
+/// Splits text at node ids, the role names in `names` and terms. A term's first occurrence takes precedence over a
+/// name that is no longer.
 fn split_segments<'a>(
     text: &'a str,
     terms: &[GlossaryEntry],
+    names: &[(NodeId, String)],
     is_node: impl Fn(NodeId) -> bool,
 ) -> Vec<Segment<'a>> {
     let mut segments = Vec::new();
@@ -120,14 +128,14 @@ fn split_segments<'a>(
         // Do not match inside a word or a path.
         let at_word_start =
             !text[..offset].ends_with(|before: char| before.is_ascii_alphanumeric() || before == '/');
-        let found = node_at(rest).filter(|(node, _)| at_word_start && is_node(*node));
-        let found = found.map(|(node, word)| (Segment::Node(node, word), word.len())).or_else(|| {
-            let (index, word) = term_at(rest, terms, at_word_start)?;
-            (!explained.contains(&index)).then(|| {
-                explained.push(index);
-                (Segment::Term(index, word), word.len())
-            })
+        let node = node_at(rest).filter(|(node, _)| is_node(*node)).or_else(|| name_at(rest, names));
+        let node = node.filter(|(_, word)| at_word_start || !word.starts_with(|ch: char| ch.is_ascii()));
+        let term = term_at(rest, terms, at_word_start).filter(|(index, word)| {
+            !explained.contains(index) && node.is_none_or(|(_, name)| name.len() <= word.len())
         });
+        explained.extend(term.map(|(index, _)| index));
+        let found = term.map(|(index, word)| (Segment::Term(index, word), word.len()));
+        let found = found.or(node.map(|(node, word)| (Segment::Node(node, word), word.len())));
         match found {
             Some((segment, length)) => {
                 segments.extend((plain_start < offset).then(|| Segment::Plain(&text[plain_start..offset])));
@@ -142,7 +150,14 @@ fn split_segments<'a>(
     segments
 }
 
-/// Returns the node name at the start of `text`.
+/// Returns the longest role name at the start of `text`.
+fn name_at<'a>(text: &'a str, names: &[(NodeId, String)]) -> Option<(NodeId, &'a str)> {
+    let is_word_end = |rest: &str| !rest.starts_with(|next: char| next.is_ascii_alphanumeric());
+    let matches = names.iter().filter(|(_, name)| text.strip_prefix(name.as_str()).is_some_and(is_word_end));
+    matches.map(|(node, name)| (*node, &text[..name.len()])).max_by_key(|(_, word)| word.len())
+}
+
+/// Returns the node id at the start of `text`.
 fn node_at(text: &str) -> Option<(NodeId, &str)> {
     let end = text.find(|ch: char| !ch.is_ascii_alphanumeric()).unwrap_or(text.len());
     let word = &text[..end];
@@ -180,7 +195,10 @@ mod tests {
             Segment::Node(_, word) => format!("[{word}]"),
             Segment::Term(index, word) => format!("<{index} {word}>"),
         };
-        split_segments(text, TERMS, is_node).iter().map(segment).collect()
+        split_segments(text, TERMS, &[(NodeId::server(2), "Bank A".to_owned())], is_node)
+            .iter()
+            .map(segment)
+            .collect()
     }
 
     #[test]
@@ -203,6 +221,7 @@ mod tests {
             ["[n2]", " ", "<0 votes>", ", and n9 votes too."]
         );
         assert_eq!(annotate("Votes: devote, n2x"), ["<0 Votes>", ": devote, n2x"]);
+        assert_eq!(annotate("Bank A, not Bank AB"), ["[Bank A]", ", not Bank AB"]);
         assert_eq!(annotate("the vote count"), ["the ", "<1 vote count>"]);
         assert_eq!(annotate("under /a/vote"), ["under /a/vote"]);
         assert_eq!(annotate("给n3的选票。"), ["给", "[n3]", "的", "<0 选票>", "。"]);

@@ -122,7 +122,11 @@ fn comparison_table(
     let first_difference = |side: &ComparedBranch| {
         let row = side.first_step.and_then(|step| session.branch_row(side.branch, step, lang));
         row.map(|row| {
-            format!("{} {}", row.node.map(|node| node.to_string()).unwrap_or_default(), row.description)
+            format!(
+                "{} {}",
+                row.node.map(|node| session.node_name(node, lang)).unwrap_or_default(),
+                row.description
+            )
         })
         .unwrap_or_default()
     };

@@ -105,9 +105,9 @@ fn CommandForm(props: &CommandFormProps) -> Html {
             { for schema.arguments.iter().enumerate().map(|(index, argument)| argument_field(argument, index, &values, &session, lang)) }
             <span class="at">
                 if ids.len() > 1 {
-                    <label><span>{ strings::RECIPIENT.get(lang) }</span>{ recipient_select(&recipients, recipient, lang, on_recipient) }</label>
+                    <label><span>{ strings::RECIPIENT.get(lang) }</span>{ recipient_select(&recipients, recipient, &session, lang, on_recipient) }</label>
                 } else if let Some(only) = ids.first() {
-                    <span>{ strings::RECIPIENT.get(lang) }</span><b>{ only.to_string() }</b>
+                    <span>{ strings::RECIPIENT.get(lang) }</span><b>{ session.node_name(*only, lang) }</b>
                 }
             </span>
             <button type="submit" class="btn" disabled={recipient.is_none()}>
@@ -161,6 +161,7 @@ fn resolve_recipient(
 fn recipient_select(
     recipients: &[(NodeId, Status)],
     recipient: Option<NodeId>,
+    session: &Session,
     lang: Lang,
     set: Callback<String>,
 ) -> Html {
@@ -170,10 +171,11 @@ fn recipient_select(
         }
     });
     let option = |(id, state): &(NodeId, Status)| {
+        let name = session.node_name(*id, lang);
         let text = match state {
-            Status::Up | Status::Absent => id.to_string(),
+            Status::Up | Status::Absent => name,
             other => strings::NODE_AND_STATUS
-                .fill(lang, &[("node", &id.to_string()), ("status", status_label(*other).get(lang))]),
+                .fill(lang, &[("node", &name), ("status", status_label(*other).get(lang))]),
         };
         html! { <option value={id.to_string()} selected={Some(*id) == recipient}>{ text }</option> }
     };
@@ -226,16 +228,28 @@ fn argument_field(
         }
         ArgumentKind::Choice(options) => {
             let options: Vec<String> = options.iter().map(|option| (*option).to_owned()).collect();
-            option_select(&options, &current, argument.title.get(lang), set)
+            option_select(&options, &current, argument.title.get(lang), session, lang, set)
         }
-        ArgumentKind::Server | ArgumentKind::Role(_) => {
-            option_select(&server_options(argument.kind, session), &current, argument.title.get(lang), set)
-        }
+        ArgumentKind::Server | ArgumentKind::Role(_) => option_select(
+            &server_options(argument.kind, session),
+            &current,
+            argument.title.get(lang),
+            session,
+            lang,
+            set,
+        ),
     };
     html! { <span class="arg"><span aria-hidden="true">{ argument.title.get(lang) }</span>{ control }</span> }
 }
 
-fn option_select(options: &[String], current: &str, title: &'static str, set: Callback<String>) -> Html {
+fn option_select(
+    options: &[String],
+    current: &str,
+    title: &'static str,
+    session: &Session,
+    lang: Lang,
+    set: Callback<String>,
+) -> Html {
     let onchange = Callback::from(move |event: Event| {
         if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
             set.emit(select.value());
@@ -244,7 +258,7 @@ fn option_select(options: &[String], current: &str, title: &'static str, set: Ca
     html! {
         <select class="field" {onchange} aria-label={title}>
             { for options.iter().map(|option| html! {
-                <option value={option.clone()} selected={option == current}>{ option }</option>
+                <option value={option.clone()} selected={option == current}>{ session.with_node_names(option, lang) }</option>
             }) }
         </select>
     }

@@ -27,7 +27,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
             .fill(lang, &[("time", &format_time(now_us.saturating_sub(gauge.received_us)))]);
         html! {
             <div key={gauge.name.clone()} class={tone_class(gauge.severity)}>
-                <dt>{ &gauge.name }</dt><dd><b>{ &gauge.value }</b><span>{ ago }</span></dd>
+                <dt>{ session.with_node_names(&gauge.name, lang) }</dt><dd><b>{ &gauge.value }</b><span>{ ago }</span></dd>
             </div>
         }
     };
@@ -36,10 +36,10 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
         html! {
             <li class={classes!(tone_class(line.severity), line.is_alert.then_some("alert"))}>
                 <time>{ format_time(line.written_us) }</time>
-                <b>{ line.from.to_string() }</b>
+                <b>{ session.node_name(line.from, lang) }</b>
                 <span>
                     if line.is_alert { { icon(Icon::Pending) }<span class="visually-hidden">{ strings::CONSOLE_ALERT.get(lang) }</span> }
-                    { &line.text }
+                    { session.with_node_names(&line.text, lang) }
                     if delay_us >= LATE_THRESHOLD_US { <i>{ strings::CONSOLE_LATE.fill(lang, &[("time", &format_time(delay_us))]) }</i> }
                 </span>
             </li>
@@ -47,11 +47,11 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
     };
     html! {
         <section class="console" aria-label={strings::CONSOLE_TITLE.get(lang)} tabindex="0">
-            <h3 class="label">{ strings::CONSOLE_METRICS.get(lang) }</h3>
-            <dl>{ for console.gauges.iter().map(gauge) }</dl>
             <h3 class="label">{ strings::CONSOLE_LINES.get(lang) }</h3>
             if console.lines.is_empty() { <p class="note">{ strings::CONSOLE_EMPTY.get(lang) }</p> }
             <ol>{ for console.lines.iter().rev().take(MAX_LINES).map(line) }</ol>
+            <h3 class="label">{ strings::CONSOLE_METRICS.get(lang) }</h3>
+            <dl>{ for console.gauges.iter().map(gauge) }</dl>
         </section>
     }
 }

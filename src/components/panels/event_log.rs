@@ -84,7 +84,7 @@ pub(crate) fn EventLog(props: &PanelProps) -> Html {
             { filter_header(&session, &filter, &is_search_open, props) }
             <div class="log" ref={list} {onscroll} onkeydown={arrow_key_handler(&props.on_intent)}>
                 <svg class="gap" width="1" height={visible.above.to_string()} aria-hidden="true" />
-                <ol>{ for visible.lines.iter().map(|row| render_line(row, &session, &highlight, &props.on_intent)) }</ol>
+                <ol>{ for visible.lines.iter().map(|row| render_line(row, &session, &highlight, props.lang, &props.on_intent)) }</ol>
                 <svg class="gap" width="1" height={visible.below.to_string()} aria-hidden="true" />
                 if visible.lines.is_empty() { <p class="note" role="status">{ empty_message(&session, &filter, lang) }</p> }
             </div>
@@ -251,7 +251,7 @@ fn filter_header(
     };
     let node_option = |id: NodeId| {
         let is_selected = filter.node == Some(id);
-        html! { <option value={id.to_string()} selected={is_selected}>{ id.to_string() }</option> }
+        html! { <option value={id.to_string()} selected={is_selected}>{ session.node_name(id, lang) }</option> }
     };
     let category_option = |sort: &EventCategory| {
         let is_selected = filter.category == Some(*sort);
@@ -284,6 +284,7 @@ fn render_line(
     line: &LogLine,
     session: &Session,
     highlight: &ResolvedHighlight,
+    lang: Lang,
     on_intent: &Callback<Intent>,
 ) -> Html {
     let row = &line.row;
@@ -306,7 +307,7 @@ fn render_line(
             <button type="button" {onclick} title={row.description.clone()} tabindex={if is_current { "0" } else { "-1" }}
                 aria-current={is_current.then_some("step")}>
                 <span class="log-time">{ format_log_time(row.at_us) }</span>
-                <span class={classes!("log-node", epoch_class(line.epoch))}>{ row.node.map(|node| node.to_string()) }</span>
+                <span class={classes!("log-node", epoch_class(line.epoch))}>{ row.node.map(|node| session.node_name(node, lang)) }</span>
                 { message_marker(line.message) }
                 <span class="log-text">if has_violation { { icon(Icon::Cross) } }{ &row.description }</span>
             </button>

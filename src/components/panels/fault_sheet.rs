@@ -54,7 +54,7 @@ fn active_faults(session: &Session, lang: Lang, on_intent: &Callback<Intent>) ->
         <>
             <h3 class="label">{ strings::ACTIVE_FAULTS.get(lang) }</h3>
             if faults.is_empty() { <p class="note">{ strings::NO_ACTIVE_FAULTS.get(lang) }</p> }
-            <ul class="active-faults">{ for faults.iter().map(|fault| html! { <li>{ i18n::describe_active_fault(fault, lang) }</li> }) }</ul>
+            <ul class="active-faults">{ for faults.iter().map(|fault| html! { <li>{ session.with_node_names(&i18n::describe_active_fault(fault, lang), lang) }</li> }) }</ul>
             <button type="button" class="btn" onclick={repair} disabled={nothing_to_repair}>{ icon(Icon::Heal) }{ strings::REPAIR_ALL.get(lang) }</button>
         </>
     }
@@ -85,7 +85,8 @@ fn NodeForm(props: &FormProps) -> Html {
     let inputs = use_state(|| NodeFault::ALL[0].0.amount().defaults());
     let (kind, _) = NodeFault::ALL[*fault];
     let action = targets.get(*target).and_then(|target| kind.action(*target, &inputs)).and_then(validate);
-    let names: Vec<String> = targets.iter().map(|target| target.name()).collect();
+    let names: Vec<String> =
+        targets.iter().map(|target| session.with_node_names(&target.name(), lang)).collect();
     let choose_fault = {
         let (fault, inputs) = (fault.clone(), inputs.clone());
         Callback::from(move |index: usize| {
@@ -121,7 +122,7 @@ fn LinkForm(props: &FormProps) -> Html {
         .and_then(|links| kind.action(links, &inputs))
         .and_then(validate);
     let mut names = vec![strings::ALL_LINKS.get(lang).to_owned()];
-    names.extend(targets.iter().map(|target| target.name()));
+    names.extend(targets.iter().map(|target| session.with_node_names(&target.name(), lang)));
     let choose_fault = {
         let (fault, inputs) = (fault.clone(), inputs.clone());
         Callback::from(move |index: usize| {
@@ -171,7 +172,7 @@ fn PartitionForm(props: &FormProps) -> Html {
             Side::A => ("one", strings::SIDE_A),
             Side::B => ("other", strings::SIDE_B),
         };
-        let name = node.to_string();
+        let name = session.node_name(*node, lang);
         html! {
             <button type="button" {class} {onclick} >
                 <b>{ &name }</b>{ " " }<span>{ label.get(lang) }</span>

@@ -12,6 +12,7 @@ use serde_json::Value;
 use yew::prelude::*;
 
 use super::{PanelProps, context_actions, value};
+use crate::components::diagram::list::name_and_id;
 use crate::components::icons::{Icon, icon};
 use crate::components::split_panes;
 use crate::components::split_panes::Pane;
@@ -85,7 +86,7 @@ pub(super) fn node_header(variant: &dyn Variant, session: &Session, node: &Node,
         strings::ROLE_AND_STATUS.fill(lang, &[("role", &appearance.role), ("status", state)])
     };
     html! {
-        <div class="subject">{ node_icon(&appearance, node.status) }<b>{ node.id.to_string() }</b><span>{ role }</span></div>
+        <div class="subject">{ node_icon(&appearance, node.status) }<b>{ name_and_id(session, node.id, lang) }</b><span>{ role }</span></div>
     }
 }
 
@@ -125,7 +126,7 @@ fn node_state(session: &Session, id: NodeId, props: &PanelProps) -> Html {
 fn step_navigation(inspection: &Inspection, props: &PanelProps) -> Html {
     let lang = props.lang;
     let (id, step) = (inspection.node, inspection.changed_at);
-    let node = id.to_string();
+    let node = props.handle.read().node_name(id, lang);
     let emit = |intent: Intent| props.on_intent.reform(move |_: MouseEvent| intent.clone());
     let text = match inspection.fields.iter().any(|field| field.previous.is_some()) {
         _ if step == 0 => strings::NOT_STARTED.get(lang).to_owned(),
@@ -162,11 +163,12 @@ fn node_picker(session: &Session, inspected: NodeId, props: &PanelProps) -> Html
         let onclick =
             props.on_intent.reform(move |_: MouseEvent| Intent::SelectWithoutPopover(Selection::Node(id)));
         let is_down = node.status == Status::Down;
+        let name = session.node_name(id, lang);
         let label = strings::NODE_AND_STATUS
-            .fill(lang, &[("node", &id.to_string()), ("status", status_label(node.status).get(lang))]);
+            .fill(lang, &[("node", &name), ("status", status_label(node.status).get(lang))]);
         html! {
             <button type="button" {onclick} aria-label={label} aria-pressed={(id == inspected).to_string()}
-                class={classes!(is_down.then_some("down"))}>{ id.to_string() }</button>
+                class={classes!(is_down.then_some("down"))}>{ name }</button>
         }
     };
     html! {
@@ -204,7 +206,7 @@ fn message_details(session: &Session, flight: &InFlightMessage, props: &PanelPro
             <div class="subject">
                 { message_icon(kind, flight.body.is_reply()) }
                 <b>{ name }</b>
-                <span>{ format!("{} → {}", flight.from, flight.to) }</span>
+                <span>{ describe_route(session, flight, lang) }</span>
             </div>
             <div class="fields" tabindex="0" role="group" aria-label={strings::STATE.get(lang)}><dl class="kv">
                 { text_row(strings::SENT.get(lang), format_time(flight.sent_us)) }
@@ -218,7 +220,12 @@ fn message_details(session: &Session, flight: &InFlightMessage, props: &PanelPro
     }
 }
 
-/// Renders a message icon as in the diagram: a disc or diamond by kind, hollow for a reply.
+/// Names a message's sender and receiver.
+pub(super) fn describe_route(session: &Session, flight: &InFlightMessage, lang: Lang) -> String {
+    format!("{} → {}", session.node_name(flight.from, lang), session.node_name(flight.to, lang))
+}
+
+/// Renders a message icon as in the event log: a disc or diamond by kind, hollow for a reply.
 pub(super) fn message_icon(kind: u8, is_reply: bool) -> Html {
     let class = classes!("kind", format!("kind-{kind}"), is_reply.then_some("reply"));
     let path = if ColorToken::kind_is_diamond(kind) {

@@ -17,6 +17,7 @@ pub(crate) fn LegendSheet(props: &PanelProps) -> Html {
     html! {
         <Sheet title={strings::LEGEND_TITLE.get(lang)} class="legend-sheet" {lang} on_intent={props.on_intent.clone()}>
             <ul>{ for entries.iter().enumerate().map(|(index, entry)| legend_entry(index, entry)) }</ul>
+            <p class="note">{ strings::TIMELINE_LEGEND.get(lang) }</p>
         </Sheet>
     }
 }

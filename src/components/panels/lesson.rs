@@ -14,6 +14,7 @@ use yew::prelude::*;
 use super::about::{self, About};
 use super::annotated_text::AnnotatedText;
 use super::command::Commands;
+use super::course_links::{next_lab_link, unit_link};
 use super::{LogTablePanel, PanelProps};
 use crate::components::icons::{Icon, icon};
 use crate::platform::focus;
@@ -88,14 +89,14 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
         use_effect_with(title.clone(), move |title| on_intent.emit(Intent::Title(title.clone())));
     }
     let cx = RenderContext { on_intent: panel.on_intent.clone(), lang };
-    let open = lesson_state.lesson().map(|lesson| lesson.lesson().id.as_str());
     let is_animating = lesson_state.lesson().is_some_and(LessonProgress::is_in_transition);
     html! {
         <section class={classes!("lesson", is_animating.then_some("animating"))} ref={container} aria-label={strings::LESSON.get(lang)}>
+            if lesson_state.lesson().is_some() { { unit_link(lab, lang) } }
             {
                 match lesson_state {
                     LessonState::About => html! {
-                        <About panel={panel.clone()}>{ start_prompt(lab, &cx) }{ challenge_buttons(challenges, &cx) }{ lesson_list(lab, None, &cx) }{ experiment_list(lab, &cx) }</About>
+                        <About panel={panel.clone()}>{ start_prompt(lab, &cx) }{ challenge_buttons(challenges, &cx) }{ lesson_list(lab, &cx) }{ experiment_list(lab, &cx) }</About>
                     },
                     LessonState::Loading(..) => html! {
                         <>
@@ -106,9 +107,9 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
                     },
                     LessonState::Failed(reason) => error_view(reason, &cx),
                     LessonState::Open(lesson) if lesson.has_ended() => html! {
-                        <>{ end_view(lesson, lab, challenges, &cx) }{ lesson_list(lab, open, &cx) }</>
+                        <>{ end_view(lesson, lab, challenges, &cx) }{ lesson_list(lab, &cx) }</>
                     },
-                    LessonState::Open(lesson) => html! { <>{ step_view(lesson, panel, &cx) }{ lesson_list(lab, open, &cx) }</> },
+                    LessonState::Open(lesson) => step_view(lesson, panel, &cx),
                 }
             }
         </section>
@@ -164,7 +165,10 @@ fn step_view(lesson: &LessonProgress, panel: &PanelProps, cx: &RenderContext) ->
     let is_at_step = !lesson.is_in_transition();
     html! {
         <>
-            <p class="label">{ step_label }</p>
+            <div class="step-header">
+                <p class="label">{ step_label }</p>
+                <button type="button" class="leave" onclick={cx.on_click(LessonIntent::Leave)}>{ strings::ALL_LESSONS.get(lang) }</button>
+            </div>
             <h2 tabindex="-1">{ lesson.interpolate(&lesson.lesson().title, lang) }</h2>
             // Screen readers announce the text, then the question and its options, then the explanation.
             <div class="lesson-step" aria-live="polite">
@@ -180,11 +184,12 @@ fn step_view(lesson: &LessonProgress, panel: &PanelProps, cx: &RenderContext) ->
             }
             // The style sheet shows this only when the sidebar is hidden.
             if lesson.goal().is_none() && !lesson.is_diagram_hidden() { <LogTablePanel ..panel.clone() /> }
-            { step_controls(lesson, cx) }
             // Counterexample walkthroughs also show the variant's pseudocode.
             if [challenge::REPLAY_LESSON.id, challenge::CHALLENGE_LESSON.id].contains(&&*lesson.lesson().id) {
                 { about::pseudocode(&panel.handle.read(), lang) }
             }
+            // This comes last, so that Next is in the same place in every step.
+            { step_controls(lesson, cx) }
         </>
     }
 }
@@ -208,6 +213,7 @@ fn end_view(
         .chain(lab.lessons.iter().take(current.unwrap_or(0)));
     let uncompleted = following.clone().find(|lesson| !progress::is_completed(lab.id, lesson.id));
     let next = next_challenge.or(uncompleted).or_else(|| following.clone().next());
+    let next_lab = next_lab_link(lab, &lesson.lesson().id, lang);
     html! {
         <>
             <p class="label">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
@@ -215,7 +221,9 @@ fn end_view(
             <p class="narration">{ strings::LESSON_ENDED_HELP.get(lang) }</p>
             <div class="ending">
                 <button type="button" class="btn" onclick={cx.on_click(LessonIntent::Leave)}>{ strings::LEAVE.get(lang) }</button>
-                if let Some(next) = next {
+                if let Some(link) = next_lab {
+                    { link }
+                } else if let Some(next) = next {
                     <button type="button" class="btn primary" onclick={cx.on_click(LessonIntent::Open(next.id))}>
                         { strings::NEXT_LESSON.fill(lang, &[("title", next.title.get(lang))]) }
                     </button>
@@ -303,7 +311,6 @@ fn goal_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
         status if status.has_altered_start => (Icon::Cross, "bad", strings::GOAL_CHANGED),
         status if status.is_over_budget() => (Icon::Cross, "bad", strings::GOAL_OVER_BUDGET),
         status if status.is_expired => (Icon::Cross, "bad", strings::GOAL_LATE),
-        status if actions_used(status) > 0 => (Icon::Pending, "pending", strings::GOAL_BEGUN),
         _ => (Icon::Pending, "pending", strings::GOAL_OPEN),
     };
     let hint = judgement
@@ -422,21 +429,16 @@ fn experiment_list(lab: &'static Lab, cx: &RenderContext) -> Html {
         }
     };
     html! {
-        <div class="lesson-list">
+        <div class="lesson-list experiment-list">
             <h3 class="label">{ strings::EXPERIMENTS.get(cx.lang) }</h3>
             <ul>{ for (0..).zip(lab.experiments).map(line) }</ul>
         </div>
     }
 }
 
-/// Renders the list of the lab's lessons, except the open one.
-fn lesson_list(lab: &'static Lab, open: Option<&str>, cx: &RenderContext) -> Html {
-    let others: Vec<&'static LessonSource> =
-        lab.lessons.iter().filter(|lesson| open != Some(lesson.id)).collect();
-    if others.is_empty() {
-        return html! {};
-    }
-    let title = if open.is_some() { strings::OTHER_LESSONS } else { strings::LESSONS };
+/// Renders the lab's core path, and its other lessons under *More*.
+fn lesson_list(lab: &'static Lab, cx: &RenderContext) -> Html {
+    let (core, more): (Vec<_>, Vec<_>) = lab.lessons.iter().partition(|lesson| lesson.is_core);
     let line = |source: &'static LessonSource| {
         let lang = cx.lang;
         let name = source.title.get(lang);
@@ -450,8 +452,14 @@ fn lesson_list(lab: &'static Lab, open: Option<&str>, cx: &RenderContext) -> Htm
     };
     html! {
         <div class="lesson-list">
-            <h3 class="label">{ title.get(cx.lang) }</h3>
-            <ul>{ for others.into_iter().map(line) }</ul>
+            <h3 class="label">{ strings::LESSONS.get(cx.lang) }</h3>
+            <ol>{ for core.into_iter().map(line) }</ol>
+            if !more.is_empty() {
+                <details class="more more-lessons">
+                    <summary>{ strings::MORE_LESSONS.fill(cx.lang, &[("count", &more.len().to_string())]) }</summary>
+                    <ul>{ for more.iter().copied().map(line) }</ul>
+                </details>
+            }
         </div>
     }
 }

@@ -43,7 +43,7 @@ fn server_row(row: &LogRow, table: &LogTable, props: &PanelProps) -> Html {
     let class = classes!(row.is_down.then_some("down"), is_selected.then_some("selected"));
     html! {
         <tr key={node.to_string()} {class}>
-            <th scope="row"><button type="button" {onclick}>{ node.to_string() }</button></th>
+            <th scope="row"><button type="button" {onclick}>{ props.handle.read().node_name(node, props.lang) }</button></th>
             { for table.indices.iter().zip(&row.cells).map(|(&index, cell)| {
                 // A rule is drawn after the last entry known to be committed.
                 let commit_boundary = row.committed == Some(index);

@@ -37,6 +37,7 @@ pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
     };
     html! {
         <section class="section metrics" aria-label={strings::METRICS_TITLE.get(lang)}>
+            <header><h2 class="label">{ strings::METRICS_TITLE.get(lang) }</h2></header>
             <dl class="kv">{ for readings.iter().map(row) }</dl>
         </section>
     }

@@ -8,6 +8,7 @@ mod command;
 mod compare;
 mod console;
 mod context_actions;
+mod course_links;
 mod downloads;
 mod event_log;
 mod experiment_sheet;

@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use super::PanelProps;
 use super::sheet::Sheet;
+use crate::components::diagram::list::name_and_id;
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::{Intent, Selection};
 use crate::strings;
@@ -62,7 +63,7 @@ pub(crate) fn RunUntilSheet(props: &PanelProps) -> Html {
             <h3 class="label">{ strings::AT_A_NODE.get(lang) }</h3>
             <div class="control">
                 <select class="field" aria-label={strings::NODES.get(lang)} onchange={choose}>
-                    { for nodes.iter().enumerate().map(|(index, id)| html! { <option selected={index == *chosen}>{ id.to_string() }</option> }) }
+                    { for nodes.iter().enumerate().map(|(index, id)| html! { <option selected={index == *chosen}>{ name_and_id(&session, *id, lang) }</option> }) }
                 </select>
             </div>
             { for node.into_iter().flat_map(|id| [

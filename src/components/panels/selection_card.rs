@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::{PanelProps, context_actions, inspector};
+use crate::components::diagram::list::name_and_id;
 use crate::components::icons::{Icon, icon};
 use crate::state::intent::{Intent, Overlay, Selection, Tab};
 use crate::strings;
@@ -83,7 +84,7 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
             </ul>
         </>
     };
-    Some((strings::ACTIONS_OF.fill(props.lang, &[("what", &id.to_string())]), content))
+    Some((strings::ACTIONS_OF.fill(props.lang, &[("what", &name_and_id(session, id, props.lang))]), content))
 }
 
 /// Renders buttons that reset a dragged node's position.
@@ -120,7 +121,7 @@ fn message_content(session: &Session, flight: &InFlightMessage, props: &PanelPro
             <div class="subject">
                 { inspector::message_icon(kind, flight.body.is_reply()) }
                 <b>{ name }</b>
-                <span>{ format!("{} → {}", flight.from, flight.to) }</span>
+                <span>{ inspector::describe_route(session, flight, props.lang) }</span>
             </div>
             <ul class="context-actions">{ for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }</ul>
         </>

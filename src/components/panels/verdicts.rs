@@ -6,7 +6,7 @@ use faultscope_framework::lab::PropertyStrings;
 use faultscope_framework::lab::i18n::{Lang, mode_label};
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::run::session::Session;
-use faultscope_sim::{Evidence, Property, PropertyKind};
+use faultscope_sim::{Property, PropertyKind};
 use yew::prelude::*;
 
 use super::PanelProps;
@@ -120,9 +120,11 @@ fn verdict_row(
                 { icon(glyph) }<span class="verdict-title">{ title }</span><span class="verdict-status">{ label }</span>
             </button>
             if is_open {
-                <div class="why">{ info.map(|info| verdict_details(&result, info, lang)) }</div>
+                <div class="why">{ info.map(|info| verdict_details(session, &result, info, lang)) }</div>
+            } else if let Some(violation) = session.describe_violation(property, lang) {
+                <div class="why"><p class="found">{ violation }</p></div>
             } else if let Some(cause) = &result.stall_reason {
-                <p class="why">{ cause.describe(lang) }</p>
+                <p class="why">{ session.with_node_names(&cause.describe(lang), lang) }</p>
             }
             if outcome.is_violated() {
                 <CauseAnalysis handle={props.handle.clone()} {lang} id={property.id} on_intent={props.on_intent.clone()} />
@@ -132,9 +134,10 @@ fn verdict_row(
 }
 
 /// Renders a property's definition, its finding or the reason there is none, and how often it was checked.
-fn verdict_details(result: &PropertyResult, info: &PropertyStrings, lang: Lang) -> Html {
-    let found = result.reportable_evidence().map(|finding| format_finding(info, finding, lang));
-    let found = found.or_else(|| result.reason(lang));
+fn verdict_details(session: &Session, result: &PropertyResult, info: &PropertyStrings, lang: Lang) -> Html {
+    let found =
+        result.reportable_evidence().map(|evidence| session.lab().describe_evidence(info.id, evidence, lang));
+    let found = found.or_else(|| result.reason(lang)).map(|text| session.with_node_names(&text, lang));
     let premises = strings::CHECK_COUNT.fill(lang, &[("count", &format_thousands(result.premises))]);
     html! {
         <>
@@ -143,12 +146,6 @@ fn verdict_details(result: &PropertyResult, info: &PropertyStrings, lang: Lang) 
             <p class="muted">{ premises }</p>
         </>
     }
-}
-
-/// Fills the property's message template from a finding.
-fn format_finding(info: &PropertyStrings, finding: &Evidence, lang: Lang) -> String {
-    let args: Vec<(&str, &str)> = finding.iter().map(|(name, value)| (*name, value.as_str())).collect();
-    info.finding.fill(lang, &args)
 }
 
 const fn icon_and_class(outcome: &PropertyVerdict) -> (Icon, &'static str) {
@@ -198,6 +195,7 @@ pub(super) fn verdict_label(
 #[cfg(test)]
 mod tests {
     use faultscope_framework::lab::Correctness;
+    use faultscope_sim::Evidence;
 
     use super::*;
 

@@ -114,7 +114,7 @@ pub(crate) fn CauseAnalysis(props: &CauseAnalysisProps) -> Html {
                     notice::action_buttons(&[compare], "context-action", lang, &on_intent)
                 }
                 Status::Done(causes, _) => html! {
-                    <ol>{ for causes.iter().map(|(step, description)| cause_item(*step, description, causes, &on_intent)) }</ol>
+                    <ol>{ for causes.iter().map(|(step, description)| cause_item(*step, &props.handle.read().with_node_names(description, lang), causes, &on_intent)) }</ol>
                 },
                 Status::Failed(_) => Html::default(),
             } }

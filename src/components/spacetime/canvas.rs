@@ -314,7 +314,7 @@ impl SpacetimeCanvas {
             let message = state.chart()?.arrows.iter().find(|message| message.id == id)?;
             Some((message.from, message.to, message.body.name()))
         };
-        state.highlight.apply(&mut scene, session.lab(), message);
+        state.highlight.dim_others(&mut scene, session.lab(), message);
         let mut caption = caption(&state, &session, window);
         if let Some(frontier) = &state.frontier {
             let cut_state = frontier.evaluate(&session);

@@ -2,7 +2,8 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::render::spacetime::LaneLayout;
+use faultscope_framework::render::spacetime::{LaneLayout, natural_order};
+use faultscope_framework::run::session::Session;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -70,10 +71,11 @@ fn lane_mode(arrangement: &LaneLayout, node: NodeId) -> LaneMode {
 /// Renders the lanes menu and, if any lanes are hidden, a button that shows them.
 pub(super) fn menu(
     arrangement: &LaneLayout,
-    default_order: &[NodeId],
+    session: &Session,
     lang: Lang,
     on_command: &Callback<LaneCommand>,
 ) -> Html {
+    let default_order = &natural_order(session);
     let hidden = default_order.iter().filter(|node| arrangement.hidden.contains(node)).count();
     let unhide = on_command.reform(|_: MouseEvent| LaneCommand::Unhide);
     let is_merged = arrangement.merges_clients(default_order);
@@ -96,7 +98,7 @@ pub(super) fn menu(
                             { strings::MERGE_CLIENTS.get(lang) }
                         </label>
                     }
-                    <ul>{ for arrangement.ordered(default_order).into_iter().map(|node| lane_item(arrangement, node, lang, on_command)) }</ul>
+                    <ul>{ for arrangement.ordered(default_order).into_iter().map(|node| lane_item(arrangement, node, &session.node_name(node, lang), lang, on_command)) }</ul>
                     <button type="button" class="btn" onclick={on_command.reform(|_: MouseEvent| LaneCommand::Reset)}>
                         { strings::RESET_LANES.get(lang) }
                     </button>
@@ -106,9 +108,14 @@ pub(super) fn menu(
     }
 }
 
-fn lane_item(arrangement: &LaneLayout, node: NodeId, lang: Lang, on_command: &Callback<LaneCommand>) -> Html {
-    let name = node.to_string();
-    let localize = |text: LocalizedText| text.fill(lang, &[("node", &name)]);
+fn lane_item(
+    arrangement: &LaneLayout,
+    node: NodeId,
+    name: &str,
+    lang: Lang,
+    on_command: &Callback<LaneCommand>,
+) -> Html {
+    let localize = |text: LocalizedText| text.fill(lang, &[("node", name)]);
     let shift = |down: bool, label: LocalizedText, path: &'static str| {
         let onclick = on_command.reform(move |_: MouseEvent| LaneCommand::Shift(node, down));
         html! {
@@ -126,8 +133,8 @@ fn lane_item(arrangement: &LaneLayout, node: NodeId, lang: Lang, on_command: &Ca
     });
     let mode = lane_mode(arrangement, node);
     html! {
-        <li key={name.clone()} data-lane={name.clone()}>
-            <b>{ &name }</b>
+        <li key={node.to_string()} data-lane={node.to_string()}>
+            <b>{ name }</b>
             <select class="field" onchange={choose} aria-label={localize(strings::LANE_MODE)}>
                 { for LANE_MODES.iter().map(|(candidate, value, text)| html! {
                     <option value={*value} selected={*candidate == mode}>{ text.get(lang) }</option>

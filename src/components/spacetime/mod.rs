@@ -7,6 +7,7 @@
 mod canvas;
 mod gesture;
 mod lanes_menu;
+mod legend;
 mod window;
 
 use std::rc::Rc;
@@ -24,6 +25,7 @@ use web_sys::{Element, HtmlElement, WheelEvent};
 use yew::prelude::*;
 
 use crate::components::diagram::test_api;
+use crate::state::highlight::Highlight;
 use crate::state::intent::{Intent, Selection};
 use crate::state::session_handle::SessionHandle;
 use crate::strings;
@@ -42,6 +44,7 @@ pub(crate) struct SpaceTimeProps {
     pub(crate) width: f64,
     pub(crate) is_playing: bool,
     pub(crate) selection: Selection,
+    pub(crate) highlight: Highlight,
     /// The diagram's canvas and view state.
     pub(crate) spacetime: Rc<SpacetimeCanvas>,
     /// Receives the user's intents.
@@ -143,7 +146,7 @@ impl Component for SpaceTime {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let SpaceTimeProps { handle, lang, spacetime, .. } = ctx.props();
+        let SpaceTimeProps { handle, lang, spacetime, highlight, on_intent, .. } = ctx.props();
         let lang = *lang;
         let is_open = !spacetime.is_collapsed();
         let toggle = ctx.link().callback(|_: MouseEvent| Msg::ToggleCollapsed);
@@ -164,6 +167,7 @@ impl Component for SpaceTime {
                         { self.view_lane_names(ctx, &spacetime.lay_out(&handle.read())) }
                         { self.view_surface(ctx) }
                     </div>
+                    { legend::legend(&handle.read(), *highlight, lang, on_intent) }
                 }
                 <p class="visually-hidden" id="spacetime-keys">{ strings::SPACETIME_KEYBOARD_HELP.get(lang) }</p>
                 <p class="visually-hidden" aria-live="polite" ref={spacetime.live_region.clone()}></p>
@@ -210,11 +214,11 @@ impl SpaceTime {
         let zoom = |factor: f64| ctx.link().callback(move |_: MouseEvent| Msg::Zoom(factor));
         let fit = ctx.link().callback(|_: MouseEvent| Msg::ZoomToFit);
         let toggle_cut = ctx.link().callback(|_: MouseEvent| Msg::ToggleCut);
-        let default_order = natural_order(&ctx.props().handle.read());
+        let session = ctx.props().handle.read();
         let on_command = ctx.link().callback(Msg::Arrange);
         html! {
             <div class="spacetime-tools">
-                { lanes_menu::menu(&spacetime.arrangement(), &default_order, lang, &on_command) }
+                { lanes_menu::menu(&spacetime.arrangement(), &session, lang, &on_command) }
                 { button(strings::TOGGLE_CUT.get(lang), "across", CUT_ICON, toggle_cut) }
                 { button(strings::ZOOM_OUT.get(lang), "out", MINUS_ICON, zoom(2.0)) }
                 { button(strings::ZOOM_IN.get(lang), "in", PLUS_ICON, zoom(0.5)) }
@@ -229,7 +233,11 @@ impl SpaceTime {
         let lang = ctx.props().lang;
         let link = ctx.link();
         let name = |placed: &LanePlacement| {
-            let name = placed.row.name();
+            let id = placed.row.name();
+            let name = match placed.row.nodes[..] {
+                [node] => ctx.props().handle.read().node_name(node, lang),
+                _ => id.clone(),
+            };
             let first = placed.row.nodes.first().copied();
             let is_selected = first.is_some_and(|node| ctx.props().selection == Selection::Node(node));
             let class = classes!(
@@ -238,8 +246,8 @@ impl SpaceTime {
                 (self.dragged.is_some() && self.dragged == first).then_some("dragged")
             );
             html! {
-                <li key={name.clone()} {class} data-lane={name.clone()}
-                    title={strings::LANE_TOOLTIP.fill(lang, &[("node", &name)])}>{ &name }</li>
+                <li key={id.clone()} {class} data-lane={id.clone()}
+                    title={strings::LANE_TOOLTIP.fill(lang, &[("node", &name)])}><span>{ &name }</span></li>
             }
         };
         html! {

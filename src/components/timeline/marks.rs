@@ -120,7 +120,7 @@ pub(crate) fn branches(session: &Session, scale: &Scale, lang: Lang) -> Vec<Bran
                 id: branch.id,
                 from: scale.x(fork_us),
                 to: scale.x(branch.end_us),
-                label: branch.title(lang),
+                label: session.with_node_names(&branch.title(lang), lang),
             })
         })
         .collect();
@@ -144,8 +144,8 @@ fn action_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Mark> {
     let played = session.run().actions().iter().filter(|pinned| pinned.time.at_us <= end_us);
     played
         .map(|pinned| {
-            let node = pinned.action.node().map(|node| node.to_string()).unwrap_or_default();
-            let description = i18n::describe_action(&pinned.action, lang);
+            let node = pinned.action.node().map(|node| session.node_name(node, lang)).unwrap_or_default();
+            let description = session.with_node_names(&i18n::describe_action(&pinned.action, lang), lang);
             let at = format_time(pinned.time.at_us);
             Mark {
                 x: scale.x(pinned.time.at_us),
@@ -222,10 +222,9 @@ fn violation_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Mark> {
         .filter(|_| !session.hides_verdicts())
         .filter_map(|property| match property.status {
             MonitorStatus::Triggered { at_us, .. } => {
-                let description =
-                    session.lab().property(property.id).map_or(property.id, |info| info.title.get(lang));
+                let description = session.describe_violation(property, lang)?;
                 let at = format_time(at_us);
-                let label = strings::MARK_VIOLATION.fill(lang, &[("time", &at), ("what", description)]);
+                let label = strings::MARK_VIOLATION.fill(lang, &[("time", &at), ("what", &description)]);
                 Some(Mark { x: scale.x(at_us), at_us, kind: MarkKind::Violation, label })
             }
             _ => None,

@@ -29,7 +29,7 @@ use crate::state::session_handle::SessionHandle;
 use crate::strings;
 
 /// The left and right margins, which align the bar with the lanes below.
-const MARGINS_PX: (f64, f64) = (72.0, 24.0);
+const MARGINS_PX: (f64, f64) = (112.0, 24.0);
 /// The margin on each side on a phone.
 const NARROW_MARGIN_PX: f64 = 8.0;
 /// The height of the lowest branch line above the bar, and the spacing between branch lines.

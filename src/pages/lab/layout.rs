@@ -3,14 +3,14 @@
 
 use faultscope_framework::lab::appearance::ScreenClass;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{MonitorStatus, Property};
 use yew::prelude::*;
 
 use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg, live_region};
-use crate::components::diagram::{accessible_list, legend};
+use crate::components::diagram::accessible_list;
+use crate::components::direct_controls::DirectControls;
 use crate::components::icons::{Icon, icon};
 use crate::components::notice::Notice;
 use crate::components::panels::{ComparisonSummary, LessonProps, PanelProps, fault_bar, legend_sheet};
@@ -48,9 +48,15 @@ impl LabPage {
         });
         let is_small = self.screen_class == ScreenClass::Phone;
         let highlight = ResolvedHighlight::resolve(self.highlight, &session);
-        let is_diagram_hidden = self.lesson_state.lesson().is_some_and(LessonProgress::is_diagram_hidden);
-        // A hidden diagram uses a reduced form of the *Learn* view.
-        let mode_class = if is_diagram_hidden { Some("view-learn on-call") } else { self.view_mode.class() };
+        let is_on_call = self.is_on_call();
+        let classes = classes!(
+            "layout",
+            is_small.then_some("small"),
+            summary.is_some().then_some("comparing"),
+            self.is_compact().then_some("compact"),
+            is_on_call.then_some("on-call"),
+            self.visible_mode().class()
+        );
         html! {
             <ContextProvider<ResolvedHighlight> context={highlight}>
             <div class="app" data-lab={session.lab().id} data-variant={session.variant().info().id}
@@ -63,8 +69,8 @@ impl LabPage {
                 if let Some(notice) = &self.notice {
                     { notice.render(lang, &on_intent, ctx.link().callback(|_: MouseEvent| Msg::Dismiss)) }
                 }
-                <main class={classes!("layout", is_small.then_some("small"), summary.is_some().then_some("comparing"), mode_class)} data-tab={tab_name(self.tab)}>
-                    { self.view_diagram(summary.as_ref(), is_diagram_hidden, lang, &on_intent) }
+                <main class={classes} data-tab={tab_name(self.visible_tab())}>
+                    { self.view_diagram(summary.as_ref(), is_on_call, lang, &on_intent) }
                     if host::is_embedded() {
                         { self.view_embedded(ctx, &on_intent) }
                     } else if let Some(summary) = &summary {
@@ -73,23 +79,56 @@ impl LabPage {
                         { self.view_play(lang, &on_intent) }
                     } else if self.screen_class == ScreenClass::Phone {
                         { self.view_phone(ctx, &on_intent) }
+                    } else if self.is_compact() {
+                        <div class="lesson-pane">{ self.view_lesson(self.panel_props(lang, &on_intent)) }</div>
+                        <div class="time-pane">{ playback_controls(&self.playback_props(lang, &on_intent)) }{ self.view_timeline(lang, &on_intent) }</div>
                     } else {
                         { self.view_wide(ctx, &on_intent) }
                     }
                 </main>
                 { self.view_overlay(lang, &on_intent) }
                 <p class="visually-hidden" id="live-region" aria-live="polite">
-                    if !is_diagram_hidden { { self.live_region.text() } }{ " " }{ self.notice.as_ref().map(Notice::message) }
+                    if !is_on_call { { self.live_region.text() } }{ " " }{ self.notice.as_ref().map(Notice::message) }
                 </p>
             </div>
             </ContextProvider<ResolvedHighlight>>
         }
     }
 
+    /// Returns the view that is laid out. An on-call exercise hides the panels, which would reveal the fault.
+    fn visible_mode(&self) -> ViewMode {
+        if self.is_on_call() && self.view_mode == ViewMode::Inspect {
+            ViewMode::Learn
+        } else {
+            self.view_mode
+        }
+    }
+
+    /// Returns the panel shown on a phone. Only *Inspect* has tabs.
+    fn visible_tab(&self) -> Tab {
+        if self.visible_mode() == ViewMode::Inspect { self.tab } else { Tab::Lesson }
+    }
+
+    /// Returns whether the playback controls and the timeline share one row.
+    fn is_compact(&self) -> bool {
+        self.visible_mode() != ViewMode::Inspect && self.comparison.borrow().is_none()
+    }
+
+    /// Renders the lab's direct controls. A lesson offers them only in its exercises.
+    fn view_direct_controls(&self, panel: PanelProps) -> Html {
+        let Some(lesson) = self.lesson_state.active() else {
+            return html! { <DirectControls key="free" {panel} goal={None} /> };
+        };
+        let Some((goal, _)) = lesson.goal().filter(|_| !lesson.is_in_transition()) else {
+            return Html::default();
+        };
+        html! { <DirectControls key={lesson.link_token()} {panel} goal={goal.clone()} /> }
+    }
+
     fn view_diagram(
         &self,
         summary: Option<&ComparisonSummary>,
-        is_diagram_hidden: bool,
+        is_on_call: bool,
         lang: Lang,
         on_intent: &Callback<Intent>,
     ) -> Html {
@@ -98,17 +137,17 @@ impl LabPage {
         let label = session.lab().title.get(lang);
         html! {
             <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={self.tool.map(tool_name)}>
-                if !is_diagram_hidden { { fault_bar(&panel, self.tool) } }
+                if !is_on_call { { fault_bar(&panel, self.tool) } }
                 <canvas class="diagram-canvas" ref={self.canvas.node.clone()} role="img"
                     aria-label={strings::CANVAS_LABEL.fill(lang, &[("label", label)])} />
                 <p class="note no-canvas-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
-                if is_diagram_hidden {
+                if is_on_call {
                     <LazyPanel view={LazyView::Console(panel)} />
                 } else {
                     { self.view_popover(lang, on_intent) }
                     { self.view_comparison_diagram(summary, label, lang) }
-                    { legend(&session, self.highlight, lang, on_intent) }
                     { violation_list(&session, lang, on_intent) }
+                    { self.view_direct_controls(panel.clone()) }
                     { legend_sheet::open_button(lang, on_intent) }
                     { view_switch::exit_button(self.view_mode, self.view_before_presentation, lang, on_intent) }
                     if self.lesson_state.active().is_some() && self.playback.is_fast_forwarding() {
@@ -244,7 +283,8 @@ impl LabPage {
         let props = TimelineProps {
             handle: self.handle.clone(),
             lang,
-            class: self.screen_class,
+            // The phone's timeline is only a bar, which fits beside the playback controls.
+            class: if self.is_compact() { ScreenClass::Phone } else { self.screen_class },
             width: self.timeline_width,
             playhead: self.playhead.clone(),
             spacetime: self.spacetime.clone(),
@@ -290,6 +330,7 @@ impl LabPage {
             width: self.timeline_width,
             is_playing: self.playback.is_playing(),
             selection: self.selection,
+            highlight: self.highlight,
             spacetime: self.spacetime.clone(),
             on_intent: on_intent.clone(),
         });
@@ -317,7 +358,7 @@ impl LabPage {
     fn view_tab_panel(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         let lang = ctx.props().lang;
         let panel = self.panel_props(lang, on_intent);
-        match self.tab {
+        match self.visible_tab() {
             Tab::Lesson => html! { <div class="lesson-pane">{ self.view_lesson(panel) }</div> },
             Tab::Timeline => html! {
                 <>
@@ -340,7 +381,7 @@ impl LabPage {
     }
 }
 
-/// Renders the violations up to the cursor over the diagram, so that they are noticed during playback.
+/// Renders what went wrong up to the cursor below the diagram, so that it is noticed during playback.
 fn violation_list(session: &Session, lang: Lang, on_intent: &Callback<Intent>) -> Html {
     let is_visible = |property: &&Property| property.is_violated() && !session.hides_verdicts();
     let violated = session.properties().iter().filter(is_visible);
@@ -350,8 +391,8 @@ fn violation_list(session: &Session, lang: Lang, on_intent: &Callback<Intent>) -
             return None;
         }
         let onclick = on_intent.reform(move |_: MouseEvent| Intent::SeekStep(step));
-        let title = session.lab().property(property.id)?.title.get(lang);
-        Some(html! { <li key={property.id}><button type="button" {onclick}>{ icon(Icon::Cross) }{ title }</button></li> })
+        let sentence = session.describe_violation(property, lang)?;
+        Some(html! { <li key={property.id}><button type="button" {onclick}>{ icon(Icon::Cross) }{ sentence }</button></li> })
     });
     html! { <ul class="violations">{ for items }</ul> }
 }

@@ -30,7 +30,7 @@ pub(super) enum LazyView {
     Sidebar(PanelProps),
     /// The content of a tab on a phone.
     Tab(Tab, PanelProps),
-    /// The on-call console, shown in place of a hidden diagram.
+    /// The on-call console, shown below the dashboard.
     Console(PanelProps),
     /// The actions for the selection. The diagram positions the referenced element.
     Popover(PanelProps, NodeRef),
@@ -150,21 +150,21 @@ fn render_panel(view: LazyView) -> Html {
         LazyView::Lesson(props) => html! { <LessonPanel ..props /> },
         LazyView::Sidebar(panel) => html! {
             <>
-                <MetricsPanel ..panel.clone() />
-                <LogTablePanel ..panel.clone() />
-                <Inspector ..panel.clone() />
-                { splitter(Pane::Inspector, panel.lang) }
                 <Verdicts ..panel.clone() />
                 { splitter(Pane::Verdicts, panel.lang) }
+                <Inspector ..panel.clone() />
+                { splitter(Pane::Inspector, panel.lang) }
                 <Rules ..panel.clone() />
                 { splitter(Pane::Rules, panel.lang) }
                 <StatisticsPanel ..panel.clone() />
                 { splitter(Pane::Statistics, panel.lang) }
-                <EventLog ..panel />
+                <EventLog ..panel.clone() />
+                <LogTablePanel ..panel.clone() />
+                <MetricsPanel ..panel />
             </>
         },
         LazyView::Tab(Tab::Inspect, panel) => {
-            html! { <><MetricsPanel ..panel.clone() /><Inspector ..panel /></> }
+            html! { <><Inspector ..panel.clone() /><MetricsPanel ..panel /></> }
         }
         LazyView::Tab(Tab::Verdicts, panel) => html! {
             <><Verdicts ..panel.clone() /><Rules ..panel.clone() /><StatisticsPanel ..panel /></>

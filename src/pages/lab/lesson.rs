@@ -26,7 +26,7 @@ impl LabPage {
         match intent {
             LessonIntent::Open(id) => {
                 self.notice = None;
-                if let Some(source) = self.available_lessons().find(|source| source.id == id) {
+                if let Some(source) = self.find_lesson(id) {
                     self.load_lesson(ctx, source, None);
                 }
             }
@@ -58,25 +58,27 @@ impl LabPage {
         true
     }
 
-    /// Returns the lab's lessons and the walkthroughs of the variant's counterexample.
-    fn available_lessons(&self) -> impl Iterator<Item = &'static LessonSource> + use<> {
+    /// Looks up one of the lab's lessons, following redirects, or a walkthrough of the variant's counterexample.
+    fn find_lesson(&self, id: &str) -> Option<&'static LessonSource> {
         let session = self.handle.read();
-        session.lab().lessons.iter().chain(challenge::sources(session.variant()).iter().copied())
+        let mut walkthroughs = challenge::sources(session.variant()).iter().copied();
+        session.lab().lesson(id).or_else(|| walkthroughs.find(|source| source.id == id))
     }
 
     /// Opens the lesson named in the run spec or in the embed URL.
     pub(super) fn open_requested_lesson(&mut self, ctx: &Context<Self>) {
         let panels = self.handle.read().panels().to_vec();
-        if let Some((source, step)) = lesson_progress::requested_lesson(self.available_lessons(), &panels) {
-            return self.load_lesson(ctx, source, Some(step));
+        if let Some((id, step)) = lesson_progress::requested_lesson(&panels)
+            && let Some(source) = self.find_lesson(id)
+        {
+            // The run and step of a merged lesson mean nothing in its successor, which starts from the beginning.
+            return self.load_lesson(ctx, source, (source.id == id).then_some(step));
         }
         if let Some(param) = lesson_progress::find_link_token(&panels) {
             self.notice =
                 Some(SessionEvent::FieldsDropped(vec![param.clone()]).message(ctx.props().lang).into());
         }
-        let requested = embed::take_requested_lesson();
-        if let Some(source) = self.available_lessons().find(|lesson| requested.as_deref() == Some(lesson.id))
-        {
+        if let Some(source) = embed::take_requested_lesson().and_then(|id| self.find_lesson(&id)) {
             self.load_lesson(ctx, source, None);
         }
     }
@@ -215,23 +217,29 @@ impl LabPage {
         }
     }
 
-    /// Emphasises the step's nodes and selects the first without opening its popover.
-    fn apply_spotlight(&mut self) {
+    /// Outlines the step's nodes and selects the first without opening its popover.
+    pub(super) fn apply_spotlight(&mut self) {
+        if !self.shows_popover {
+            self.selection = Selection::Nothing;
+        }
         self.spotlight = self.lesson_state.lesson().map(LessonProgress::spotlight).unwrap_or_default();
         if let Some(&node) = self.spotlight.first() {
             (self.selection, self.shows_popover) = (Selection::Node(node), false);
         }
     }
 
-    /// Adapts the speed to the goal: five virtual seconds take a hundred at the default speed. On-call
-    /// lessons keep the default, since the user needs that time.
+    /// Adapts the speed to the goal: five virtual seconds take a hundred at the default speed.
     fn adapt_speed(&mut self) {
-        if !self.is_speed_chosen {
-            let lesson = self.lesson_state.lesson().filter(|lesson| !lesson.is_diagram_hidden());
-            self.speed = lesson
-                .and_then(|lesson| lesson.solution_us(&self.handle.read()))
-                .map_or(speed::DEFAULT_SPEED, speed::speed_for);
+        if self.is_speed_chosen {
+            return;
         }
+        self.speed = if self.is_on_call() {
+            speed::ON_CALL_SPEED
+        } else {
+            let solution_us =
+                self.lesson_state.lesson().and_then(|lesson| lesson.solution_us(&self.handle.read()));
+            solution_us.map_or(speed::DEFAULT_SPEED, speed::speed_for)
+        };
     }
 
     /// Discards the steps simulated past the cursor on opening, so that they do not spoil the lesson.

@@ -85,7 +85,7 @@ pub(super) fn describe_step(session: &Session, lang: Lang) -> String {
     let Some(row) = session.rows(step, step, lang).pop().filter(|_| step > 0) else {
         return strings::ANNOUNCE_START.get(lang).to_owned();
     };
-    let actor = row.node.map(|node| format!("{node} ")).unwrap_or_default();
+    let actor = row.node.map(|node| session.node_name(node, lang) + " ").unwrap_or_default();
     let (number, time) = (step.to_string(), format_time(row.at_us));
     let parts = [("step", number.as_str()), ("time", &time), ("node", &actor), ("text", &row.description)];
     let description = strings::ANNOUNCE_STEP.fill(lang, &parts);
@@ -121,17 +121,15 @@ fn describe_events_since(session: &Session, start_step: u64, lang: Lang) -> Stri
     parts.join(strings::LIST_SEPARATOR.get(lang))
 }
 
-/// Formats the titles of the invariants violated in steps `first..=last`.
+/// Describes how invariants were violated in steps `first..=last`.
 fn format_violations(session: &Session, first: u64, last: u64, lang: Lang) -> String {
     let is_violated = |property: &&Property| {
         !session.hides_verdicts()
             && property.kind == PropertyKind::Always
             && matches!(property.status, MonitorStatus::Triggered { step, .. } if (first..=last).contains(&step))
     };
-    let name = |property: &Property| {
-        session.lab().property(property.id).map_or(property.id, |info| info.title.get(lang))
-    };
-    let names: Vec<&str> =
-        session.properties().iter().filter(is_violated).take(MAX_NAMED_VIOLATIONS).map(name).collect();
-    names.join(strings::LIST_SEPARATOR.get(lang))
+    let violated = session.properties().iter().filter(is_violated).take(MAX_NAMED_VIOLATIONS);
+    let sentences: Vec<String> =
+        violated.filter_map(|property| session.describe_violation(property, lang)).collect();
+    sentences.join(strings::CLAUSE_SEPARATOR.get(lang))
 }

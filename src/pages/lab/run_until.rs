@@ -23,7 +23,9 @@ pub(super) struct PendingSearch {
 impl LabPage {
     /// Runs to the next event of a kind.
     pub(super) fn run_to(&mut self, ctx: &Context<Self>, breakpoint: Breakpoint) {
-        let description = playback_controls::stop_label(breakpoint, ctx.props().lang);
+        let lang = ctx.props().lang;
+        let description =
+            self.handle.read().with_node_names(&playback_controls::stop_label(breakpoint, lang), lang);
         self.start_search(ctx, StopAt::Breakpoint(breakpoint), description);
     }
 

@@ -6,7 +6,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::playback::{Pace, PlaybackTarget, Transition};
+use faultscope_framework::run::playback::{MAX_STEPS_PER_FRAME, Pace, PlaybackTarget, Transition};
 use faultscope_framework::run::session::{Breakpoint, Session};
 use faultscope_scene::HitTarget;
 use faultscope_sim::{Action, ScheduledAction};
@@ -52,7 +52,7 @@ impl LabPage {
                 return true;
             }
             // An action applies at the displayed time, not at the animation's target.
-            Intent::Act(_) => self.stop_animation(),
+            Intent::Act(_) | Intent::ActAndPlay(_) => self.stop_animation(),
             _ => {
                 let was_animating = self.skip_animation(ctx);
                 let is_handled =
@@ -98,6 +98,7 @@ impl LabPage {
             Intent::Branch(request) => return self.handle_branch_intent(ctx, &request),
             Intent::Speed(speed) => (self.speed, self.is_speed_chosen) = (speed::clamp(speed), true),
             Intent::Act(action) => return self.apply_action(ctx, action),
+            Intent::ActAndPlay(actions) => self.act_and_play(ctx, actions),
             Intent::ReplaceActions(actions) => return self.replace_actions(ctx, actions),
             Intent::Undo => {
                 let was_undone = self.change_actions(ctx, Session::undo);
@@ -121,6 +122,7 @@ impl LabPage {
                 let reopened = reopen::with_setting(&self.handle.read(), key, &value);
                 return self.reopen(ctx, reopened);
             }
+            Intent::AdjustSetting(key, value) => self.adjust_setting(ctx, key, &value),
             Intent::Seed(seed) => {
                 let reopened = reopen::with_seed(&self.handle.read(), seed);
                 return self.reopen(ctx, reopened);
@@ -278,6 +280,41 @@ impl LabPage {
         self.after_change(ctx)
     }
 
+    /// Applies a direct control's actions and starts playback, unless one was rejected.
+    fn act_and_play(&mut self, ctx: &Context<Self>, actions: Vec<Action>) {
+        // An exercise starts and stops playback itself.
+        let is_exercise = self.lesson_state.active().is_some_and(LessonProgress::has_open_goal);
+        let before = self.handle.read().spec_without_cursor();
+        for action in actions {
+            self.apply_action(ctx, action);
+        }
+        if !is_exercise && self.handle.read().spec_without_cursor() != before {
+            self.shows_popover = false;
+            self.play(ctx);
+        }
+    }
+
+    /// Changes a setting of the displayed run and returns to the same time. A slider does this many times a second,
+    /// so it adds no history entry.
+    fn adjust_setting(&mut self, ctx: &Context<Self>, key: &str, value: &str) {
+        let lang = ctx.props().lang;
+        let now_us = match self.playback.target() {
+            PlaybackTarget::Time(at_us) => *at_us,
+            _ => self.handle.read().now_us(),
+        };
+        let reopened = reopen::with_setting(&self.handle.read(), key, value);
+        let Some(mut session) = self.adopt_reopened(reopened, lang) else { return };
+        if !session.advance(now_us, MAX_STEPS_PER_FRAME) {
+            self.playback.set_target(PlaybackTarget::Time(now_us));
+            self.request_frame(ctx);
+        }
+        self.handle.write(|current| *current = session);
+        self.live_region.reset();
+        self.open_comparison(lang);
+        self.store_panels();
+        self.after_change(ctx);
+    }
+
     /// Replaces the run's actions. The old branch is kept if it is the opened one or has a name.
     fn replace_actions(&mut self, ctx: &Context<Self>, actions: Vec<ScheduledAction>) -> bool {
         let lang = ctx.props().lang;
@@ -328,23 +365,24 @@ impl LabPage {
 
     /// Displays a reopened run, or a notice if reopening failed.
     fn reopen(&mut self, ctx: &Context<Self>, reopened: Result<Reopened, OpenError>) -> bool {
-        let lang = ctx.props().lang;
-        match reopened {
-            Ok(Reopened { mut session, mut omitted }) => {
-                omitted.extend(session.restore_branches(self.handle.read().saved_branches()));
-                // Keep the comparison unless the run would be compared with itself.
-                let versus = self.handle.read().comparison().cloned();
-                let own = ComparisonSpec::Variant(session.variant().info().id.to_owned());
-                session.set_comparison(versus.filter(|versus| *versus != own));
-                let is_complete = omitted.is_empty();
-                let description = omitted.join(" ");
-                self.notice =
-                    (!is_complete).then(|| strings::OMITTED.fill(lang, &[("what", &description)]).into());
-                ctx.props().on_show_run.emit(SessionHandle::new(session));
-            }
-            Err(error) => self.notice = Some(format_error(&error, lang).into()),
+        if let Some(session) = self.adopt_reopened(reopened, ctx.props().lang) {
+            ctx.props().on_show_run.emit(SessionHandle::new(session));
         }
         true
+    }
+
+    /// Gives a reopened run the displayed run's branches and comparison, and reports errors and omissions.
+    fn adopt_reopened(&mut self, reopened: Result<Reopened, OpenError>, lang: Lang) -> Option<Session> {
+        let reopened = reopened.inspect_err(|error| self.notice = Some(format_error(error, lang).into()));
+        let Reopened { mut session, mut omitted } = reopened.ok()?;
+        omitted.extend(session.restore_branches(self.handle.read().saved_branches()));
+        // Keep the comparison unless the run would be compared with itself.
+        let versus = self.handle.read().comparison().cloned();
+        let own = ComparisonSpec::Variant(session.variant().info().id.to_owned());
+        session.set_comparison(versus.filter(|versus| *versus != own));
+        self.notice = (!omitted.is_empty())
+            .then(|| strings::OMITTED.fill(lang, &[("what", &omitted.join(" "))]).into());
+        Some(session)
     }
 
     /// Translates a shortcut into an intent and handles it.
@@ -360,6 +398,9 @@ impl LabPage {
         ) && self.skip_animation(ctx)
         {
             return true;
+        }
+        if self.is_on_call() && !shortcut.is_available_on_call() {
+            return false;
         }
         let intent = match shortcut {
             Shortcut::TogglePlay => Intent::TogglePlay,

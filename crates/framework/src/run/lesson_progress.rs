@@ -5,9 +5,10 @@
 //! Rendering is left to the page.
 
 use faultscope_core::NodeId;
+use faultscope_sim::RunSpec;
 
+use crate::lab::Lab;
 use crate::lab::i18n::Lang;
-use crate::lab::{Lab, LessonSource};
 use crate::run::lesson::{Goal, GoalStatus, Lesson, LessonError, LocalizedString, Player, Question};
 use crate::run::playback::{Pace, Transition};
 use crate::run::session::Session;
@@ -110,7 +111,11 @@ impl LessonProgress {
         // Students may each have their own seed, so use the link's seed if the lesson works with it.
         let (session, player, start) =
             play_to_step(&lesson.with_seed(linked.seed())).or_else(|_: LessonError| play_to_step(&lesson))?;
-        let is_untouched = linked.step() <= linked.boot_steps() && linked.spec_without_cursor() == start;
+        // See `scenario_link`.
+        let is_scenario =
+            linked.run().actions().is_empty() && lesson.steps.iter().any(|step| step.hides_diagram);
+        let is_untouched =
+            linked.step() <= linked.boot_steps() && (is_scenario || linked.spec_without_cursor() == start);
         if is_untouched {
             *linked = session;
             return Ok(Self { is_in_transition: false, ..Self::new(player) });
@@ -307,6 +312,16 @@ impl LessonProgress {
         Self::format_link_token(&self.lesson().id, step.max(1))
     }
 
+    /// Returns a link that names only the lesson and step, for as long as the run's actions would reveal a fault
+    /// that the reader has yet to diagnose.
+    pub fn scenario_link(&self) -> Option<String> {
+        let mut later_steps = self.lesson().steps.iter().skip(self.position() + 1);
+        (self.is_diagram_hidden() || later_steps.any(|step| step.hides_diagram)).then(|| {
+            let run = self.lesson().run.clone();
+            RunSpec { actions: Vec::new(), cursor: None, panels: vec![self.link_token()], ..run }.to_string()
+        })
+    }
+
     /// Formats the link token for a lesson id and one-based step.
     pub fn format_link_token(lesson_id: &str, step: usize) -> String {
         format!("{LINK_TOKEN_PREFIX}{lesson_id}_{step}")
@@ -318,15 +333,10 @@ pub fn find_link_token(panels: &[String]) -> Option<&String> {
     panels.iter().find(|token| token.starts_with(LINK_TOKEN_PREFIX))
 }
 
-/// Returns the lesson and one-based step named among a link's panels.
-pub fn requested_lesson<'a>(
-    lessons: impl IntoIterator<Item = &'static LessonSource>,
-    panels: impl IntoIterator<Item = &'a String>,
-) -> Option<(&'static LessonSource, usize)> {
-    let (id, step) =
-        panels.into_iter().find_map(|token| token.strip_prefix(LINK_TOKEN_PREFIX)?.rsplit_once('_'))?;
-    let source = lessons.into_iter().find(|source| source.id == id)?;
-    Some((source, step.parse().ok()?))
+/// Returns the lesson id and one-based step named among a link's panels.
+pub fn requested_lesson(panels: &[String]) -> Option<(&str, usize)> {
+    let (id, step) = find_link_token(panels)?.strip_prefix(LINK_TOKEN_PREFIX)?.rsplit_once('_')?;
+    Some((id, step.parse().ok()?))
 }
 
 #[cfg(test)]
@@ -466,13 +476,12 @@ mod tests {
         session.set_panels(["log".to_owned(), progress.link_token()]);
         let text = session.spec().to_string().parse().unwrap();
         let mut reopened = Session::open(&LAB, &text).unwrap();
-        let (source, step) = requested_lesson(LAB.lessons, reopened.panels()).unwrap();
-        assert_eq!((source.id, step), ("lost-ball", 2));
-        let resumed = LessonProgress::resume(source.text, step, &mut reopened).unwrap();
+        assert_eq!(requested_lesson(reopened.panels()), Some(("lost-ball", 2)));
+        let resumed = LessonProgress::resume(LAB.lessons[0].text, 2, &mut reopened).unwrap();
         assert_eq!((resumed.position(), resumed.narration(Lang::Zh)), (1, progress.narration(Lang::Zh)));
         assert_eq!(reopened.cursor_position(), session.cursor_position());
-        for other in ["story_", "story_x_1", "story_lost-ball_x", "lanes"] {
-            assert!(requested_lesson(LAB.lessons, [&other.to_owned()]).is_none(), "{other}");
+        for other in ["story_", "story_lost-ball_x", "lanes"] {
+            assert!(requested_lesson(&[other.to_owned()]).is_none(), "{other}");
         }
     }
 
@@ -487,8 +496,14 @@ mod tests {
         play(transition, &mut progress, &mut session);
         progress.update_goal_status(&session);
         assert!(progress.is_diagram_hidden());
+        let link = progress.scenario_link().unwrap();
+        let mut linked = crate::examples::open(&link).unwrap();
+        assert!(linked.run().actions().is_empty(), "{link}");
+        LessonProgress::resume(&text, 2, &mut linked).unwrap();
+        assert_eq!(linked.spec_at_cursor(), session.spec_at_cursor());
         progress.reveal_diagram();
         assert!(!progress.is_diagram_hidden() && progress.has_open_goal());
+        assert_eq!(progress.scenario_link(), None);
         let transition = progress.replay_step(&mut session).unwrap();
         assert!(progress.is_diagram_hidden());
         play(transition, &mut progress, &mut session);

@@ -21,6 +21,7 @@ use faultscope_core::NodeId;
 use faultscope_sim::{
     MAX_PANELS, NodePosition, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
+pub(crate) use node_names::push_name;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 use serde_json::Value;
 pub use until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
@@ -75,6 +76,8 @@ pub struct Session {
     active: BranchState,
     tree: BranchTree,
     panels: Vec<String>,
+    /// The link that stands in for the run while its actions would reveal the answer to an exercise.
+    scenario_link: Option<String>,
     node_positions: Vec<NodePosition>,
     comparison: Option<ComparisonSpec>,
     loading: Option<PendingLoad>,
@@ -202,6 +205,7 @@ impl Session {
             )),
             tree: BranchTree::new(),
             panels: spec.panels.clone(),
+            scenario_link: None,
             node_positions: spec.positions.clone(),
             comparison: None,
             loading: Some(PendingLoad {
@@ -354,6 +358,16 @@ impl Session {
             Some(comparison) => comparison::join(&link, comparison),
             None => link,
         }
+    }
+
+    /// Returns the link to display in an address bar: the scenario's if one is set, and otherwise the run's.
+    pub fn displayed_link(&self) -> String {
+        self.scenario_link.clone().unwrap_or_else(|| self.link())
+    }
+
+    /// Sets or clears the link that [`Session::displayed_link`] returns in place of the run's.
+    pub fn set_scenario_link(&mut self, link: Option<String>) {
+        self.scenario_link = link;
     }
 
     /// Returns the second run of the side-by-side comparison, if any.

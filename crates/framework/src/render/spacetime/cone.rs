@@ -67,7 +67,11 @@ pub fn cone(session: &Session, step: u64, window: Window) -> CausalCone {
 /// Describes the highlighted step and the size of its causal past and future.
 pub fn describe_cone(session: &Session, step: u64, cone: &CausalCone, lang: Lang) -> String {
     let row = session.rows(step, step, lang).pop();
-    let node_label = row.as_ref().and_then(|row| row.node).map(|node| format!("{node} ")).unwrap_or_default();
+    let node_label = row
+        .as_ref()
+        .and_then(|row| row.node)
+        .map(|node| session.node_name(node, lang) + " ")
+        .unwrap_or_default();
     let description = row.map(|row| row.description).unwrap_or_default();
     strings::CAUSAL_CONE.fill(
         lang,

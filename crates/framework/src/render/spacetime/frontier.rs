@@ -169,8 +169,8 @@ impl CutState {
             Some(orphan) => strings::CUT_INCONSISTENT.fill(
                 lang,
                 &[
-                    ("to", &orphan.to.to_string()),
-                    ("from", &orphan.from.to_string()),
+                    ("to", &session.node_name(orphan.to, lang)),
+                    ("from", &session.node_name(orphan.from, lang)),
                     ("message", &session.variant().describe_message(&orphan.body, true)),
                 ],
             ),

@@ -1,8 +1,8 @@
 //! The data types of a parsed lesson.
 
-use faultscope_sim::RunSpec;
+use faultscope_sim::{Action, RunSpec};
 
-use super::{LessonError, LessonErrorKind};
+use super::{LessonError, LessonErrorKind, is_free_action};
 use crate::lab::i18n::Lang;
 use crate::lab::open_error::OpenError;
 use crate::run::playback::Pace;
@@ -127,6 +127,11 @@ impl Goal {
     /// Returns whether the budget lists `verb`.
     pub fn allows(&self, verb: &str) -> bool {
         self.allowed.iter().any(|(allowed, _)| allowed == verb)
+    }
+
+    /// Returns whether the budget lists the action's verb, or the action is a repair, which costs nothing.
+    pub fn allows_action(&self, action: &Action) -> bool {
+        self.allows(action.verb()) || is_free_action(action.verb())
     }
 }
 

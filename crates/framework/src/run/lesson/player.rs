@@ -11,10 +11,10 @@ use super::model::{
 use super::parser::{parse_predicate, resolve_node};
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, MAX_UNTIL_US, is_free_action};
 use crate::lab::Lab;
-use crate::lab::i18n::{self, Lang};
+use crate::lab::i18n::Lang;
 use crate::run::playback::{Pace, Transition};
 use crate::run::predicate::{Predicate, PredicateMatcher};
-use crate::run::session::{CursorPosition, Session};
+use crate::run::session::{CursorPosition, Session, push_name};
 
 /// The number of steps replayed at a time.
 const CHUNK_STEPS: u64 = 256;
@@ -27,6 +27,8 @@ struct Checkpoint {
     /// The earliest time for the reader's actions. Any position up to the end of booting counts as the start.
     earliest_action: ActionTime,
     bindings: Vec<(String, NodeId)>,
+    /// The name of each bound node, in the order of `bindings`.
+    names: Vec<LocalizedString>,
     /// The cursor after each of the step's directives. The last is the step's position.
     waypoints: Vec<CursorPosition>,
 }
@@ -39,7 +41,12 @@ impl Checkpoint {
         } else {
             ActionTime { at_us, after_steps: session.world().steps_at(at_us) }
         };
+        let name = |&(_, node): &(String, NodeId)| LocalizedString {
+            en: session.node_name(node, Lang::En),
+            zh: session.node_name(node, Lang::Zh),
+        };
         Self {
+            names: bindings.iter().map(name).collect(),
             run: session.spec_without_cursor(),
             position: session.cursor_position(),
             earliest_action,
@@ -172,12 +179,22 @@ impl Player {
         self.interpolate(self.step().map_or(&self.lesson.title, |step| &step.narration), lang)
     }
 
-    /// Substitutes bound node names into a narration, question or option.
+    /// Substitutes the names of bound nodes, such as "Bank A", into a narration, question or option.
     pub fn interpolate(&self, text: &LocalizedString, lang: Lang) -> String {
-        let nodes: Vec<(&str, String)> =
-            self.bindings().iter().rev().map(|(name, node)| (name.as_str(), node.to_string())).collect();
-        let values: Vec<(&str, &str)> = nodes.iter().map(|(name, node)| (*name, node.as_str())).collect();
-        join_units(&i18n::fill(text.get(lang), &values))
+        let names = self.checkpoints.last().map_or(&[][..], |checkpoint| &checkpoint.names);
+        let (mut filled, mut rest) = (String::new(), text.get(lang));
+        while let Some((before, after)) = rest.split_once('{') {
+            filled.push_str(before);
+            let (key, following) = after.split_once('}').unwrap_or_default();
+            rest = match self.bindings().iter().zip(names).rfind(|((bound, _), _)| bound == key) {
+                Some((_, name)) => push_name(&mut filled, name.get(lang), following),
+                None => {
+                    filled.push('{');
+                    after
+                }
+            };
+        }
+        join_units(&(filled + rest))
     }
 
     /// Returns the nodes whose labels would reveal the answer to the current question.
@@ -189,25 +206,9 @@ impl Player {
         named.iter().filter_map(|name| resolve_node(name, self.bindings(), step.line).ok()).collect()
     }
 
-    /// Returns the nodes to highlight: those listed by `highlight` and, if there are any, those mentioned in the
-    /// text.
+    /// Returns the nodes that the current step lists under `highlight`.
     pub fn spotlight(&self) -> Vec<NodeId> {
-        let Some(step) = self.step() else { return Vec::new() };
-        // The node names were validated during parsing.
-        let mut nodes = self.nodes(step, &step.spotlight);
-        if !nodes.is_empty() {
-            let question_text =
-                step.question.as_ref().map(|question| self.interpolate(&question.text, Lang::En));
-            for text in [Some(self.narration(Lang::En)), question_text].iter().flatten() {
-                let words = text.split(|ch: char| !ch.is_ascii_alphanumeric());
-                for node in words.filter_map(|word| word.parse::<NodeId>().ok()) {
-                    if !nodes.contains(&node) {
-                        nodes.push(node);
-                    }
-                }
-            }
-        }
-        nodes
+        self.step().map_or_else(Vec::new, |step| self.nodes(step, &step.spotlight))
     }
 
     /// Returns the current step's question.

@@ -1,6 +1,7 @@
 //! Role names, such as "Bank A", in place of node ids in text.
 
 use faultscope_core::NodeId;
+use faultscope_sim::{MonitorStatus, Property};
 
 use super::Session;
 use crate::lab::i18n::Lang;
@@ -24,11 +25,18 @@ impl Session {
     pub fn with_node_names(&self, text: &str, lang: Lang) -> String {
         replace_ids(text, &|id| self.node_name(id, lang))
     }
+
+    /// Returns the sentence that says how an invariant was violated, or `None` if it was not.
+    pub fn describe_violation(&self, property: &Property, lang: Lang) -> Option<String> {
+        let MonitorStatus::Triggered { evidence, .. } = &property.status else { return None };
+        let sentence =
+            property.is_violated().then(|| self.lab.describe_evidence(property.id, evidence, lang))?;
+        Some(self.with_node_names(&sentence, lang))
+    }
 }
 
 fn replace_ids(mut rest: &str, name: &dyn Fn(NodeId) -> String) -> String {
     let is_part = |ch: char| ch.is_ascii_alphanumeric() || "._-/#=@".contains(ch);
-    let is_han = |ch: char| ch >= '\u{2E80}';
     let mut text = String::with_capacity(rest.len());
     while let Some(start) = rest.find(is_part) {
         let (before, from_word) = rest.split_at(start);
@@ -41,17 +49,26 @@ fn replace_ids(mut rest: &str, name: &dyn Fn(NodeId) -> String) -> String {
             text.push_str(word);
             continue;
         };
-        // Chinese has spaces around an id, but not between two Chinese words.
         let name = name(id);
-        if name.starts_with(is_han) && text.strip_suffix(' ').is_some_and(|text| text.ends_with(is_han)) {
-            text.pop();
-        }
-        if name.ends_with(is_han) {
-            rest = rest.strip_prefix(' ').filter(|rest| rest.starts_with(is_han)).unwrap_or(rest);
-        }
-        text.push_str(&name);
+        // The text may already say "client c1".
+        let role = name.strip_suffix(word).unwrap_or(&name);
+        let preceding = text.len().checked_sub(role.len()).and_then(|start| text.get(start..));
+        let is_named =
+            name.ends_with(word) && preceding.is_some_and(|words| words.eq_ignore_ascii_case(role));
+        rest = push_name(&mut text, if is_named { word } else { &name }, rest);
     }
     text + rest
+}
+
+/// Appends a node's name to `text` and returns `rest`, the text that follows. Chinese has spaces around an id, but
+/// not between two Chinese words, so those are removed.
+pub(crate) fn push_name<'a>(text: &mut String, name: &str, rest: &'a str) -> &'a str {
+    let is_han = |ch: char| ch >= '\u{2E80}';
+    if name.starts_with(is_han) && text.strip_suffix(' ').is_some_and(|text| text.ends_with(is_han)) {
+        text.pop();
+    }
+    text.push_str(name);
+    rest.strip_prefix(' ').filter(|rest| name.ends_with(is_han) && rest.starts_with(is_han)).unwrap_or(rest)
 }
 
 #[cfg(test)]
@@ -62,6 +79,8 @@ mod tests {
     fn only_whole_ids_are_replaced() {
         let english = |id: NodeId| format!("Bank {}", id.number());
         assert_eq!(replace_ids("n1 pays n2, then n3.", &english), "Bank 1 pays Bank 2, then Bank 3.");
+        let shared = |id: NodeId| format!("Client {id}");
+        assert_eq!(replace_ids("c1, client c2, Client c3", &shared), "Client c1, client c2, Client c3");
         let identifiers = "c1.2 /lock/n1 n1-n2.7 fn1 n1x ... n";
         assert_eq!(replace_ids(identifiers, &english), identifiers);
         assert_eq!(replace_ids("收到 n1 的 ACK", &|_| "协调者".to_owned()), "收到协调者的 ACK");

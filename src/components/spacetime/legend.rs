@@ -1,5 +1,5 @@
-//! The legend of the message kinds sent in a run. Clicking an entry highlights its messages in both diagrams
-//! and the log.
+//! The legend of the space-time diagram's message colours. Clicking an entry highlights its messages in both
+//! diagrams and the log.
 
 use faultscope_core::collections::sort;
 use faultscope_framework::lab::i18n::Lang;
@@ -12,7 +12,7 @@ use crate::state::intent::Intent;
 use crate::strings;
 
 /// Renders the legend with one entry per colour. Replies have the colour of their request.
-pub(crate) fn legend(
+pub(super) fn legend(
     session: &Session,
     highlight: Highlight,
     lang: Lang,
@@ -66,7 +66,7 @@ fn legend_entry(sent: &[SentKind], color: u8, highlight: Highlight, on_intent: &
     }
 }
 
-/// Renders a message kind's symbol as in the diagram.
+/// Renders a message kind's symbol.
 fn symbol(color: u8) -> Html {
     let fill = format!("var({})", faultscope_scene::theme::css_variable(ColorToken::Kind(color)));
     html! {

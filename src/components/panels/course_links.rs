@@ -1,0 +1,27 @@
+//! Links from a lesson to its unit of the course, and on to the next lab.
+
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::i18n::Lang;
+use yew::prelude::*;
+
+use crate::components::lab_link::{Destination, lab_link};
+use crate::platform::host;
+use crate::site_content::{has_static_pages, next_lab, unit_of};
+use crate::strings;
+
+/// Renders the link to a lab's unit on the course page, if the site has one.
+pub(super) fn unit_link(lab: &Lab, lang: Lang) -> Html {
+    let unit = unit_of(lab.id).filter(|_| has_static_pages() && !host::is_embedded());
+    let Some((number, unit)) = unit else { return html! {} };
+    let values = [("number", &*number.to_string()), ("title", unit.title.get(lang))];
+    let href = format!("./course.html#{}", unit.id);
+    html! { <a class="unit-link" {href}>{ strings::COURSE_UNIT.fill(lang, &values) }</a> }
+}
+
+/// Renders the link to the next lab of the course if `lesson` ends the lab's core path.
+pub(super) fn next_lab_link(lab: &Lab, lesson: &str, lang: Lang) -> Option<Html> {
+    let last_core = lab.lessons.iter().rfind(|source| source.is_core)?;
+    let next = next_lab(lab.id).filter(|_| last_core.id == lesson && !host::is_embedded())?;
+    let label = strings::COURSE_NEXT.fill(lang, &[("title", next.title.get(lang))]);
+    Some(lab_link(next, Destination::FirstLesson, "btn primary next-lab", label.into()))
+}
