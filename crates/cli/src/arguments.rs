@@ -26,8 +26,10 @@ struct CommandLine {
 /// The available subcommands.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// List labs, variants and settings.
+    /// List labs, variants, lessons and settings.
     Labs(LabsArgs),
+    /// Find labs, lessons and glossary terms.
+    Search(SearchArgs),
     /// Simulate one run and print a summary, trace or diagram.
     Run(Box<RunArgs>),
     /// Check all properties over many runs with random faults.
@@ -59,6 +61,19 @@ pub(crate) struct LabsArgs {
     /// Output JSON.
     #[arg(long)]
     pub(crate) json: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct SearchArgs {
+    /// Words to find, in English or Chinese.
+    #[arg(required_unless_present = "index")]
+    pub(crate) query: Vec<String>,
+    /// Print the index that the web app searches.
+    #[arg(long, conflicts_with_all = ["query", "lang"])]
+    pub(crate) index: bool,
+    /// Output language.
+    #[arg(long, value_enum, default_value_t = LangArg::En)]
+    pub(crate) lang: LangArg,
 }
 
 #[derive(Debug, Args)]

@@ -57,31 +57,28 @@ fn report_failure(name: &str, error: &LessonError, out: &mut dyn Write) -> Resul
     Ok(CliOutcome::Failed)
 }
 
-/// Loads a lesson's source from a file or by `LAB/ID`.
+/// Loads a lesson's source from a file or by `LAB/ID`. A retired id leads to the lesson that replaced it.
 pub(crate) fn load_source(name: &str) -> Result<String, CliError> {
     if name == "-" || Path::new(name).exists() {
         return read_file(name);
     }
-    let built_in: Vec<(String, &str)> = LABS
-        .iter()
-        .flat_map(|lab| lab.lessons.iter().map(|lesson| (format!("{}/{}", lab.id, lesson.id), lesson.text)))
-        .collect();
-    match built_in.iter().find(|(known, _)| known == name) {
-        Some((_, text)) => Ok((*text).to_owned()),
-        None => {
-            let known: Vec<&str> = built_in.iter().map(|(known, _)| known.as_str()).collect();
-            let suggestion = closest_match(name, known.iter().copied());
-            let suggestion = suggestion
-                .map(|closest| vec!["lesson".to_owned(), closest.to_owned()])
-                .or_else(|| invocation_for(name));
-            Err(CliError::Input(match suggestion {
-                Some(suggestion) => {
-                    format!("unknown lesson “{name}”; did you mean {}?", format_invocation(&suggestion))
-                }
-                None => tool::unknown_name_message("lesson", name, &known),
-            }))
-        }
+    if let Some(lesson) = name.split_once('/').and_then(|(lab, id)| faultscope_labs::lab(lab)?.lesson(id)) {
+        return Ok(lesson.text.to_owned());
     }
+    let built_in: Vec<String> = LABS
+        .iter()
+        .flat_map(|lab| lab.lessons.iter().map(|lesson| format!("{}/{}", lab.id, lesson.id)))
+        .collect();
+    let known: Vec<&str> = built_in.iter().map(String::as_str).collect();
+    let suggestion = closest_match(name, known.iter().copied())
+        .map(|closest| vec!["lesson".to_owned(), closest.to_owned()])
+        .or_else(|| invocation_for(name));
+    Err(CliError::Input(match suggestion {
+        Some(suggestion) => {
+            format!("unknown lesson “{name}”; did you mean {}?", format_invocation(&suggestion))
+        }
+        None => tool::unknown_name_message("lesson", name, &known),
+    }))
 }
 
 fn print_step(player: &Player, session: &Session, lang: Lang, out: &mut dyn Write) -> std::io::Result<()> {

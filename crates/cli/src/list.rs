@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use crate::arguments::LabsArgs;
 use crate::error::{CliError, CliOutcome};
+use crate::glossary::{self, ParsedLesson, Term};
 use crate::run::unknown_lab_error;
 
 /// Prints the catalogue, or the details of one lab.
@@ -20,7 +21,7 @@ pub(crate) fn execute(args: &LabsArgs, out: &mut dyn Write) -> Result<CliOutcome
         Some(id) => vec![faultscope_labs::lab(id).ok_or_else(|| unknown_lab_error(id))?],
     };
     if args.json {
-        let labs: Vec<Value> = labs.iter().map(|lab| lab_json(lab)).collect();
+        let labs: Vec<Value> = labs.iter().map(|lab| lab_json(lab)).collect::<Result<_, _>>()?;
         writeln!(out, "{}", Value::from(labs))?;
     } else {
         for lab in &labs {
@@ -47,7 +48,8 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
         }
     }
     for lesson in lab.lessons {
-        writeln!(out, "  lesson {}/{}: {}", lab.id, lesson.id, en(lesson.title))?;
+        let path = if lesson.is_core { "core" } else { "further" };
+        writeln!(out, "  {path} lesson {}/{}: {}", lab.id, lesson.id, en(lesson.title))?;
     }
     for product in lab.products {
         writeln!(out, "  product {}: {}", product.name, product.run)?;
@@ -62,14 +64,27 @@ fn localized_json(text: LocalizedText) -> Value {
     json!({"en": text.get(Lang::En), "zh": text.get(Lang::Zh)})
 }
 
-fn lab_json(lab: &Lab) -> Value {
+fn lesson_json(ParsedLesson { source, lesson, .. }: &ParsedLesson) -> Value {
+    json!({
+        "id": source.id,
+        "title": localized_json(source.title),
+        "core": source.is_core,
+        "steps": lesson.steps.len(),
+        "questions": lesson.steps.iter().filter(|step| step.question.is_some()).count(),
+        "exercise": lesson.steps.last().is_some_and(|step| step.goal.is_some()),
+    })
+}
+
+fn term_json(Term { name: [en, zh], definition, lesson, .. }: &Term) -> Value {
+    json!({"name": {"en": en, "zh": zh}, "sentence": localized_json(*definition), "lesson": lesson})
+}
+
+fn lab_json(lab: &Lab) -> Result<Value, CliError> {
     let (family, question) = lab.family.title_and_question();
     let variants: Vec<Value> = lab.variants.iter().map(|variant| variant_json(*variant)).collect();
-    let lessons: Vec<Value> = lab
-        .lessons
-        .iter()
-        .map(|lesson| json!({"id": lesson.id, "title": localized_json(lesson.title)}))
-        .collect();
+    let lessons = glossary::lessons(lab)?;
+    let redirects: Vec<Value> =
+        lab.lesson_redirects.iter().map(|(from, to)| json!({"from": from, "to": to})).collect();
     let experiments: Vec<Value> = lab
         .experiments
         .iter()
@@ -90,12 +105,8 @@ fn lab_json(lab: &Lab) -> Value {
         .iter()
         .map(|strings| json!({"id": strings.id, "title": localized_json(strings.title), "sentence": localized_json(strings.sentence)}))
         .collect();
-    let terms: Vec<Value> = lab
-        .terms
-        .iter()
-        .map(|term| json!({"name": {"en": term.name(Lang::En), "zh": term.name(Lang::Zh)}, "sentence": localized_json(term.sentence)}))
-        .collect();
-    json!({
+    let terms: Vec<Value> = glossary::terms(lab, &lessons).iter().map(term_json).collect();
+    Ok(json!({
         "id": lab.id,
         "family": localized_json(family),
         "family_order": lab.family as u8,
@@ -104,15 +115,17 @@ fn lab_json(lab: &Lab) -> Value {
         "sentence": localized_json(lab.sentence),
         "problem": localized_json(lab.problem),
         "broken_by": localized_json(lab.broken_by),
+        "opening": lab.opening,
         "miniature": lab.miniature,
         "variants": variants,
         "properties": properties,
-        "stories": lessons,
+        "stories": lessons.iter().map(lesson_json).collect::<Vec<_>>(),
+        "redirects": redirects,
         "experiments": experiments,
         "products": products,
         "terms": terms,
         "tools": tools,
-    })
+    }))
 }
 
 fn variant_json(variant: &dyn Variant) -> Value {

@@ -10,6 +10,7 @@ mod check;
 mod error;
 mod experiment;
 mod explore;
+mod glossary;
 mod grade;
 mod lesson;
 mod list;
@@ -17,6 +18,7 @@ mod progress;
 mod rules;
 mod run;
 mod script;
+mod search;
 mod strings;
 mod suggestions;
 mod tools;
@@ -48,6 +50,7 @@ fn main() -> ExitCode {
 fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     match command {
         Command::Labs(args) => list::execute(args, out),
+        Command::Search(args) => search::execute(args, out),
         Command::Run(args) => run::execute(args, out),
         Command::Check(args) => check::execute(args, out),
         Command::Explore(args) => explore::execute(args, out),

@@ -24,9 +24,12 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
         Command::Rules(args) => {
             vec![(&["seeds"] as &[_], args.search, "without --search".to_owned())]
         }
-        Command::Grade(_) | Command::Labs(_) | Command::Lesson(_) | Command::Tool(_) | Command::Why(_) => {
-            Vec::new()
-        }
+        Command::Grade(_)
+        | Command::Labs(_)
+        | Command::Search(_)
+        | Command::Lesson(_)
+        | Command::Tool(_)
+        | Command::Why(_) => Vec::new(),
     };
     let is_given = |option: &&str| matches.value_source(option) == Some(ValueSource::CommandLine);
     rules.into_iter().filter(|(_, has_effect, _)| !has_effect).find_map(|(options, _, explanation)| {

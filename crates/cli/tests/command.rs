@@ -416,6 +416,38 @@ fn lessons_play_in_both_languages() {
 }
 
 #[test]
+fn lists_core_and_further_lessons() {
+    let list = stdout_of(&["labs"]);
+    for lab in labs() {
+        for lesson in lab["stories"].as_array().expect("stories") {
+            let path = if lesson["core"] == true { "core" } else { "further" };
+            let line = format!("  {path} lesson {}/{}: ", as_str(&lab["id"]), as_str(&lesson["id"]));
+            assert!(list.contains(&line), "{line}");
+        }
+    }
+}
+
+#[test]
+fn retired_lesson_ids_are_redirected() {
+    for lab in labs() {
+        for redirect in lab["redirects"].as_array().expect("redirects") {
+            let [old, new] =
+                ["from", "to"].map(|key| format!("{}/{}", as_str(&lab["id"]), as_str(&redirect[key])));
+            assert_eq!(stdout_of(&["lesson", &old]), stdout_of(&["lesson", &new]));
+            let [old, new] = [old, new].map(|name| invoke(&["grade", "--goal", &name]));
+            assert_eq!((old.status, old.stdout), (new.status, new.stdout), "{redirect}");
+        }
+    }
+}
+
+#[test]
+fn search_without_results_fails() {
+    let output = invoke(&["search", "xylophone"]);
+    assert_eq!((output.status.code(), utf8(&output.stdout).as_str()), (Some(1), ""));
+    assert!(utf8(&output.stderr).contains("“xylophone”"));
+}
+
+#[test]
 fn failed_claim_exits_1_and_malformed_lesson_exits_2() {
     let (lab, variant) = find_variant("right");
     let lesson = |predicate: &str| {

@@ -17,11 +17,15 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/core/", allowed: &[] },
     CrateRule { folder: "crates/scene/", allowed: &[] },
     CrateRule { folder: "crates/protocol/", allowed: &["core"] },
+    CrateRule { folder: "crates/search/", allowed: &["core"] },
     CrateRule { folder: "crates/sim/", allowed: &["core"] },
     CrateRule { folder: "crates/framework/", allowed: &["core", "i18n", "scene", "sim"] },
     CrateRule { folder: "crates/labs/", allowed: &["core", "framework", "i18n", "protocol", "scene", "sim"] },
-    CrateRule { folder: "crates/cli/", allowed: &["core", "framework", "i18n", "labs", "scene", "sim"] },
-    CrateRule { folder: "", allowed: &["core", "framework", "i18n", "labs", "scene", "sim"] },
+    CrateRule {
+        folder: "crates/cli/",
+        allowed: &["core", "framework", "i18n", "labs", "scene", "search", "sim"],
+    },
+    CrateRule { folder: "", allowed: &["core", "framework", "i18n", "labs", "scene", "search", "sim"] },
     CrateRule {
         folder: "tests/browser/",
         allowed: &["core", "devserver", "framework", "labs", "scene", "sim"],

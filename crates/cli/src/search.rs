@@ -1,0 +1,127 @@
+//! `faultscope search`: finds labs, lessons and glossary terms, or prints the site's search index.
+
+use std::io::Write;
+
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::{Correctness, Lab};
+use faultscope_labs::LABS;
+use faultscope_search::{Document, Index, Kind, Target};
+
+use crate::arguments::SearchArgs;
+use crate::error::{CliError, CliOutcome};
+use crate::glossary::{self, ParsedLesson, Term, mentions};
+
+/// The maximum number of results of each kind.
+const MAX_RESULTS: usize = 6;
+
+/// Prints the best results of each kind. Fails if there are none.
+pub(crate) fn execute(args: &SearchArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let index = build_index()?;
+    if args.index {
+        out.write_all(index.as_str().as_bytes())?;
+        return Ok(CliOutcome::Passed);
+    }
+    let results = index.search(&args.query.join(" "));
+    let column = usize::from(Lang::from(args.lang) == Lang::Zh);
+    for kind in [Kind::Lab, Kind::Lesson, Kind::Term] {
+        for result in results.iter().filter(|result| result.kind == kind).take(MAX_RESULTS) {
+            let Target { lab, lesson, title, definition, .. } = result;
+            match kind {
+                Kind::Lab => writeln!(out, "lab {lab}: {}", title[column])?,
+                Kind::Lesson => writeln!(out, "lesson {lab}/{lesson}: {}", title[column])?,
+                Kind::Term => writeln!(out, "term {} ({lab}): {}", title[column], definition[column])?,
+            }
+        }
+    }
+    if results.is_empty() {
+        eprintln!("faultscope: no lab, lesson or term matches “{}”", args.query.join(" "));
+        return Ok(CliOutcome::Failed);
+    }
+    Ok(CliOutcome::Passed)
+}
+
+fn build_index() -> Result<Index, CliError> {
+    let mut index = Index::default();
+    for lab in LABS {
+        let lessons = glossary::lessons(lab)?;
+        let terms = glossary::terms(lab, &lessons);
+        index.add(&lab_document(lab));
+        for (position, lesson) in lessons.iter().enumerate() {
+            index.add(&lesson_document(lab, lesson, &terms, position == 0));
+        }
+        for term in &terms {
+            let target = Target {
+                kind: Kind::Term,
+                lab: lab.id,
+                lesson: term.lesson.unwrap_or_default(),
+                is_core: false,
+                title: term.name.each_ref().map(String::as_str),
+                definition: translations(term.definition),
+            };
+            index.add(&Document { target, names: term.forms.to_vec(), ..Document::default() });
+        }
+    }
+    Ok(index)
+}
+
+fn translations(text: LocalizedText) -> [&'static str; 2] {
+    [text.get(Lang::En), text.get(Lang::Zh)]
+}
+
+fn lab_document(lab: &Lab) -> Document<'static> {
+    let mut texts = vec![lab.sentence, lab.problem, lab.broken_by, lab.family.title_and_question().0];
+    let mut keywords = vec![lab.keywords];
+    for variant in lab.variants {
+        let info = variant.info();
+        keywords.push(info.id);
+        texts.extend([info.title, info.sentence]);
+        if let Correctness::Naive { flaw, .. } = info.correctness {
+            texts.push(flaw);
+        }
+    }
+    texts.extend(lab.properties.iter().map(|property| property.title));
+    Document {
+        target: Target { kind: Kind::Lab, lab: lab.id, title: translations(lab.title), ..Target::default() },
+        names: [lab.id].into_iter().chain(translations(lab.title)).collect(),
+        topics: Vec::new(),
+        keywords,
+        text: texts.into_iter().flat_map(translations).collect(),
+    }
+}
+
+/// Describes a lesson, with the synonyms of the terms that it uses. A lab's first lesson also stands for the
+/// lab, so that every keyword and term leads to some lesson.
+fn lesson_document<'a>(lab: &Lab, lesson: &'a ParsedLesson, terms: &[Term], is_first: bool) -> Document<'a> {
+    let source = lesson.source;
+    let target = Target {
+        kind: Kind::Lesson,
+        lab: lab.id,
+        lesson: source.id,
+        is_core: source.is_core,
+        title: translations(source.title),
+        ..Target::default()
+    };
+    let mut document = Document {
+        target,
+        names: lesson.names().to_vec(),
+        topics: Vec::new(),
+        keywords: vec![lab.id],
+        text: vec![&lesson.prose],
+    };
+    if is_first {
+        document.names.extend(translations(lab.title));
+        document.topics.extend([lab.id].into_iter().chain(translations(lab.title)));
+        document.keywords.push(lab.keywords);
+    }
+    for term in terms {
+        if lesson.names().iter().any(|name| mentions(name, term.forms)) {
+            document.names.extend(term.forms);
+        }
+        if term.lesson == Some(source.id) {
+            document.topics.extend(term.forms);
+        } else if is_first && term.lesson.is_none() {
+            document.keywords.extend(term.forms);
+        }
+    }
+    document
+}
