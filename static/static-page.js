@@ -1,4 +1,4 @@
-// Marks completed lessons and switches the language on the static index pages.
+// Marks completed lessons and switches the language on the course, glossary and tutorials pages.
 
 {
   const root = document.documentElement;
@@ -14,8 +14,9 @@
     for (const lesson of document.querySelectorAll('[data-lesson]')) {
       lesson.classList.toggle('done', completed.has(lesson.dataset.lesson));
     }
-    const total = document.querySelectorAll('[data-lesson]').length;
-    const count = document.querySelectorAll('.done').length;
+    // Only assigned lessons count, not the further lessons inside `details`.
+    const total = document.querySelectorAll('[data-lesson]:not(details *)').length;
+    const count = document.querySelectorAll('.done:not(details *)').length;
     for (const counter of document.querySelectorAll('.count')) counter.textContent = `${count} / ${total}`;
   };
   const updateTitle = () => {

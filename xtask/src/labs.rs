@@ -1,6 +1,6 @@
-//! Gets the lab list and poster images from the CLI, so that xtask need not link any lab.
+//! Gets the lab list, search index and poster images from the CLI, so that xtask need not link any lab.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result};
@@ -10,12 +10,27 @@ use serde::Deserialize;
 use crate::{console, workspace};
 
 /// Width and height of a poster in pixels.
-const POSTER_SIZE: &str = "640x400";
+const POSTER_SIZE: &str = "688x430";
+
+/// The language, theme and file extension of each poster of a lab.
+pub(crate) const POSTER_VARIANTS: [(&str, &str, &str); 4] = [
+    ("en", "light", "svg"),
+    ("en", "dark", "dark.svg"),
+    ("zh", "light", "zh.svg"),
+    ("zh", "dark", "zh.dark.svg"),
+];
+
+/// The file name of the search index in the site.
+pub(crate) const SEARCH_INDEX_FILE: &str = "search-index.txt";
+
+/// The `faultscope` executable.
+pub(crate) struct Cli(PathBuf);
 
 /// The site content that the CLI generates.
 #[derive(PartialEq)]
 pub(crate) struct Catalog {
     pub(crate) labs: Vec<Lab>,
+    pub(crate) search_index: String,
     /// The file name and SVG source of each poster.
     posters: Vec<(String, String)>,
 }
@@ -32,23 +47,43 @@ pub(crate) struct Lab {
     pub(crate) summary: Bilingual,
     pub(crate) problem: Bilingual,
     pub(crate) broken_by: Bilingual,
+    /// The run spec that the lab opens with.
+    pub(crate) opening: String,
     #[serde(rename = "miniature")]
     preview_run: String,
     pub(crate) variants: Vec<Item>,
-    pub(crate) properties: Vec<Item>,
     #[serde(rename = "stories")]
-    pub(crate) lessons: Vec<Item>,
+    pub(crate) lessons: Vec<Lesson>,
+    redirects: Vec<Redirect>,
     pub(crate) experiments: Vec<Item>,
     pub(crate) terms: Vec<Term>,
 }
 
-/// A variant, property, lesson or experiment. Only flawed variants have `flaw` and `code`.
+/// A lesson and the counts from which its duration is estimated.
+#[derive(Deserialize, PartialEq)]
+pub(crate) struct Lesson {
+    pub(crate) id: String,
+    pub(crate) title: Bilingual,
+    #[serde(rename = "core")]
+    pub(crate) is_core: bool,
+    pub(crate) steps: usize,
+    pub(crate) questions: usize,
+    #[serde(rename = "exercise")]
+    pub(crate) has_exercise: bool,
+}
+
+/// A retired lesson id and the lesson that replaces it.
+#[derive(Deserialize, PartialEq)]
+struct Redirect {
+    from: String,
+    to: String,
+}
+
+/// A variant or experiment. Only flawed variants have `flaw` and `code`.
 #[derive(Deserialize, PartialEq)]
 pub(crate) struct Item {
     pub(crate) id: String,
     pub(crate) title: Bilingual,
-    #[serde(rename = "sentence")]
-    pub(crate) summary: Option<Bilingual>,
     pub(crate) flaw: Option<Bilingual>,
     #[serde(default)]
     pub(crate) code: Vec<CodeLine>,
@@ -68,6 +103,8 @@ pub(crate) struct Term {
     pub(crate) name: Bilingual,
     #[serde(rename = "sentence")]
     pub(crate) definition: Bilingual,
+    /// The id of the lesson that explains the term.
+    pub(crate) lesson: Option<String>,
 }
 
 /// A text in English and in Chinese.
@@ -77,38 +114,52 @@ pub(crate) struct Bilingual {
     pub(crate) zh: String,
 }
 
+impl Lab {
+    /// Looks up a lesson by id, following redirects.
+    pub(crate) fn lesson(&self, id: &str) -> Option<&Lesson> {
+        let id =
+            self.redirects.iter().find(|redirect| redirect.from == id).map_or(id, |redirect| &redirect.to);
+        self.lessons.iter().find(|lesson| lesson.id == id)
+    }
+
+    /// Returns the URL of a lesson, relative to the site's pages.
+    pub(crate) fn lesson_url(&self, id: &str) -> String {
+        format!("./?lesson={id}#{}", self.id)
+    }
+}
+
+impl Cli {
+    pub(crate) fn build() -> Result<Self> {
+        // Building the CLI through its test resolves features as all tests do, so the labs are compiled once.
+        let mut cargo = workspace::cargo_all("test");
+        workspace::build_executable(cargo.args(["--no-run", "--test", "command"]), "faultscope", &[])
+            .map(Self)
+    }
+
+    /// Runs the CLI and returns its output.
+    pub(crate) fn run(&self, args: &[&str]) -> Result<String> {
+        console::read_stdout(Command::new(&self.0).args(args))
+    }
+}
+
 impl Catalog {
     /// Builds the CLI and queries it.
     pub(crate) fn load() -> Result<Self> {
-        // Building the CLI through its test resolves features as all tests do, so the labs are compiled once.
-        let cli = workspace::build_executable(
-            workspace::cargo_all("test").args(["--no-run", "--test", "command"]),
-            "faultscope",
-            &[],
-        )?;
-        let run_cli = |args: &[&str]| console::read_stdout(Command::new(&cli).args(args));
+        let cli = Cli::build()?;
         let labs: Vec<Lab> =
-            serde_json::from_str(&run_cli(&["labs", "--json"])?).context("invalid lab list")?;
+            serde_json::from_str(&cli.run(&["labs", "--json"])?).context("invalid lab list")?;
         let mut posters = Vec::new();
         for Lab { id, preview_run, .. } in &labs {
-            for (theme, extension) in [("light", "svg"), ("dark", "dark.svg")] {
-                let svg = run_cli(&[
-                    "run",
-                    preview_run,
-                    "--format",
-                    "svg",
-                    "--size",
-                    POSTER_SIZE,
-                    "--theme",
-                    theme,
-                ])?;
+            for (language, theme, extension) in POSTER_VARIANTS {
+                let options = ["--format=svg", "--size", POSTER_SIZE, "--theme", theme, "--lang", language];
+                let svg = cli.run(&[&["run", preview_run], &options[..]].concat())?;
                 posters.push((format!("{id}.{extension}"), svg));
             }
         }
-        Ok(Self { labs, posters })
+        Ok(Self { labs, search_index: cli.run(&["search", "--index"])?, posters })
     }
 
-    /// Writes `posters/LAB.svg` and `posters/LAB.dark.svg`, which show the first frame of each lab's preview.
+    /// Writes the posters, such as `posters/LAB.dark.svg`, which show the first frame of each lab's preview.
     pub(crate) fn write_posters(&self, site: &Path) -> Result<()> {
         let folder = site.join("posters");
         fs::create_dir_all(&folder)?;
@@ -124,13 +175,16 @@ impl Catalog {
 pub(crate) fn test_lab() -> Lab {
     let json = r#"{"id":"a","family":{"en":"Second","zh":"二"},"family_order":2,"question":{"en":"?","zh":"？"},
         "title":{"en":"A < B","zh":"甲"},"sentence":{"en":"s","zh":"句"},"problem":{"en":"p?","zh":"难"},
-        "broken_by":{"en":"w","zh":"坏"},"miniature":"a:x","properties":[],
+        "broken_by":{"en":"w","zh":"坏"},"miniature":"a:x","opening":"a:x;s1",
         "variants":[
             {"id":"x","title":{"en":"X","zh":"克"},"flaw":{"en":"Bad.","zh":"坏。"},
              "code":[{"depth":0,"text":"if a < b:","wrong":false},{"depth":1,"text":"lead()","wrong":true}]},
             {"id":"y","title":{"en":"Y","zh":"歪"},"flaw":null,"code":[]}],
-        "stories":[{"id":"one","title":{"en":"One","zh":"一"}},{"id":"two","title":{"en":"T<o","zh":"二"}}],
+        "stories":[
+            {"id":"one","title":{"en":"One","zh":"一"},"core":true,"steps":5,"questions":1,"exercise":true},
+            {"id":"two","title":{"en":"T<o","zh":"二"},"core":false,"steps":3,"questions":0,"exercise":false}],
+        "redirects":[{"from":"old","to":"two"}],
         "experiments":[{"id":"e","title":{"en":"E","zh":"戊"}},{"id":"f","title":{"en":"F","zh":"己"}}],
-        "terms":[{"name":{"en":"quorum","zh":"法定人数"},"sentence":{"en":"Enough.","zh":"够了。"}}]}"#;
+        "terms":[{"name":{"en":"Quorum","zh":"法定人数"},"sentence":{"en":"Enough.","zh":"够了。"},"lesson":"one"}]}"#;
     serde_json::from_str(json).unwrap()
 }

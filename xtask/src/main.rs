@@ -7,6 +7,7 @@ mod chromium;
 mod chunks;
 mod console;
 mod dist;
+mod featured;
 mod labs;
 mod licenses;
 mod npm;
@@ -49,6 +50,8 @@ enum Task {
         #[arg(long, value_name = "SUBSTRING")]
         only: Option<String>,
     },
+    /// Render the animations in the READMEs to docs/images/
+    Animations,
     /// Run Lighthouse on dist/ (needs Node)
     Audit,
     /// Check project-specific source rules
@@ -71,6 +74,7 @@ fn main() -> ExitCode {
         Task::Test(options) => test::run(&options),
         Task::Sizes => sizes::run(),
         Task::Screenshots { only } => screenshots::run(only.as_deref()),
+        Task::Animations => featured::write_animations(),
         Task::Audit => audit::run(),
         Task::Tidy => tidy::run(&workspace::root()).map(|()| println!("tidy: no findings")),
         Task::Licenses { package, target } => {

@@ -5,19 +5,19 @@
 //! - Appends a content hash (`?v=`) to asset URLs, so that browsers can cache them indefinitely without
 //!   mixing versions. File names stay fixed because the worker loads the app's script and shares its compiled
 //!   WebAssembly. Only `index.html` needs revalidation, which static hosts do by default.
-//! - Generates the course and tutorials pages.
+//! - Generates the course, glossary and tutorials pages, and adds the search index.
 //! - Adds the Content Security Policy and the service worker's manifest.
 
 mod course;
 pub(crate) mod csp;
 pub(crate) mod css;
+mod glossary;
 pub(crate) mod html;
 pub(crate) mod offline;
 pub(crate) mod script;
-mod search_index;
 pub(crate) mod shell;
 mod static_page;
-mod text;
+pub(crate) mod text;
 mod tutorials;
 
 use std::collections::BTreeMap;
@@ -28,7 +28,7 @@ use anyhow::{Context, Result};
 use flate2::Crc;
 use fs_err as fs;
 
-use crate::labs::Lab;
+use crate::labs::{Catalog, SEARCH_INDEX_FILE};
 use crate::site::{APP_NAME, BuildMode};
 use crate::{chunks, workspace};
 
@@ -48,9 +48,9 @@ pub(crate) fn run() -> Result<()> {
 /// Runs every post-processing step and writes `index.html`.
 ///
 /// Development builds are not cached for offline use, since that would hide changes.
-pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, labs: Option<&[Lab]>) -> Result<()> {
+pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, catalog: Option<&Catalog>) -> Result<()> {
     write_lessons(&workspace::root(), site)?;
-    let mut page = minify_inline_scripts(&css::bundle(site, page)?);
+    let mut page = shell::with_featured_runs(&minify_inline_scripts(&css::bundle(site, page)?))?;
     let links = chunks::preload_links(&fs::read_to_string(site.join(format!("{APP_NAME}.js")))?)?;
     page = page.replacen("</head>", &format!("{links}</head>"), 1);
     for name in ["worker.js", "fault-scope.js"] {
@@ -58,9 +58,9 @@ pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, labs: Option
         let minified = script::minify(&fs::read_to_string(&path)?);
         fs::write(&path, minified)?;
     }
-    if let Some(labs) = labs {
+    if let Some(Catalog { labs, search_index, .. }) = catalog {
         page = shell::with_labs(&page, labs)?;
-        search_index::write(site, labs)?;
+        fs::write(site.join(SEARCH_INDEX_FILE), search_index)?;
     }
     if mode == BuildMode::Release {
         page = page.replacen(
@@ -70,8 +70,9 @@ pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, labs: Option
         );
     }
     page = version_asset_urls(site, page)?;
-    if let Some(labs) = labs {
+    if let Some(Catalog { labs, .. }) = catalog {
         course::write(site, labs)?;
+        glossary::write(site, labs)?;
         tutorials::write(site, labs)?;
         let link = format!("<link rel=\"help\" href=\"./{}\">\n<title>", course::FILE_NAME);
         page = page.replacen("<title>", &link, 1);

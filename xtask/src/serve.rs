@@ -55,7 +55,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     };
     // This needs a native build of the labs, so it runs while the page is already being served.
     let build_extras = |app: &CompiledApp, published: &mut Option<Catalog>| {
-        with_progress("building the course, tutorials, search index and posters", "3 min at first", || {
+        with_progress("building the course, glossary, search index and posters", "3 min at first", || {
             let catalog = Some(Catalog::load()?);
             if catalog != *published {
                 publish(app, catalog.as_ref())?;

@@ -57,7 +57,7 @@ impl CompiledApp {
         Ok(Self { mode, wasm: wasm?, wasm_tool })
     }
 
-    /// Writes the site into a directory. Without a catalogue it has no course, tutorials, search index or posters.
+    /// Writes the site into a directory. Without a catalogue it has no static pages, search index or posters.
     pub(crate) fn write_site(&self, site: &Path, catalog: Option<&Catalog>) -> Result<()> {
         fs::create_dir_all(site)?;
         let root = workspace::root();
@@ -71,9 +71,9 @@ impl CompiledApp {
                 page = page.replacen("</body>", &format!("<script>{reload}</script>\n</body>"), 1);
             }
         }
-        postprocess::finish_site(site, &page, self.mode, catalog.map(|catalog| &catalog.labs[..]))?;
+        postprocess::finish_site(site, &page, self.mode, catalog)?;
         // The remaining files are written last so that the service worker does not cache them.
-        if self.mode == BuildMode::Release {
+        if self.mode == BuildMode::Release && catalog.is_some() {
             let unsplit_dir = site.with_extension("unsplit");
             self.write_unsplit(&unsplit_dir)?;
             single_file::write(site, &unsplit_dir)?;

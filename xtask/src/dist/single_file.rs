@@ -12,6 +12,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use fs_err as fs;
 
+use crate::labs::SEARCH_INDEX_FILE;
 use crate::postprocess::{csp, css, html, script};
 use crate::workspace;
 
@@ -68,22 +69,23 @@ fn inline_assets(site: &Path, unsplit_dir: &Path) -> Result<String> {
          <script type=\"application/octet-stream\" id=\"program\">{}</script>\n\
          <script id=\"glue\">{}</script>\n<script>{}</script>\n",
         check_inlinable("script", &script::minify(&worker))?,
-        lesson_files_json(site)?,
+        data_files_json(site)?,
         BASE64.encode(&gzip_compress(&wasm)?),
         check_inlinable("script", &glue)?,
         check_inlinable("script", &script::minify(&bootstrap))?,
     ))
 }
 
-/// Returns the lesson files as a JSON object keyed by path. `<` is escaped so that the contents cannot close
-/// the element.
-fn lesson_files_json(site: &Path) -> Result<String> {
+/// Returns the lessons and the search index as a JSON object keyed by path. `<` is escaped so that the contents
+/// cannot close the element.
+fn data_files_json(site: &Path) -> Result<String> {
     let mut files = serde_json::Map::new();
     for file in workspace::list_files(&site.join("lessons"))? {
         let name = format!("lessons/{}", file.to_string_lossy().replace('\\', "/"));
         let text = fs::read_to_string(site.join("lessons").join(&file))?;
         files.insert(name, text.into());
     }
+    files.insert(SEARCH_INDEX_FILE.to_owned(), fs::read_to_string(site.join(SEARCH_INDEX_FILE))?.into());
     Ok(serde_json::to_string(&files)?.replace('<', "\\u003c"))
 }
 
@@ -175,6 +177,7 @@ mod tests {
             ("worker.js", "answer();\n"),
             ("faultscope-page_bg.wasm", "\0asm"),
             ("lessons/a.json", "</script> <!-- 一"),
+            (SEARCH_INDEX_FILE, "lab"),
         ] {
             fs::write(site.join(name), text).unwrap();
         }
@@ -183,7 +186,7 @@ mod tests {
         for snippet in [
             "default-src 'none'",
             "<style>a{b: c}</style>",
-            "{\"lessons/a.json\":\"\\u003c/script> \\u003c!-- 一\"}",
+            "{\"lessons/a.json\":\"\\u003c/script> \\u003c!-- 一\",\"search-index.txt\":\"lab\"}",
             "first()",
             "id=\"program\">H4sI",
         ] {

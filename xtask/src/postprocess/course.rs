@@ -1,7 +1,6 @@
-//! Generates the course page: a printable, ordered list of lessons with a glossary. It is built from
+//! Generates the course page: contents, units, and how to hand in and grade exercises. It is built from
 //! [`SOURCE`] and the output of `faultscope labs --json`, and does not load the app.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use anyhow::{Context, Result, bail, ensure};
@@ -9,13 +8,21 @@ use faultscope_i18n::{Entry, parse};
 use fs_err as fs;
 
 use super::static_page;
-use super::text::{Labels, field, render_bilingual, render_heading};
-use crate::labs::{Lab, Term};
+use super::text::{Labels, escape_html, field, fields, render_bilingual, render_entry, render_heading};
+use crate::labs::{Lab, Lesson, POSTER_VARIANTS};
 use crate::workspace;
 
 pub(super) const FILE_NAME: &str = "course.html";
 /// The course outline, relative to the workspace root.
 const SOURCE: &str = "static/course.i18n";
+
+/// A unit of the course, with its labs and lessons resolved.
+struct Unit<'a> {
+    entry: &'a Entry<'a>,
+    labs: Vec<&'a Lab>,
+    /// The assigned lessons, in order.
+    lessons: Vec<(&'a Lab, &'a Lesson)>,
+}
 
 pub(super) fn write(site: &Path, labs: &[Lab]) -> Result<()> {
     let source = fs::read_to_string(workspace::root().join(SOURCE))?;
@@ -23,58 +30,166 @@ pub(super) fn write(site: &Path, labs: &[Lab]) -> Result<()> {
 }
 
 fn render_body(source: &str, labs: &[Lab]) -> Result<String> {
-    let (mut head, mut sections, mut seen) = (String::new(), String::new(), BTreeSet::new());
-    for entry in &parse(source)? {
+    let (entries, labels) = (parse(source)?, Labels::load()?);
+    let (mut head, mut units, mut guides) = (String::new(), Vec::new(), Vec::new());
+    for entry in &entries {
         match entry.keyword {
             "course" => head = render_heading(entry, "h1")?,
-            "part" => sections += &render_section(entry, labs, &mut seen)?,
-            keyword => bail!("line {}: unknown keyword “{keyword}”; expected course or part", entry.line),
+            "unit" => units.push(Unit::resolve(entry, labs)?),
+            "guide" => guides.push(entry),
+            other => bail!("line {}: unknown keyword “{other}”; expected course, unit or guide", entry.line),
         }
     }
+    for lab in labs {
+        let count = units.iter().flat_map(|unit| &unit.labs).filter(|listed| listed.id == lab.id).count();
+        ensure!(count == 1, "the lab “{}” must be in one unit, but is in {count}", lab.id);
+    }
+    let (mut contents, mut sections) = (String::new(), String::new());
+    for (number, unit) in (1..).zip(&units) {
+        let (id, title) = (unit.entry.rest, render_entry(field(unit.entry, "title")?)?);
+        let length = unit.render_length(&labels)?;
+        contents +=
+            &format!("<li><b>{number}</b><a href=\"#{id}\">{title}</a><small>{length}</small></li>\n");
+        sections += &unit.render(number, &labels)?;
+    }
+    let exercise = units.iter().flat_map(|unit| &unit.lessons).find(|(_, lesson)| lesson.has_exercise);
+    let exercise = exercise.map(|(lab, lesson)| format!("{}/{}", lab.id, lesson.id));
+    for guide in guides {
+        let title = render_entry(field(guide, "title")?)?;
+        contents += &format!("<li><b></b><a href=\"#{}\">{title}</a></li>\n", guide.rest);
+        sections += &render_guide(guide, exercise.as_deref().context("no assigned lesson has an exercise")?)?;
+    }
     Ok(format!(
-        "{head}<p class=\"bar\"><small class=\"count\"></small></p>\n{sections}\
-         <section id=\"terms\">\n<h2>{}</h2>\n<dl>\n{}</dl>\n</section>\n",
-        Labels::load()?.get("glossary")?,
-        render_glossary(labs)
+        "{head}<p class=\"bar\"><small>{} <span class=\"count\"></span></small></p>\n\
+         <section>\n<h2>{}</h2>\n<ol class=\"contents\">\n{contents}</ol>\n</section>\n{sections}",
+        labels.get("completed")?,
+        labels.get("contents")?,
     ))
 }
 
-fn render_section(entry: &Entry<'_>, labs: &[Lab], seen: &mut BTreeSet<String>) -> Result<String> {
-    let listed = field(entry, "lessons")?;
-    let mut items = String::new();
-    for name in listed.text().split_ascii_whitespace() {
-        let unknown = || format!("line {}: unknown lesson “{name}”", listed.line);
-        let (lab_id, id) = name.split_once('/').with_context(unknown)?;
-        let lab = labs.iter().find(|lab| lab.id == lab_id).with_context(unknown)?;
-        let lesson = lab.lessons.iter().find(|lesson| lesson.id == id).with_context(unknown)?;
-        ensure!(seen.insert(name.to_owned()), "line {}: duplicate lesson “{name}”", listed.line);
-        items += &format!(
-            "<li data-lesson=\"{name}\"><a href=\"./?lesson={id}#{lab_id}\">{}</a><small>{}</small></li>\n",
-            render_bilingual(&lesson.title),
-            render_bilingual(&lab.title)
-        );
+impl<'a> Unit<'a> {
+    fn resolve(entry: &'a Entry<'a>, all_labs: &'a [Lab]) -> Result<Self> {
+        let (listed, mut labs, mut lessons) = (field(entry, "labs")?, Vec::new(), Vec::new());
+        for id in listed.text().split_ascii_whitespace() {
+            let lab = all_labs.iter().find(|lab| lab.id == id);
+            let lab = lab.with_context(|| format!("line {}: unknown lab “{id}”", listed.line))?;
+            lessons.extend(lab.lessons.iter().filter(|lesson| lesson.is_core).map(|lesson| (lab, lesson)));
+            labs.push(lab);
+        }
+        let mut unit = Self { entry, labs, lessons };
+        for practice in fields(entry, "practice") {
+            for name in practice.text().split_ascii_whitespace() {
+                let find = |lab: &&'a Lab| {
+                    let id = name.strip_prefix(lab.id.as_str())?.strip_prefix('/')?;
+                    Some((*lab, lab.lesson(id)?))
+                };
+                let (lab, lesson) = unit.labs.iter().find_map(find).with_context(|| {
+                    format!("line {}: the unit's labs have no lesson “{name}”", practice.line)
+                })?;
+                if !unit.assigns(lesson) {
+                    unit.lessons.push((lab, lesson));
+                }
+            }
+        }
+        Ok(unit)
     }
-    let heading = render_heading(entry, "h2")?;
-    Ok(format!("<section id=\"{}\">\n{heading}<ol>\n{items}</ol>\n</section>\n", entry.rest))
+
+    fn assigns(&self, lesson: &Lesson) -> bool {
+        self.lessons.iter().any(|(_, assigned)| std::ptr::eq(*assigned, lesson))
+    }
+
+    /// Renders the number of lessons and their duration, rounded up to five minutes.
+    fn render_length(&self, labels: &Labels) -> Result<String> {
+        let minutes: usize = self.lessons.iter().map(|(_, lesson)| estimate_minutes(lesson)).sum();
+        labels.fill("unit-length", &[("count", self.lessons.len()), ("minutes", minutes.next_multiple_of(5))])
+    }
+
+    fn render(&self, number: usize, labels: &Labels) -> Result<String> {
+        let entry = self.entry;
+        let list_item = |html: String| format!("<li>{html}</li>\n");
+        let objectives = fields(entry, "objective").map(|objective| render_entry(objective).map(list_item));
+        let objectives: String = objectives.collect::<Result<_>>()?;
+        let reading: String = fields(entry, "reading").map(|it| list_item(escape_html(&it.text()))).collect();
+        ensure!(
+            !objectives.is_empty() && !reading.is_empty(),
+            "line {}: a unit needs an `objective` and `reading`",
+            entry.line
+        );
+        let labs: String = self.labs.iter().map(|lab| self.render_lab(lab, labels)).collect::<Result<_>>()?;
+        Ok(format!(
+            "<section class=\"course-unit\" id=\"{}\">\n<h2><b>{number}</b> {}</h2>\n<small>{}</small>\n<p>{}</p>\n\
+             <div class=\"columns\">\n<div><h3 class=\"label\">{}</h3>\n<ul>\n{objectives}</ul></div>\n\
+             <div><h3 class=\"label\">{}</h3>\n<ul lang=\"en\">\n{reading}</ul></div>\n</div>\n{labs}</section>\n",
+            entry.rest,
+            render_entry(field(entry, "title")?)?,
+            self.render_length(labels)?,
+            render_entry(field(entry, "lead")?)?,
+            labels.get("objectives")?,
+            labels.get("reading")?,
+        ))
+    }
+
+    /// Renders a lab's picture beside its assigned lessons, with the other lessons collapsed.
+    fn render_lab(&self, lab: &Lab, labels: &Labels) -> Result<String> {
+        let assigned = self.lessons.iter().filter(|(owner, _)| owner.id == lab.id).map(|(_, lesson)| *lesson);
+        let mut lists = render_lessons(lab, assigned, labels)?;
+        let further: Vec<&Lesson> = lab.lessons.iter().filter(|lesson| !self.assigns(lesson)).collect();
+        if !further.is_empty() {
+            let summary = labels.fill("further-lessons", &[("count", further.len())])?;
+            let list = render_lessons(lab, further.into_iter(), labels)?;
+            lists += &format!("<details><summary>{summary}</summary>\n{list}</details>\n");
+        }
+        // The style sheet shows one poster, and lazy loading fetches only that one.
+        let posters = POSTER_VARIANTS.map(|(language, theme, extension)| {
+            let source = format!("./posters/{}.{extension}", lab.id);
+            format!("<img class=\"{language} {theme}\" src=\"{source}\" alt=\"\" loading=\"lazy\">")
+        });
+        Ok(format!(
+            "<div class=\"columns\">\n<div><h3 class=\"label\">{} · {}</h3>\n{lists}</div>\n\
+             <div class=\"poster\">{}</div>\n</div>\n",
+            labels.get("lessons")?,
+            render_bilingual(&lab.title),
+            posters.concat(),
+        ))
+    }
 }
 
-/// Renders the terms alphabetically. A term that labs define differently gets one entry per definition.
-fn render_glossary(labs: &[Lab]) -> String {
-    let mut entries: BTreeMap<_, (&Term, Vec<String>)> = BTreeMap::new();
-    for lab in labs {
-        for term in &lab.terms {
-            let (_, links) = entries
-                .entry((term.name.en.to_lowercase(), &term.definition.en))
-                .or_insert((term, Vec::new()));
-            links.push(format!("<a href=\"./#{}\">{}</a>", lab.id, render_bilingual(&lab.title)));
-        }
+fn render_lessons<'a>(
+    lab: &Lab,
+    lessons: impl Iterator<Item = &'a Lesson>,
+    labels: &Labels,
+) -> Result<String> {
+    let mut items = String::new();
+    for lesson in lessons {
+        let exercise = format!("<em>{}</em> · ", labels.get("exercise")?);
+        items += &format!(
+            "<li data-lesson=\"{}/{}\"><a href=\"{}\">{}</a><small>{}{}</small></li>\n",
+            lab.id,
+            lesson.id,
+            lab.lesson_url(&lesson.id),
+            render_bilingual(&lesson.title),
+            if lesson.has_exercise { exercise.as_str() } else { "" },
+            labels.fill("minutes", &[("minutes", estimate_minutes(lesson))])?,
+        );
     }
-    let mut html = String::new();
-    for (term, links) in entries.values() {
-        let (name, definition) = (render_bilingual(&term.name), render_bilingual(&term.definition));
-        html += &format!("<dt>{name}</dt><dd>{definition} {}</dd>\n", links.join(" · "));
+    Ok(format!("<ol>\n{items}</ol>\n"))
+}
+
+/// Estimates a lesson's duration: 30 s per step, 30 s more per question and two minutes for an exercise.
+fn estimate_minutes(lesson: &Lesson) -> usize {
+    (lesson.steps + lesson.questions).div_ceil(2) + 2 * usize::from(lesson.has_exercise)
+}
+
+/// Renders numbered instructions. `{exercise}` in a command stands for a lesson that can be graded.
+fn render_guide(entry: &Entry<'_>, exercise: &str) -> Result<String> {
+    let mut steps = String::new();
+    for step in fields(entry, "step") {
+        let commands = fields(step, "command").map(|command| command.text().replace("{exercise}", exercise));
+        let commands: String = commands.map(|line| format!("<code>{}</code>", escape_html(&line))).collect();
+        steps += &format!("<li>{}{commands}</li>\n", render_entry(step)?);
     }
-    html
+    let heading = render_heading(entry, "h2")?;
+    Ok(format!("<section id=\"{}\">\n{heading}<ol class=\"steps\">\n{steps}</ol>\n</section>\n", entry.rest))
 }
 
 #[cfg(test)]
@@ -82,55 +197,57 @@ mod tests {
     use super::*;
     use crate::labs::test_lab;
 
-    const HEAD: &str = "course\n  title\n    en: C\n    zh: 课\n  lead\n    en: L\n    zh: 导\n";
+    const HEADING: &str = "  title\n    en: T\n    zh: 题\n  lead\n    en: L\n    zh: 导\n";
 
-    fn render_course(lessons: &str) -> Result<String> {
-        let part = format!(
-            "part x\n  title\n    en: X\n    zh: 克\n  lead\n    en: Y\n    zh: 歪\n  lessons {lessons}\n"
-        );
-        render_body(&format!("{HEAD}{part}"), &[test_lab()])
+    fn render_course(lines: &str) -> Result<String> {
+        let unit = format!("unit x\n{lines}{HEADING}  objective\n    en: O\n    zh: 标\n  reading A & B\n");
+        let guide =
+            format!("guide g\n{HEADING}  step\n    en: S\n    zh: 步\n    command grade {{exercise}}\n");
+        render_body(&format!("{unit}{guide}"), &[test_lab()])
     }
 
     #[test]
-    fn renders_lessons_in_order_with_glossary() {
-        let page = render_course("a/two a/one").unwrap();
+    fn unit_assigns_core_path_and_collapses_other_lessons() {
+        let page = render_course("  labs a\n").unwrap();
         let position = |part: &str| page.find(part).unwrap_or_else(|| panic!("{part} is not in {page}"));
-        assert!(position("href=\"./?lesson=two#a\"") < position("href=\"./?lesson=one#a\""));
-        assert!(position("T&lt;o") < position("法定人数"));
-        assert!(position("Enough.") < position("href=\"./#a\""));
+        let order = ["\"#x\"", "about 5 min", "A &amp; B", "?lesson=one#a", "<details>", "?lesson=two#a"];
+        assert!(order.map(position).is_sorted(), "{page}");
+        assert!(position("./posters/a.zh.dark.svg") < position("<code>grade a/one</code>"));
     }
 
     #[test]
-    fn unknown_or_duplicate_lesson_reports_line() {
-        assert_eq!(render_course("a/three").unwrap_err().to_string(), "line 15: unknown lesson “a/three”");
-        assert_eq!(
-            render_course("a/one a/one").unwrap_err().to_string(),
-            "line 15: duplicate lesson “a/one”"
-        );
-        assert!(render_body("course\n", &[test_lab()]).unwrap_err().to_string().contains("lacks `title`"));
+    fn practice_follows_redirects_and_skips_core_lessons() {
+        let page = render_course("  labs a\n  practice a/one a/old\n").unwrap();
+        assert!(page.contains("2 lessons · about 10 min") && !page.contains("<details>"), "{page}");
+        assert_eq!(page.matches("data-lesson").count(), 2);
     }
 
-    /// Checks the real outline: every listed lesson exists, and every lab is covered.
+    #[test]
+    fn invalid_outline_is_rejected() {
+        for (lines, error) in [
+            ("  labs b\n", "line 2: unknown lab “b”"),
+            ("  labs a a\n", "the lab “a” must be in one unit, but is in 2"),
+            ("  labs\n", "the lab “a” must be in one unit, but is in 0"),
+            ("  labs a\n  practice a/three\n", "line 3: the unit's labs have no lesson “a/three”"),
+        ] {
+            assert_eq!(render_course(lines).unwrap_err().to_string(), error);
+        }
+    }
+
     #[test]
     fn course_covers_every_lab() {
         let root = workspace::root();
         let source = fs::read_to_string(root.join(SOURCE)).unwrap();
-        let lessons: Vec<String> = parse(&source)
-            .unwrap()
-            .iter()
-            .flat_map(|entry| entry.children.iter().filter(|child| child.keyword == "lessons"))
-            .flat_map(|line| line.text().split_ascii_whitespace().map(str::to_owned).collect::<Vec<_>>())
+        let entries = parse(&source).unwrap();
+        let lines: Vec<String> = entries.iter().flat_map(|it| fields(it, "labs")).map(Entry::text).collect();
+        let mut listed: Vec<&str> = lines.iter().flat_map(|line| line.split_ascii_whitespace()).collect();
+        let mut folders: Vec<String> = (fs::read_dir(root.join("crates/labs/src")).unwrap())
+            .map(|entry| entry.unwrap())
+            .filter(|entry| entry.path().join("lessons").is_dir())
+            .map(|entry| entry.file_name().to_string_lossy().into_owned())
             .collect();
-        let labs = root.join("crates/labs/src");
-        for lesson in &lessons {
-            let (lab, name) = lesson.split_once('/').unwrap();
-            assert!(labs.join(lab).join("lessons").join(format!("{name}.lesson")).exists(), "{lesson}");
-        }
-        for folder in fs::read_dir(&labs).unwrap().map(|entry| entry.unwrap()) {
-            let name = folder.file_name().to_string_lossy().into_owned();
-            if folder.path().join("lessons").is_dir() {
-                assert!(lessons.iter().any(|lesson| lesson.starts_with(&format!("{name}/"))), "{name}");
-            }
-        }
+        listed.sort_unstable();
+        folders.sort_unstable();
+        assert_eq!(listed, folders);
     }
 }

@@ -1,19 +1,36 @@
-//! Renders the static shell that is shown until the app loads: links to the labs by family, in both
-//! languages.
+//! Renders the static shell that is shown until the app loads: the featured runs and links to the labs, in
+//! both languages.
 //!
 //! It is built from `faultscope labs --json` with the same markup as the home page, so the layout does not
 //! shift when the app starts.
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 
 use super::text::{Labels, escape_html, render_bilingual};
+use crate::featured;
 use crate::labs::Lab;
 
 /// Marks the position of the lab list in `index.html`.
 const PLACEHOLDER: &str = "<!-- labs -->";
 
-/// Maximum number of columns that a family spans. Must match the home page.
-const MAX_COLUMNS: usize = 4;
+/// Marks the position of the featured runs in `index.html`.
+const FEATURED_PLACEHOLDER: &str = "<!-- featured -->";
+
+/// Inserts the featured runs into `page`. Their previews stay empty until the app loads.
+pub(crate) fn with_featured_runs(page: &str) -> Result<String> {
+    ensure!(page.contains(FEATURED_PLACEHOLDER), "index.html has no `{FEATURED_PLACEHOLDER}`");
+    let mut html = String::new();
+    for run in featured::load()? {
+        html += &format!(
+            "<a class=\"featured-run\" href=\"#{}\"><div class=\"preview\"></div><span class=\"play-mark\"></span>\
+             <h2>{}</h2><p>{}</p></a>",
+            run.lab,
+            render_bilingual(&run.title),
+            render_bilingual(&run.lead),
+        );
+    }
+    Ok(page.replacen(FEATURED_PLACEHOLDER, &html, 1))
+}
 
 /// Replaces the placeholder in `page` with the lab list.
 pub(crate) fn with_labs(page: &str, labs: &[Lab]) -> Result<String> {
@@ -27,27 +44,26 @@ pub(crate) fn with_labs(page: &str, labs: &[Lab]) -> Result<String> {
     Ok(page.replacen(PLACEHOLDER, &html, 1))
 }
 
+/// Renders a cell per lab. The first has the family's heading and question, and the others repeat its name.
 fn render_family(labs: &[&Lab], labels: &Labels) -> Result<String> {
-    let span = labs.len().clamp(1, MAX_COLUMNS);
-    let (name, question) = (render_bilingual(&labs[0].family), render_bilingual(&labs[0].question));
-    let cards: String = labs.iter().map(|lab| render_card(lab, labels)).collect::<Result<_>>()?;
-    Ok(format!(
-        "<section class=\"lab-family span-{span}\"><header><h2 class=\"label\">{name}</h2><em>{question}</em></header>{cards}</section>\n"
-    ))
+    let cell = |(position, lab): (usize, &&Lab)| {
+        let name = render_bilingual(&lab.family);
+        let header = match position {
+            0 => format!("<h2 class=\"label\">{name}</h2><em>{}</em>", render_bilingual(&lab.question)),
+            _ => format!("<span class=\"label\" aria-hidden=\"true\">{name}</span>"),
+        };
+        Ok(format!("<div class=\"lab-cell\"><header>{header}</header>{}</div>\n", render_card(lab, labels)?))
+    };
+    labs.iter().enumerate().map(cell).collect()
 }
 
 fn render_card(lab: &Lab, labels: &Labels) -> Result<String> {
-    let first_variant =
-        lab.variants.first().with_context(|| format!("the lab `{}` has no variant", lab.id))?;
     let count = lab.variants.len();
-    let variants = labels
-        .get(if count == 1 { "one-variant" } else { "variants" })?
-        .replace("{count}", &count.to_string());
+    let variants = labels.fill(if count == 1 { "one-variant" } else { "variants" }, &[("count", count)])?;
     Ok(format!(
-        "<a class=\"lab-card\" href=\"#{}:{}\"><div class=\"preview\"></div><h3><span>{}</span><small>{variants}</small></h3>\
+        "<a class=\"lab-card\" href=\"#{}\"><div class=\"preview\"></div><h3><span>{}</span><small>{variants}</small></h3>\
          <p>{}</p><p class=\"lab-problem\">{}</p><p class=\"failure-mode\"><b>{}</b>{}</p></a>",
-        escape_html(&lab.id),
-        escape_html(&first_variant.id),
+        escape_html(&lab.opening),
         render_bilingual(&lab.title),
         render_bilingual(&lab.summary),
         render_bilingual(&lab.problem),
@@ -70,7 +86,7 @@ mod tests {
         let page = with_labs("<main><!-- labs --></main>", &[test_lab(), first]).unwrap();
         assert!(page.find("First").unwrap() < page.find("Second").unwrap(), "{page}");
         for snippet in [
-            "href=\"#a:x\"",
+            "href=\"#a:x;s1\"",
             "A &lt; B",
             "<i lang=\"zh-CN\">2 个变体</i>",
             "1 variant<",

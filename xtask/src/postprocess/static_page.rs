@@ -10,10 +10,18 @@ use super::text::Labels;
 use super::{script, version_asset_urls};
 use crate::workspace;
 
+/// The file stem and label id of each page in the navigation.
+const PAGES: [&str; 3] = ["course", "glossary", "tutorials"];
+
 /// Wraps `body` in the template and writes it into the site.
 pub(super) fn write(site: &Path, name: &str, body: &str) -> Result<()> {
     let read_static = |name: &str| fs::read_to_string(workspace::root().join("static").join(name));
     let labels = Labels::load()?;
+    let mut links = String::new();
+    for id in PAGES {
+        let current = if name.strip_suffix(".html") == Some(id) { " aria-current=\"page\"" } else { "" };
+        links += &format!("<a href=\"./{id}.html\"{current}>{}</a> ", labels.get(id)?);
+    }
     let page = format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
@@ -21,13 +29,11 @@ pub(super) fn write(site: &Path, name: &str, body: &str) -> Result<()> {
          <script>{}</script>\n<link rel=\"icon\" href=\"./icon.svg\" type=\"image/svg+xml\">\n\
          <link rel=\"stylesheet\" href=\"./faultscope.css\">\n<style>{}</style>\n</head>\n<body class=\"static-page\">\n\
          <header class=\"top-bar home-page\"><a class=\"brand\" href=\"./\"><span>Faultscope</span></a>\
-         <nav><a href=\"./course.html\">{}</a> <a href=\"./tutorials.html\">{}</a></nav><div class=\"toolbar\"><button type=\"button\" class=\"btn language\">{}</button>\
+         <nav>{links}</nav><div class=\"toolbar\"><button type=\"button\" class=\"btn language\">{}</button>\
          <button type=\"button\" class=\"btn print\">{}</button></div></header>\n<main>\n{body}</main>\n\
          <script>{}</script>\n</body>\n</html>\n",
         script::minify(&read_static("pre-paint.js")?),
         read_static("static-page.css")?,
-        labels.get("course")?,
-        labels.get("tutorials")?,
         labels.get("other-language")?,
         labels.get("print")?,
         script::minify(&read_static("static-page.js")?),

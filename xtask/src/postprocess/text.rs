@@ -24,12 +24,30 @@ impl Labels {
     pub(super) fn get(&self, id: &str) -> Result<&str> {
         self.0.get(id).map(String::as_str).with_context(|| format!("{LABELS_SOURCE} lacks `text {id}`"))
     }
+
+    /// Returns a label with its placeholders replaced by numbers.
+    pub(super) fn fill(&self, id: &str, values: &[(&str, usize)]) -> Result<String> {
+        let replace = |text: String, (name, value): &(&str, usize)| {
+            text.replace(&format!("{{{name}}}"), &value.to_string())
+        };
+        Ok(values.iter().fold(self.get(id)?.to_owned(), replace))
+    }
 }
 
 /// Returns a required child of an entry.
-pub(super) fn field<'a>(entry: &'a Entry<'a>, keyword: &str) -> Result<&'a Entry<'a>> {
+pub(crate) fn field<'a>(entry: &'a Entry<'a>, keyword: &str) -> Result<&'a Entry<'a>> {
     let child = entry.children.iter().find(|child| child.keyword == keyword);
     child.with_context(|| format!("line {}: `{}` lacks `{keyword}`", entry.line, entry.keyword))
+}
+
+/// Returns the children of an entry that start with `keyword`.
+pub(super) fn fields<'a>(entry: &'a Entry<'a>, keyword: &'a str) -> impl Iterator<Item = &'a Entry<'a>> {
+    entry.children.iter().filter(move |child| child.keyword == keyword)
+}
+
+/// Reads an entry's `en:` and `zh:` children.
+pub(crate) fn bilingual(entry: &Entry<'_>) -> Result<Bilingual> {
+    Ok(Bilingual { en: field(entry, "en:")?.text(), zh: field(entry, "zh:")?.text() })
 }
 
 /// Renders an entry's `title` in the element `tag`, followed by its `lead` paragraph.
@@ -40,7 +58,7 @@ pub(super) fn render_heading(entry: &Entry<'_>, tag: &str) -> Result<String> {
 
 /// Renders an entry's `en:` and `zh:` children.
 pub(super) fn render_entry(entry: &Entry<'_>) -> Result<String> {
-    Ok(render_bilingual(&Bilingual { en: field(entry, "en:")?.text(), zh: field(entry, "zh:")?.text() }))
+    Ok(render_bilingual(&bilingual(entry)?))
 }
 
 /// Renders both languages. The style sheet shows only one.

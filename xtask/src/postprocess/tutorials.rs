@@ -1,6 +1,6 @@
-//! Generates the tutorials page: flawed code commonly found in tutorials, each sample linked to a
-//! counterexample, and common myths, each linked to a lesson or experiment that refutes it. It is built from
-//! [`SOURCE`] and the output of `faultscope labs --json`.
+//! Generates the tutorials page: common myths, each linked to a lesson or experiment that refutes it, and flawed
+//! code found in tutorials, each sample linked to a counterexample. It is built from [`SOURCE`] and the output
+//! of `faultscope labs --json`.
 
 use std::path::Path;
 
@@ -10,7 +10,7 @@ use fs_err as fs;
 
 use super::static_page;
 use super::text::{Labels, escape_html, field, render_bilingual, render_entry, render_heading};
-use crate::labs::{CodeLine, Item, Lab};
+use crate::labs::{Bilingual, CodeLine, Item, Lab};
 use crate::workspace;
 
 pub(super) const FILE_NAME: &str = "tutorials.html";
@@ -32,22 +32,25 @@ fn render_body(source: &str, labs: &[Lab]) -> Result<String> {
         }
     }
     let link_label = labels.get("counterexample")?;
-    for lab in labs {
-        let samples: String =
-            lab.variants.iter().filter_map(|variant| render_sample(&lab.id, variant, link_label)).collect();
-        if !samples.is_empty() {
-            body += &format!("<section>\n<h2>{}</h2>\n{samples}</section>\n", render_bilingual(&lab.title));
-        }
-    }
-    Ok(format!("{body}<section id=\"myths\">\n<h2>{}</h2>\n{myths}</section>\n", labels.get("myths")?))
+    let samples: String = (labs.iter())
+        .flat_map(|lab| lab.variants.iter().filter_map(|variant| render_sample(lab, variant, link_label)))
+        .collect();
+    Ok(format!(
+        "{body}<section id=\"myths\">\n<h2>{}</h2>\n{myths}</section>\n\
+         <section id=\"code\">\n<h2>{}</h2>\n{samples}</section>\n",
+        labels.get("myths")?,
+        labels.get("code-samples")?
+    ))
 }
 
 /// Renders a flawed variant's pseudocode, if it has any.
-fn render_sample(lab: &str, Item { id, title, flaw, code, .. }: &Item, link_label: &str) -> Option<String> {
+fn render_sample(lab: &Lab, Item { id, title, flaw, code }: &Item, link_label: &str) -> Option<String> {
     let flaw = flaw.as_ref().filter(|_| !code.is_empty())?;
+    let (lab_title, lab) = (render_bilingual(&lab.title), &lab.id);
     Some(format!(
-        "<article id=\"{lab}-{id}\">\n<h3>{}</h3>\n<figure class=\"code\"><ol>{}</ol></figure>\n<p>{}</p>\n\
-         <p class=\"bar\"><a class=\"btn\" href=\"./?lesson=watch-it#{lab}:{id}\">{link_label}</a></p>\n\
+        "<article id=\"{lab}-{id}\">\n<h3>{} <small>{lab_title}</small></h3>\
+         \n<figure class=\"code\"><ol>{}</ol></figure>\n<p>{}</p>\n\
+         <p class=\"bar\"><a href=\"./?lesson=watch-it#{lab}:{id}\">{link_label}</a></p>\n\
          </article>\n",
         render_bilingual(title),
         code.iter().map(render_code_line).collect::<String>(),
@@ -62,30 +65,31 @@ fn render_code_line(CodeLine { depth, text, wrong }: &CodeLine) -> String {
 
 /// Renders a myth and its correction. It has no progress marker, because a tick would seem to confirm it.
 fn render_myth(entry: &Entry<'_>, labs: &[Lab], labels: &Labels) -> Result<String> {
-    let (target, url) = resolve_reference(entry.rest, labs)
+    let (title, url) = resolve_reference(entry.rest, labs)
         .with_context(|| format!("line {}: unknown lesson or experiment “{}”", entry.line, entry.rest))?;
     Ok(format!(
         "<article class=\"myth\">\n<h3><b>{}</b> {}</h3>\n<p><b>{}</b> {}</p>\n\
-         <p><a href=\"{url}\">{}</a></p>\n</article>\n",
+         <p>{} <a href=\"{url}\">{}</a></p>\n</article>\n",
         labels.get("myth")?,
         render_entry(entry)?,
         labels.get("correction")?,
         render_entry(field(entry, "correction")?)?,
-        render_bilingual(&target.title)
+        labels.get("see-lesson")?,
+        render_bilingual(title)
     ))
 }
 
-/// Resolves "lab/lesson" or "lab/experiment" to that item and its URL.
-fn resolve_reference<'a>(name: &str, labs: &'a [Lab]) -> Option<(&'a Item, String)> {
+/// Resolves "lab/lesson" or "lab/experiment" to its title and URL.
+fn resolve_reference<'a>(name: &str, labs: &'a [Lab]) -> Option<(&'a Bilingual, String)> {
     let (lab_id, id) = name.split_once('/')?;
     let lab = labs.iter().find(|lab| lab.id == lab_id)?;
-    if let Some(lesson) = lab.lessons.iter().find(|lesson| lesson.id == id) {
-        return Some((lesson, format!("./?lesson={id}#{lab_id}")));
+    if let Some(lesson) = lab.lesson(id) {
+        return Some((&lesson.title, lab.lesson_url(&lesson.id)));
     }
     let index = lab.experiments.iter().position(|experiment| experiment.id == id)?;
     // The URL selects which sheet the app opens.
     let sheet = if index == 0 { "experiments".to_owned() } else { format!("experiments_{index}") };
-    Some((&lab.experiments[index], format!("./#{lab_id}:{};p{sheet}", lab.variants.first()?.id)))
+    Some((&lab.experiments[index].title, format!("./#{lab_id}:{};p{sheet}", lab.variants.first()?.id)))
 }
 
 #[cfg(test)]
@@ -112,6 +116,7 @@ mod tests {
     #[test]
     fn myth_must_reference_existing_lesson_or_experiment() {
         assert!(page_with_myth("a/one").unwrap().contains("?lesson=one#a"));
+        assert!(page_with_myth("a/old").unwrap().contains("?lesson=two#a"));
         assert!(page_with_myth("a/f").unwrap().contains("\"./#a:x;pexperiments_1\""));
         assert_eq!(
             page_with_myth("a/z").unwrap_err().to_string(),
