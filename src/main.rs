@@ -9,6 +9,7 @@ mod lazy;
 mod pages;
 mod platform;
 mod shortcuts;
+mod site_content;
 mod state;
 mod strings;
 mod worker;

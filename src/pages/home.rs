@@ -1,26 +1,26 @@
-//! The home page: the labs grouped by family, each with a live preview, and a form for importing a run.
+//! The home page: featured runs, search, a card for each lab and a form for importing a run.
 
 mod cards;
-mod hero_diagram;
+mod featured;
 mod lazy_previews;
 mod open_run;
 mod preview;
 mod search;
 
-use cards::family_sections;
+use cards::lab_cells;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LAB_SUMMARIES;
-use hero_diagram::HeroDiagramProps;
-use lazy_previews::{LazyPreview, PreviewKind};
+use featured::featured_runs;
 use open_run::OpenRun;
-use search::{SearchIndex, load_index, matching_labs};
+use search::{SearchResults, card_index, destination, fetch_index};
 use wasm_bindgen_futures::spawn_local;
-use web_sys::HtmlInputElement;
+use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::components::icons::{Icon, icon};
-use crate::platform::embed;
+use crate::components::lab_link::Destination;
+use crate::site_content::{has_static_pages, lab_summary};
 use crate::state::intent::{Intent, ThemeChoice};
 use crate::strings;
 
@@ -40,9 +40,17 @@ pub(crate) struct HomeProps {
 pub(crate) fn Home(props: &HomeProps) -> Html {
     let query = use_state(String::new);
     let lang = props.lang;
-    let index = use_state(|| None::<SearchIndex>);
-    let empty_index = SearchIndex::new();
-    let results = matching_labs(LAB_SUMMARIES, index.as_ref().unwrap_or(&empty_index), &query);
+    let index = use_state(card_index);
+    let is_index_requested = use_mut_ref(|| false);
+    let results = SearchResults::new(&index, &query);
+    let search_area = use_node_ref();
+    let is_searching = !query.is_empty();
+    use_effect_with((search_area.clone(), is_searching), |(search_area, is_searching)| {
+        // The field is near the bottom of the first screen, where the results would be out of sight.
+        if let Some(element) = search_area.cast::<Element>().filter(|_| *is_searching) {
+            element.scroll_into_view();
+        }
+    });
     let set_query = query.setter();
     let oninput = Callback::from(move |event: InputEvent| {
         if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
@@ -50,27 +58,34 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
         }
     });
     let onfocus = {
-        let index = index.clone();
+        let index = index.setter();
         Callback::from(move |_: FocusEvent| {
-            if index.is_none() {
-                let index = index.setter();
-                spawn_local(async move { index.set(Some(load_index(LAB_SUMMARIES).await)) });
+            if !is_index_requested.replace(true) {
+                let (index, is_index_requested) = (index.clone(), is_index_requested.clone());
+                spawn_local(async move {
+                    match fetch_index().await {
+                        Some(full_index) => index.set(full_index),
+                        None => *is_index_requested.borrow_mut() = false,
+                    }
+                });
             }
         })
     };
-    let sole_match = match &results[..] {
-        [lab] if !query.trim().is_empty() => Some(embed::expand_lab_id(lab.id.to_owned())),
+    let best_match = match (results.lessons.first(), &results.labs[..]) {
+        (Some(hit), _) => lab_summary(hit.lab).map(|lab| (lab, destination(hit))),
+        (None, [lab]) if is_searching => Some((*lab, Destination::Opening)),
         _ => None,
     };
-    let on_intent = props.on_intent.clone();
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
-        if let Some(lab) = sole_match.clone().filter(|_| event.key() == "Enter") {
-            on_intent.emit(Intent::Open(lab));
+        // While an input method is composing, Enter only confirms the text.
+        let is_submitted = event.key() == "Enter" && !event.is_composing();
+        if let Some((lab, destination)) = best_match.clone().filter(|_| is_submitted) {
+            destination.open(lab);
         }
     });
     let set_query = query.setter();
     let clear = Callback::from(move |_: MouseEvent| set_query.set(String::new()));
-    let count = count_label(results.len(), &query, lang);
+    let count = count_label(results.labs.len(), &query, lang);
     html! {
         <div class="app home-page">
             <header class="top-bar home-page">
@@ -85,25 +100,26 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                     <div>
                         <h1>{ "Faultscope" }</h1>
                         <p>{ strings::TAGLINE.get(lang) }</p>
-                        <p class="start">{ start_link(lang) }{ course_link(lang) }</p>
                     </div>
-                    <LazyPreview view={PreviewKind::Hero(HeroDiagramProps { lang })} />
+                    <nav class="site-links">if has_static_pages() { { site_links(lang) } }</nav>
                 </div>
-                <search class="search-box">
+                { featured_runs(lang, props.theme) }
+                <search class={classes!("search-box", is_searching.then_some("searching"))} ref={search_area}>
                     { icon(Icon::Search) }
                     <input type="search" id="find" value={(*query).clone()} {oninput} {onkeydown} {onfocus} autocomplete="off"
                         aria-label={strings::FIND.get(lang)} placeholder={strings::FIND.get(lang)} />
                     <span class="search-count" role="status">{ count }</span>
                 </search>
-                if results.is_empty() && !query.is_empty() {
+                { results.view(lang) }
+                if results.labs.is_empty() {
                     <div class="none">
                         <p>{ strings::FOUND_NONE.fill(lang, &[("text", query.trim())]) }</p>
                         <button type="button" class="btn" onclick={clear}>{ strings::CLEAR.get(lang) }</button>
                     </div>
                 }
                 <div class="lab-grid">
-                    { family_sections(&results, lang, props.theme) }
-                    <section class="lab-family span-1 own-run">
+                    { lab_cells(&results.labs, lang, props.theme) }
+                    <section class="lab-cell">
                         <header>
                             <h2 class="label">{ strings::IMPORT_TITLE.get(lang) }</h2><em>{ strings::IMPORT_PROMPT.get(lang) }</em>
                         </header>
@@ -120,28 +136,19 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
     }
 }
 
-/// Renders the link to the first lesson of the first lab.
-fn start_link(lang: Lang) -> Html {
-    let Some((lab, lesson)) = LAB_SUMMARIES.first().and_then(|lab| Some((lab, lab.first_lesson?))) else {
-        return html! {};
-    };
-    let label = strings::START.fill(lang, &[("lesson", lesson.get(lang))]);
-    html! { <a class="btn primary" href={format!("#{}", lab.id)}>{ label }</a> }
-}
-
-/// Renders the link to the course, if the site has one. The single-file build does not.
-fn course_link(lang: Lang) -> Html {
-    let link = gloo::utils::document().query_selector("link[rel=help]").ok().flatten();
-    let Some(href) = link.and_then(|link| link.get_attribute("href")) else { return html! {} };
-    html! { <a class="btn course-link" {href}>{ strings::COURSE.get(lang) }</a> }
-}
-
-/// Formats the number of labs, or of search results.
-fn count_label(found: usize, query: &str, lang: Lang) -> String {
-    let count = LAB_SUMMARIES.len().to_string();
-    match (query.trim().is_empty(), LAB_SUMMARIES.len()) {
-        (true, 1) => strings::LABS_ONE.get(lang).to_owned(),
-        (true, _) => strings::LABS_COUNT.fill(lang, &[("count", &count)]),
-        (false, _) => strings::FOUND_COUNT.fill(lang, &[("found", &found.to_string()), ("count", &count)]),
+/// Renders the links to the static pages.
+fn site_links(lang: Lang) -> Html {
+    html! {
+        <>
+            <a class="btn primary" href="./course.html">{ strings::COURSE.get(lang) }</a>
+            <a class="btn" href="./glossary.html">{ strings::GLOSSARY.get(lang) }</a>
+            <a class="btn" href="./tutorials.html">{ strings::COMMON_MISTAKES.get(lang) }</a>
+        </>
     }
+}
+
+/// Formats the number of labs, or of labs that match the query.
+fn count_label(found: usize, query: &str, lang: Lang) -> String {
+    let text = if query.trim().is_empty() { strings::LABS_COUNT } else { strings::FOUND_COUNT };
+    text.fill(lang, &[("found", &found.to_string()), ("count", &LAB_SUMMARIES.len().to_string())])
 }

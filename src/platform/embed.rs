@@ -17,6 +17,14 @@ use crate::platform::route;
 use crate::state::intent::{Intent, ThemeChoice};
 use crate::strings;
 
+/// Requests a lesson for the next run that is opened, as `?lesson=` does.
+pub(crate) fn request_lesson(id: &str) {
+    if let Some(root) = root() {
+        // Setting an attribute with a valid name cannot fail.
+        let _ = root.set_attribute("data-lesson", id);
+    }
+}
+
 /// Takes the lesson requested in the URL, so that it applies only to the first run opened.
 pub(crate) fn take_requested_lesson() -> Option<String> {
     let root = root()?;

@@ -1,4 +1,4 @@
-//! The home page: searching for labs, opening them and importing a run.
+//! The home page: featured runs, search, opening labs, the course and importing a run.
 
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
@@ -8,11 +8,61 @@ use super::harness::{Page, View, checks};
 use super::lab_page::{app_data, current_step, spec_at_step, text_content, wait_for_lab};
 
 checks![
+    Once(featured_runs_fill_first_screen_and_open_first_lessons),
     Once(search_filters_labs),
+    Once(search_opens_lessons_and_defines_terms),
+    Once(course_and_lessons_link_to_each_other),
     Once(card_opens_lab_and_logo_returns_home),
     SampleLabs(run_opens_from_spec_or_link),
     Once(invalid_run_spec_shows_inline_error)
 ];
+
+fn wait_for_lesson(page: &mut Page, lesson: &str) {
+    page.wait_for(&format!("location.hash.includes('story_{lesson}_')"));
+}
+
+fn featured_runs_fill_first_screen_and_open_first_lessons() {
+    for id in ["raft", "ring", "commit"] {
+        let mut page = Page::open_static_home(View { width: 1280, height: 720, ..View::DESKTOP });
+        let link = format!(".featured-run[data-lab={id}]");
+        let is_visible =
+            format!("document.querySelector({link:?}).getBoundingClientRect().bottom <= innerHeight");
+        assert_eq!(page.eval(&is_visible), true, "{id}");
+        page.click(&link);
+        wait_for_lab(&mut page, id);
+        wait_for_lesson(&mut page, faultscope_labs::lab(id).unwrap().lessons[0].id);
+        page.finish();
+    }
+}
+
+fn search_opens_lessons_and_defines_terms() {
+    let mut page = Page::open_static_home(View::DESKTOP);
+    search(&mut page, "hinted handoff");
+    page.wait_for("document.querySelector('.search-result p')?.innerText.length > 20");
+    page.key("Enter");
+    wait_for_lab(&mut page, "quorum");
+    wait_for_lesson(&mut page, "hinted-handoff");
+    page.finish();
+}
+
+fn course_and_lessons_link_to_each_other() {
+    let mut page = Page::open_static_home(View::DESKTOP);
+    page.click(".site-links a");
+    page.wait_for("document.querySelector('#grading')");
+    let assigned = page
+        .eval("[...document.querySelectorAll('[data-lesson]:not(details *)')].map(it => it.dataset.lesson)");
+    let assigned: Vec<String> = serde_json::from_value(assigned).unwrap();
+    for lab in LABS {
+        for lesson in lab.lessons.iter().filter(|lesson| lesson.is_core) {
+            assert!(assigned.contains(&format!("{}/{}", lab.id, lesson.id)), "{}/{}", lab.id, lesson.id);
+        }
+    }
+    page.click("#commit [data-lesson] a");
+    page.wait_for("document.querySelector('.unit-link')");
+    page.click(".unit-link");
+    page.wait_for("document.querySelector('#commit:target')");
+    page.finish();
+}
 
 fn search_filters_labs() {
     let mut page = Page::open_static_home(View::DESKTOP);
@@ -34,7 +84,7 @@ fn search_filters_labs() {
         match_counts.iter().any(|&count| count < lab_count),
         "some title should filter out labs: {match_counts:?}"
     );
-    search(&mut page, "no lab is called like this");
+    search(&mut page, "xylophone");
     page.wait_for("document.querySelectorAll('a.lab-card').length === 0");
     page.click(".none button");
     page.wait_for(&format!("document.querySelectorAll('a.lab-card').length === {lab_count}"));
@@ -53,7 +103,11 @@ fn card_opens_lab_and_logo_returns_home() {
     for lab in LABS {
         page.click(&format!("a.lab-card[href^='#{}:']", lab.id));
         wait_for_lab(&mut page, lab.id);
-        assert_eq!(app_data(&mut page, "variant"), lab.variants[0].info().id);
+        let opening = faultscope_labs::open(lab.opening).unwrap().spec();
+        assert_eq!(app_data(&mut page, "variant"), opening.variant.as_str());
+        for (key, value) in &opening.settings {
+            page.wait_for(&format!("decodeURIComponent(location.hash).includes(';{key}={value}')"));
+        }
         assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));
         page.click(".brand");
         page.wait_for("document.querySelector('.app.home-page a.lab-card')");

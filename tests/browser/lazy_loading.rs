@@ -112,7 +112,8 @@ fn home_prefetches_labs_on_idle_or_hover() {
     assert_eq!(requested_chunks(&mut page).iter().filter(|name| is_lab(name)).count(), 0);
     let lab = LABS[1];
     let at = page.eval(&format!(
-        "(() => {{ const it = document.querySelector('[data-lab={}] h3').getBoundingClientRect(); return [it.x + 5, it.y + 5]; }})()",
+        "(() => {{ const title = document.querySelector('[data-lab={}] h3'); title.scrollIntoView({{ block: 'center', behavior: 'instant' }});
+            const it = title.getBoundingClientRect(); return [it.x + 5, it.y + 5]; }})()",
         lab.id
     ));
     page.move_to(at[0].as_f64().unwrap(), at[1].as_f64().unwrap());
@@ -124,6 +125,6 @@ fn home_prefetches_labs_on_idle_or_hover() {
     page.finish();
 
     let mut page = Page::open("", View::DESKTOP);
-    page.wait_for("document.querySelector('a.strip')");
+    page.wait_for("document.querySelector('.featured canvas')");
     page.finish();
 }

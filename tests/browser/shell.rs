@@ -32,7 +32,7 @@ const VIEWS: [View; 3] = [View::DESKTOP, View { width: 1000, ..View::DESKTOP }, 
 
 /// An expression for the top edges of the elements that must not shift when the app starts.
 const TOP_EDGES_JS: &str =
-    "['.hero h1', '.hero h1 + p', '.search-box', '.lab-grid', '.lab-grid .lab-family', '.lab-grid .lab-card h3']
+    "['.hero h1', '.hero h1 + p', '.featured h2', '.search-box', '.lab-grid', '.lab-cell', '.lab-grid .lab-card h3']
     .map(it => Math.round(document.querySelector(it).getBoundingClientRect().top))";
 
 fn shell_lists_labs_in_preferred_language() {
@@ -43,11 +43,7 @@ fn shell_lists_labs_in_preferred_language() {
         let text = text.as_str().unwrap();
         for lab in LABS {
             assert!(text.contains(lab.sentence.get(lang)), "{} is not in the shell: {text}", lab.id);
-            let link = format!(
-                "document.querySelector('.lab-grid a[href=\"#{}:{}\"]') !== null",
-                lab.id,
-                lab.variants[0].info().id
-            );
+            let link = format!("document.querySelector('.lab-grid a[href=\"#{}\"]') !== null", lab.opening);
             assert_eq!(page.eval(&link), true, "{}", lab.id);
         }
         let other = if lang == Lang::En { Lang::Zh } else { Lang::En };
@@ -82,7 +78,7 @@ fn app_start_causes_no_layout_shift() {
         let before = shell.eval(TOP_EDGES_JS);
         drop(shell.close());
         let mut page = Page::open("", view);
-        page.wait_for("!document.querySelector('.shell') && document.querySelector('.home .lanes')");
+        page.wait_for("!document.querySelector('.shell') && document.querySelector('.featured canvas')");
         page.settle();
         assert_eq!(page.eval(TOP_EDGES_JS), before, "{} px", view.width);
         page.finish();

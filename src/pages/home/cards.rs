@@ -1,4 +1,4 @@
-//! The lab catalogue: a section for each family and a card for each lab.
+//! The lab catalogue: a card for each lab, ordered by family.
 
 use faultscope_core::collections::sort_by_key;
 use faultscope_framework::lab::Family;
@@ -6,24 +6,19 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LabSummary;
 use yew::prelude::*;
 
-use super::lazy_previews::{LazyPreview, PreviewKind};
-use super::preview::PreviewProps;
+use super::lazy_previews::LazyPreview;
+use super::preview::{PreviewProps, PreviewRun};
 use crate::components::icons::{Icon, icon};
-
-use crate::platform::route;
+use crate::components::lab_link::{Destination, lab_link};
 use crate::state::intent::ThemeChoice;
 use crate::state::progress;
 use crate::strings;
 
-/// The maximum number of grid columns that a section spans.
-const MAX_COLUMNS: usize = 4;
-
-/// Renders each family as wide as its number of labs, so that the sections fill the grid.
-pub(super) fn family_sections(labs: &[&'static LabSummary], lang: Lang, theme: ThemeChoice) -> Html {
-    group_by_family(labs)
-        .into_iter()
-        .map(|(family, labs)| family_section(family, &labs, lang, theme))
-        .collect()
+/// Renders a grid cell for each lab, with the same markup as the app shell.
+pub(super) fn lab_cells(labs: &[&'static LabSummary], lang: Lang, theme: ThemeChoice) -> Html {
+    let families = group_by_family(labs);
+    let labs = families.iter().flat_map(|(_, labs)| labs.iter().enumerate());
+    labs.map(|(position, lab)| lab_cell(lab, position == 0, lang, theme)).collect()
 }
 
 /// Groups labs by family, in family order, omitting empty families.
@@ -39,20 +34,26 @@ fn group_by_family(labs: &[&'static LabSummary]) -> Vec<(Family, Vec<&'static La
     families
 }
 
-fn family_section(family: Family, labs: &[&'static LabSummary], lang: Lang, theme: ThemeChoice) -> Html {
-    let (name, question) = family.title_and_question();
-    let span = format!("span-{}", labs.len().clamp(1, MAX_COLUMNS));
+/// Renders a card under its family's name. Only the first of a family has the heading and the question.
+fn lab_cell(lab: &'static LabSummary, is_first: bool, lang: Lang, theme: ThemeChoice) -> Html {
+    let (name, question) = lab.family.title_and_question();
     html! {
-        <section key={name.get(Lang::En)} class={classes!("lab-family", span)}>
-            <header><h2 class="label">{ name.get(lang) }</h2><em>{ question.get(lang) }</em></header>
-            { for labs.iter().map(|lab| lab_card(lab, lang, theme)) }
-        </section>
+        <div key={lab.id} class="lab-cell">
+            <header>
+                if is_first {
+                    <h2 class="label">{ name.get(lang) }</h2><em>{ question.get(lang) }</em>
+                } else {
+                    <span class="label" aria-hidden="true">{ name.get(lang) }</span>
+                }
+            </header>
+            { lab_card(lab, lang, theme) }
+        </div>
     }
 }
 
 /// Renders a lab's card: a single link with its preview, title, summary and typical failure.
 fn lab_card(lab: &'static LabSummary, lang: Lang, theme: ThemeChoice) -> Html {
-    let href = route::fragment(&format!("{}:{}", lab.id, lab.default_variant));
+    let run = PreviewRun { lab: lab.id, spec: lab.preview, window_us: None };
     let variants = match lab.variant_count {
         1 => strings::ONE_VARIANT.get(lang).to_owned(),
         count => strings::VARIANT_COUNT.fill(lang, &[("count", &count.to_string())]),
@@ -61,15 +62,16 @@ fn lab_card(lab: &'static LabSummary, lang: Lang, theme: ThemeChoice) -> Html {
     let completion = [("done", completed.to_string()), ("count", lab.lesson_count.to_string())];
     let completion =
         strings::LESSONS_DONE.fill(lang, &completion.each_ref().map(|(name, text)| (*name, text.as_str())));
-    html! {
-        <a key={lab.id} class="lab-card" data-lab={lab.id} {href}>
-            <LazyPreview view={PreviewKind::Card(PreviewProps { lab, lang, theme, load_eagerly: false })} />
+    let content = html! {
+        <>
+            <LazyPreview ..PreviewProps { run, lang, theme, load_eagerly: false } />
             <h3><span>{ lab.title.get(lang) }</span><small>{ variants }</small></h3>
             <p>{ lab.summary.get(lang) }</p>
             if completed > 0 { <p class="done muted"><span class="pass">{ icon(Icon::Check) }</span>{ completion }</p> }
             <p class="failure-mode"><b>{ strings::BROKEN_BY.get(lang) }</b>{ lab.broken_by.get(lang) }</p>
-        </a>
-    }
+        </>
+    };
+    lab_link(lab, Destination::Opening, "lab-card", content)
 }
 
 #[cfg(test)]
@@ -89,8 +91,8 @@ mod tests {
     fn card_and_preview_specs_open() {
         for (lab, card) in LABS.iter().zip(LAB_SUMMARIES) {
             assert_eq!((card.id, card.default_variant), (lab.id, lab.variants[0].info().id));
-            for text in [format!("{}:{}", card.id, card.default_variant), card.preview.to_owned()] {
-                assert!(faultscope_labs::open(&text).is_ok(), "{text}");
+            for text in [lab.opening, card.preview] {
+                assert!(faultscope_labs::open(text).is_ok(), "{text}");
             }
         }
     }

@@ -10,20 +10,10 @@ use wasm_split_helpers::wasm_split;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::hero_diagram::{HeroDiagram, HeroDiagramProps};
 use super::preview::{Preview, PreviewProps};
 use crate::platform::host;
 
-/// A kind of preview, with its properties.
-#[derive(Clone, PartialEq)]
-pub(super) enum PreviewKind {
-    /// The preview on a lab's card.
-    Card(PreviewProps),
-    /// The space-time diagram at the top of the page.
-    Hero(HeroDiagramProps),
-}
-
-type Renderer = fn(PreviewKind) -> Html;
+type Renderer = fn(PreviewProps) -> Html;
 
 thread_local! {
     static RENDERER: Cell<Option<Renderer>> = const { Cell::new(None) };
@@ -31,22 +21,12 @@ thread_local! {
 
 #[wasm_split(previews, fallible)]
 fn load_previews_chunk() -> Result<Renderer, LoadError> {
-    Ok(|view| match view {
-        PreviewKind::Card(props) => html! { <Preview ..props /> },
-        PreviewKind::Hero(props) => html! { <HeroDiagram ..props /> },
-    })
-}
-
-/// Properties of [`LazyPreview`].
-#[derive(Clone, PartialEq, Properties)]
-pub(super) struct LazyPreviewProps {
-    /// The preview to render.
-    pub view: PreviewKind,
+    Ok(|props| html! { <Preview ..props /> })
 }
 
 /// A preview, or its placeholder while loading.
 #[component]
-pub(super) fn LazyPreview(props: &LazyPreviewProps) -> Html {
+pub(super) fn LazyPreview(props: &PreviewProps) -> Html {
     let placeholder = use_node_ref();
     let is_hovered = use_state(|| false);
     let rerender = use_force_update();
@@ -82,12 +62,8 @@ pub(super) fn LazyPreview(props: &LazyPreviewProps) -> Html {
             move || drop(listeners)
         });
     }
-    match (RENDERER.get(), props.view.clone()) {
-        (Some(render), PreviewKind::Card(preview)) => {
-            render(PreviewKind::Card(PreviewProps { load_eagerly: *is_hovered, ..preview }))
-        }
-        (Some(render), view) => render(view),
-        (None, PreviewKind::Card(_)) => html! { <div class="preview" ref={placeholder} /> },
-        (None, PreviewKind::Hero(_)) => html! { <div class="strip waiting" ref={placeholder} /> },
+    match RENDERER.get() {
+        Some(render) => render(PreviewProps { load_eagerly: *is_hovered, ..props.clone() }),
+        None => html! { <div class="preview" ref={placeholder} /> },
     }
 }

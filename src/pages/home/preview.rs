@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::{LabSummary, catalogue};
+use faultscope_labs::catalogue;
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
@@ -22,44 +22,54 @@ use crate::platform::host;
 use crate::state::highlight::ResolvedHighlight;
 use crate::state::intent::{Selection, ThemeChoice};
 use crate::state::preferences::{DARK_QUERY, FORCED_COLORS_QUERY, resolve_theme};
-use crate::state::speed::{DEFAULT_SPEED, FrameClock, rate};
+use crate::state::speed::FrameClock;
 
-/// The virtual time after which the preview loops.
-const LOOP_US: u64 = 900_000;
+/// The virtual time that a card plays.
+const CARD_SPAN_US: u64 = 900_000;
+/// The real time that playing a card takes.
+const CARD_DURATION_US: u64 = 18_000_000;
+/// The real time that playing a run with a window of its own takes.
+const WINDOW_DURATION_US: u64 = 10_000_000;
+/// The real time for which the last frame stays before the preview loops.
+const HOLD_US: u64 = 2_500_000;
 /// The maximum number of new steps simulated per frame.
 const MAX_STEPS_PER_FRAME: u64 = 500;
+/// The maximum number of steps simulated to reach the middle of a window.
+const MAX_OPENING_STEPS: u64 = 5_000;
 
 thread_local! {
     /// Previews waiting to load when the page is idle.
     static LOAD_QUEUE: RefCell<Vec<Rc<PreviewPlayer>>> = const { RefCell::new(Vec::new()) };
 }
 
+/// The run that a preview plays.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct PreviewRun {
+    /// The lab's id.
+    pub lab: &'static str,
+    pub spec: &'static str,
+    /// The virtual times at which each loop starts and ends. By default it starts at the spec's cursor.
+    pub window_us: Option<(u64, u64)>,
+}
+
 /// Properties of [`Preview`].
-#[derive(Clone, Properties)]
+#[derive(Clone, PartialEq, Properties)]
 pub(super) struct PreviewProps {
-    /// The lab's catalogue entry.
-    pub lab: &'static LabSummary,
+    pub run: PreviewRun,
     pub lang: Lang,
     pub theme: ThemeChoice,
     /// Whether to skip the load queue because the card was hovered before the preview mounted.
     pub load_eagerly: bool,
 }
 
-impl PartialEq for PreviewProps {
-    fn eq(&self, other: &Self) -> bool {
-        let key = |props: &Self| (props.lab.id, props.lang, props.theme, props.load_eagerly);
-        key(self) == key(other)
-    }
-}
-
 /// A small animated diagram of a run.
 #[component]
 pub(super) fn Preview(props: &PreviewProps) -> Html {
-    let player = use_memo(props.lab.id, |_| PreviewPlayer::new(props.lab));
+    let player = use_memo(props.run, |run| PreviewPlayer::new(*run));
     player.style.set((props.lang, props.theme));
     {
         let (player, is_wanted) = (player.clone(), props.load_eagerly);
-        use_effect_with(props.lab.id, move |_| {
+        use_effect_with(props.run, move |_| {
             let listeners = PreviewPlayer::listen(&player);
             if is_wanted {
                 spawn_local(PreviewPlayer::load(player.clone()));
@@ -80,11 +90,13 @@ pub(super) fn Preview(props: &PreviewProps) -> Html {
 
 /// Plays a run on a small canvas.
 struct PreviewPlayer {
-    lab: &'static LabSummary,
+    run: PreviewRun,
     canvas: DiagramCanvas,
     session: RefCell<Option<Session>>,
     /// The virtual time at which each loop starts.
     start_us: Cell<u64>,
+    /// The real time since the loop started.
+    elapsed_us: Cell<u64>,
     style: Cell<(Lang, ThemeChoice)>,
     clock: RefCell<FrameClock>,
     frame: RefCell<Option<AnimationFrame>>,
@@ -92,12 +104,13 @@ struct PreviewPlayer {
 }
 
 impl PreviewPlayer {
-    fn new(lab: &'static LabSummary) -> Self {
+    fn new(run: PreviewRun) -> Self {
         Self {
-            lab,
+            run,
             canvas: DiagramCanvas::default(),
             session: RefCell::default(),
             start_us: Cell::new(0),
+            elapsed_us: Cell::new(0),
             style: Cell::default(),
             clock: RefCell::default(),
             frame: RefCell::default(),
@@ -160,7 +173,7 @@ impl PreviewPlayer {
 
     /// Loads the lab and opens its run. On failure the preview stays blank until it is hovered.
     async fn load(player: Rc<Self>) {
-        if player.session.borrow().is_none() && catalogue::load_lab(player.lab.id).await.is_ok() {
+        if player.session.borrow().is_none() && catalogue::load_lab(player.run.lab).await.is_ok() {
             player.open();
             Self::refresh(&player);
         }
@@ -190,10 +203,16 @@ impl PreviewPlayer {
             return;
         }
         // Tests open every preview. If one fails anyway, it stays blank.
-        let Ok(mut session) = faultscope_labs::open(self.lab.preview) else { return };
+        let Ok(mut session) = faultscope_labs::open(self.run.spec) else { return };
         // Without animation only the first frame is seen, so start after every node has booted.
         session.seek_step(session.step().max(session.boot_steps()));
         self.start_us.set(session.now_us());
+        // A window opens halfway through, where the first frame shows the protocol at work.
+        if let Some((from_us, until_us)) = self.run.window_us {
+            self.start_us.set(from_us);
+            self.elapsed_us.set(WINDOW_DURATION_US / 2);
+            session.advance(u64::midpoint(from_us, until_us), MAX_OPENING_STEPS);
+        }
         *self.session.borrow_mut() = Some(session);
     }
 
@@ -208,14 +227,21 @@ impl PreviewPlayer {
     }
 
     fn advance(&self, now_ms: f64) {
-        let elapsed_us = self.clock.borrow_mut().tick(now_ms) * rate(DEFAULT_SPEED) / 1_000_000;
-        if let Some(session) = self.session.borrow_mut().as_mut() {
-            let target_us = session.now_us() + elapsed_us;
-            if target_us > self.start_us.get() + LOOP_US {
-                session.seek_time(self.start_us.get());
-            } else {
-                session.advance(target_us, MAX_STEPS_PER_FRAME);
-            }
+        let mut session = self.session.borrow_mut();
+        let Some(session) = session.as_mut() else { return };
+        let start_us = self.start_us.get();
+        let (span_us, duration_us) = match self.run.window_us {
+            Some((_, until_us)) => (until_us.saturating_sub(start_us), WINDOW_DURATION_US),
+            None => (CARD_SPAN_US, CARD_DURATION_US),
+        };
+        let elapsed_us = self.elapsed_us.get() + self.clock.borrow_mut().tick(now_ms);
+        if elapsed_us > duration_us + HOLD_US {
+            self.elapsed_us.set(0);
+            session.seek_time(start_us);
+        } else {
+            self.elapsed_us.set(elapsed_us);
+            session
+                .advance(start_us + span_us * elapsed_us.min(duration_us) / duration_us, MAX_STEPS_PER_FRAME);
         }
     }
 
@@ -226,6 +252,7 @@ impl PreviewPlayer {
             theme: resolve_theme(theme),
             is_preview: true,
             is_presentation: false,
+            is_dashboard: false,
             is_playing: true,
             reduce_motion: false,
             hides_answer: false,

@@ -1,0 +1,27 @@
+//! The featured runs at the top of the home page. Each plays a real run and links to its lab's first lesson.
+
+use faultscope_framework::lab::i18n::Lang;
+use yew::prelude::*;
+
+use super::lazy_previews::LazyPreview;
+use super::preview::{PreviewProps, PreviewRun};
+use crate::components::lab_link::{Destination, lab_link};
+use crate::site_content::{FEATURED_RUNS, FeaturedRun, lab_summary};
+use crate::state::intent::ThemeChoice;
+
+/// Renders the featured runs with the same markup as the app shell.
+pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
+    let link = |featured: &FeaturedRun| {
+        let run = PreviewRun { lab: featured.lab, spec: featured.spec, window_us: Some(featured.window_us) };
+        let content = html! {
+            <>
+                <LazyPreview ..PreviewProps { run, lang, theme, load_eagerly: false } />
+                <span class="play-mark" />
+                <h2>{ featured.title.get(lang) }</h2>
+                <p>{ featured.lead.get(lang) }</p>
+            </>
+        };
+        Some(lab_link(lab_summary(featured.lab)?, Destination::FirstLesson, "featured-run", content))
+    };
+    html! { <div class="featured">{ for FEATURED_RUNS.iter().filter_map(link) }</div> }
+}
