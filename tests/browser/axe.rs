@@ -10,13 +10,14 @@ use std::sync::OnceLock;
 use faultscope_labs::LABS;
 use serde_json::Value;
 
-use super::harness::{Language, Page, Theme, View, checks, is_exhaustive};
+use super::harness::{Language, Page, Theme, View, built_site, checks, is_exhaustive};
 use super::lab_page::{
     spec_at_step, step_to_clickable_message, wait_for_lab, wait_for_lesson_text, wait_for_step,
 };
 
 checks![
     Once(home_page_has_no_violations),
+    Once(static_pages_have_no_violations),
     Once(labs_have_no_violations),
     Once(sheets_have_no_violations),
     Once(phone_tabs_have_no_violations),
@@ -47,7 +48,10 @@ struct Audit {
 impl Audit {
     /// Opens a page and injects axe.
     fn open(url_suffix: &str, view: View) -> Self {
-        let mut page = Page::open(url_suffix, view);
+        Self::new(Page::open(url_suffix, view), view)
+    }
+
+    fn new(mut page: Page, view: View) -> Self {
         page.eval(&format!("{}; true", axe_source()));
         let view_label = format!("{} {} {}", view.width, view.theme.css_value(), view.language.tag());
         Self { page, view_label, violations: Vec::new() }
@@ -125,6 +129,9 @@ fn home_page_has_no_violations() {
         let mut audit = Audit::open("", View { reduced_motion: !is_exhaustive(), ..view });
         audit.check("home");
         audit.page.click("#find");
+        audit.page.type_text("lease");
+        audit.page.wait_for("document.querySelector('.search-result p')");
+        audit.check("home, search results");
         audit.page.type_text("zzz");
         audit.page.wait_for("document.querySelector('.none')");
         audit.check("home, no search results");
@@ -132,6 +139,20 @@ fn home_page_has_no_violations() {
         audit.page.wait_for("document.querySelector('.error-card')");
         audit.check("home, invalid link");
         violations.extend(audit.finish());
+    }
+    assert_no_violations(&violations);
+}
+
+fn static_pages_have_no_violations() {
+    let (site, mut violations) = (built_site(), Vec::new());
+    for view in [View::DESKTOP, View { theme: Theme::Dark, language: Language::Chinese, ..View::PHONE }] {
+        for name in ["course.html", "glossary.html", "tutorials.html"] {
+            let page = Page::open_url(&site.origin(), &format!("{}{name}", site.url()), view);
+            let mut audit = Audit::new(page, view);
+            audit.check(name);
+            assert_eq!(audit.page.eval("document.documentElement.scrollWidth"), view.width, "{name}");
+            violations.extend(audit.finish());
+        }
     }
     assert_no_violations(&violations);
 }
