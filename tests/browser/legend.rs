@@ -7,7 +7,7 @@ use faultscope_framework::render::diagram::legend;
 use faultscope_labs::LABS;
 use serde_json::json;
 
-use super::harness::{Language, Page, View, checks};
+use super::harness::{Language, View, checks};
 use super::lab_page::{open_at, spec_at_step, text_content, wait_for_lesson_text, wait_for_step};
 
 checks![
@@ -17,15 +17,8 @@ checks![
     Once(log_table_follows_cursor)
 ];
 
-/// An expression that counts the dimmed event log rows and diagram marks.
-const COUNT_DIMMED_JS: &str = "[document.querySelectorAll('.log .dim').length,
-    (faultscope_scene_svg().match(/opacity=\"0\\.[0-3]/g) ?? []).length]";
-
-fn dimmed_counts(page: &mut Page) -> (u64, u64) {
-    page.settle();
-    let counts = page.eval(COUNT_DIMMED_JS);
-    (counts[0].as_u64().unwrap(), counts[1].as_u64().unwrap())
-}
+/// An expression that counts the highlight outlines in the diagram.
+const COUNT_OUTLINES_JS: &str = "(faultscope_scene_svg().match(/stroke-width=\"7\"/g) ?? []).length";
 
 fn symbol_key_describes_every_mark(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::DESKTOP);
@@ -51,7 +44,7 @@ fn legend_lists_and_highlights_sent_messages(lab: &'static Lab) {
     let shown: Vec<String> = serde_json::from_value(shown).unwrap();
     assert!(!shown.is_empty() && shown.iter().all(|name| sent.contains(&name.as_str())), "{shown:?}");
 
-    assert_eq!(dimmed_counts(&mut page).0, 0);
+    assert_eq!(page.eval("document.querySelectorAll('.log .dim, .diagram .legend').length"), 0);
     page.click(".legend button");
     page.wait_for(
         "document.querySelector('.legend [aria-pressed=true]') && document.querySelector('.log .dim')",
@@ -70,10 +63,15 @@ fn lesson_references_highlight_their_targets() {
     page.wait_for(
         "document.querySelector('.lesson .step-dots .visited') && document.querySelector('.narration .reference:not(.term)')",
     );
-    let before = dimmed_counts(&mut page);
+    wait_for_lesson_text(&mut page);
     page.eval("document.querySelector('.narration .reference:not(.term)').focus()");
     page.wait_for("document.querySelector('.log .dim')");
-    assert!(dimmed_counts(&mut page).1 > before.1, "unrelated marks should be dimmed");
+    page.wait_for(&format!("{COUNT_OUTLINES_JS} === 1"));
+    assert_eq!(
+        page.eval("/<text[^>]* opacity=/.test(faultscope_scene_svg())"),
+        false,
+        "text should not fade"
+    );
     page.eval("document.querySelector('.narration .term').focus()");
     page.wait_for("document.querySelector('.definition')");
     let actual = text_content(&mut page, ".definition");

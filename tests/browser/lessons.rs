@@ -1,12 +1,15 @@
 //! Lessons: transitions between steps, hiding answers until they are revealed, and progress in the URL.
 
 use faultscope_framework::lab::Lab;
-use faultscope_framework::run::lesson::Lesson;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::lesson::{Lesson, Player};
+use faultscope_framework::run::playback::Pace;
 use faultscope_labs::LABS;
 
 use super::harness::{Page, View, checks};
 use super::lab_page::{
-    current_step, diagram_svg, lab_index, now_us, open_at, wait_for_lab, wait_for_lesson_text, wait_for_url,
+    current_step, diagram_svg, lab_index, now_us, open_at, reload, text_content, wait_for_lab,
+    wait_for_lesson_text, wait_for_url,
 };
 
 checks![
@@ -18,6 +21,7 @@ checks![
     Once(open_question_hides_revealing_verdicts),
     Once(on_call_step_shows_only_operator_console),
     Once(url_records_lesson_and_step),
+    Once(merged_lesson_redirects_to_its_successor),
     Once(changing_variant_closes_lesson)
 ];
 
@@ -45,8 +49,18 @@ fn measure_transition(page: &mut Page) -> (u64, f64) {
 
 fn lesson_animates_between_steps(lab: &'static Lab) {
     let view = [View::DESKTOP, View::PHONE][lab_index(lab) % 2];
-    let mut page = open_lesson(lab, view);
-    wait_for_lesson_text(&mut page);
+    // A step that only asks a question has nothing to animate, so stop before the first that lets time pass.
+    let lesson = Lesson::parse(lab.lessons[0].text).unwrap();
+    let (mut session, mut player) = Player::new(lab, &lesson).unwrap();
+    player.next(&mut session).unwrap();
+    let step = (1..).find(|_| {
+        let from_us = session.now_us();
+        assert!(player.next(&mut session).unwrap(), "time should pass in {}", lesson.id);
+        session.now_us() > from_us + 1_000 && player.step().unwrap().pace != Pace::Instant
+    });
+    let mut page = Page::open_run(&format!("{};pstory_{}_{}", lesson.run, lesson.id, step.unwrap()), view);
+    wait_for_lab(&mut page, lab.id);
+    page.wait_for("document.querySelector('.lesson-nav')");
     let (before_us, before) = (now_us(&mut page), diagram_svg(&mut page));
     let (clock_readings, elapsed_ms) = measure_transition(&mut page);
     assert!(clock_readings > 3, "only {clock_readings} distinct clock readings");
@@ -108,6 +122,10 @@ fn open_question_hides_revealing_verdicts() {
     page.wait_for(
         "document.querySelector('.violations li') && document.querySelector('.verdict-list li.bad')",
     );
+    // Both say what happened, rather than name the property.
+    let headline = text_content(&mut page, ".violations li");
+    assert_eq!(headline, text_content(&mut page, ".verdict-list li.bad .found"));
+    assert_ne!(headline, text_content(&mut page, ".verdict-list li.bad .verdict-title"));
     page.finish();
 }
 
@@ -130,16 +148,16 @@ fn on_call_step_shows_only_operator_console() {
         wait_for_lab(&mut page, &lesson.run.lab);
         wait_for_lesson_text(&mut page);
         page.wait_for("document.querySelector('.console dd') && document.querySelector('.commands button')");
-        let hidden_selectors =
-            ".diagram-canvas, .violations li, .legend, .sidebar, .spacetime, .timeline, .diagram-list";
+        wait_for_url(&mut page, &format!("story_{}_{index}", lesson.id), true);
+        wait_for_url(&mut page, "@", false);
+        assert_eq!(page.eval(&count_visible_js(".diagram-canvas")), 1, "{view:?}");
+        assert_eq!(page.eval("faultscope_targets()"), "{}", "the dashboard should have no nodes or messages");
+        let hidden_selectors = ".direct-controls, .disabled-rules, .violations li, .legend, .sidebar, .spacetime, .timeline, .diagram-list";
         assert_eq!(page.eval(&count_visible_js(hidden_selectors)), 0, "{view:?}");
         let console = "document.querySelector('.console').getBoundingClientRect()";
         assert!(page.eval(&format!("{console}.height")).as_f64().unwrap() >= 120.0, "{view:?}");
         page.eval("[...document.querySelectorAll('.solve')].at(-1).click()");
-        page.wait_for(&format!(
-            "!document.querySelector('.console') && {} === 1",
-            count_visible_js(".diagram-canvas")
-        ));
+        page.wait_for("!document.querySelector('.console') && faultscope_targets().includes('n1')");
         page.finish();
     }
 }
@@ -153,8 +171,7 @@ fn url_records_lesson_and_step() {
     let url_token = format!("story_{}_2", lab.lessons[0].id);
     wait_for_url(&mut page, &url_token, true);
     let before = (page.eval("document.querySelector('.narration').textContent"), current_step(&mut page));
-    page.eval("location.reload(), true");
-    page.wait_for_app();
+    reload(&mut page, lab.id);
     wait_for_lesson_text(&mut page);
     assert_eq!(
         (page.eval("document.querySelector('.narration').textContent"), current_step(&mut page)),
@@ -165,6 +182,15 @@ fn url_records_lesson_and_step() {
     page.eval("history.back(), true");
     page.wait_for("!document.querySelector('.lesson-nav')");
     page.wait_for("document.querySelector('.app').dataset.step === '10'");
+    page.finish();
+}
+
+fn merged_lesson_redirects_to_its_successor() {
+    let redirect = LABS.iter().find_map(|lab| Some((lab, lab.lesson_redirects.first()?)));
+    let (lab, (old, new)) = redirect.expect("some lesson should have been merged");
+    let mut page = Page::open_run(&format!("{};pstory_{old}_2", lab.opening), View::DESKTOP);
+    wait_for_url(&mut page, &format!("story_{new}_1"), true);
+    assert_eq!(text_content(&mut page, ".lesson > h2"), lab.lesson(new).unwrap().title.get(Lang::En));
     page.finish();
 }
 

@@ -11,6 +11,7 @@
 mod accessibility;
 mod axe;
 mod compare;
+mod controls;
 mod diagram;
 mod embed;
 mod experiments;
@@ -55,6 +56,7 @@ fn main() -> std::process::ExitCode {
         accessibility::CHECKS,
         time_travel::CHECKS,
         compare::CHECKS,
+        controls::CHECKS,
         diagram::CHECKS,
         embed::CHECKS,
         experiments::CHECKS,

@@ -20,10 +20,9 @@ checks![
 pub(crate) const FIRST_VISIT_JS: &str =
     "try { localStorage.removeItem('faultscope.whole') } catch { /* No storage. */ }";
 
-/// An expression that counts the visible controls.
-const COUNT_CONTROLS_JS: &str =
-    "[...document.querySelectorAll('main button, main a, main input, main select')]
-    .filter(it => it.checkVisibility() && !it.closest('.diagram-list')).length";
+/// An expression that lists the lessons that are visible without opening *More*.
+const VISIBLE_LESSONS_JS: &str = "[...document.querySelectorAll('.lesson-list [data-lesson]')]
+    .filter(it => it.checkVisibility()).map(it => it.dataset.lesson)";
 
 /// An expression that is true if the start button is visible without scrolling.
 const START_BUTTON_VISIBLE_JS: &str =
@@ -38,8 +37,12 @@ fn first_visit_shows_problem_and_start_button(lab: &'static Lab) {
         page.wait_for("document.querySelector('.intro')?.checkVisibility()");
         page.settle();
         assert_eq!(text_content(&mut page, ".intro .narration"), lab.problem.get(lang));
-        let controls = page.eval(COUNT_CONTROLS_JS).as_u64().unwrap();
-        assert!(controls <= 3, "{} {lang:?}: {controls} controls", lab.id);
+        let core: Vec<_> =
+            lab.lessons.iter().filter(|lesson| lesson.is_core).map(|lesson| lesson.id).collect();
+        assert_eq!(page.eval(VISIBLE_LESSONS_JS), serde_json::json!(core), "{} {lang:?}", lab.id);
+        page.wait_for(
+            "['.direct-controls', '.play'].every(it => document.querySelector(it).checkVisibility())",
+        );
         for (width, height) in [(844, 390), (360, 640), (view.width, view.height)] {
             page.set_view(View { width, height, language, ..view });
             page.settle();

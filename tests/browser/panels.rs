@@ -104,8 +104,10 @@ fn inspector_shows_changes_and_steps_by_node(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::DESKTOP);
     page.key("End");
     page.wait_for("Number(document.querySelector('.app').dataset.step) > 60");
-    let node: faultscope_core::NodeId = text_content(&mut page, ".inspector .subject b").parse().unwrap();
     let session = native_session_at_cursor(&mut page, lab);
+    let node = session.world().nodes().next().unwrap().id;
+    let name = session.node_name(node, faultscope_framework::lab::i18n::Lang::En);
+    assert!(text_content(&mut page, ".inspector .subject b").starts_with(&name), "{name}");
     let last_node_step = |before: u64| {
         let entries = session.run().index().range(0..before as usize);
         entries.iter().rposition(|entry| entry.node() == Some(node)).map(|index| index as u64 + 1)
@@ -205,10 +207,6 @@ fn skipped_lesson_is_not_marked_done() {
         let progress = page.eval("document.querySelector('.lesson .label').textContent");
         page.click(".lesson-nav .primary");
         page.wait_for(&format!("document.querySelector('.lesson .label').textContent !== {progress}"));
-        if clicks == 1 {
-            wait_for_lesson_text(&mut page);
-            page.wait_for("faultscope_scene_svg().includes('opacity=\"0.45\"')");
-        }
     }
     page.click(".ending .btn:not(.primary)");
     page.wait_for(&format!("document.querySelector({lesson:?})?.querySelector('.pass') === null"));

@@ -11,6 +11,7 @@ use super::onboarding::FIRST_VISIT_JS;
 
 checks![
     Once(diagram_stays_large_and_nothing_is_clipped),
+    Once(every_view_gives_the_diagram_its_size),
     Once(lesson_steps_are_visible_with_diagram),
     EveryLab(all_lesson_text_fits_smallest_phone),
     EveryLab(goal_controls_are_visible)
@@ -29,17 +30,17 @@ const VIEWPORTS: [(u32, u32, bool, u32); 5] = [
 const CHECK_LAYOUT_JS: &str = "(() => {
     const faults = [], box = element => element.getBoundingClientRect();
     const shown = selector => [...document.querySelectorAll(selector)].filter(it => it.checkVisibility() && box(it).width > 1);
-    const [canvas] = shown('.diagram-canvas'), stage = box(canvas);
+    const [canvas] = shown('.diagram-canvas'), diagram = box(canvas);
     const hits = (one, other) => one.left < other.right - 1 && other.left < one.right - 1
         && one.top < other.bottom - 1 && other.top < one.bottom - 1;
-    for (const part of shown('.faults, .legend, .time-pane, .dock, .tabs, .panel, .lesson-pane, .sidebar, .top-bar'))
-        if (hits(box(part), stage)) faults.push(part.className + ' lies over the stage');
-    for (const bar of shown('.faults, .tabs, .playback, .dock .row'))
+    for (const part of shown('.faults, .direct-controls, .violations, .time-pane, .dock, .tabs, .panel, .lesson-pane, .sidebar, .top-bar'))
+        if (hits(box(part), diagram)) faults.push(part.className + ' lies over the diagram');
+    for (const bar of shown('.faults, .direct-controls, .tabs, .playback, .dock .row'))
         for (const button of bar.querySelectorAll('button'))
             if (button.checkVisibility() && (box(button).right > box(bar).right + 1 || box(button).bottom > box(bar).bottom + 1
                 || box(button).left < box(bar).left - 1))
                 faults.push(bar.className + ' cuts off ' + (button.ariaLabel ?? button.textContent));
-    return { faults, share: 100 * stage.width * stage.height / (innerWidth * innerHeight) };
+    return { faults, share: 100 * diagram.width * diagram.height / (innerWidth * innerHeight) };
 })()";
 
 /// An expression that lists which of the lesson text, the Next button and the diagram are off screen or
@@ -47,7 +48,7 @@ const CHECK_LAYOUT_JS: &str = "(() => {
 const OBSCURED_LESSON_ELEMENTS_JS: &str = "['.lesson .narration', '.lesson .lesson-nav .primary', '.diagram-canvas'].filter(selector => {
     const element = document.querySelector(selector), { left, top, right, bottom } = element.getBoundingClientRect();
     const isIn = left >= 0 && top >= 0 && right <= innerWidth + 1 && bottom <= innerHeight + 1;
-    // The key to the picture has a corner of the stage, and a handle its edge.
+    // The legend button occupies a corner of the diagram, and a splitter its edge.
     const inset = selector === '.diagram-canvas' ? 48 : 4;
     const at = [[left + inset, top + inset], [right - inset, bottom - inset], [(left + right) / 2, (top + bottom) / 2]];
     const isFree = at.every(([x, y]) => {
@@ -68,7 +69,7 @@ fn diagram_stays_large_and_nothing_is_clipped() {
     let run = "#raft:basic;r1;s1;@300000crash.n1;@310000cut.n2;t90";
     for (view, min_percent) in viewports() {
         let mut page = Page::open(run, view);
-        page.settle();
+        wait_for_lab(&mut page, "raft");
         let name = format!("{} x {} {}", view.width, view.height, view.language.tag());
         let layout = page.eval(CHECK_LAYOUT_JS);
         assert_eq!(layout["faults"], serde_json::json!([]), "{name}");
@@ -77,6 +78,30 @@ fn diagram_stays_large_and_nothing_is_clipped() {
         assert!(horizontal_overflow(&mut page) <= 0, "{name}: wider than the window");
         page.finish();
     }
+}
+
+fn every_view_gives_the_diagram_its_size() {
+    let laptop = View { height: 720, ..View::DESKTOP };
+    let landscape = View { width: 844, height: 390, ..View::PHONE };
+    let mut page = Page::open_with_script("#raft", laptop, FIRST_VISIT_JS);
+    let learn = ("[data-view=learn]", (860, 520));
+    let cases = [
+        (laptop, vec![learn, (".presentation-btn", learn.1), ("[data-view=play]", (1_200, 512))]),
+        (View::PHONE, vec![("[data-view=learn]", (390, 400)), ("[data-view=inspect]", (390, 320))]),
+        (landscape, vec![("[data-view=learn]", (344, 320)), ("[data-view=play]", (344, 320))]),
+    ];
+    for (view, modes) in cases {
+        page.set_view(view);
+        for (button, (width, height)) in modes {
+            page.eval(&format!("document.querySelector('{button}').click()"));
+            page.wait_for(&format!(
+                "(it => it.clientWidth >= {width} && it.clientHeight >= {height})(document.querySelector('.diagram-canvas'))"
+            ));
+            page.settle();
+            assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], serde_json::json!([]), "{view:?} {button}");
+        }
+    }
+    page.finish();
 }
 
 fn lesson_steps_are_visible_with_diagram() {
@@ -102,6 +127,14 @@ fn lesson_steps_are_visible_with_diagram() {
     }
 }
 
+/// Leaves the open lesson, if any, and opens `lesson` from the list.
+fn open_from_list(page: &mut Page, lesson: &LessonSource) {
+    page.eval("document.querySelector('.lesson .leave')?.click()");
+    let button = format!("document.querySelector('[data-lesson={:?}]')", lesson.id);
+    page.wait_for(&button);
+    page.eval(&format!("{button}.click()"));
+}
+
 /// Checks only English, the longer of the two languages.
 fn all_lesson_text_fits_smallest_phone(lab: &'static Lab) {
     let view = View { width: 360, height: 640, touch: true, reduced_motion: true, ..View::DESKTOP };
@@ -111,7 +144,7 @@ fn all_lesson_text_fits_smallest_phone(lab: &'static Lab) {
     wait_for_lab(&mut page, lab.id);
     for lesson in lab.lessons {
         let title = serde_json::Value::from(lesson.title.get(Lang::En));
-        page.eval(&format!("document.querySelector('[data-lesson={}]').click()", lesson.id));
+        open_from_list(&mut page, lesson);
         page.wait_for(&format!(
             "document.querySelector('.lesson > h2')?.textContent === {title} && document.querySelector('.step-dots')"
         ));
@@ -134,7 +167,7 @@ fn all_lesson_text_fits_smallest_phone(lab: &'static Lab) {
 }
 
 /// An expression that lists the goal controls that are off screen or covered.
-const OBSCURED_GOAL_CONTROLS_JS: &str = "[...document.querySelectorAll('.commands button, .show-all, .faults button, .solve, .lesson-nav button')].filter(button => {
+const OBSCURED_GOAL_CONTROLS_JS: &str = "[...document.querySelectorAll('.commands button, .direct-controls button, .show-all, .faults button, .solve, .lesson-nav button')].filter(button => {
     if (!button.checkVisibility()) return false;
     const { left, top, width, height } = button.getBoundingClientRect();
     return !button.contains(document.elementFromPoint(left + width / 2, top + height / 2));
@@ -154,9 +187,7 @@ fn goal_controls_are_visible(lab: &'static Lab) {
     // First-time visitors see the fewest panels.
     let mut page = Page::open_with_script(&format!("#{}", lab.id), view, FIRST_VISIT_JS);
     for lesson in lab.lessons.iter().filter(allows_commands) {
-        let button = format!("document.querySelector('[data-lesson={}]')", lesson.id);
-        page.wait_for(&button);
-        page.eval(&format!("{button}.click()"));
+        open_from_list(&mut page, lesson);
         let title = serde_json::Value::from(lesson.title.get(Lang::En));
         page.wait_for(&format!("document.querySelector('.lesson > h2')?.textContent === {title}"));
         wait_for_lesson_text(&mut page);

@@ -1,0 +1,107 @@
+//! Direct controls: buttons act and start playback, settings keep the cursor's time, and exercises restrict both.
+
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::control::{Control, ControlKind};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::lesson::{Lesson, Player};
+use faultscope_framework::run::session::Session;
+use faultscope_labs::LABS;
+use serde_json::json;
+
+use super::harness::{Page, View, checks};
+use super::lab_page::{native_session, now_us, wait_for_lab, wait_for_lesson_text, wait_for_url};
+
+checks![
+    SampleLabs(button_applies_its_actions_and_plays),
+    Once(slider_and_text_field_keep_the_time),
+    Once(exercise_offers_allowed_buttons_and_counts_them)
+];
+
+const LABELS_JS: &str = "[...document.querySelectorAll('.direct-controls .btn')].map(it => it.textContent)";
+
+fn controls(session: &Session) -> Vec<Control> {
+    session.variant().controls(session.world(), session.settings())
+}
+
+/// Opens a lab's opening scenario at step 30, in the page and natively.
+fn open_scenario(lab: &Lab) -> (Page, Session) {
+    let spec = format!("{};t30", lab.opening);
+    let mut page = Page::open_run(&spec, View::DESKTOP);
+    wait_for_lab(&mut page, lab.id);
+    (page, faultscope_labs::open(&spec).unwrap())
+}
+
+fn button_applies_its_actions_and_plays(lab: &'static Lab) {
+    let (mut page, mut session) = open_scenario(lab);
+    let enabled = controls(&session).into_iter().find_map(|control| match control.kind {
+        ControlKind::Button(actions) if !actions.is_empty() => Some(actions),
+        _ => None,
+    });
+    for action in enabled.unwrap() {
+        session.apply_action(action).unwrap();
+    }
+    page.click(".direct-controls .btn:not([aria-disabled])");
+    page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
+    wait_for_url(&mut page, "@", true);
+    assert_eq!(native_session(&mut page).run().actions(), session.run().actions());
+    page.click(".playback .play");
+    page.finish();
+}
+
+fn slider_and_text_field_keep_the_time() {
+    let (mut page, session) = open_scenario(faultscope_labs::lab("ring").unwrap());
+    let (before_us, history_length) = (now_us(&mut page), page.eval("history.length"));
+    let controls = controls(&session);
+    for control in controls.iter().filter(|control| !matches!(control.kind, ControlKind::Button(_))) {
+        let expected = match &control.kind {
+            ControlKind::Slider { key, stops } => {
+                page.eval("document.querySelector('.direct-controls [type=range]').focus()");
+                page.key("End");
+                format!("{key}={}", stops.last().unwrap())
+            }
+            ControlKind::TextField(key) => {
+                page.eval(
+                    "(it => (it.focus(), it.select()))(document.querySelector('.direct-controls .field'))",
+                );
+                page.type_text("walrus");
+                format!("{key}=walrus")
+            }
+            ControlKind::Button(_) => continue,
+        };
+        wait_for_url(&mut page, &expected, true);
+        page.wait_for(&format!("document.querySelector('.app').dataset.nowUs === '{before_us}'"));
+    }
+    assert_eq!(page.eval("document.querySelectorAll('.direct-controls input').length"), 2);
+    assert_eq!(page.eval("history.length"), history_length);
+    page.finish();
+}
+
+fn exercise_offers_allowed_buttons_and_counts_them() {
+    let lab = LABS[0];
+    let exercise = lab.lessons.iter().find_map(|source| {
+        let lesson = Lesson::parse(source.text).unwrap();
+        let (mut session, mut player) = Player::new(lab, &lesson).unwrap();
+        while player.goal().is_none() && player.next(&mut session).unwrap() {}
+        let goal = player.goal()?;
+        let is_allowed = |control: &Control| {
+            matches!(&control.kind, ControlKind::Button(actions)
+                if actions.first().is_some_and(|action| goal.allows(action.verb())))
+        };
+        let labels: Vec<_> = controls(&session)
+            .into_iter()
+            .filter(is_allowed)
+            .map(|control| control.label.get(Lang::En))
+            .collect();
+        let link = format!("{};pstory_{}_{}", lesson.run, lesson.id, player.position()? + 1);
+        (!labels.is_empty()).then_some((link, labels))
+    });
+    let (link, labels) = exercise.expect("some exercise should be solvable with a direct control");
+    let mut page = Page::open_run(&link, View::DESKTOP);
+    wait_for_lesson_text(&mut page);
+    page.wait_for("document.querySelector('.budget') && document.querySelector('.direct-controls .btn')");
+    assert_eq!(page.eval(&format!("{LABELS_JS}.filter(it => it !== 'Heal')")), json!(labels));
+    assert_eq!(page.eval("document.querySelector('.direct-controls input')"), json!(null));
+    page.click(".direct-controls .btn");
+    page.wait_for("[...document.querySelectorAll('.budget b')].some(it => it.textContent.startsWith('1 /'))");
+    page.finish();
+}
