@@ -4,7 +4,7 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, ConsoleEvent, Message, Reply, Service, Timer};
+use super::message::{ConsoleEvent, Message, Reply, Service, Timer};
 use super::note::Note;
 use super::{Fx, IncidentNode, notify_console};
 use crate::detector::monitor::{SpanStatus, Trace};
@@ -81,8 +81,7 @@ impl Balancer {
                 let traces = std::mem::take(&mut self.traces);
                 fx.send(from, Message::Traffic { number, ok, failed, traces });
             }
-            Input::Command { op, body: Command::Order(_) | Command::Buy | Command::Watch }
-            | Input::Command { op, body: Command::Hang | Command::Deploy } => fx.reply(op, Reply::Refused),
+            Input::Command { op, .. } => fx.reply(op, Reply::Refused),
             Input::Message { .. } | Input::Timer(_) => {}
         }
     }

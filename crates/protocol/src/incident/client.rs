@@ -89,6 +89,9 @@ pub struct Console {
     pub watching: Vec<u64>,
     /// Whether the last alert was dismissed as a false alarm.
     pub is_dismissed: bool,
+    /// The most recent operator actions, oldest first, each with the time at which it was entered.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub entered: Vec<(u64, OperatorAction)>,
 }
 
 impl Console {
@@ -115,6 +118,9 @@ impl Console {
             Input::Command { op, body: Command::Order(order) } => {
                 self.last_number += 1;
                 self.pending_actions.insert(self.last_number, (op, order));
+                self.entered.push((fx.now_us(), order));
+                let old = self.entered.len().saturating_sub(MAX_ENTRIES);
+                self.entered.drain(..old);
                 if self.pending_actions.len() == 1 {
                     self.send_next_action(fx);
                 }

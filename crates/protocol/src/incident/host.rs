@@ -4,7 +4,7 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, ConsoleEvent, Job, Message, Phase, Replica, Reply, Service, Timer};
+use super::message::{Command, ConsoleEvent, HostFault, Job, Message, Phase, Replica, Reply, Service, Timer};
 use super::note::Note;
 use super::{Fx, IncidentNode, Stable, notify_console};
 use crate::detector::monitor::SpanStatus;
@@ -33,6 +33,9 @@ pub struct Host {
     pub hangs: bool,
     /// The requests in progress, keyed by number.
     pub open: VecMap<u64, PendingRequest>,
+    /// The injected fault that lasts until the host reboots, if any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fault: Option<HostFault>,
 }
 
 impl Host {
@@ -50,6 +53,12 @@ impl Host {
 
     pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut Fx<'_>) {
         match input {
+            Input::Message { .. } | Input::Timer(_) if self.fault == Some(HostFault::Halt) => {}
+            Input::Message { from, .. } if self.fault == Some(HostFault::Block(from)) => {}
+            Input::Message { body: Message::Inject { fault: HostFault::Hang }, .. } => {
+                self.hangs = self.replica.is_some();
+            }
+            Input::Message { body: Message::Inject { fault }, .. } => self.fault = Some(fault),
             Input::Message { from, body: Message::Serve { number, stock } } => {
                 if !self.try_start_request(
                     Service::Shop,

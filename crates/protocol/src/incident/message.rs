@@ -75,6 +75,20 @@ pub enum OperatorAction {
     Dismiss,
 }
 
+/// A fault that an on-call scenario injects into a host.
+///
+/// Unlike the simulator's faults, it is not spelled out in the run's link, which would give away the answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum HostFault {
+    /// The replica hangs until it is restarted.
+    Hang,
+    /// The kernel panics, and the host does nothing until it reboots.
+    Halt,
+    /// A firewall rule drops every message from this node until the host reboots.
+    Block(NodeId),
+}
+
 /// An alert or log event for the on-call console.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum ConsoleEvent {
@@ -152,6 +166,8 @@ pub enum Message {
     Page { written_us: u64, news: ConsoleEvent },
     /// A log entry for the console.
     Log { written_us: u64, news: ConsoleEvent },
+    /// The fault of an on-call scenario.
+    Inject { fault: HostFault },
 }
 
 impl faultscope_core::Message for Message {
@@ -228,6 +244,8 @@ pub enum Command {
     Deploy,
     /// Submits an operator action at the console.
     Order(OperatorAction),
+    /// Makes the monitor inject a fault into a host, which starts an on-call scenario.
+    Inject(NodeId, HostFault),
 }
 
 impl faultscope_core::Command for Command {
@@ -242,6 +260,7 @@ impl faultscope_core::Command for Command {
             Self::Order(OperatorAction::Rollback) => "rollback",
             Self::Order(OperatorAction::Add(_)) => "add",
             Self::Order(OperatorAction::Dismiss) => "dismiss",
+            Self::Inject(..) => "scenario",
         }
     }
 }

@@ -30,7 +30,8 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use host::{Host, PendingRequest};
 pub use message::{
-    Command, ConsoleEvent, Job, Message, OperatorAction, Phase, Replica, Reply, Report, Service, Timer,
+    Command, ConsoleEvent, HostFault, Job, Message, OperatorAction, Phase, Replica, Reply, Report, Service,
+    Timer,
 };
 pub use monitor::{HostStatus, Incident, Monitor};
 pub use note::Note;

@@ -148,6 +148,10 @@ impl Monitor {
                 }
                 fx.reply(op, Reply::Done);
             }
+            Input::Command { op, body: Command::Inject(host, fault) } => {
+                fx.send(host, Message::Inject { fault });
+                fx.reply(op, Reply::Done);
+            }
             Input::Command { op, .. } => fx.reply(op, Reply::Refused),
             Input::Message { .. } | Input::Timer(_) => {}
         }
