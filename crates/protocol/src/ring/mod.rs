@@ -46,11 +46,12 @@
 //! Standby servers can be scheduled to join and one member to leave ([`Params::join_after_us`],
 //! [`Params::leave_after_us`]), unless they crash first. All other changes are commands.
 //!
-//! Keys are numeric IDs, and are hashed as decimal strings.
+//! Keys are numeric IDs, and are hashed by their [`key_name`].
 
 mod client;
 mod coordinator;
 mod message;
+mod names;
 pub mod placement;
 mod store;
 mod view;
@@ -58,13 +59,15 @@ mod view;
 #[cfg(test)]
 mod tests;
 
+use std::ops::Range;
 use std::sync::Arc;
 
 pub use client::{Client, Operation};
 pub use coordinator::ViewCoordinator;
 use faultscope_core::{DisabledRules, Effects, Input, NodeConfig, NodeId, Protocol, rules};
 pub use message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
-use placement::{Algorithm, Proxy, Scheme};
+pub use names::{FIRST_NAMED_KEY, KEY_NAMES, key_name};
+use placement::{Algorithm, Placement, Proxy, Scheme};
 use serde::Serialize;
 pub use store::{Items, OutgoingTransfer, Store};
 pub use view::{Change, ChangeKind, InitialViewCache, KeyTransfer, Membership, Phase, SlotTable, View};
@@ -101,8 +104,14 @@ pub struct Params {
     pub proxy: Proxy,
     /// The number of replicas per key, at least 1.
     pub replication_factor: u32,
-    /// The number of preloaded keys, numbered from 0; at most [`Params::MAX_KEYS`].
+    /// The number of preloaded keys; at most [`Params::MAX_KEYS`].
     pub keys: u32,
+    /// Whether the preloaded keys have words as names instead of being numbered from 0.
+    #[serde(skip)]
+    pub named_keys: bool,
+    /// Whether servers are hashed by a host name such as `cache-2` instead of their ID.
+    #[serde(skip)]
+    pub named_servers: bool,
     /// The number of keys per `Transfer` message, at least 1.
     pub batch_keys: u32,
     /// The retransmission timeout, in microseconds.
@@ -132,6 +141,8 @@ impl Default for Params {
             proxy: Proxy::None,
             replication_factor: 2,
             keys: 1000,
+            named_keys: false,
+            named_servers: false,
             batch_keys: 40,
             retry_us: 100_000,
             tries: 20,
@@ -172,6 +183,27 @@ impl Params {
     /// Returns the number of preloaded keys, capped at the maximum.
     pub fn key_count(&self) -> u32 {
         self.keys.min(Self::MAX_KEYS)
+    }
+
+    /// Returns the IDs of the preloaded keys.
+    pub fn key_ids(&self) -> Range<u32> {
+        let first = if self.named_keys { FIRST_NAMED_KEY } else { 0 };
+        first..first + self.key_count()
+    }
+
+    /// Returns the name by which a server is hashed.
+    pub fn server_name(&self, node: NodeId) -> String {
+        names::server_name(node, self.named_servers)
+    }
+
+    /// Returns the placement of the preloaded keys on a new cluster of `members`.
+    pub fn placement(&self, members: &[NodeId]) -> Placement {
+        let scheme = self.scheme();
+        let placement = Placement::new(scheme, members.iter().map(|&node| self.server_name(node)));
+        if scheme.algorithm != Algorithm::BoundedLoad {
+            return placement;
+        }
+        placement.with_keys(&self.key_ids().map(|key| view::key_position(scheme, key)).collect::<Vec<_>>())
     }
 
     /// Returns the change scheduled for `node` and its delay after boot, in microseconds.

@@ -450,6 +450,17 @@ impl Placement {
         }
     }
 
+    /// Returns each node's [`Algorithm::Rendezvous`] score for the key at `position`, by node index.
+    pub fn rendezvous_scores(&self, position: u64) -> Vec<u64> {
+        let mut scores = vec![0; self.nodes.len()];
+        for (rank, node) in self.points.iter().map(|point| rendezvous_rank(point, position)) {
+            if let Some(score) = scores.get_mut(node as usize) {
+                *score = !rank;
+            }
+        }
+        scores
+    }
+
     /// Returns the index of the node that owns the `index`-th listed key, which is at `position`.
     pub fn owner_of(&self, index: u64, position: u64) -> Option<u32> {
         let assigned = usize::try_from(index).ok().and_then(|index| self.bounded.owners.get(index));
@@ -669,6 +680,13 @@ fn mix(number: u64) -> u64 {
     let mixed = (number ^ number >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let mixed = (mixed ^ mixed >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
     mixed ^ mixed >> 31
+}
+
+/// Returns the buckets that jump hashing visits for the key at `position`, from 0 to the key's own.
+pub fn jump_path(position: u64, count: usize) -> Vec<u32> {
+    let mut path: Vec<u32> = (1..=count).filter_map(|buckets| jump(position, buckets)).collect();
+    path.dedup();
+    path
 }
 
 /// Returns the jump hash bucket of `key`, or `None` if `count` is 0.

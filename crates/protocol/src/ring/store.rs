@@ -577,7 +577,7 @@ fn initial_state(node_config: &NodeConfig<Params>) -> StableStore {
     let view = View::initial(node_config);
     let mut items = Items::new();
     if view.members().contains(&node_config.id) {
-        for key in (0..node_config.params.key_count()).filter(|&key| view.is_replica(node_config.id, key)) {
+        for key in node_config.params.key_ids().filter(|&key| view.is_replica(node_config.id, key)) {
             items.insert(key, Item::preloaded(key));
         }
     }

@@ -4,12 +4,14 @@ use std::borrow::Cow;
 use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
+use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
 use faultscope_core::collections::VecSet;
 use faultscope_core::{NodeConfig, NodeId};
 use serde::Serialize;
 
+use super::names::{FIRST_NAMED_KEY, key_index, key_name};
 use super::placement::{Algorithm, Moved, Placement, Point, Proxy, Scheme};
 use super::{Params, Rule};
 
@@ -111,10 +113,11 @@ impl SlotTable {
         Self(placement.points().iter().filter_map(run).collect())
     }
 
-    fn placement(&self, scheme: Scheme, members: &[NodeId]) -> Placement {
+    fn placement(&self, params: &Params, members: &[NodeId]) -> Placement {
         let ends_of = |member| self.0.iter().filter(move |(_, node)| *node == member).map(|&(end, _)| end);
         let ends = members.iter().map(|&member| ends_of(member).collect()).collect();
-        Placement::with_points(scheme, members.iter().map(NodeId::to_string).collect(), ends)
+        let names = members.iter().map(|&member| params.server_name(member)).collect();
+        Placement::with_points(params.scheme(), names, ends)
     }
 }
 
@@ -136,7 +139,8 @@ struct Tables {
     writes_both: bool,
     /// Whether only the last member can leave or be removed.
     only_last_can_leave: bool,
-    keys: u32,
+    /// The IDs of the preloaded keys.
+    keys: Range<u32>,
     current: Placement,
     next: Option<(Vec<NodeId>, Placement)>,
     moves: OnceLock<Vec<KeyTransfer>>,
@@ -177,30 +181,21 @@ impl View {
 
     /// Creates a view and builds its lookup tables.
     pub(super) fn new(params: &Params, version: u64, membership: Membership) -> Arc<Self> {
-        let scheme = params.scheme();
-        let keys = params.key_count();
-        let build_placement = |nodes: &[NodeId]| {
-            let placement = Placement::new(scheme, nodes.iter().map(NodeId::to_string));
-            if scheme.algorithm != Algorithm::BoundedLoad {
-                return placement;
-            }
-            placement.with_keys(&(0..keys).map(|key| key_position(scheme, key)).collect::<Vec<_>>())
-        };
         let members = &membership.members;
         let current = if membership.slots.is_empty() {
-            build_placement(members)
+            params.placement(members)
         } else {
-            membership.slots.placement(scheme, members)
+            membership.slots.placement(params, members)
         };
         let next = membership.change.map(|change| apply_change(members, change));
         let tables = Tables {
-            scheme,
+            scheme: params.scheme(),
             replication_factor: params.replication_factor.max(1),
             on_distinct_nodes: params.is_enabled(Rule::DistinctNodes),
             writes_both: params.is_enabled(Rule::PendingRanges),
             only_last_can_leave: params.only_last_can_leave(),
-            keys,
-            next: next.map(|nodes| (nodes.clone(), current.rebalance_to(build_placement(&nodes)))),
+            keys: params.key_ids(),
+            next: next.map(|nodes| (nodes.clone(), current.rebalance_to(params.placement(&nodes)))),
             current,
             moves: OnceLock::new(),
             replicas: Default::default(),
@@ -261,7 +256,7 @@ impl View {
     /// Returns the owner of `key` in the placement that reads use.
     pub fn owner(&self, key: u32) -> Option<NodeId> {
         let (members, placement) = self.read_placement();
-        members.get(placement.owner_of(u64::from(key), self.position(key))? as usize).copied()
+        members.get(placement.owner_of(key_index(key), self.position(key))? as usize).copied()
     }
 
     /// Returns the replicas of `key` before the pending change, owner first.
@@ -344,7 +339,7 @@ impl View {
     /// Returns the transfers of all preloaded keys, in key order. Computed once per view.
     pub fn all_transfers(&self) -> &[KeyTransfer] {
         let tables = &self.tables.0;
-        tables.moves.get_or_init(|| (0..tables.keys).flat_map(|key| self.key_transfers(key)).collect())
+        tables.moves.get_or_init(|| tables.keys.clone().flat_map(|key| self.key_transfers(key)).collect())
     }
 
     /// Returns the preloaded keys whose read owner differs in `after`.
@@ -353,7 +348,7 @@ impl View {
             let (from, to) = (self.owner(key)?, after.owner(key)?);
             (from != to).then_some(Moved { key, from, to })
         };
-        (0..self.tables.0.keys).filter_map(change).collect()
+        self.tables.0.keys.clone().filter_map(change).collect()
     }
 
     /// Returns whether `node` may leave. With numbered buckets, only the last one may.
@@ -389,9 +384,10 @@ impl View {
         key: u32,
     ) -> Cow<'_, [NodeId]> {
         let compute = |key| self.compute_replicas(members, placement, key);
-        let cached =
-            self.tables.0.replicas[table].get_or_init(|| (0..self.tables.0.keys).map(compute).collect());
-        cached.get(key as usize).map_or_else(|| compute(key).into(), Cow::from)
+        let keys = &self.tables.0.keys;
+        let cached = self.tables.0.replicas[table].get_or_init(|| keys.clone().map(compute).collect());
+        let found = key.checked_sub(keys.start).and_then(|index| cached.get(index as usize));
+        found.map_or_else(|| compute(key).into(), Cow::from)
     }
 
     fn compute_replicas(&self, members: &[NodeId], placement: &Placement, key: u32) -> Vec<NodeId> {
@@ -402,7 +398,7 @@ impl View {
             placement.next_points(position, count)
         };
         if let (Algorithm::BoundedLoad, Some(owner)) =
-            (self.tables.0.scheme.algorithm, placement.owner_of(u64::from(key), position))
+            (self.tables.0.scheme.algorithm, placement.owner_of(key_index(key), position))
         {
             indices.retain(|&index| index != owner);
             indices.insert(0, owner);
@@ -461,13 +457,13 @@ impl<T> Hash for Memo<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
-/// Returns the position of a key ID, which serves as both its decimal name and its list index.
+/// Returns the position of a key, which depends on its name or its list index.
 ///
-/// The function is pure. The first 10,000 positions are cached in blocks for the life of the process, because
-/// they are needed constantly and a hash costs as much as a lookup.
-fn key_position(scheme: Scheme, key: u32) -> u64 {
+/// The function is pure. The positions of preloaded keys are cached in blocks for the life of the process,
+/// because they are needed constantly and a hash costs as much as a lookup.
+pub(super) fn key_position(scheme: Scheme, key: u32) -> u64 {
     const BLOCK: u32 = 256;
-    const BLOCKS: usize = Params::MAX_KEYS.div_ceil(BLOCK) as usize;
+    const BLOCKS: usize = (FIRST_NAMED_KEY + Params::MAX_KEYS).div_ceil(BLOCK) as usize;
     type Blocks = [OnceLock<Vec<u64>>; BLOCKS];
     static RING: Blocks = [const { OnceLock::new() }; BLOCKS];
     static KETAMA: Blocks = [const { OnceLock::new() }; BLOCKS];
@@ -475,7 +471,8 @@ fn key_position(scheme: Scheme, key: u32) -> u64 {
     static UNMIXED: Blocks = [const { OnceLock::new() }; BLOCKS];
     static SLOTS: Blocks = [const { OnceLock::new() }; BLOCKS];
 
-    let compute = |key: u32| scheme.position(&key.to_string(), u64::from(key));
+    // Mod-n shares the ring's cache, so it must hash every key of a block.
+    let compute = |key: u32| Scheme { hashed_keys: true, ..scheme }.position(&key_name(key), key_index(key));
     if scheme.proxy != Proxy::None {
         return compute(key); // The proxy hashes are too cheap to cache.
     }
@@ -485,12 +482,12 @@ fn key_position(scheme: Scheme, key: u32) -> u64 {
         | Algorithm::Rendezvous
         | Algorithm::BoundedLoad
         | Algorithm::ByPosition => &RING,
-        Algorithm::ModN if scheme.hashed_keys => &RING,
+        Algorithm::ModN if scheme.hashed_keys || key >= FIRST_NAMED_KEY => &RING,
         Algorithm::Ketama => &KETAMA,
         Algorithm::OffByRing => &OFF_BY_RING,
         Algorithm::Unmixed => &UNMIXED,
         Algorithm::Slots => &SLOTS,
-        Algorithm::ModN | Algorithm::Mod360 => return u64::from(key),
+        Algorithm::ModN | Algorithm::Mod360 => return key_index(key),
     };
     let Some(block) = blocks.get((key / BLOCK) as usize) else { return compute(key) };
     let first = key - key % BLOCK;

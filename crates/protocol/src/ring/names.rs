@@ -1,0 +1,26 @@
+//! The names of keys and servers, which are the strings that placement hashes.
+
+use faultscope_core::NodeId;
+
+/// The ID of the first key that has a word as its name. Lower IDs are named by their decimal digits.
+pub const FIRST_NAMED_KEY: u32 = 10_000;
+
+/// The names of the keys from [`FIRST_NAMED_KEY`] onwards, chosen to spread evenly around the SHA-1 ring.
+pub const KEY_NAMES: [&str; 12] =
+    ["owl", "fox", "dog", "fawn", "swan", "rat", "toad", "gull", "cod", "ape", "frog", "eagle"];
+
+/// Returns the name of a key, such as `17`, `owl` or, once the words run out, `key13`.
+pub fn key_name(key: u32) -> String {
+    let Some(index) = key.checked_sub(FIRST_NAMED_KEY) else { return key.to_string() };
+    KEY_NAMES.get(index as usize).map_or_else(|| format!("key{}", index + 1), |&name| name.to_owned())
+}
+
+/// Returns the zero-based position of a key in the list of preloaded keys.
+pub(super) fn key_index(key: u32) -> u64 {
+    u64::from(key.checked_sub(FIRST_NAMED_KEY).unwrap_or(key))
+}
+
+/// Returns the name of a server: a host name such as `cache-2` if `is_host_name` is set, or else its ID.
+pub(super) fn server_name(node: NodeId, is_host_name: bool) -> String {
+    if is_host_name { format!("cache-{}", node.number()) } else { node.to_string() }
+}
