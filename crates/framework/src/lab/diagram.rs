@@ -80,6 +80,8 @@ pub struct NodePlacement {
     pub bounds: Rect,
     /// Whether the body is a disc.
     pub is_round: bool,
+    /// Whether the body has a pointed roof, so that routes from above meet at its apex.
+    pub has_roof: bool,
 }
 
 /// The run that a diagram shows.

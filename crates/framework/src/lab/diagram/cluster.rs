@@ -56,7 +56,7 @@ impl Diagram<'_> {
                 self.node(id, bounds, &style);
                 continue;
             }
-            self.placements.push(NodePlacement { id, bounds, is_round: true });
+            self.placements.push(NodePlacement { id, bounds, is_round: true, has_roof: false });
             let color = match style.edge {
                 _ if self.source.world.node(id).is_none_or(|node| node.status == Status::Down) => {
                     ColorToken::Danger

@@ -100,12 +100,12 @@ impl Diagram<'_> {
         let Some(node) = self.source.world.node(id) else { return rect.centered(0.0, 0.0) };
         let is_round = style.shape == NodeShape::Disc;
         let bounds = if is_round { rect.centered(rect.height, rect.width) } else { rect };
-        self.placements.push(NodePlacement { id, bounds, is_round });
+        let fits_building = rect.height >= 90.0 && rect.width >= 48.0;
+        let has_roof = style.shape == NodeShape::Bank && fits_building;
+        self.placements.push(NodePlacement { id, bounds, is_round, has_roof });
         let (content, corner) = match style.shape {
             NodeShape::Disc => (rect.centered(0.0, 0.0), self.disc(node, bounds, style)),
-            NodeShape::Bank | NodeShape::Cylinder if rect.height >= 90.0 && rect.width >= 48.0 => {
-                self.building(node, rect, style)
-            }
+            NodeShape::Bank | NodeShape::Cylinder if fits_building => self.building(node, rect, style),
             _ => (self.boxed(node, rect, style), rect.at(1.0, 0.0) + Point::new(-3.0, -1.0)),
         };
         if bounds.width.min(bounds.height) >= 2.0 * MIN_LABELED_RADIUS {

@@ -124,15 +124,19 @@ fn curved(diagram: &Diagram<'_>, one: NodePlacement, other: NodePlacement) -> [P
 /// Returns the point on the side of a node that faces `direction`, shifted towards `target` so that the routes
 /// of a box fan out.
 fn port(placement: NodePlacement, direction: Point, target: Point) -> Point {
-    let NodePlacement { bounds, is_round, .. } = placement;
+    let NodePlacement { bounds, is_round, has_roof, .. } = placement;
     let middle = bounds.at(0.5 + direction.x / 2.0, 0.5 + direction.y / 2.0);
-    if is_round {
+    if is_round || has_roof && direction.y < 0.0 {
         return middle;
     }
     let shift = |offset: f64, length: f64| 0.35 * length * offset / (offset.abs() + 0.35 * length + 1.0);
     let offset = target - middle;
     match direction.x == 0.0 {
         true => middle + Point::new(shift(offset.x, bounds.width), 0.0),
+        // A box this tall holds lanes, so a route enters it level with the other node.
+        false if bounds.height > 250.0 && offset.y.abs() < bounds.height / 2.0 - 8.0 => {
+            middle + Point::new(0.0, offset.y)
+        }
         false => middle + Point::new(0.0, shift(offset.y, bounds.height)),
     }
 }
