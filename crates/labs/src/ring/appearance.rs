@@ -1,15 +1,23 @@
-//! Node appearance in the diagram.
+//! Names and summaries of nodes.
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::ring::{Client, Operation, Ring, Store};
+use faultscope_framework::lab::i18n::{Lang, status_label};
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_protocol::ring::{Client, Ring, Store, key_name};
+use faultscope_scene::ColorToken;
+use faultscope_sim::Status;
 
+use super::ownership::RingHistory;
 use super::{MemberStatus, Node, World, items_of, newest_view, strings, view_of};
 
-/// Returns the membership coordinator.
-pub(super) fn coordinator(world: World<'_>) -> Option<NodeId> {
-    world.config().servers.first().copied()
+/// Returns a server's host name, if it has one, or the name of a client.
+pub(super) fn node_name(node: Node<'_>, lang: Lang) -> String {
+    match node.params().filter(|params| params.named_servers) {
+        _ if node.id.is_client() => strings::CLIENT.get(lang).to_owned(),
+        Some(params) => params.server_name(node.id),
+        None => String::new(),
+    }
 }
 
 pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
@@ -20,19 +28,22 @@ pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAp
     }
 }
 
+/// Returns a server's status in the newest view.
+fn member_status(world: World<'_>, server: NodeId) -> Option<MemberStatus> {
+    let is_coordinator = world.config().servers.first() == Some(&server);
+    Some(MemberStatus::in_view(newest_view(world)?, server, is_coordinator))
+}
+
 fn server_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-    let (Some(own), Some(newest)) = (view_of(node), newest_view(world)) else {
+    let (Some(own), Some(status)) = (view_of(node), member_status(world, node.id)) else {
         return NodeAppearance::default();
     };
-    // Status comes from the newest view, but the label shows the node's own view.
-    let status = MemberStatus::in_view(newest, node.id, coordinator(world) == Some(node.id));
     let is_active = !matches!(status, MemberStatus::Standby | MemberStatus::Left | MemberStatus::Dead);
     let (epoch, epoch_label) =
         if is_active { (own.version(), format!("v{}", own.version())) } else { (0, String::new()) };
     let edge = match status {
-        MemberStatus::Coordinator => Edge::Thick,
         MemberStatus::Joining | MemberStatus::Leaving | MemberStatus::Standby => Edge::Tentative,
-        MemberStatus::Member | MemberStatus::Dead | MemberStatus::Left => Edge::Plain,
+        _ => Edge::Plain,
     };
     let count = items_of(node).map_or(0, |items| items.len() as u64);
     let has_rejected = rejected_last_command(node);
@@ -42,8 +53,8 @@ fn server_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppear
         edge,
         role: strings::role(&status, lang),
         remark: match has_rejected {
-            true => strings::REFUSED.get(lang).to_owned(),
-            false => strings::KEYS.fill(lang, &[("count", &strings::format_thousands(count))]),
+            true => strings::REJECTED.get(lang).to_owned(),
+            false => key_count(count, lang),
         },
         severity: if status == MemberStatus::Dead || has_rejected {
             Severity::Danger
@@ -54,30 +65,53 @@ fn server_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppear
     }
 }
 
-/// Returns whether a server rejected its last command.
-pub(super) fn rejected_last_command(node: Node<'_>) -> bool {
+/// Formats a number of keys with its unit.
+pub(super) fn key_count(count: u64, lang: Lang) -> String {
+    let text = if count == 1 { strings::ONE_KEY } else { strings::SEVERAL_KEYS };
+    text.fill(lang, &[("count", &format_thousands(count))])
+}
+
+fn rejected_last_command(node: Node<'_>) -> bool {
     node.machine().and_then(Ring::as_store).and_then(Store::refused).is_some()
 }
 
+/// Returns the label beside a server in the diagram, if it is anything but an ordinary running member.
+pub(super) fn status_remark(
+    world: World<'_>,
+    history: &RingHistory,
+    server: NodeId,
+    lang: Lang,
+) -> Option<(String, ColorToken)> {
+    let (node, status) = (world.node(server)?, member_status(world, server)?);
+    let written = history.written_key.and_then(|key| Some((key, items_of(node)?.get(&key)?)));
+    Some(match (node.status, status, written) {
+        (Status::Down, ..) => (status_label(node.status).get(lang).to_owned(), ColorToken::Danger),
+        (Status::Paused, ..) => (status_label(node.status).get(lang).to_owned(), ColorToken::Warn),
+        _ if rejected_last_command(node) => (strings::REJECTED.get(lang).to_owned(), ColorToken::Danger),
+        (_, MemberStatus::Coordinator | MemberStatus::Member, Some((key, item))) => {
+            (format!("{} = {}", key_name(key), format_thousands(item.value)), ColorToken::Ink)
+        }
+        (_, MemberStatus::Coordinator | MemberStatus::Member, None) => return None,
+        _ => (strings::role(&status, lang), ColorToken::InkSoft),
+    })
+}
+
 fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
-    let view = client.view().version();
-    let call = client.call();
-    let activity = match call.map(|call| call.item().is_some()) {
-        Some(true) => strings::WRITES,
-        Some(false) => strings::READS,
-        None => strings::IDLE,
+    let (text, key, severity) = match (client.missed(), client.call()) {
+        (Some(key), _) => (strings::MISSED, key, Severity::Danger),
+        (None, Some(call)) if call.tries() > 0 => (strings::RETRIES, call.key(), Severity::Warn),
+        (None, Some(call)) if call.item().is_some() => (strings::WRITES, call.key(), Severity::Normal),
+        (None, Some(call)) => (strings::READS, call.key(), Severity::Normal),
+        (None, None) => (strings::IDLE, 0, Severity::Normal),
     };
-    let key = call.map(|call| call.key().to_string()).unwrap_or_default();
-    let tries = call.map_or(0, Operation::tries);
-    let missed = client.missed().map(|key| strings::MISSED.fill(lang, &[("key", &key.to_string())]));
-    let retry_label = strings::AGAIN.fill(lang, &[("count", &(tries + 1).to_string())]);
+    let view = client.view().version();
     NodeAppearance {
         epoch: view,
         epoch_label: format!("v{view}"),
-        role: missed.unwrap_or_else(|| activity.fill(lang, &[("key", &key)])),
-        remark: if tries > 0 { retry_label } else { String::new() },
-        severity: Severity::Warn,
-        timer_arc: Some("request retry"),
+        role: strings::CLIENT.get(lang).to_owned(),
+        remark: text.fill(lang, &[("key", &key_name(key))]),
+        remark_is_input: true,
+        severity,
         ..NodeAppearance::default()
     }
 }

@@ -1,9 +1,11 @@
 //! The hash ring lab: key placement, and key migration when nodes join or leave.
 
 mod appearance;
+mod controls;
+mod diagram;
 mod experiments;
-mod keys;
 mod nutcracker;
+mod ownership;
 mod properties;
 mod state;
 mod strings;
@@ -17,6 +19,7 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Lab;
+use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Items, Phase, Ring, StableStore, Store, View};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
@@ -38,10 +41,25 @@ pub static LAB: Lab = Lab {
     ],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "ring:ring;r1;s1;join_after_us=200000;leave_after_us=1600000",
-    opening: "ring:ring;r1;s1",
+    miniature: "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;replication_factor=1;keys=12;\
+                key_names=words;clients=1;reads=slow;join_after_us=80000;leave_after_us=0;batch_keys=1",
+    opening: "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;replication_factor=1;keys=12;\
+              key_names=words;clients=1;reads=slow;join_after_us=200000;leave_after_us=0;batch_keys=1",
     ..strings::LAB
 };
+
+/// The index of the key that the hot workload reads.
+const HOT_KEY: u32 = 7;
+
+/// Returns whether an algorithm hashes servers onto a ring. Hash slots are assigned by a table instead.
+fn has_ring(algorithm: Algorithm) -> bool {
+    algorithm.ring_bits().is_some() && algorithm != Algorithm::Slots
+}
+
+/// Returns whether an algorithm claims to keep every server's load within a bound.
+fn has_load_bound(algorithm: Algorithm) -> bool {
+    matches!(algorithm, Algorithm::BoundedLoad | Algorithm::Unmixed)
+}
 
 /// Returns a server's durable state.
 fn durable_store(node: Node<'_>) -> Option<&StableStore> {

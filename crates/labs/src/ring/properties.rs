@@ -9,10 +9,10 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_protocol::ring::placement::Algorithm;
-use faultscope_protocol::ring::{Command, Items, Reply, Version, View};
+use faultscope_protocol::ring::{Command, Items, Reply, Version, View, key_name};
 use faultscope_sim::{NodeDigestFn, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
-use super::{Node, Step, World, durable_store, read_members};
+use super::{Node, Step, World, durable_store, has_load_bound, read_members};
 
 /// Returns the properties that `algorithm` satisfies or claims to.
 pub(super) fn for_algorithm(algorithm: Algorithm) -> Vec<Property> {
@@ -27,7 +27,7 @@ pub(super) fn for_algorithm(algorithm: Algorithm) -> Vec<Property> {
         ),
         view_property("overloaded", PropertyKind::Sometimes, overloaded),
     ];
-    if matches!(algorithm, Algorithm::BoundedLoad | Algorithm::Unmixed) {
+    if has_load_bound(algorithm) {
         properties.insert(1, view_property("within-bound", PropertyKind::Always, within_bound));
     }
     if algorithm != Algorithm::BoundedLoad {
@@ -82,11 +82,11 @@ fn one_owner(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Obser
     let owner = |key: u32| view.read_set(key).first().copied();
     let has_key =
         |key: u32| owner(key).and_then(|node| disks.get(&node)).is_some_and(|items| items.contains_key(&key));
-    let mut missing = (0..params.key_count()).filter(|&key| !has_key(key));
+    let mut missing = params.key_ids().filter(|&key| !has_key(key));
     let Some(key) = missing.next() else { return Observation::Held };
     Observation::Violated(vec![
         ("view", view.version().to_string()),
-        ("key", key.to_string()),
+        ("key", key_name(key)),
         ("owner", owner(key).map_or_else(|| "—".to_owned(), |node| node.to_string())),
         ("missing", (1 + missing.count()).to_string()),
     ])
@@ -105,7 +105,7 @@ fn minimal_movement(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -
     match moved.iter().find(|moved| new.contains(&moved.from) && old.contains(&moved.to)) {
         None => Observation::Held,
         Some(wrong) => Observation::Violated(vec![
-            ("key", wrong.key.to_string()),
+            ("key", key_name(wrong.key)),
             ("from", wrong.from.to_string()),
             ("to", wrong.to.to_string()),
             ("moved", moved.len().to_string()),
@@ -122,12 +122,12 @@ fn distinct_replicas(latest: &mut LatestView, world: World<'_>, step: Step<'_>) 
         return Observation::NotApplicable;
     };
     let expected = (params.replication_factor.max(1) as usize).min(view.members().len());
-    for key in 0..params.key_count() {
+    for key in params.key_ids() {
         let nodes: VecSet<NodeId> = view.replicas(key).into_iter().collect();
         if nodes.len() < expected {
             let names: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
             return Observation::Violated(vec![
-                ("key", key.to_string()),
+                ("key", key_name(key)),
                 ("found", nodes.len().to_string()),
                 ("wanted", expected.to_string()),
                 ("nodes", names.join(" ")),
@@ -157,7 +157,7 @@ fn no_miss(reads: &mut ReadMonitor, world: World<'_>, step: Step<'_>) -> Observa
     let Some(op) = step.op else { return Observation::NotApplicable };
     if let (Some(&Command::Get { key }), Some(params)) = (step.command(), world.params()) {
         let stored = reads.acknowledged.get(&key).copied();
-        let floor = stored.or_else(|| (key < params.key_count()).then_some(PRELOADED));
+        let floor = stored.or_else(|| params.key_ids().contains(&key).then_some(PRELOADED));
         reads.pending.insert(op, (node, floor));
     }
     match step.reply() {
@@ -189,7 +189,7 @@ fn check_read(
     }
     Observation::Violated(vec![
         ("client", client.to_string()),
-        ("key", key.to_string()),
+        ("key", key_name(key)),
         ("found", found.map_or_else(|| "∅".to_owned(), format_version)),
         ("wanted", format_version(expected)),
     ])
@@ -237,8 +237,7 @@ fn fully_placed(monitor: &mut PlacementMonitor, world: World<'_>, step: Step<'_>
         return Observation::NotApplicable;
     }
     let holds = |key: u32, node: NodeId| disks.get(&node).is_some_and(|items| items.contains_key(&key));
-    monitor.is_met =
-        (0..params.key_count()).all(|key| view.replicas(key).iter().all(|&node| holds(key, node)));
+    monitor.is_met = params.key_ids().all(|key| view.replicas(key).iter().all(|&node| holds(key, node)));
     monitor.scanned_copies = Some(copies);
     if monitor.is_met { Observation::Held } else { Observation::NotApplicable }
 }
@@ -252,7 +251,7 @@ fn most_loaded(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Opt
         return None;
     }
     let mut owned: VecMap<NodeId, u64> = VecMap::new();
-    for owner in (0..params.key_count()).filter_map(|key| view.owner(key)) {
+    for owner in params.key_ids().filter_map(|key| view.owner(key)) {
         *owned.entry(owner).or_default() += 1;
     }
     let (node, max_load) = owned.into_iter().max_by_key(|&(_, count)| count)?;

@@ -1,7 +1,7 @@
 //! Localised strings generated from `ring.i18n`, and their formatting helpers.
 
 use faultscope_protocol::ring::{
-    ChangeKind, Command, Item, Message, Note, Params, Phase, RejectReason, Reply,
+    ChangeKind, Command, Item, Message, Note, Params, RejectReason, Reply, key_name,
 };
 
 use super::MemberStatus;
@@ -20,18 +20,18 @@ pub(super) const fn change_name(kind: ChangeKind) -> &'static str {
 /// Returns whether a value appears to have been written manually. Preloaded values and the workload's counter
 /// values are smaller.
 pub(super) const fn is_manual_write(item: &Item) -> bool {
-    item.value >= Params::MAX_KEYS as u64
+    !is_preloaded(item) && item.value >= Params::MAX_KEYS as u64
 }
 
-/// Formats a number with commas as thousands separators.
-pub(super) fn format_thousands(number: u64) -> String {
-    let digits = number.to_string();
-    let mut grouped = String::with_capacity(digits.len() + digits.len() / 3);
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            grouped.push(',');
-        }
-        grouped.push(digit);
+/// Returns whether an item still has its initial value.
+const fn is_preloaded(item: &Item) -> bool {
+    item.stamp.writer.is_none()
+}
+
+/// Describes a batch by its only key or by its size.
+fn batch_label(items: &[(u32, Item)]) -> String {
+    match items {
+        [(key, _)] => key_name(*key),
+        _ => format!("×{}", items.len()),
     }
-    grouped
 }

@@ -7,23 +7,18 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{Faults, Trial};
 use faultscope_framework::lab::Correctness;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Params, Reply, Ring, Stable, StableStore, Version, View};
-use faultscope_scene::{out_of_view, overlaps};
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
-use faultscope_testing::by_tier;
 
 use super::LAB;
-use super::keys::{KeyState, KeyStates, ideal_moves, modulo_moves};
 use crate::testing::oracle_seeds;
 
-fn play(spec: &str, until_us: u64) -> Session {
+pub(super) fn play(spec: &str, until_us: u64) -> Session {
     let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {}", error.message(Lang::En)));
     session.play_ahead(until_us, 1_000_000);
     session
@@ -234,39 +229,6 @@ fn balance_depends_on_virtual_nodes() {
     assert!(!seen("ring:mod-n;r1;s1"));
 }
 
-/// The diagram's counts match the nodes' state.
-#[test]
-fn migration_counts_match_node_state() {
-    let spec = "ring:ring;r1;s1;leave_after_us=0";
-    let mut seen = BTreeSet::new();
-    let mut session = play(spec, 1_500_000);
-    for at_us in (0..1_500_000).step_by(10_000) {
-        session.seek_time(at_us);
-        let world = session.world();
-        let (Some(view), Some(params)) =
-            (super::newest_view(world.into()), world.servers().next().and_then(|node| node.params()))
-        else {
-            continue;
-        };
-        let keys = KeyStates::new(world.into(), view, params);
-        let columns = keys.columns(97);
-        assert_eq!(columns.iter().map(Vec::len).sum::<usize>(), 2_000);
-        seen.extend(columns.into_iter().flatten());
-        if view.change().is_none() {
-            assert_eq!(keys.copies.total, 0);
-            continue;
-        }
-        let total = keys.copies.total;
-        assert_eq!(total, view.all_transfers().len() as u64);
-        assert!(keys.copies.arrived + keys.copies.in_flight + keys.copies.waiting() == total);
-        let newcomer = world.servers().last().and_then(|node| node.machine::<Ring>()?.as_store());
-        assert_eq!(newcomer.map(|store| store.items().len() as u64), Some(keys.copies.arrived));
-        assert_eq!((ideal_moves(view, 2_000, 2), modulo_moves(view, 2_000, 2)), (Some(500), Some(3_000)));
-    }
-    assert_eq!(seen.len(), 4, "{seen:?}");
-    assert!(seen.contains(&KeyState::InFlight));
-}
-
 #[test]
 fn state_lists_keys_only_in_small_runs() {
     let session = play("ring:ring;r1;s1;keys=300;@1900000crash.n2;@1900000crash.c1", 2_000_000);
@@ -281,47 +243,6 @@ fn state_lists_keys_only_in_small_runs() {
     for node in session.run().head().world.nodes() {
         let fields = session.variant().state(node);
         assert!(!fields.contains_key("owned") && serde_json::Value::Object(fields).to_string().len() < 500);
-    }
-}
-
-#[test]
-fn diagrams_have_no_overlap_or_clipping() {
-    let runs = [
-        "ring:ring;r1;s1;@600000crash.n3;@620000do.n1.remove.n3",
-        "ring:ring;r1;s1;virtual_nodes=1;replication_factor=1",
-        "ring:ring;r1;s1;nodes=8;virtual_nodes=200;keys=10000;@300000join.n10;@300000do.n10.join",
-        "ring:ketama;r1;s1;nodes=2",
-        "ring:mod-n;r1;s1;keys=100",
-        "ring:off-by-ring;r1;s1",
-    ];
-    let frames = [
-        (ScreenClass::Desktop, 790.0, 500.0),
-        (ScreenClass::Desktop, 1100.0, 700.0),
-        (ScreenClass::Tablet, 640.0, 380.0),
-        (ScreenClass::Phone, 390.0, 408.0),
-        (ScreenClass::Miniature, 248.0, 136.0),
-    ];
-    for spec in runs {
-        let mut session = play(spec, 5_000_000);
-        for at_us in (0..5_000_000).step_by(by_tier(854_000, 61_000, 61_000)) {
-            session.seek_time(at_us);
-            for (class, width, height) in frames {
-                for lang in Lang::ALL {
-                    let frame = RenderOptions {
-                        width,
-                        height,
-                        class,
-                        lang,
-                        now_us: session.now_us(),
-                        ..RenderOptions::default()
-                    };
-                    let scene = render(&session, &frame);
-                    let context = format!("{spec} at {at_us}, {class:?} {lang:?}");
-                    assert_eq!(overlaps(&scene), [], "{context}");
-                    assert_eq!(out_of_view(&scene), Vec::<String>::new(), "{context}");
-                }
-            }
-        }
     }
 }
 

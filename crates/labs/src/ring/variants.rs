@@ -3,8 +3,10 @@
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance};
+use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::builder::parse_settings;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::experiment::ProductPreset;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
@@ -13,12 +15,16 @@ use faultscope_framework::lab::schema::{
     Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
-use faultscope_protocol::ring::placement::{Algorithm, Placement, Proxy, Scheme};
-use faultscope_protocol::ring::{Command, Params, Ring, Rule};
+use faultscope_protocol::ring::placement::{Algorithm, Proxy, Scheme};
+use faultscope_protocol::ring::{Command, FIRST_NAMED_KEY, KEY_NAMES, Message, Params, Ring, Rule};
 use faultscope_sim::{ClientWorkload, FaultKind, MakeCommand, ParseCommandError, Property, TypedFactory};
 
+use super::ownership::RingHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, newest_view, properties, state};
+use super::{
+    HOT_KEY, Node, World, appearance, controls, diagram, has_load_bound, has_ring, newest_view, properties,
+    state,
+};
 
 /// The role of every storage node except the first, which is the coordinator.
 const STORE: u8 = 0;
@@ -29,8 +35,8 @@ const MAX_SERVERS: usize = 12;
 /// The number of keys that the workload writes, kept small to bound the monitors' state.
 const WRITTEN_KEYS: u32 = 64;
 
-/// The key that the hot workload reads.
-const HOT_KEY: u32 = 7;
+/// The word limit of a key to look up. Each Chinese character counts as a word.
+const MAX_LOOKUP_WORDS: u64 = 12;
 
 /// The maximum delay of a scheduled change.
 const MAX_CHANGE_DELAY_US: u64 = 60_000_000;
@@ -146,6 +152,8 @@ const COMMANDS: &[CommandSchema] = &[
         CommandTarget::Client,
         &[KEY, argument::VALUE.argument(ArgumentKind::Number { min: 0, max: 999_999, default: 1 })],
     ),
+    command::READ
+        .targeting(CommandTarget::Client, &[argument::KEY.argument(ArgumentKind::Choice(&KEY_NAMES))]),
 ];
 
 fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
@@ -155,6 +163,7 @@ fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
         command_name::LEAVE => Command::Leave,
         command_name::REMOVE => Command::Remove { node: parsed.node(0) },
         command_name::GET => Command::Get { key: parsed.number(0) as u32 },
+        command_name::READ => Command::Get { key: FIRST_NAMED_KEY + parsed.number(0) as u32 },
         _ => Command::Put { key: parsed.number(0) as u32, value: parsed.number(1) },
     })
 }
@@ -169,7 +178,8 @@ fn default_workload() -> ClientWorkload<Ring> {
         make: |params, _, number, env| {
             let key_count = params.key_count().max(1);
             let kind = env.choose("operation", 8);
-            let key = env.choose("key", if kind < 4 { key_count.min(WRITTEN_KEYS) } else { key_count });
+            let index = env.choose("key", if kind < 4 { key_count.min(WRITTEN_KEYS) } else { key_count });
+            let key = params.key_ids().start + index;
             if kind < 2 { Command::Put { key, value: number } } else { Command::Get { key } }
         },
     }
@@ -179,7 +189,7 @@ fn default_workload() -> ClientWorkload<Ring> {
 fn hot_key_workload() -> ClientWorkload<Ring> {
     let make: MakeCommand<Ring> = |params, client, number, env| {
         if env.choose("hot", 10) > 0 {
-            Command::Get { key: HOT_KEY }
+            Command::Get { key: params.key_ids().start + HOT_KEY }
         } else {
             (default_workload().make)(params, client, number, env)
         }
@@ -187,11 +197,16 @@ fn hot_key_workload() -> ClientWorkload<Ring> {
     ClientWorkload { think_us: 2_000..10_000, make, ..default_workload() }
 }
 
-impl RingModel {
-    fn has_bound(&self) -> bool {
-        matches!(self.algorithm, Algorithm::BoundedLoad | Algorithm::Unmixed)
-    }
+/// Returns a workload that reads the keys in turn, slowly enough to follow each request.
+fn slow_workload() -> ClientWorkload<Ring> {
+    let make: MakeCommand<Ring> = |params, _, number, _| {
+        let index = number.saturating_sub(1) % u64::from(params.key_count().max(1));
+        Command::Get { key: params.key_ids().start + index as u32 }
+    };
+    ClientWorkload { start_us: 20_000..21_000, think_us: 60_000..61_000, count: u64::MAX, make }
+}
 
+impl RingModel {
     fn params(&self, settings: &Settings) -> Params {
         // The schema keeps every value far below 2³².
         Params {
@@ -203,7 +218,7 @@ impl RingModel {
             },
             hashed_keys: self.algorithm == Algorithm::ModN
                 && settings.choice(setting::KEYS_ARE) == setting::KeysAre::Hashed,
-            bound_percent: if self.has_bound() {
+            bound_percent: if has_load_bound(self.algorithm) {
                 settings.number(setting::BOUND_PERCENT) as u32
             } else {
                 Params::default().bound_percent
@@ -216,6 +231,8 @@ impl RingModel {
             },
             replication_factor: settings.number(setting::REPLICATION_FACTOR) as u32,
             keys: settings.number(setting::KEYS) as u32,
+            named_keys: settings.choice(setting::KEY_NAMES) == setting::KeyNames::Words,
+            named_servers: settings.choice(setting::SERVER_NAMES) == setting::ServerNames::Hosts,
             batch_keys: settings.number(setting::BATCH_KEYS) as u32,
             retry_us: settings.number(setting::RETRY_US),
             tries: Params::default().tries,
@@ -230,7 +247,7 @@ impl RingModel {
 
 impl LabModel for RingModel {
     type Machine = Ring;
-    type History = ();
+    type History = RingHistory;
 
     const FORMATTERS: Formatters<Ring> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -238,21 +255,25 @@ impl LabModel for RingModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = vec![setting::NODES.number(2..=8, 7)];
+        let mut settings = vec![setting::NODES.number(2..=8, 7), setting::SERVER_NAMES.choice()];
         if self.algorithm.has_virtual_nodes() {
             settings.push(setting::VIRTUAL_NODES.number(1..=200, 10));
         }
         if self.algorithm.supports_proxy() {
             settings.push(setting::PROXY.choice());
         }
-        if self.has_bound() {
+        if has_load_bound(self.algorithm) {
             settings
                 .push(setting::BOUND_PERCENT.number(101..=400, u64::from(Params::default().bound_percent)));
         }
         settings.push(setting::REPLICATION_FACTOR.number(1..=3, 2).at_most(setting::NODES));
-        settings.push(setting::KEYS.number(100..=10_000, 2_000));
+        settings.extend([setting::KEYS.number(12..=10_000, 2_000), setting::KEY_NAMES.choice()]);
         if self.algorithm == Algorithm::ModN {
             settings.push(setting::KEYS_ARE.choice());
+        }
+        settings.push(setting::LOOK_UP.free_text(MAX_LOOKUP_WORDS, ""));
+        if has_ring(self.algorithm) {
+            settings.push(setting::COMPARE.choice());
         }
         settings.extend([
             setting::CLIENTS.number(1..=2, 2),
@@ -271,12 +292,13 @@ impl LabModel for RingModel {
         let params = self.params(settings);
         let spares = u16::from(params.join_after_us > 0);
         let roles = [(1, COORDINATOR), (settings.number(setting::NODES) as u16 + spares - 1, STORE)];
-        let load = if settings.choice(setting::READS) == setting::Reads::Hot {
-            hot_key_workload()
-        } else {
-            default_workload()
+        let workload = match settings.choice(setting::READS) {
+            setting::Reads::Spread => Some(default_workload()),
+            setting::Reads::Hot => Some(hot_key_workload()),
+            setting::Reads::Slow => Some(slow_workload()),
+            setting::Reads::None => None,
         };
-        let machine = TypedFactory { params: Arc::new(params), workload: Some(load), parse_command };
+        let machine = TypedFactory { params: Arc::new(params), workload, parse_command };
         let cluster = ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, machine);
         ClusterSpec { max_servers: MAX_SERVERS, writeback_delay_us: 0, ..cluster }
     }
@@ -300,6 +322,28 @@ impl LabModel for RingModel {
         appearance::appearance(world, node, lang)
     }
 
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::node_name(node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &RingHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        ends: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(world, ends, message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        controls::controls(world, self.algorithm)
+    }
+
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         newest_view(world).map_or(0, |view| view.version())
     }
@@ -307,19 +351,6 @@ impl LabModel for RingModel {
     fn epoch_label(&self, epoch: u64) -> String {
         format!("v{epoch}")
     }
-}
-
-/// Returns the order of servers around the dial. With one point per server this is ring order, so that the
-/// next node clockwise is the successor; otherwise it is ID order.
-fn dial_order(world: World<'_>) -> Vec<NodeId> {
-    let servers: Vec<NodeId> = world.servers().map(|node| node.id).collect();
-    let params = world.params();
-    let has_one_point = |params: &&Params| {
-        matches!(params.algorithm, Algorithm::Ring | Algorithm::BoundedLoad) && params.virtual_nodes == 1
-    };
-    let Some(params) = params.filter(has_one_point) else { return servers };
-    let placement = Placement::new(params.scheme(), servers.iter().map(NodeId::to_string));
-    placement.points().iter().filter_map(|point| servers.get(point.node as usize).copied()).collect()
 }
 
 /// Returns the placement scheme configured by a product's run spec.

@@ -1,0 +1,86 @@
+//! The diagram: a hash ring beside each server's keys, or a row of buckets for algorithms without a ring.
+
+mod buckets;
+mod cluster;
+mod comparison;
+mod dial;
+mod panel;
+mod servers;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::ring::{Client, Message, Ring, key_name};
+
+use self::cluster::{Cluster, MAX_NAMED_KEYS, tint};
+use super::appearance::key_count;
+use super::ownership::RingHistory;
+use super::strings::{self, setting};
+use super::{World, has_ring, newest_view};
+
+/// The smallest height left to the ring when the panel goes below it, in pixels.
+const MIN_DIAL_HEIGHT: f64 = 300.0;
+
+pub(super) fn draw(world: World<'_>, history: &RingHistory, diagram: &mut Diagram<'_>) {
+    // No server has a view before the first has booted.
+    let Some(cluster) = Cluster::new(world, history, diagram) else { return diagram.peers() };
+    let mut area = diagram.area();
+    if !has_ring(cluster.params.algorithm) {
+        return buckets::draw(&cluster, diagram, area);
+    }
+    if diagram.settings().choice(setting::COMPARE) == setting::Compare::ModN {
+        return comparison::draw(&cluster, diagram, area);
+    }
+    if area.width > 1.25 * area.height {
+        area = area.centered(1.2 * area.height + 360.0, area.height);
+        panel::draw_beside(&cluster, diagram, area.take_right((0.34 * area.width).clamp(176.0, 330.0)));
+        area.take_right(12.0);
+    } else {
+        let height = (area.height - MIN_DIAL_HEIGHT).clamp(panel::SUMMARY_HEIGHT, 150.0);
+        panel::draw_below(&cluster, diagram, area.take_bottom(height));
+    }
+    dial::draw(&cluster, diagram, area);
+}
+
+/// Shows keys in the colour of the server that they are for. Membership messages and acknowledgements are
+/// background traffic.
+pub(super) fn message_style(
+    world: World<'_>,
+    (from, to): (NodeId, NodeId),
+    message: &Message,
+    lang: Lang,
+) -> MessageStyle {
+    let has_few_keys = world.params().is_some_and(|params| params.key_count() <= MAX_NAMED_KEYS);
+    let carrying = |label: &str, key: String, server: NodeId| {
+        MessageStyle::labeled(label).with_payload(Chip::new(key, tint(server)))
+    };
+    let is_rebalancing = || newest_view(world).is_some_and(|view| view.change().is_some());
+    match message {
+        // Steady client traffic would hide the transfers.
+        Message::Get { .. } | Message::Put { .. } if !has_few_keys && is_rebalancing() => {
+            MessageStyle::background()
+        }
+        Message::Get { key, .. } => carrying("Get", key_name(*key), to),
+        Message::Put { key, .. } => carrying("Put", key_name(*key), to),
+        Message::Transfer { items, .. } => match items[..] {
+            [(key, _)] => carrying("Transfer", key_name(key), to),
+            _ => carrying("", key_count(items.len() as u64, lang), to),
+        },
+        Message::Value { item, .. } | Message::Replicate { item, .. } if strings::is_manual_write(item) => {
+            carrying(message.into(), item.value.to_string(), from)
+        }
+        Message::Value { .. } if has_few_keys => {
+            let client = world.node(to).and_then(|node| node.machine()).and_then(Ring::as_client);
+            match client.and_then(Client::call) {
+                Some(call) => carrying("Value", key_name(call.key()), from),
+                None => MessageStyle::background(),
+            }
+        }
+        Message::Missing { .. } | Message::JoinRequest | Message::LeaveRequest => {
+            MessageStyle::labeled(strings::message(message, true))
+        }
+        _ => MessageStyle::background(),
+    }
+}

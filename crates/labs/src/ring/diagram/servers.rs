@@ -1,0 +1,146 @@
+//! Places servers on or inside a ring, and clients at its centre. A server's place does not depend on those
+//! that join after it.
+
+use std::f64::consts::TAU;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::Edge;
+use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint};
+use faultscope_protocol::ring::placement::{Algorithm, Placement, Proxy};
+use faultscope_scene::{Point, Rect};
+
+use super::cluster::{Cluster, tint};
+
+/// The diameter of a disc that holds a host name below its ID, in pixels.
+const NAMED_DIAMETER: f64 = 52.0;
+const MIN_DIAMETER: f64 = 22.0;
+
+/// A server's disc.
+pub(super) struct Disc {
+    pub(super) server: NodeId,
+    pub(super) center: Point,
+    /// The server's only position on the ring, in turns, if it has no virtual nodes.
+    pub(super) turn: Option<f64>,
+}
+
+/// The places of all nodes.
+pub(super) struct Places {
+    pub(super) discs: Vec<Disc>,
+    pub(super) diameter: f64,
+    /// The radius of the free space around the centre.
+    free_radius: f64,
+}
+
+impl Places {
+    /// Puts each member at its hash, if it has only one. A server that is not a member, or would cover another,
+    /// goes just inside the ring.
+    pub(super) fn on_ring(cluster: &Cluster<'_>, center: Point, radius: f64) -> Option<Self> {
+        let params = cluster.params;
+        let has_fixed_position = params.algorithm != Algorithm::ByPosition && params.proxy == Proxy::None;
+        if !(params.algorithm.has_virtual_nodes() && params.virtual_nodes == 1 && has_fixed_position) {
+            return None;
+        }
+        let diameter = match (cluster.has_few_keys(), params.named_servers && radius >= 100.0) {
+            (true, true) => (radius / 3.3).clamp(NAMED_DIAMETER, 62.0),
+            (true, false) => (radius / 4.6).clamp(MIN_DIAMETER, 48.0),
+            (false, _) => (radius / 6.0).max(MIN_DIAMETER),
+        };
+        let inner_radius = radius - diameter - 2.0;
+        let mut places = Self { discs: Vec::new(), diameter, free_radius: radius - diameter / 2.0 };
+        for server in cluster.world.servers().map(|node| node.id) {
+            let placement = Placement::new(params.scheme(), [params.server_name(server)]);
+            let turn = cluster.ownership.turn(placement.points().first()?.position);
+            let step = diameter / (TAU * inner_radius) / 2.0;
+            let inside =
+                [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].map(|steps| (inner_radius, turn + steps * step));
+            let mut candidates =
+                cluster.view.involves(server).then_some((radius, turn)).into_iter().chain(inside);
+            let (distance, angle) = candidates.find(|&(distance, angle)| {
+                places
+                    .discs
+                    .iter()
+                    .all(|disc| disc.center.distance(center.polar(distance, angle)) >= diameter)
+            })?;
+            places.free_radius = places.free_radius.min(distance - diameter / 2.0);
+            places.discs.push(Disc { server, center: center.polar(distance, angle), turn: Some(turn) });
+        }
+        (places.free_radius >= MIN_DIAMETER + 4.0).then_some(places)
+    }
+
+    /// Spaces the servers evenly within `radius`, leaving a gap for one more. Later ones go in between.
+    pub(super) fn inside(cluster: &Cluster<'_>, center: Point, radius: f64) -> Self {
+        let slots = (cluster.params.members as usize + 1).max(4);
+        let count = cluster.world.servers().len();
+        let divisions = slots * count.div_ceil(slots).next_power_of_two();
+        let sine = (TAU / 2.0 / divisions as f64).sin();
+        let largest = if cluster.params.named_servers { NAMED_DIAMETER } else { 44.0 };
+        let diameter =
+            (1.9 * radius * sine / (1.0 + sine)).min((radius / 2.5).max(MIN_DIAMETER)).min(largest);
+        let distance = radius - diameter / 2.0;
+        let place = |(index, server): (usize, NodeId)| {
+            let offset = [1.0, 0.5, 0.25].get(index / slots).copied().unwrap_or(0.75);
+            let turn = ((index % slots) as f64 + offset) / slots as f64;
+            Disc { server, center: center.polar(distance, turn), turn: None }
+        };
+        let discs = cluster.world.servers().map(|node| node.id).enumerate().map(place).collect();
+        Self { discs, diameter, free_radius: radius - diameter }
+    }
+
+    pub(super) fn center_of(&self, server: NodeId) -> Option<Point> {
+        self.discs.iter().find(|disc| disc.server == server).map(|disc| disc.center)
+    }
+
+    /// Draws every node.
+    pub(super) fn draw(&self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, center: Point) {
+        for disc in &self.discs {
+            let style = server_style(cluster, diagram, disc.server, NodeShape::Disc);
+            diagram.node(disc.server, Rect::from_center(disc.center, self.diameter, self.diameter), &style);
+        }
+        let count = cluster.world.clients().len() as f64;
+        let width = (1.6 * self.free_radius).min(76.0 * count).max(MIN_DIAMETER * count + 2.0);
+        let height = (1.1 * self.free_radius).min(74.0);
+        // Without space for a status line, a smaller disc leaves more of it to messages.
+        let height = if self.free_radius < 100.0 {
+            height.min(if height < 46.0 { 28.0 } else { 50.0 })
+        } else {
+            height
+        };
+        let mut row = Rect::from_center(center, width, height.max(MIN_DIAMETER));
+        if height >= 64.0 {
+            // Centre the discs rather than the discs with their captions.
+            row.y += 14.0;
+        }
+        for (index, client) in cluster.world.clients().enumerate() {
+            let style = client_style(diagram, client.id);
+            diagram.captioned_disc(client.id, row.column(index, count as usize, 2.0), &style);
+        }
+    }
+}
+
+/// Returns a client's style, which is red after a missed read.
+pub(super) fn client_style(diagram: &Diagram<'_>, client: NodeId) -> NodeStyle {
+    let style = diagram.node_style(client, NodeShape::Disc);
+    let tint = if style.status_tint == Tint::Danger { Tint::Danger } else { Tint::Neutral };
+    NodeStyle { tint, subtitle: String::new(), ..style }
+}
+
+/// Returns a server's style. Only members and joining servers have a colour.
+pub(super) fn server_style(
+    cluster: &Cluster<'_>,
+    diagram: &Diagram<'_>,
+    server: NodeId,
+    shape: NodeShape,
+) -> NodeStyle {
+    let style = diagram.node_style(server, shape);
+    let is_involved = cluster.view.involves(server);
+    let name = if cluster.params.named_servers { cluster.params.server_name(server) } else { String::new() };
+    NodeStyle {
+        tint: if is_involved { tint(server) } else { Tint::Neutral },
+        edge: if is_involved && style.edge != Edge::Tentative { Edge::Plain } else { Edge::Tentative },
+        subtitle: name.clone(),
+        name,
+        status: String::new(),
+        has_rim: false,
+        ..style
+    }
+}
