@@ -4,11 +4,12 @@
 //! is disabled.
 
 mod appearance;
+mod diagram;
 mod experiments;
-mod program;
 mod properties;
 mod state;
 mod strings;
+mod tasks;
 #[cfg(test)]
 mod tests;
 mod tool;
@@ -30,7 +31,7 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::LOST_BLOCK, &experiments::STRAGGLER, &experiments::FAILURES],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "mapreduce:mapreduce;r1;s1;@700000crash.n3;@1500000restart.n3",
-    opening: "mapreduce:mapreduce;r1;s1",
+    miniature: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
+    opening: "mapreduce:mapreduce;r1;s1;jobs=1;pause_us=120000;latency_us=8000-16000",
     ..strings::LAB
 };

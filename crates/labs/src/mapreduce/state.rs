@@ -42,13 +42,19 @@ pub(super) fn as_worker(node: Node<'_>) -> Option<&Worker> {
     }
 }
 
-/// Returns the states of all live workers.
-pub(super) fn workers(world: World<'_>) -> impl Iterator<Item = &Worker> {
-    world.servers().filter_map(as_worker)
+/// Returns the tasks that a worker is running.
+pub(super) fn running_tasks(worker: &Worker) -> impl Iterator<Item = Task> {
+    let map = worker.map.iter().map(|map| Task::Map(map.split));
+    map.chain(worker.reduce.iter().map(|reduce| Task::Reduce(reduce.part)))
+}
+
+/// Lists the tasks that a worker is running.
+pub(super) fn task_list(worker: &Worker) -> String {
+    running_tasks(worker).map(|task| task.to_string()).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns the contents of a block from any disk, including those of crashed workers.
-fn block_on_disks(world: World<'_>, block: BlockId) -> Option<&Lines> {
+pub(super) fn block_on_disks(world: World<'_>, block: BlockId) -> Option<&Lines> {
     world.servers().find_map(|node| node.durable()?.blocks.get(&block))
 }
 
@@ -106,12 +112,10 @@ fn worker_state(worker: &Worker) -> Value {
     let counts: Map<String, Value> = (worker.reduced.iter())
         .map(|(part, reduced)| (part_name(*part).to_string(), json!(reduced.counts)))
         .collect();
-    let tasks = worker.map.iter().map(|map| Task::Map(map.split));
-    let tasks = tasks.chain(worker.reduce.iter().map(|reduce| Task::Reduce(reduce.part)));
     json!({
         "boots": worker.incarnation,
         "blocks": worker.blocks.keys().collect::<Vec<_>>(),
-        "task": tasks.map(|task| task.to_string()).collect::<Vec<_>>().join(", "),
+        "task": task_list(worker),
         "words": words,
         "counts": counts,
     })

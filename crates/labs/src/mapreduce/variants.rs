@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::{Control, ControlKind};
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
@@ -11,11 +13,14 @@ use faultscope_framework::lab::schema::{
     disabled_rules_setting, engine, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
-use faultscope_protocol::mapreduce::{Command, Lines, MASTER, MapReduce, Output, Params, Rule, WORKER};
+use faultscope_protocol::mapreduce::{
+    Command, Lines, MASTER, MapReduce, Message, Output, Params, Rule, WORKER,
+};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, command, setting, variant};
-use super::{Node, World, appearance, program, properties, state};
+use super::strings::{self, command, command_name, setting, variant};
+use super::tasks::TaskHistory;
+use super::{Node, World, appearance, diagram, properties, state};
 
 pub(super) struct MapReduceModel;
 
@@ -108,7 +113,7 @@ const MAX_WORDS: u64 = 200;
 
 impl LabModel for MapReduceModel {
     type Machine = MapReduce;
-    type History = ();
+    type History = TaskHistory;
 
     const FORMATTERS: Formatters<MapReduce> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -169,6 +174,33 @@ impl LabModel for MapReduceModel {
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(node, lang)
+    }
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        if node.id == state::MASTER { strings::MASTER.get(lang) } else { "" }.to_owned()
+    }
+
+    fn draw(&self, world: World<'_>, history: &TaskHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
+        diagram::message_style(message)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        // Crash the worker that has the most to lose.
+        let stake = |node: Node<'_>| {
+            let worker = state::as_worker(node)?;
+            Some((worker.maps.len() + worker.reduced.len() + state::running_tasks(worker).count(), node.id))
+        };
+        let victim = world.servers().filter_map(stake).max().map(|(_, id)| id);
+        vec![
+            Control::command(command::COUNT.title, &world, Some(state::MASTER), command_name::COUNT),
+            Control::crash(strings::CRASH_WORKER, &world, victim),
+            Control::heal(&world),
+            Control { label: setting::TEXT.title, kind: ControlKind::TextField(setting::TEXT.key) },
+        ]
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
