@@ -4,11 +4,15 @@
 
 use std::ops::Range;
 
+use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{Faults, Trial};
 use faultscope_framework::analysis::verdict;
+use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Lab, Variant};
+use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
+use faultscope_scene::{HitTarget, Shape};
 use faultscope_sim::{Property, Run, RunSpec, SimState, Step};
 use faultscope_testing::by_tier;
 
@@ -78,4 +82,47 @@ pub(crate) fn assert_only_flawed_variants_fail(correct: &str, seconds: u64, runs
         let fixed = spec.replace(flawed, correct);
         assert_eq!(violated_properties(&fixed, seconds), [""; 0], "{fixed}");
     }
+}
+
+/// Opens a run spec and plays it until `at_us`.
+pub(crate) fn session_at(spec: &str, at_us: u64) -> Session {
+    let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+    session.seek_step(0);
+    session.advance(at_us, 500_000);
+    session
+}
+
+/// Visits a dozen evenly spaced steps up to `until_us`, first in order and then in reverse.
+pub(crate) fn visit_forwards_and_backwards(spec: &str, until_us: u64, mut visit: impl FnMut(&Session)) {
+    const SAMPLES: u64 = 12;
+    let mut session = session_at(spec, until_us);
+    let last = session.step();
+    for sample in (1..=SAMPLES).chain((1..SAMPLES).rev()) {
+        session.seek_step(last * sample / SAMPLES);
+        visit(&session);
+    }
+}
+
+/// Returns the texts that a desktop-sized diagram draws for a node.
+pub(crate) fn node_labels(session: &Session, id: NodeId) -> Vec<String> {
+    let now_us = session.now_us();
+    let scene =
+        render(session, &RenderOptions { width: 1_000.0, height: 560.0, now_us, ..Default::default() });
+    let marks = scene.marks().filter(|mark| mark.hit_target == HitTarget::Node(id.code()));
+    marks
+        .filter_map(|mark| match &mark.shape {
+            Shape::Text(text) => Some(text.content.to_string()),
+            _ => None,
+        })
+        .collect()
+}
+
+/// Asserts that the diagram draws `label` for a node.
+pub(crate) fn assert_shows(session: &Session, id: NodeId, label: &str) {
+    let labels = node_labels(session, id);
+    assert!(
+        labels.iter().any(|shown| shown == label),
+        "{id} lacks {label:?} in {}: {labels:?}",
+        session.link()
+    );
 }

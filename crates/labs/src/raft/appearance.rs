@@ -23,6 +23,7 @@ pub(super) fn format_op_short(op: &Op) -> String {
     match op {
         Op::Config { members, outgoing, .. } if outgoing.is_empty() => format!("C{}", members.len()),
         Op::Config { members, outgoing, .. } => format!("C{}/{}", outgoing.len(), members.len()),
+        Op::Noop => "no-op".to_owned(),
         other => format_op(other),
     }
 }
@@ -259,14 +260,16 @@ fn is_non_member(world: World<'_>, id: NodeId) -> bool {
 }
 
 fn status_text(server: &Server, lang: Lang) -> String {
-    let majority = server.config.members.len() / 2 + 1;
+    let voters = server.config.voters().len();
     if server.blocked_commit_index().is_some() {
         return strings::NEEDS_OWN_TERM.fill(lang, &[("t", &server.current_term.to_string())]);
     }
     match (server.role, server.voted_for, server.leader_id) {
-        (Role::Leader, ..) => strings::COMMITS.fill(lang, &[("n", &server.commit_index.to_string())]),
-        (Role::Candidate | Role::PreCandidate, ..) => strings::VOTES
-            .fill(lang, &[("n", &server.votes_granted.len().to_string()), ("m", &majority.to_string())]),
+        (Role::Leader, ..) if server.commit_index > 0 => {
+            strings::COMMITS.fill(lang, &[("n", &server.commit_index.to_string())])
+        }
+        (Role::Leader | Role::Candidate | Role::PreCandidate, ..) => strings::VOTES
+            .fill(lang, &[("n", &server.votes_granted.len().to_string()), ("m", &voters.to_string())]),
         (Role::Follower, _, Some(leader)) => strings::FOLLOWS.fill(lang, &[("n", &leader.to_string())]),
         (Role::Follower, Some(voted), None) => strings::VOTED.fill(lang, &[("n", &voted.to_string())]),
         (Role::Follower, None, None) => strings::NO_LEADER.get(lang).to_owned(),
@@ -308,16 +311,12 @@ fn crashed_appearance(stable: &Stable) -> NodeAppearance {
 }
 
 fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
-    let role = match client.call {
-        Some(call) => format_command(&call.command),
-        None => strings::CLIENT.get(lang).to_owned(),
-    };
+    let request = client.call.map(|call| strings::command(&call.command, lang)).unwrap_or_default();
     let is_retrying = client.call.is_some_and(|call| call.attempts > call.hints_followed + 1);
-    let remark = if is_retrying { strings::ASKS_AGAIN.get(lang).to_owned() } else { String::new() };
     NodeAppearance {
-        role,
-        remark,
-        severity: Severity::Warn,
+        role: strings::CLIENT.get(lang).to_owned(),
+        remark: if is_retrying { strings::RETRYING.fill(lang, &[("request", &request)]) } else { request },
+        severity: if is_retrying { Severity::Warn } else { Severity::Normal },
         timer_arc: Some("client retry"),
         ..NodeAppearance::default()
     }

@@ -1,8 +1,11 @@
 //! The Raft lab: leader election, log replication, and the violations caused by disabling each rule.
 
 mod appearance;
+mod controls;
+mod diagram;
 pub mod elections;
 mod experiments;
+mod history;
 mod properties;
 mod stall;
 mod strings;
@@ -30,7 +33,7 @@ pub static LAB: Lab = Lab {
     ],
     products: experiments::etcd::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "raft:basic;r1;s4;servers=5;clients=1;@900000crash.n1;@1500000restart.n1;t40",
-    opening: "raft:basic;r1;s1",
+    miniature: "raft:basic;r1;s1;servers=5;clients=1;think_us=100000-150000;@600000crash.n1;@1200000restart.n1;t16",
+    opening: "raft:basic;r1;s1;servers=5;clients=1;think_us=150000-250000",
     ..strings::LAB
 };

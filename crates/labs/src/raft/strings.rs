@@ -5,8 +5,3 @@ use faultscope_protocol::raft::{Command, Message, Note, Op, Refusal, Reply, Valu
 use super::appearance::{format_members, format_op_short};
 
 include!(concat!(env!("OUT_DIR"), "/raft/raft.rs"));
-
-/// Formats a command, identically in every language.
-pub(super) fn command(command: &Command, _: faultscope_framework::lab::i18n::Lang) -> String {
-    format_command(command)
-}

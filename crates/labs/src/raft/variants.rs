@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -12,11 +14,12 @@ use faultscope_framework::lab::schema::{
     Settings, disabled_rules_setting, engine, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
-use faultscope_protocol::raft::{Command, MembershipMode, Params, Raft, ReadMode, Rule};
+use faultscope_protocol::raft::{Command, MembershipMode, Message, Params, Raft, ReadMode, Rule};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
+use super::history::RaftHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, properties, stall};
+use super::{Node, World, appearance, controls, diagram, properties, stall};
 
 /// The model of the Raft lab.
 pub(super) struct RaftModel {
@@ -302,7 +305,7 @@ impl RaftModel {
 
 impl LabModel for RaftModel {
     type Machine = Raft;
-    type History = ();
+    type History = RaftHistory;
 
     const FORMATTERS: Formatters<Raft> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -396,6 +399,24 @@ impl LabModel for RaftModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        ends: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(world, ends, message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        controls::controls(world)
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

@@ -263,13 +263,13 @@ fn lost_or_stalled_direct_command_reports_reason() {
             format!(
                 "basic;{quiet};disk_us=0-0;@10000fire.n1.0;@100000do.n1.write.x.1;@111000crash.n1;@400000fire.n2.0"
             ),
-            "a majority has entry 1, but it is of term 1: it is committed only once",
+            "entry 1 is on a majority but is from term 1, so it cannot be committed until",
         ),
         (
             format!(
                 "basic;{quiet};disk_us=20000-20000;@10000fire.n1.0;@200000do.n1.write.x.1;@205000crash.n1"
             ),
-            "no log has the command any more",
+            "the command is no longer in any log",
         ),
         (
             format!(
@@ -284,7 +284,7 @@ fn lost_or_stalled_direct_command_reports_reason() {
                 "membership-joint;{small};change_every=0;@10000fire.n1.0;@100000do.n1.remove.n1;@112000cut.n1;\
                      @2000000heal"
             ),
-            "n1, which got the command, is no longer a member, and n",
+            "n1 received the command but is no longer a member, so n",
         ),
     ] {
         let reason = stall_reason(&run);

@@ -1,0 +1,335 @@
+//! The Raft diagram: servers on a circle in the colour of their term, each with its role, votes and log.
+//!
+//! Where there is no space beside the servers, their logs form a table instead.
+
+mod log;
+mod messages;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::all_pairs;
+use faultscope_framework::lab::diagram::layout::{self, CircleLabels, CircleSlot};
+use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, Vote, VoteState, font};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::raft::{Command, Members, Raft, Reply, Role, Server, Value, key_name};
+use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
+
+use self::log::Logs;
+pub(super) use self::messages::message_style;
+use super::appearance::{self, format_op_short};
+use super::history::{RaftHistory, Request};
+use super::{Node, World, strings};
+
+const MAX_DISC_DIAMETER: f64 = 92.0;
+const TITLE_HEIGHT: f64 = 18.0;
+const NOTE_HEIGHT: f64 = 15.0;
+const CLIENT_SIZE: (f64, f64) = (104.0, 74.0);
+
+pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
+    let view = View { world, history, logs: Logs::new(world, history, diagram) };
+    let area = diagram.area();
+    let labels = CircleLabels::Beside((area.width * 0.25).clamp(142.0, 260.0));
+    let (slots, clients) = place(world, area, labels);
+    let has_panels = area.width >= 490.0
+        && slots.iter().all(|slot| slot.label.width >= 120.0 && slot.label.height >= 42.0);
+    if has_panels {
+        for (node, slot) in world.servers().zip(&slots) {
+            view.draw_with_panel(diagram, node, slot);
+        }
+        view.draw_clients(diagram, clients, &slots);
+        view.label_timer(diagram, &slots);
+    } else {
+        view.draw_with_table(diagram);
+    }
+    let members = appearance::members(world);
+    let is_voter = |id: &NodeId| members.is_none_or(|members| members.contains(*id));
+    for (one, other) in all_pairs(world.servers().map(|node| node.id).filter(is_voter)) {
+        diagram.link(one, other);
+    }
+}
+
+/// Places the servers on a circle, and returns their slots and the area for the clients. That is the top left
+/// corner if the circle leaves it free, and otherwise a row above the circle.
+fn place(world: World<'_>, mut area: Rect, labels: CircleLabels) -> (Vec<CircleSlot>, Rect) {
+    let count = world.servers().len();
+    let circle = |area: Rect| {
+        let width = match labels {
+            CircleLabels::Beside(label_width) => area.width - 2.0 * label_width,
+            _ => area.width,
+        };
+        // A regular triangle is wider than it is tall.
+        let area = if count <= 3 { area.centered(area.width, width.max(300.0)) } else { area };
+        let diameter = (width.min(area.height) / 4.4).clamp(58.0, MAX_DISC_DIAMETER);
+        layout::circle(area, count, diameter, labels)
+    };
+    let slots = circle(area);
+    let mut corner = Rect { height: area.height.min(CLIENT_SIZE.1), ..area };
+    for (index, slot) in slots.iter().enumerate() {
+        let used = slot.disc.union(slot.label);
+        if index == 0 {
+            corner.width = (used.x - area.x - 2.0).min(slot.disc.x - area.x - 0.12 * area.width);
+        } else if used.x < corner.right() {
+            corner.height = corner.height.min(used.y - area.y - 2.0);
+        }
+    }
+    let clients = world.clients().len() as f64;
+    if clients == 0.0 || (corner.height >= 26.0 && corner.width >= 36.0 * clients) {
+        return (slots, corner);
+    }
+    let row = area.take_top(if area.height < 400.0 { 28.0 } else { 50.0 });
+    (circle(area), Rect { width: row.width / 2.0, ..row })
+}
+
+/// The inputs to one frame.
+struct View<'a> {
+    world: World<'a>,
+    history: &'a RaftHistory,
+    logs: Logs<'a>,
+}
+
+impl View<'_> {
+    /// Draws a server with its role, votes and log beside it. The log is the last to be dropped.
+    fn draw_with_panel(&self, diagram: &mut Diagram<'_>, node: Node<'_>, slot: &CircleSlot) {
+        let style = self.server_style(diagram, node);
+        diagram.node(node.id, slot.disc, &style);
+        let mut spare = slot.label.height - TITLE_HEIGHT - Chip::HEIGHT - 2.0;
+        let mut claim = |is_wanted: bool, min: f64, max: f64| {
+            let height = if is_wanted && spare >= min { spare.min(max) } else { 0.0 };
+            spare -= height;
+            height
+        };
+        let (campaign, note) = (campaigner(node), self.note(diagram, node));
+        let note_height = claim(note.is_some(), NOTE_HEIGHT, NOTE_HEIGHT);
+        let tally_height = claim(campaign.is_some(), 16.0, 36.0);
+        let caption_height = claim(campaign.is_some(), 13.0, 14.0);
+        let mut panel = slot.label.inset(0.0, spare / 2.0);
+        draw_title(diagram, node.id, panel.take_top(TITLE_HEIGHT), &style, Anchor::Start);
+        let (tally, caption) = (panel.take_top(tally_height), panel.take_top(caption_height));
+        if let Some(server) = campaign.filter(|_| tally_height > 0.0) {
+            self.draw_votes(diagram, node.id, server, tally.inset(0.0, tally_height / 12.0), caption);
+        }
+        panel.take_top(2.0);
+        self.logs.draw(diagram, node, panel.take_top(Chip::HEIGHT));
+        if let Some((note, color)) = note {
+            diagram.widgets(node.id).text(panel.take_top(note_height), &note, font::BODY, color);
+        }
+    }
+
+    /// Draws the servers with one line each, and their logs as a table beside or below them.
+    fn draw_with_table(&self, diagram: &mut Diagram<'_>) {
+        let (mut area, count) = (diagram.area(), self.world.servers().len());
+        let mut table = match area.width >= 490.0 {
+            true => area.take_right(area.width * 0.36).inset(4.0, 0.0),
+            false => area.take_bottom((count as f64 * 26.0).min(area.height * 0.33)),
+        };
+        area.take_bottom(4.0);
+        let (slots, clients) = place(self.world, area, CircleLabels::Stacked(TITLE_HEIGHT));
+        let notes = self.world.nodes().filter_map(|node| Some((node.id, self.note(diagram, node)?)));
+        let mut notes: Vec<_> = notes.collect();
+        notes.retain(|(id, (_, color))| !id.is_client() || *color == ColorToken::Danger);
+        let urgent = notes.iter().find(|(_, (_, color))| *color == ColorToken::Danger);
+        for (node, slot) in self.world.servers().zip(&slots) {
+            let style = self.server_style(diagram, node);
+            diagram.node(node.id, slot.disc.inset(1.0, 1.0), &style);
+            match campaigner(node).filter(|server| server.role != Role::Leader) {
+                Some(server) => {
+                    let tally = slot.label.centered(count as f64 * 20.0 + 6.0, TITLE_HEIGHT);
+                    self.draw_votes(diagram, node.id, server, tally, Rect::default());
+                }
+                None => draw_title(diagram, node.id, slot.label, &style, Anchor::Middle),
+            }
+        }
+        self.draw_clients(diagram, clients, &slots);
+        if let Some((id, (note, color))) = urgent.or(notes.first()) {
+            let line = table.take_bottom(NOTE_HEIGHT);
+            diagram.widgets(None).titled_line(line, &id.to_string(), (note, *color), Anchor::Start);
+        }
+        // Two columns keep the rows tall enough for their labels.
+        let columns = if table.height < 15.0 * count as f64 { 2 } else { 1 };
+        let rows = layout::lanes(table, count.div_ceil(columns), Chip::HEIGHT, 2.0);
+        for (index, node) in self.world.servers().enumerate() {
+            let Some(row) = rows.get(index / columns) else { continue };
+            let mut row = row.column(index % columns, columns, 6.0);
+            let prefix = self.zone_prefix(node);
+            let heading = row.take_left(font::CAPTION.bold().width_of(&prefix) + 25.0);
+            diagram.widgets(None).text(
+                heading,
+                &format!("{prefix}{}", node.id),
+                font::CAPTION.bold(),
+                ColorToken::Ink,
+            );
+            self.logs.draw(diagram, node, row);
+        }
+    }
+
+    fn server_style(&self, diagram: &Diagram<'_>, node: Node<'_>) -> NodeStyle {
+        let mut style = diagram.node_style(node.id, NodeShape::Disc);
+        let term = node.machine().and_then(Raft::as_server).map_or(0, |server| server.current_term);
+        if diagram.options.height >= 400.0 && self.world.servers().len() <= 7 && term < 100 {
+            style.subtitle = strings::TERM.fill(diagram.lang(), &[("term", &term.to_string())]);
+        }
+        if node.machine().is_none() {
+            let was_leader = self.history.roles.get(&node.id) == Some(&Role::Leader);
+            let role = if was_leader { strings::OLD_LEADER } else { strings::SERVER };
+            diagram.localize(role).clone_into(&mut style.name);
+        }
+        style.name.insert_str(0, &self.zone_prefix(node));
+        if self.rival_leader(diagram, node).is_some() {
+            diagram.localize(strings::SPLIT_BRAIN).clone_into(&mut style.status);
+            style.status_tint = Tint::Danger;
+        }
+        style
+    }
+
+    /// Returns a server's zone, as in `z1 · `, or nothing if there is only one zone.
+    fn zone_prefix(&self, node: Node<'_>) -> String {
+        let has_zones = self.world.servers().any(|server| server.zone > 0);
+        if has_zones { format!("z{} · ", node.zone + 1) } else { String::new() }
+    }
+
+    /// Returns another leader in the same term as the leader `node`.
+    fn rival_leader(&self, diagram: &Diagram<'_>, node: Node<'_>) -> Option<&Server> {
+        diagram.violation("election-safety")?;
+        let term = leader(node)?.current_term;
+        let others = self.world.servers().filter(|other| other.id != node.id);
+        others.filter_map(leader).find(|other| other.current_term == term)
+    }
+
+    /// Draws the votes that a server has won, with one tally for each configuration that must agree.
+    fn draw_votes(&self, diagram: &mut Diagram<'_>, id: NodeId, server: &Server, row: Rect, caption: Rect) {
+        let rival = self.world.node(id).and_then(|node| self.rival_leader(diagram, node));
+        let vote = |voter: NodeId| {
+            let is_double = rival.is_some_and(|rival| rival.votes_granted.contains(&voter));
+            let state = if is_double { VoteState::No } else { VoteState::Yes };
+            Vote { label: voter.to_string(), state, tint: Tint::Epoch(server.current_term) }
+        };
+        let mut configs: Vec<Members> = vec![server.config.outgoing, server.config.members];
+        configs.retain(|members| !members.is_empty());
+        let (label, is_hidden) = (diagram.localize(strings::MAJORITY), diagram.options.is_question_open);
+        let mut widgets = diagram.widgets(id);
+        for (index, members) in configs.iter().enumerate() {
+            // A server's own vote comes first.
+            let others = server.votes_granted.iter().copied().filter(|&voter| voter != id);
+            let voters = std::iter::once(id).chain(others).filter(|&voter| members.contains(voter));
+            let mut votes: Vec<Vote> = voters.map(vote).collect();
+            votes.resize(members.len() as usize, Vote::default());
+            let (rect, majority) = (row.column(index, configs.len(), 6.0), votes.len() / 2 + 1);
+            let width = widgets.tally(rect, &votes, if is_hidden { 0 } else { majority });
+            if configs.len() == 1 && !is_hidden {
+                let x = rect.x + width * majority as f64 / votes.len() as f64;
+                let center = Point::new(x, caption.center().y);
+                let bounds = Rect::from_center(center, 60.0, caption.height).moved_into(caption);
+                widgets.text(bounds, label, font::CAPTION.middle(), ColorToken::InkSoft);
+            }
+        }
+    }
+
+    /// Returns the most important further fact about a node: a violation, a request or a lease.
+    fn note(&self, diagram: &Diagram<'_>, node: Node<'_>) -> Option<(String, ColorToken)> {
+        let lang = diagram.lang();
+        if let Some(commit) = self.logs.lost_commit(node) {
+            let entry = format_op_short(&commit.entry.op);
+            return Some((strings::LOST_COMMITTED.fill(lang, &[("entry", &entry)]), ColorToken::Danger));
+        }
+        let request = self.history.requests.get(&node.id).filter(|_| node.machine().is_some());
+        if let Some(request) = request.filter(|request| is_stale_read(diagram, node.id, request)) {
+            let text = strings::STALE.fill(lang, &[("result", &format_request(request, lang))]);
+            return Some((text, ColorToken::Danger));
+        }
+        // A server's own writes are already visible in its log.
+        let is_shown =
+            |request: &&Request| node.id.is_client() || matches!(request.command, Command::Read { .. });
+        let request = request.filter(is_shown).map(|request| format_request(request, lang));
+        let lease = leader(node).filter(|server| server.reads.lease_until_us > 0).map(|server| {
+            let now_us = node.clock.wall_us(diagram.now_us());
+            match server.reads.lease_until_us.saturating_sub(now_us).div_ceil(1_000) {
+                0 => strings::LEASE_EXPIRED.get(lang).to_owned(),
+                left_ms => strings::LEASE_LEFT.fill(lang, &[("ms", &left_ms.to_string())]),
+            }
+        });
+        let parts: Vec<String> = lease.into_iter().chain(request).collect();
+        (!parts.is_empty()).then(|| (parts.join(" · "), ColorToken::InkSoft))
+    }
+
+    /// Draws the clients in `corner` from the right, so that c1 is nearest to n1. If there is space lower down on
+    /// the left, c2 goes there, so that a partition can pass between the two.
+    fn draw_clients(&self, diagram: &mut Diagram<'_>, mut corner: Rect, slots: &[CircleSlot]) {
+        let count = self.world.clients().len();
+        let width = (corner.width / count.max(1) as f64).min(1.4 * CLIENT_SIZE.0);
+        corner = corner.take_left(width * count.max(2) as f64);
+        let candidates = [0.55, 0.52, 0.49].map(|y| Rect { y: diagram.area().at(0.0, y).y, width, ..corner });
+        let lower = candidates.into_iter().find(|rect| {
+            diagram.is_wide() && !slots.iter().any(|slot| slot.disc.union(slot.label).intersects(*rect))
+        });
+        for (index, node) in self.world.clients().enumerate() {
+            let mut style = diagram.node_style(node.id, NodeShape::Disc);
+            match self.note(diagram, node) {
+                Some((note, ColorToken::Danger)) => {
+                    (style.status, style.tint, style.status_tint) = (note, Tint::Danger, Tint::Danger);
+                }
+                Some((note, _)) if style.status_tint == Tint::Neutral => style.status = note,
+                _ => {}
+            }
+            if width < 70.0 {
+                style.name.clear();
+            }
+            let rect = lower.filter(|_| index == 1).unwrap_or_else(|| corner.take_right(width));
+            diagram.captioned_disc(node.id, rect, &style);
+        }
+    }
+
+    /// Names the timer arc of the bottom left server, until the first entry is committed.
+    fn label_timer(&self, diagram: &mut Diagram<'_>, slots: &[CircleSlot]) {
+        let Some((node, slot)) = self.world.servers().zip(slots).nth(slots.len().div_ceil(2)) else { return };
+        let text = diagram.localize(strings::ELECTION_TIMEOUT);
+        let start = slot.disc.center().polar(slot.disc.width / 2.0, 0.37);
+        let label = Rect::new(start.x + 16.0, slot.disc.bottom() - 8.0, font::CAPTION.width_of(text), 14.0);
+        let has_timer = node.timers().any(|timer| node.timer_name(timer) == "election timeout");
+        if has_timer && self.history.commits().next().is_none() && diagram.is_free(label) {
+            let mut widgets = diagram.widgets(None);
+            widgets.pen().line(start, label.at(-0.03, 0.4), Style::stroke(ColorToken::Control, 1.0));
+            widgets.text(label, text, font::CAPTION, ColorToken::InkSoft);
+        }
+    }
+}
+
+/// Draws a server's role and status on one line. An urgent status replaces the role if both do not fit.
+fn draw_title(diagram: &mut Diagram<'_>, id: NodeId, rect: Rect, style: &NodeStyle, anchor: Anchor) {
+    let width = font::TITLE.width_of(&style.name) + font::BODY.width_of(&style.status) + 4.0;
+    if style.status_tint == Tint::Danger && width > rect.width {
+        diagram.widgets(id).text(rect, &style.status, font::BODY.anchored(anchor), ColorToken::Danger);
+    } else {
+        diagram.caption(id, rect, style, anchor);
+    }
+}
+
+/// Returns the state of a server that is collecting votes or has won them.
+fn campaigner(node: Node<'_>) -> Option<&Server> {
+    node.machine()?.as_server().filter(|server| server.role != Role::Follower)
+}
+
+fn leader(node: Node<'_>) -> Option<&Server> {
+    node.machine()?.as_server().filter(|server| server.role == Role::Leader)
+}
+
+/// Returns whether `request` is the read that violated linearizability.
+fn is_stale_read(diagram: &Diagram<'_>, id: NodeId, request: &Request) -> bool {
+    diagram.violation("linearizable").is_some_and(|(at_us, evidence)| {
+        let is_node = evidence.iter().any(|(key, value)| *key == "node" && *value == id.to_string());
+        is_node && request.replied_us == Some(at_us) && matches!(request.command, Command::Read { .. })
+    })
+}
+
+/// Formats a command, or its result once it has completed.
+fn format_request(request: &Request, lang: Lang) -> String {
+    match (request.command, request.reply) {
+        (Command::Read { key }, Some(Reply::Done(Value::Read(value)))) => {
+            let value = value.map_or_else(|| "–".to_owned(), |value| value.to_string());
+            strings::GOT.fill(lang, &[("key", &key_name(key)), ("value", &value)])
+        }
+        (command, Some(Reply::Done(_))) => format!("{} ✓", strings::command(&command, lang)),
+        (_, Some(reply)) => strings::reply(&reply, lang),
+        (command, None) => format!("{} …", strings::command(&command, lang)),
+    }
+}
