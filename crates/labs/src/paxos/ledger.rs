@@ -9,7 +9,7 @@ use faultscope_protocol::paxos::{Message, Paxos, Vote};
 use faultscope_sim::StepKind;
 
 use super::votes::{self, Votes};
-use super::{Node, Step, World};
+use super::{Step, World};
 
 /// The votes and chosen values of a run, by instance.
 #[derive(Clone, Default, Hash)]
@@ -59,16 +59,4 @@ pub(super) fn learned_vote(machine: &Paxos, instance: u64) -> Option<Vote> {
         Paxos::Learner(learner) => learner.learned.get(&instance).copied(),
         Paxos::Acceptor(_) | Paxos::Client(_) => None,
     }
-}
-
-/// Returns whether to render a value as chosen: either a majority of acceptors holds it durably in one
-/// ballot, or a live node has learned it.
-pub(super) fn is_shown_as_chosen(world: World<'_>, instance: u64, vote: Vote) -> bool {
-    let Some(params) = world.params() else { return false };
-    let accepted_vote =
-        |node: &Node<'_>| super::state::durable_slots(*node).and_then(|slots| slots.get(&instance)?.accepted);
-    let count = world.servers().filter_map(|node| accepted_vote(&node)).filter(|held| *held == vote).count();
-    let learned = |node: Node<'_>| learned_vote(node.machine()?, instance);
-    params.is_majority(count)
-        || world.servers().filter_map(learned).any(|learned| learned.value == vote.value)
 }

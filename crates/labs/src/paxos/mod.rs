@@ -6,6 +6,9 @@
 //! messages.
 
 mod appearance;
+mod controls;
+mod diagram;
+mod history;
 mod ledger;
 mod multi;
 mod properties;
@@ -14,6 +17,7 @@ mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
+mod view;
 mod votes;
 
 use faultscope_framework::lab::Lab;
@@ -28,7 +32,7 @@ type Step<'a> = TypedStep<'a, Paxos>;
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "paxos:single;r1;s4;@400000crash.n1;@900000restart.n1",
-    opening: "paxos:single;r1;s1",
+    miniature: "paxos:single;r1;s3;clients=1;think_us=30000-50000;@400000crash.n5;@900000restart.n5;t30",
+    opening: "paxos:single;r1;s1;clients=2;proposals=1",
     ..strings::LAB
 };

@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -12,12 +14,15 @@ use faultscope_framework::lab::schema::{
     Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
-use faultscope_protocol::paxos::{ACCEPTOR, Backoff, Command, LEARNER, PROPOSER, Params, Paxos, Rule};
+use faultscope_protocol::paxos::{
+    ACCEPTOR, Backoff, Command, LEARNER, Message, PROPOSER, Params, Paxos, Rule,
+};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
+use super::history::PaxosHistory;
 use super::multi::MULTI_PAXOS;
 use super::strings::{self, argument, command, setting, variant};
-use super::{Node, World, appearance, properties, state};
+use super::{Node, World, appearance, controls, properties, state, view};
 
 /// The model of single-decree Paxos.
 struct PaxosModel;
@@ -92,7 +97,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
 ];
 
 /// The highest instance that a command accepts.
-const MAX_INSTANCE: u64 = 1_000_000;
+pub(super) const MAX_INSTANCE: u64 = 1_000_000;
 /// The highest value that a command accepts.
 const MAX_VALUE: u64 = 9_999_999;
 
@@ -122,7 +127,7 @@ fn next_command(_: &Params, client: NodeId, number: u64, _: &mut dyn Environment
 
 impl LabModel for PaxosModel {
     type Machine = Paxos;
-    type History = ();
+    type History = PaxosHistory;
 
     const FORMATTERS: Formatters<Paxos> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -190,8 +195,30 @@ impl LabModel for PaxosModel {
         properties::all(settings)
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::role_name(&node, lang)
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        appearance::appearance(node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &PaxosHistory, diagram: &mut Diagram<'_>) {
+        view::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (_, to): (NodeId, NodeId),
+        message: &Message,
+        _: Lang,
+    ) -> MessageStyle {
+        view::message_style(world, to, message)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        controls::controls(world)
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
@@ -201,16 +228,6 @@ impl LabModel for PaxosModel {
     fn epoch_label(&self, epoch: u64) -> String {
         state::epoch_label(epoch)
     }
-}
-
-/// Links each proposer and learner to each acceptor. They do not communicate with each other.
-pub(super) fn links(world: &faultscope_sim::World) -> Vec<(NodeId, NodeId)> {
-    let select = |is_acceptor: bool| -> Vec<NodeId> {
-        let matching = world.servers().filter(|node| (node.role() == ACCEPTOR) == is_acceptor);
-        matching.map(|node| node.id).collect()
-    };
-    let (others, acceptors) = (select(false), select(true));
-    others.iter().flat_map(|&other| acceptors.iter().map(move |&acceptor| (other, acceptor))).collect()
 }
 
 fn build_params(settings: &Settings) -> Params {

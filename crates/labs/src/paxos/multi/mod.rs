@@ -7,11 +7,14 @@ mod ledger;
 mod properties;
 mod state;
 mod strings;
+mod view;
 
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -20,11 +23,14 @@ use faultscope_framework::lab::schema::{
     disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{ClusterSpec, Correctness, SettingConstraint};
-use faultscope_protocol::paxos::multi::{Command, MultiPaxosNode, Params, Rule, key_name};
+use faultscope_protocol::paxos::multi::{Command, Message, MultiPaxosNode, Params, Phase, Rule, key_name};
 use faultscope_protocol::paxos::{ACCEPTOR, LEARNER, PROPOSER};
 use faultscope_sim::{ParseCommandError, Property, TypedFactory, TypedNode, TypedStep, TypedWorld};
 
 use self::strings::{argument, command, command_name, setting, variant};
+use self::view::MultiPaxosHistory;
+use super::appearance::role_name;
+use super::controls::{crash_acceptor, running};
 use super::state::MAX_PROPOSERS;
 use super::strings::setting as shared;
 use super::variants::{ASSUMPTIONS, SETTING_CONSTRAINTS, backoff_strategy, stall_reason};
@@ -78,7 +84,7 @@ fn next_command(_: &Params, client: NodeId, number: u64, env: &mut dyn Environme
 
 impl LabModel for MultiPaxosModel {
     type Machine = MultiPaxosNode;
-    type History = ();
+    type History = MultiPaxosHistory;
 
     const FORMATTERS: Formatters<MultiPaxosNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -145,6 +151,40 @@ impl LabModel for MultiPaxosModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
+    }
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        role_name(&node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &MultiPaxosHistory, diagram: &mut Diagram<'_>) {
+        view::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (_, to): (NodeId, NodeId),
+        message: &Message,
+        _: Lang,
+    ) -> MessageStyle {
+        view::message_style(world, to, message)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let leader = running(&world, PROPOSER).find_map(|id| match world.node(id)?.machine()? {
+            MultiPaxosNode::Proposer(proposer) if proposer.phase == Phase::Leading => {
+                Some((id, proposer.next_slot))
+            }
+            _ => None,
+        });
+        let write = format!("write.x.{}", leader.map_or(0, |(_, slot)| slot % 100));
+        vec![
+            Control::command(strings::SEND_WRITE, &world, world.clients().next().map(|node| node.id), &write),
+            Control::crash(strings::CRASH_LEADER, &world, leader.map(|(id, _)| id)),
+            crash_acceptor(&world),
+            Control::heal(&world),
+        ]
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
