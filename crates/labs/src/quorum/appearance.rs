@@ -1,104 +1,78 @@
-//! Node appearance in the diagram. Each version has its own colour, so stale replicas stand out.
+//! The summary of each node: a replica's value and whether it is stale, and a client's operation.
 
 use faultscope_core::{NodeId, Outcome};
-use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::quorum::{Client, Command, MAX_KEYS, Phase, Quorum, Records};
+use faultscope_protocol::quorum::{Client, MAX_KEYS, Quorum, Rule, dominates};
 
-use super::state::{self, Store, epoch_label, format_value, storage, version_epoch};
+use super::state::{self, Store, epoch_label, format_value, newest_epoch, storage};
 use super::{Node, World, strings};
+
+/// Names a client, or a server by whether it replicates any key of the workload.
+pub(super) fn node_name(world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+    let Some(params) = world.params() else { return String::new() };
+    let is_replica = (1..=params.keys).any(|key| state::replicas(world, key).any(|id| id == node.id));
+    let name = match is_replica {
+        _ if node.id.is_client() => strings::CLIENT,
+        true => strings::REPLICA,
+        false if params.is_enabled(Rule::OwnReplicas) => strings::SERVER,
+        false => strings::FALLBACK,
+    };
+    name.get(lang).to_owned()
+}
 
 pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
     match node.machine() {
-        Some(Quorum::Client(client)) => client_appearance(node, client, lang),
+        Some(Quorum::Client(client)) => client_appearance(client, lang),
         _ => replica_appearance(world, node, lang),
     }
 }
 
-/// Shows one cell per key and a dashed cell per hint. The node's colour follows its first key.
+/// Summarises a server by its first key.
 fn replica_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
     let Some((store, hints)) = storage(node) else { return NodeAppearance::default() };
-    let shows_keys = store.keys().chain(hints.keys().map(|(_, key)| key)).any(|&key| key > 1);
-    let name = |key: u8| if shows_keys { format!("k{key}=") } else { String::new() };
-    let own = store
-        .iter()
-        .map(|(&key, records)| cell(format!("{}{}", name(key), format_value(records)), records, false));
-    let hinted = hints.iter().map(|(&(owner, key), records)| {
-        cell(format!("{}{} → {owner}", name(key), format_value(records)), records, true)
-    });
-    let cells: Vec<Cell> = own.chain(hinted).collect();
-    let first = store.values().next();
-    let epoch = first.map_or(0, newest_epoch);
-    let siblings = first.map_or(0, Vec::len);
-    // With one key, colour already shows staleness. With several, some cells may be hidden.
-    let stale_keys = if shows_keys { stale_key_count(world, node) } else { 0 };
-    let (remark, severity) = match stale_keys {
-        _ if !hints.is_empty() => (strings::STANDS_IN.get(lang).to_owned(), Severity::Normal),
-        0 => (String::new(), Severity::Normal),
-        count => (strings::BEHIND.fill(lang, &[("count", &count.to_string())]), Severity::Warn),
+    let first = store.iter().next();
+    let epoch = first.map_or(0, |(_, records)| newest_epoch(records));
+    let stale: Vec<String> = stale_keys(world, node.id, store).map(|key| format!("k{key}")).collect();
+    let (remark, severity) = match &stale[..] {
+        _ if !hints.is_empty() => (strings::HOLDS_HINT.get(lang).to_owned(), Severity::Normal),
+        [] => (String::new(), Severity::Normal),
+        [key] if store.len() > 1 => (strings::STALE_KEY.fill(lang, &[("key", key)]), Severity::Warn),
+        _ => (strings::STALE.get(lang).to_owned(), Severity::Warn),
     };
     NodeAppearance {
         epoch,
-        epoch_label: if siblings > 1 { format!("{siblings}×") } else { epoch_label(epoch) },
+        epoch_label: epoch_label(epoch),
         edge: if hints.is_empty() { Edge::Plain } else { Edge::Tentative },
+        role: first.map(|(key, records)| format!("k{key} = {}", format_value(records))).unwrap_or_default(),
         remark,
         severity,
-        cells,
         ..NodeAppearance::default()
     }
 }
 
-/// Returns the number of keys for which another replica has a newer version.
-fn stale_key_count(world: World<'_>, node: Node<'_>) -> usize {
-    let newest_at = |id: NodeId, key: u8| {
-        let (store, _) = world.node(id).and_then(storage)?;
-        store.get(&key).map(newest_epoch)
-    };
-    let is_stale = |&key: &u8| {
-        let replicas: Vec<NodeId> = state::replicas(world, key).collect();
-        let own = newest_at(node.id, key);
-        replicas.contains(&node.id) && replicas.iter().any(|&other| newest_at(other, key) > own)
-    };
-    (1..=MAX_KEYS).filter(is_stale).count()
+/// Returns the keys of `store` for which another replica has a version that this one lacks.
+fn stale_keys(world: World<'_>, id: NodeId, store: &Store) -> impl Iterator<Item = u8> {
+    (1..=MAX_KEYS).filter(move |key| {
+        let replicas = || state::replicas(world, *key);
+        let mut others = replicas().filter_map(|other| storage(world.node(other)?)?.0.get(key));
+        replicas().any(|replica| replica == id)
+            && others.any(|newer| store.get(key).is_none_or(|own| !dominates(own, newer)))
+    })
 }
 
-fn cell(label: String, records: &Records, is_tentative: bool) -> Cell {
-    Cell { label, epoch: newest_epoch(records), is_tentative }
-}
-
-fn newest_epoch(records: &Records) -> u64 {
-    records.iter().map(|record| version_epoch(&record.version)).max().unwrap_or(0)
-}
-
-/// Shows the client's current operation and recent reads.
-fn client_appearance(node: Node<'_>, client: &Client, lang: Lang) -> NodeAppearance {
-    let cells =
-        client.reads.iter().map(|read| cell(format_value(&read.records), &read.records, false)).collect();
-    let (Some(call), Some(params)) = (&client.call, node.params()) else {
-        // A successful read is already shown in the cells.
-        let (role, remark, severity) = match client.last {
-            None | Some((Command::Read { .. }, Outcome::Ok)) => {
-                return NodeAppearance { cells, ..NodeAppearance::default() };
-            }
-            Some((Command::Read { .. }, _)) => (strings::READ, strings::REFUSED, Severity::Danger),
-            Some((_, Outcome::Ok)) => (strings::WRITE, strings::DONE, Severity::Normal),
-            Some((_, Outcome::Fail)) => (strings::WRITE, strings::REFUSED, Severity::Danger),
-            Some((_, Outcome::Info)) => (strings::WRITE, strings::UNKNOWN, Severity::Warn),
-        };
-        let [role, remark] = [role, remark].map(|text| text.get(lang).to_owned());
-        return NodeAppearance { role, remark, severity, cells, ..NodeAppearance::default() };
-    };
-    let needed = if call.phase == Phase::Querying { params.read_quorum } else { params.write_quorum };
-    let role = match call.command {
-        Command::Read { .. } => strings::READS,
-        Command::Write { .. } | Command::Add { .. } | Command::Delete { .. } => strings::WRITES,
+fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
+    let (command, status, severity) = match (&client.call, client.last) {
+        (Some(call), _) => (call.command, strings::WAITING, Severity::Normal),
+        (None, Some((command, Outcome::Ok))) => (command, strings::DONE, Severity::Normal),
+        (None, Some((command, Outcome::Fail))) => (command, strings::NO_QUORUM, Severity::Danger),
+        (None, Some((command, Outcome::Info))) => (command, strings::UNKNOWN, Severity::Warn),
+        (None, None) => return NodeAppearance::default(),
     };
     NodeAppearance {
-        role: role.get(lang).to_owned(),
-        remark: format!("{}/{needed}", state::response_count(call)),
-        severity: Severity::Normal,
-        cells,
-        timer_arc: Some("timeout"),
+        role: strings::command(&command, lang),
+        remark: status.get(lang).to_owned(),
+        severity,
         ..NodeAppearance::default()
     }
 }

@@ -3,8 +3,9 @@
 //! All variants run [`faultscope_protocol::quorum`] with different settings or disabled rules.
 
 mod appearance;
+mod diagram;
 mod experiments;
-mod merkle_tree;
+mod history;
 mod properties;
 mod state;
 mod strings;
@@ -25,7 +26,9 @@ pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::STALENESS],
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "quorum:strict;r1;s4;@400000crash.n1;@900000restart.n1",
-    opening: "quorum:strict;r1;s1",
+    miniature: "quorum:strict;r1;s4;servers=5;replicas=5;read_quorum=3;write_quorum=3;commands=0;\
+        @10000do.c1.write.1.4;@60000cut.c1.n4_n5;@70000do.c1.write.1.7;@110000heal;@120000crash.n1;\
+        @130000do.c2.read.1;@250000restart.n1;@300000do.c1.write.1.9;@400000do.c2.read.1;t90",
+    opening: "quorum:strict;r1;s1;servers=5;replicas=5;read_quorum=3;write_quorum=3;think_us=100000-200000",
     ..strings::LAB
 };

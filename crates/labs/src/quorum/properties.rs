@@ -126,7 +126,16 @@ fn reads_are_fresh(monitor: &mut WriteHistory, _: World<'_>, step: Step<'_>) -> 
             };
             let value = format_value(records);
             if is_stale {
-                Observation::violated(&[("node", &node), ("key", key), ("value", &value)])
+                let completed =
+                    monitor.ended_us.iter().filter(|&((other, _), &at_us)| other == key && at_us < u64::MAX);
+                let latest = completed.max_by_key(|&(_, at_us)| at_us).map(|((_, items), _)| &items[..]);
+                let latest = format_items(latest.unwrap_or_default());
+                Observation::violated(&[
+                    ("node", &node),
+                    ("key", key),
+                    ("value", &value),
+                    ("latest", &latest),
+                ])
             } else {
                 Observation::Held
             }

@@ -2,6 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap as FlatMap;
+use faultscope_framework::lab::diagram::{Chip, Tint};
 use faultscope_protocol::quorum::{Client, Command, Operation, Phase, Quorum, Record, Records, Version};
 use serde_json::{Map, Value, json};
 
@@ -68,7 +69,7 @@ fn client_state(client: &Client, state: &mut Map<String, Value>) {
 }
 
 /// Returns the number of servers that have responded in the operation's current phase.
-pub(super) fn response_count(call: &Operation) -> u64 {
+fn response_count(call: &Operation) -> u64 {
     let servers = if call.phase == Phase::Querying { call.responses.len() } else { call.stored.len() };
     servers as u64
 }
@@ -107,6 +108,16 @@ pub(super) fn version_epoch(version: &Version) -> u64 {
         }
     };
     version.number().saturating_mul(2) + writers % 2
+}
+
+/// Returns the colour index of the newest of `records`, or 0 if there are none.
+pub(super) fn newest_epoch(records: &Records) -> u64 {
+    records.iter().map(|record| version_epoch(&record.version)).max().unwrap_or(0)
+}
+
+/// Returns a value in the colour of its newest version.
+pub(super) fn value_chip(records: &Records) -> Chip {
+    Chip::new(format_value(records), Tint::Epoch(newest_epoch(records)))
 }
 
 /// Formats a colour index as a version number or timestamp.

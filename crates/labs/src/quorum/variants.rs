@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
@@ -11,12 +13,13 @@ use faultscope_framework::lab::schema::{
     Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
-use faultscope_protocol::quorum::{Command, MAX_KEYS, Params, Quorum, Rule, Versioning};
+use faultscope_protocol::quorum::{Command, MAX_KEYS, Message, Params, Quorum, Rule, Versioning};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
+use super::history::QuorumHistory;
 use super::properties::Guarantee;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, merkle_tree, properties, state};
+use super::{Node, World, appearance, diagram, properties, state};
 
 pub(super) struct QuorumModel {
     guarantee: Guarantee,
@@ -153,7 +156,7 @@ fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Enviro
 
 impl LabModel for QuorumModel {
     type Machine = Quorum;
-    type History = ();
+    type History = QuorumHistory;
 
     const FORMATTERS: Formatters<Quorum> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -227,6 +230,43 @@ impl LabModel for QuorumModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
+    }
+
+    fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::node_name(world, node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &QuorumHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        ends: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(world, ends, message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
+        let client = |number| world.node(NodeId::client(number)).map(|node| node.id);
+        // A value above every stored one tells the new write apart.
+        let stored = world.servers().filter_map(|node| state::storage(node)?.0.get(&1)).flatten();
+        let highest = stored.flat_map(|record| &record.items).max().map_or(0, |&item| u64::from(item));
+        let sizes = 1..=settings.number(setting::REPLICAS);
+        vec![
+            Control::command(
+                strings::SEND_WRITE,
+                &world,
+                client(1),
+                &format!("write.1.{}", highest % MAX_VALUE + 1),
+            ),
+            Control::command(strings::SEND_READ, &world, client(2).or(client(1)), "read.1"),
+            Control::slider(strings::WRITE_QUORUM_SIZE, setting::WRITE_QUORUM.key, sizes.clone()),
+            Control::slider(strings::READ_QUORUM_SIZE, setting::READ_QUORUM.key, sizes),
+        ]
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

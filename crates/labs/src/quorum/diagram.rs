@@ -1,0 +1,242 @@
+//! The quorum diagram: a row of replicas between the clients, with outlines around the latest write quorum and
+//! read quorum. Each version has its own colour, so stale replicas stand out.
+
+mod client;
+mod merkle_tree;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, Tint, font, layout};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_protocol::quorum::{Command, Message, Params, Quorum, Records, Rule, Subtree};
+use faultscope_scene::{Anchor, ColorToken, Rect, Style};
+
+use super::history::{QuorumHistory, QuorumSet};
+use super::state::{epoch_label, format_items, newest_epoch, storage, value_chip, version_epoch};
+use super::{Node, World, strings};
+
+/// The height of a quorum outline's label, in pixels.
+const LABEL_HEIGHT: f64 = 18.0;
+/// The number of keys from which anti-entropy is drawn as a Merkle tree.
+const MIN_TREE_KEYS: u8 = 3;
+
+pub(super) fn draw(world: World<'_>, history: &QuorumHistory, diagram: &mut Diagram<'_>) {
+    let Some(params) = world.params() else { return };
+    let mut area = diagram.area();
+    let has_tree = params.keys >= MIN_TREE_KEYS;
+    let is_wide = diagram.is_wide();
+    let client_height = (area.height * 0.19).clamp(62.0, 96.0);
+    let top = area.take_top(client_height);
+    let mut bottom = area.take_bottom(if has_tree { (area.height * 0.33).min(130.0) } else { client_height });
+    let mut clients: Vec<NodeId> = world.clients().map(|node| node.id).collect();
+    let lower = clients.split_off(if has_tree { clients.len() } else { clients.len().min(1) });
+    if is_wide {
+        draw_formula(diagram, params, bottom.take_left(bottom.width * 0.34).inset(8.0, 4.0));
+    } else if !has_tree {
+        draw_formula(diagram, params, bottom.take_left(if lower.len() < 2 { 92.0 } else { 0.0 }));
+    }
+    if has_tree {
+        merkle_tree::draw(world, history.comparison.as_ref(), diagram, bottom);
+    }
+    // The upper client sits left of centre, as the lower ones sit right of it.
+    let top = if is_wide && !has_tree { Rect { width: top.width * 0.72, ..top } } else { top };
+    for (row, ids) in [(top, &clients), (bottom, &lower)] {
+        for (index, &id) in ids.iter().enumerate() {
+            let rect = row.column(index, ids.len(), 6.0).centered(410.0, row.height);
+            client::draw(world, history, diagram, id, rect);
+        }
+    }
+    let height = (area.height - 2.0 * LABEL_HEIGHT - 0.3 * area.height).clamp(92.0, 150.0);
+    draw_replicas(world, history, diagram, area.centered(area.width - 12.0, height));
+}
+
+/// Draws R + W against N.
+fn draw_formula(diagram: &mut Diagram<'_>, params: &Params, rect: Rect) {
+    let Params { read_quorum: r, write_quorum: w, replicas: n, .. } = *params;
+    let must_overlap = r + w > n;
+    let sign = if must_overlap { ">" } else { "≤" };
+    let caption = match must_overlap {
+        _ if rect.width < 150.0 => format!("R + W {sign} N"),
+        true if params.is_enabled(Rule::OwnReplicas) => diagram.localize(strings::MUST_OVERLAP).to_owned(),
+        true => diagram.localize(strings::FALLBACKS_MAY_MISS).to_owned(),
+        false => diagram.localize(strings::MAY_NOT_OVERLAP).to_owned(),
+    };
+    let tint = if must_overlap { Tint::Neutral } else { Tint::Warn };
+    let rect = rect.centered(rect.width - 6.0, 66.0);
+    diagram.widgets(None).headline(rect, &format!("{r} + {w} {sign} {n}"), &caption, tint);
+}
+
+fn draw_replicas(world: World<'_>, history: &QuorumHistory, diagram: &mut Diagram<'_>, row: Rect) {
+    let count = world.servers().len();
+    let gap = (row.width / count as f64 * 0.16).clamp(5.0, 30.0);
+    let row = row.centered(count as f64 * 190.0, row.height);
+    let rects: Vec<(NodeId, Rect)> =
+        world.servers().enumerate().map(|(index, node)| (node.id, row.column(index, count, gap))).collect();
+    let (write, read) = (history.write.as_ref(), history.read.as_ref());
+    let contains = |quorum: Option<&QuorumSet>, id| quorum.is_some_and(|quorum| quorum.members.contains(&id));
+    let Some(params) = world.params() else { return };
+    let is_complete = |quorum: Option<&QuorumSet>, size: u8| {
+        quorum.is_some_and(|quorum| quorum.members.len() >= usize::from(size))
+    };
+    let is_disjoint = is_complete(write, params.write_quorum)
+        && is_complete(read, params.read_quorum)
+        && !rects.iter().any(|&(id, _)| contains(write, id) && contains(read, id));
+    let margin = (gap / 2.0 - 1.0).min(9.0);
+    if let Some(write) = write {
+        let size = params.write_quorum.to_string();
+        let labels = [strings::WRITE_QUORUM.fill(diagram.lang(), &[("size", &size)]), format!("W = {size}")];
+        draw_quorum(diagram, write, &rects, margin, &labels, Tint::Epoch(write.epoch));
+    }
+    if let Some(read) = read {
+        let size = params.read_quorum.to_string();
+        let text = if is_disjoint { strings::NO_OVERLAP } else { strings::READ_QUORUM };
+        let labels = [text.fill(diagram.lang(), &[("size", &size)]), format!("R = {size}")];
+        let tint = if is_disjoint { Tint::Danger } else { Tint::Neutral };
+        draw_quorum(diagram, read, &rects, margin, &labels, tint);
+    }
+    for (node, &(id, rect)) in world.servers().zip(&rects) {
+        let mut style = diagram.node_style(id, NodeShape::Cylinder);
+        if let Some(write) = write.filter(|_| contains(write, id) && contains(read, id)) {
+            let fill = Style::fill(Tint::Epoch(write.epoch).fill());
+            diagram.widgets(None).behind().pen().rect(rect.inflated(margin - 1.0), 8.0, fill);
+            diagram.localize(strings::IN_BOTH).clone_into(&mut style.status);
+            style.status_tint = Tint::Ok;
+        }
+        if rect.width < 96.0 {
+            style.name.clear();
+        }
+        let content = diagram.node(id, rect, &style);
+        draw_store(diagram, node, content);
+    }
+}
+
+/// Outlines each run of adjacent members, labels the widest, and joins the members to the client. A write's
+/// outline extends upwards and a read's downwards.
+fn draw_quorum(
+    diagram: &mut Diagram<'_>,
+    quorum: &QuorumSet,
+    rects: &[(NodeId, Rect)],
+    margin: f64,
+    labels: &[String; 2],
+    tint: Tint,
+) {
+    let is_write = quorum.epoch > 0;
+    let color = if tint == Tint::Neutral { ColorToken::InkSoft } else { tint.stroke() };
+    let mut widest = Rect::default();
+    for run in rects.split(|(id, _)| !quorum.members.contains(id)) {
+        let Some(bounds) = run.iter().map(|&(_, rect)| rect).reduce(Rect::union) else { continue };
+        let mut outline = bounds.inflated(margin);
+        outline.height += LABEL_HEIGHT;
+        outline.y -= if is_write { LABEL_HEIGHT } else { 0.0 };
+        let mut widgets = diagram.widgets(None).behind();
+        widgets.pen().rect(outline, 10.0, Style::fill(tint.fill()).faded(0.4));
+        widgets.pen().rect(outline, 10.0, Style::stroke(color, 2.0));
+        widest = if outline.width > widest.width + 1.0 { outline } else { widest };
+        for &(id, _) in run {
+            diagram.styled_link(quorum.client, id, Style::stroke(color, 1.25).faded(0.55));
+        }
+    }
+    let mut row = match is_write {
+        true => widest.take_top(LABEL_HEIGHT + 4.0),
+        false => widest.take_bottom(LABEL_HEIGHT + 4.0),
+    }
+    .inset(6.0, 3.5);
+    let font = font::BODY.bold().middle();
+    let Some(label) = labels.iter().find(|label| font.width_of(label) <= row.width) else { return };
+    let bounds =
+        if is_write { row.take_left(font.width_of(label)) } else { row.take_right(font.width_of(label)) };
+    let mut widgets = diagram.widgets(None);
+    // The plate hides the links that pass behind the label.
+    widgets.pen().rect(bounds, 3.0, Style::fill(ColorToken::Sheet));
+    widgets.text(
+        bounds,
+        label,
+        font,
+        if tint == Tint::Danger { ColorToken::Danger } else { ColorToken::Ink },
+    );
+}
+
+/// Draws one chip for each version of each key, and a dashed chip for each hinted write.
+fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
+    let Some((store, hints)) = storage(node) else { return };
+    let mut items: Vec<(Chip, [String; 2])> = Vec::new();
+    for (key, records) in store {
+        items.extend(records.iter().map(|record| {
+            let (value, epoch) = (format_items(&record.items), version_epoch(&record.version));
+            let labels = [format!("k{key} = {value} · {}", epoch_label(epoch)), format!("k{key}={value}")];
+            (Chip::new(value, Tint::Epoch(epoch)), labels)
+        }));
+    }
+    for ((owner, key), records) in hints {
+        let chip = value_chip(records).pending_if(true);
+        let labels = [format!("k{key} = {} → {owner}", chip.label), format!("{}→{owner}", chip.label)];
+        items.push((chip, labels));
+    }
+    let mut widgets = diagram.widgets(node.id);
+    if let ([(chip, _)], Some((key, records))) = (&items[..], store.iter().next()) {
+        let mut cell = rect.centered(rect.width, 62.0);
+        widgets.chip(cell, &Chip::new("", chip.tint));
+        cell = cell.inset(1.0, if cell.height >= 44.0 { 4.0 } else { 0.0 });
+        if cell.height >= 27.0 {
+            let version = epoch_label(newest_epoch(records));
+            widgets.first_fitting(
+                cell.take_bottom(13.0),
+                &[&version],
+                font::CAPTION.middle(),
+                ColorToken::Ink,
+            );
+        }
+        let named = format!("k{key} = {}", chip.label);
+        let label = if font::TITLE.width_of(&named) <= cell.width { &named } else { &chip.label };
+        widgets.value(cell, label, 22.0, Anchor::Middle, ColorToken::Ink);
+        return;
+    }
+    let rect = rect.centered(rect.width, items.len() as f64 * (Chip::HEIGHT + 4.0));
+    let cells = layout::grid(rect, items.len(), 2.4, 2.0);
+    let fits = |label: &String| cells.iter().all(|cell| font::CAPTION.width_of(label) <= cell.width);
+    let is_verbose = items.iter().all(|(_, [long, _])| fits(long));
+    for ((chip, [long, short]), &cell) in items.iter().zip(&cells) {
+        let label = if is_verbose {
+            long
+        } else if fits(short) {
+            short
+        } else {
+            &chip.label
+        };
+        widgets.chip(cell, &Chip { label: label.clone(), ..chip.clone() });
+    }
+}
+
+/// Returns a message's presentation. A write's version query and routine anti-entropy are quiet.
+pub(super) fn message_style(
+    world: World<'_>,
+    (from, to): (NodeId, NodeId),
+    message: &Message,
+    lang: Lang,
+) -> MessageStyle {
+    let is_read = |op: u64| match world.node(if from.is_client() { from } else { to }).and_then(Node::machine)
+    {
+        Some(Quorum::Client(client)) => {
+            client.call.iter().any(|call| call.op == op && matches!(call.command, Command::Read { .. }))
+                || client.reads.iter().any(|read| read.op == op)
+        }
+        _ => false,
+    };
+    let name = MessageStyle::labeled(faultscope_core::Message::name(message));
+    let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+    let carrying = |style: MessageStyle, records: &Records| style.with_payload(value_chip(records));
+    let has_tree = world.params().is_some_and(|params| params.keys >= MIN_TREE_KEYS);
+    match message {
+        Message::Get { op, .. } | Message::Found { op, .. } if !is_read(*op) => MessageStyle::background(),
+        Message::Hash { branch: Subtree::ROOT, .. } if !has_tree => MessageStyle::background(),
+        Message::Get { key, .. } => name.with_payload(Chip::new(format!("k{key}?"), Tint::Neutral)),
+        Message::Hash { branch, .. } => name.with_payload(Chip::new(branch.to_string(), Tint::Neutral)),
+        Message::Stored { .. } | Message::Taken { .. } => labeled(strings::ACK),
+        Message::Found { records, .. } => carrying(MessageStyle::default(), records),
+        Message::Put { records, .. }
+        | Message::Repair { records, .. }
+        | Message::Handoff { records, .. }
+        | Message::Sync { records, .. } => carrying(name, records),
+    }
+}
