@@ -2,12 +2,14 @@
 //! coordinator.
 //!
 //! Every variant, from two-phase commit to Paxos Commit, runs [`faultscope_protocol::commit`]; each naive
-//! variant disables one rule. `reading` derives the node state shown in diagrams and traces, and `ledger`
+//! variant disables one rule. `node_view` derives the node state shown in diagrams and traces, and `ledger`
 //! tracks votes and decisions for the monitors.
 
 mod appearance;
 pub mod costs;
+mod diagram;
 mod experiments;
+mod history;
 mod ledger;
 mod node_view;
 mod properties;
@@ -32,7 +34,8 @@ pub static LAB: Lab = Lab {
     tools: if cfg!(target_arch = "wasm32") { &[] } else { &[costs::TOOL] },
     experiments: &[&experiments::COMMIT_COSTS],
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "commit:2pc;r1;s4;@313000crash.n1;@1100000restart.n1",
-    opening: "commit:2pc;r1;s1",
+    miniature: "commit:2pc;r1;s2;participants=3;clients=1;transfers=0;accounts=1;@10000do.c1.transfer.20.n2.n3.n4;\
+                @160000do.c1.transfer.20.n3.n2.n4;@225000crash.n1;@600000restart.n1;t20",
+    opening: "commit:2pc;r1;s5;participants=3;clients=1;transfers=1;accounts=1",
     ..strings::LAB
 };

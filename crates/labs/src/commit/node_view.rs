@@ -333,11 +333,7 @@ const fn status_on_disk(kind: EntryKind) -> TransactionStatus {
 /// restarting. Returns `None` in 3PC, whose timers differ.
 ///
 /// The time is inferred from the inquiry timer, so an intervening clock change skews it.
-pub(super) fn uncertain_since_us(
-    node: Node<'_>,
-    participant: &Participant,
-    transaction: TransactionId,
-) -> Option<u64> {
+fn uncertain_since_us(node: Node<'_>, participant: &Participant, transaction: TransactionId) -> Option<u64> {
     let inquiries = participant.transactions.get(&transaction)?.inquiries;
     let params = node.params().filter(|params| params.variant != commit::Variant::ThreePhase)?;
     let inquiry_us = params.inquiry_us;
@@ -356,6 +352,50 @@ pub(super) fn blocked_since_us(
 ) -> Option<u64> {
     let since_us = uncertain_since_us(node, participant, transaction)?;
     Some(since_us + to_virtual_us(node, node.params()?.inquiry_us))
+}
+
+/// Returns a bank's status in one transaction, or `None` if it does not know the transaction.
+pub(super) fn bank_status(node: Node<'_>, transaction: TransactionId) -> Option<TransactionStatus> {
+    let entries = entries(node);
+    match node.machine() {
+        Some(machine) => {
+            let txn = machine.as_participant()?.transactions.get(&transaction)?;
+            Some(participant_status(transaction, txn, &entries))
+        }
+        None => entries
+            .iter()
+            .rfind(|entry| entry.transaction == transaction)
+            .map(|entry| status_on_disk(entry.kind)),
+    }
+}
+
+/// Returns a transaction on which the node is blocked, if any.
+pub(super) fn blocked_transaction(node: Node<'_>) -> Option<TransactionId> {
+    let mut transactions = node.machine()?.as_participant()?.transactions.iter();
+    transactions.find(|(_, txn)| txn.is_blocked()).map(|(&id, _)| id)
+}
+
+/// Returns the balance of an account on a bank's disk. It changes when the bank's commit becomes visible.
+pub(super) fn durable_balance(node: Node<'_>, account: u32) -> i64 {
+    let written = match node.durable() {
+        Some(Stable::Participant(disk)) => disk.balances.get(&account).copied(),
+        _ => None,
+    };
+    written.or(node.params().map(|params| params.initial_balance)).unwrap_or(0)
+}
+
+/// Returns the transactions that are prepared but undecided on a bank's disk, each with its net change.
+pub(super) fn in_doubt_on_disk(node: Node<'_>) -> Vec<(TransactionId, i64)> {
+    let Some(stable @ Stable::Participant(disk)) = node.durable() else { return Vec::new() };
+    let in_doubt = |(_, record): (u64, &ParticipantRecord)| match record {
+        ParticipantRecord::Prepared { transaction, changes, .. }
+            if stable.decision(*transaction).is_none() =>
+        {
+            Some((*transaction, changes.iter().map(|change| change.amount).sum()))
+        }
+        _ => None,
+    };
+    disk.log.iter().filter_map(in_doubt).collect()
 }
 
 /// Returns the number of blocked participants and the number of locks they hold.

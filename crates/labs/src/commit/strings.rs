@@ -6,7 +6,7 @@ use faultscope_protocol::commit::{
     BadTransfer, Cause, Command, Decision, Message, Note, Refusal, Reply, State, TransferPart, Vote,
 };
 
-use super::node_view::{EntryKind, TransactionStatus};
+use super::node_view::TransactionStatus;
 
 include!(concat!(env!("OUT_DIR"), "/commit/commit.rs"));
 
@@ -14,13 +14,16 @@ fn has_no(values: &VecMap<NodeId, Vote>) -> bool {
     values.values().any(|&vote| vote == Vote::No)
 }
 
-fn list<T: ToString>(items: impl Iterator<Item = T>, lang: faultscope_framework::lab::i18n::Lang) -> String {
+pub(super) fn list<T: ToString>(
+    items: impl Iterator<Item = T>,
+    lang: faultscope_framework::lab::i18n::Lang,
+) -> String {
     let items = items.map(|item| item.to_string());
     let join = |prefix: String, next: String| ENUMERATION.fill(lang, &[("some", &prefix), ("next", &next)]);
     items.reduce(join).unwrap_or_default()
 }
 
-/// Formats a transfer, for example `transfer 20: n2 → n3, n4`.
+/// Formats a transfer, for example `transfer $20 from n2 to n3, n4`.
 fn transfer(parts: &[TransferPart], lang: faultscope_framework::lab::i18n::Lang) -> String {
     let nodes_where = |predicate: fn(i64) -> bool| -> String {
         let nodes = parts.iter().filter(|part| predicate(part.amount)).map(|part| part.participant);
@@ -35,4 +38,19 @@ fn transfer(parts: &[TransferPart], lang: faultscope_framework::lab::i18n::Lang)
             ("to", &nodes_where(|amount| amount >= 0)),
         ],
     )
+}
+
+/// Returns the letter of a bank: `A` for the first participant.
+pub(super) fn bank_letter(bank: NodeId) -> String {
+    ('A'..='Z').nth(usize::from(bank.number().saturating_sub(2))).unwrap_or('?').to_string()
+}
+
+/// Formats an amount of money, such as `$20`.
+pub(super) fn dollars(amount: i64) -> String {
+    if amount < 0 { signed_dollars(amount) } else { format!("${amount}") }
+}
+
+/// Formats a change in balance, such as `+$20` or `−$40`.
+pub(super) fn signed_dollars(amount: i64) -> String {
+    format!("{}${}", if amount < 0 { '−' } else { '+' }, amount.unsigned_abs())
 }

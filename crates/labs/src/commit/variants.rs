@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -13,12 +15,14 @@ use faultscope_framework::lab::schema::{
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::commit::{
-    ACCEPTOR, COORDINATOR, Command, Commit, PARTICIPANT, Params, Rule, TransferPart, Variant as Protocol,
+    ACCEPTOR, COORDINATOR, Command, Commit, Message, PARTICIPANT, Params, Rule, TransferPart,
+    Variant as Protocol,
 };
 use faultscope_sim::{FaultKind, MakeCommand, ParseCommandError, Property, TypedFactory};
 
+use super::history::TransferHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, node_view, properties, state};
+use super::{Node, World, appearance, diagram, node_view, properties, state};
 
 /// The balance of every account when a run begins.
 const INITIAL_BALANCE: i64 = 100;
@@ -118,7 +122,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
 
 impl LabModel for CommitModel {
     type Machine = Commit;
-    type History = ();
+    type History = TransferHistory;
 
     const FORMATTERS: Formatters<Commit> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -186,8 +190,44 @@ impl LabModel for CommitModel {
         properties::all(settings, self.protocol == Protocol::ThreePhase)
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+    fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::node_name(world, node, lang)
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        appearance::appearance(node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &TransferHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(world, message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let will_refuse = |node: &Node<'_>| {
+            node.machine().and_then(Commit::as_participant).is_some_and(|bank| bank.refuse_next)
+        };
+        let second_bank = world.node(NodeId::server(3)).filter(|node| !will_refuse(node)).map(|node| node.id);
+        vec![
+            Control::command(
+                strings::CONTROL_TRANSFER,
+                &world,
+                Some(NodeId::client(1)),
+                &transfer_command(world),
+            ),
+            Control::command(strings::CONTROL_VOTE_NO, &world, second_bank, command_name::REFUSE),
+            Control::crash(strings::CONTROL_CRASH, &world, Some(NodeId::server(1))),
+            Control::heal(&world),
+        ]
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
@@ -266,6 +306,16 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
             parts: transfer_parts(parsed.node(1), &parsed.nodes_from(2), parsed.number(0) as i64, |_| 1),
         },
     })
+}
+
+/// Returns a command in which the richest bank pays all the others, so that it can be repeated indefinitely.
+fn transfer_command(world: World<'_>) -> String {
+    let mut banks: Vec<Node<'_>> = world.servers().filter(|node| node.role() == PARTICIPANT).collect();
+    let richest = banks.iter().enumerate().min_by_key(|(_, node)| -node_view::durable_balance(**node, 1));
+    let end = richest.map_or(0, |(index, _)| index + 1);
+    banks[..end].rotate_right(end.min(1));
+    let amount = if banks.len() <= 3 { 20 } else { 10 };
+    banks.iter().fold(format!("transfer.{amount}"), |command, bank| format!("{command}.{}", bank.id))
 }
 
 /// Builds a transfer in which `payer` pays `amount` to each of `payees`.
