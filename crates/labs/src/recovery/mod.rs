@@ -4,7 +4,9 @@
 //! disabled rule.
 
 mod appearance;
+mod diagram;
 mod experiments;
+mod history;
 mod properties;
 mod state;
 mod strings;
@@ -25,7 +27,7 @@ pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::RESPONSE_LATENCY, &experiments::INTERVAL],
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "recovery:coordinated;r1;s4;@450000crash.n2;@800000restart.n2",
-    opening: "recovery:coordinated;r1;s1",
+    miniature: "recovery:independent;r1;s4;clients=2;@450000crash.n2;@500000restart.n2;t110",
+    opening: "recovery:coordinated;r1;s1;clients=2;interval_us=200000",
     ..strings::LAB
 };

@@ -1,9 +1,7 @@
 //! Node state as JSON for traces and the inspector, and accessors used by rendering and properties.
 
 use faultscope_framework::lab::ConservedQuantity;
-use faultscope_protocol::recovery::{
-    Account, Bank, Branch, BranchStorage, Checkpoint, CheckpointMethod, Client, Event,
-};
+use faultscope_protocol::recovery::{Account, Bank, Branch, BranchStorage, CheckpointMethod, Client, Event};
 use serde_json::{Map, Value, json};
 
 use super::Node;
@@ -23,6 +21,13 @@ pub(super) fn branch(node: Node<'_>) -> Option<&Branch> {
         Some(Bank::Branch(branch)) => Some(branch),
         _ => None,
     }
+}
+
+/// Returns whether a running branch has sent money since its latest checkpoint.
+pub(super) fn has_unsaved_transfer(node: Node<'_>) -> bool {
+    let Some(branch) = branch(node) else { return false };
+    let Some(latest) = branch.saved.checkpoints.last() else { return false };
+    branch.account.links.iter().any(|(&peer, link)| link.sent > latest.account.link(peer).sent)
 }
 
 /// Returns a node's state as JSON fields.
@@ -70,13 +75,6 @@ pub(super) fn phase(node: Node<'_>, branch: &Branch) -> &'static str {
         Branch { tentative: Some(_), .. } if is_two_phase => "silent",
         _ => "open",
     }
-}
-
-/// Formats a checkpoint as `80`, or as `80+20` if 20 were in flight.
-pub(super) fn format_checkpoint(checkpoint: &Checkpoint) -> String {
-    let in_flight: u32 = checkpoint.channels.values().sum();
-    let balance = checkpoint.account.balance;
-    if in_flight == 0 { balance.to_string() } else { format!("{balance}+{in_flight}") }
 }
 
 /// Formats a logged event: `−20` for an order and `+20` for an incoming transfer.

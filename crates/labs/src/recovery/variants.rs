@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
@@ -13,11 +15,12 @@ use faultscope_framework::lab::schema::{
 use faultscope_framework::lab::{
     Assumptions, ClusterSpec, ConservedQuantity, Correctness, SettingConstraint, Variant,
 };
-use faultscope_protocol::recovery::{Bank, CheckpointMethod, Order, Params, Rule};
-use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
+use faultscope_protocol::recovery::{Bank, CheckpointMethod, Message, Order, Params, Rule};
+use faultscope_sim::{Action, FaultKind, ParseCommandError, Property, TypedFactory};
 
+use super::history::Timelines;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, properties, state};
+use super::{Node, World, appearance, diagram, properties, state};
 
 /// The model of the rollback recovery protocol.
 pub(super) struct BankModel;
@@ -108,7 +111,7 @@ fn next_command(params: &Params, _: NodeId, _: u64, env: &mut dyn Environment) -
 
 impl LabModel for BankModel {
     type Machine = Bank;
-    type History = ();
+    type History = Timelines;
 
     const FORMATTERS: Formatters<Bank> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -179,6 +182,48 @@ impl LabModel for BankModel {
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(node, lang)
+    }
+
+    fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::node_name(world, node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &Timelines, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        _: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let is_free =
+            |node: &Node<'_>| matches!(node.machine(), Some(Bank::Client(client)) if client.queue.is_empty());
+        let client = world.clients().find(is_free).or_else(|| world.clients().next()).map(|node| node.id);
+        let balance = |node: &Node<'_>| state::branch(*node).map_or(0, |branch| branch.account.balance);
+        let from =
+            world.servers().min_by_key(|node| u32::MAX - balance(node)).map_or(1, |node| node.id.number());
+        let transfer =
+            format!("transfer.n{from}.n{}.20", usize::from(from) % world.servers().len().max(1) + 1);
+        // A sender with unsaved transfers is the branch whose crash, or checkpoint, affects the others.
+        let sender = world.servers().find(|&node| state::has_unsaved_transfer(node));
+        let running = sender.or_else(|| world.servers().find(|&node| state::branch(node).is_some()));
+        let checkpoint = sender.into_iter().chain(world.servers()).find_map(|node| {
+            let index = node.timers().position(|timer| node.timer_name(timer) == "checkpoint")?;
+            Some(Action::Fire { node: node.id, index: u32::try_from(index).ok()? })
+        });
+        vec![
+            Control::command(strings::CONTROL_TRANSFER, &world, client, &transfer),
+            Control::button(strings::CONTROL_CHECKPOINT, checkpoint),
+            Control::crash(strings::CONTROL_CRASH, &world, running.map(|node| node.id)),
+            Control::heal(&world),
+        ]
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

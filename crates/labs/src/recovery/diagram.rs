@@ -1,0 +1,198 @@
+//! The diagram: clients above a row of branches with their balances, then the branches' timelines and the total.
+
+#[cfg(test)]
+mod tests;
+mod timelines;
+
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_protocol::recovery::{Bank, Branch, Message, OPENING_BALANCE, Order, Rule};
+use faultscope_scene::{Anchor, ColorToken, Icon, Rect, TextStyle};
+
+use super::history::Timelines;
+use super::strings::{self, branch_letter, dollars};
+use super::{Node, World, state};
+
+/// The colour of money, which matches the coins.
+const MONEY: Tint = Tint::Epoch(2);
+/// The colour of checkpoints and of the messages that take them.
+const CHECKPOINT: Tint = Tint::owner(0);
+/// The smallest balance that fills the stack of coins, in dollars.
+const FULL_STACK: u32 = 160;
+
+pub(super) fn draw(world: World<'_>, history: &Timelines, diagram: &mut Diagram<'_>) {
+    let (is_wide, is_short) = (diagram.is_wide(), diagram.is_short());
+    let count = world.servers().len();
+    let mut area = diagram.area().centered(1_100.0, 580.0);
+    let footer = area.take_bottom(if is_short { 18.0 } else { 24.0 });
+    let clients = area.take_top(if is_short { 24.0 } else { 34.0 });
+    area.take_top(if is_short { 20.0 } else { 42.0 });
+    let row = area.take_top(if is_short { 64.0 } else { (0.33 * area.height).clamp(96.0, 130.0) });
+    let row = row.centered(280.0 * count as f64, row.height);
+    area.take_top(if is_short { 4.0 } else { 12.0 });
+
+    for (index, node) in world.clients().enumerate() {
+        let mut cell = clients.centered(170.0 * world.clients().len() as f64, clients.height).column(
+            index,
+            world.clients().len(),
+            4.0,
+        );
+        let style = NodeStyle { has_rim: false, ..diagram.node_style(node.id, NodeShape::Disc) };
+        let has_caption = cell.width >= 100.0;
+        let disc = if has_caption { cell.take_left(cell.height) } else { cell };
+        diagram.node(node.id, disc, &NodeStyle { icon: style.icon.filter(|_| has_caption), ..style.clone() });
+        if has_caption {
+            diagram.caption(node.id, cell.inset(4.0, 0.0), &style, Anchor::Start);
+        }
+    }
+    let gap = if is_wide { 0.36 } else { 0.16 } * row.width / count as f64;
+    let mut previous = None;
+    for (index, node) in world.servers().enumerate() {
+        draw_branch(diagram, row.column(index, count, gap), node, history);
+        if let Some(previous) = previous.replace(node.id) {
+            diagram.link(previous, node.id);
+        }
+    }
+    timelines::draw(diagram, area, world, history);
+    draw_total(diagram, footer, world);
+}
+
+fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &Timelines) {
+    let lang = diagram.lang();
+    let log = state::storage(node).map_or(&[][..], |saved| &saved.log);
+    let mut style = diagram.node_style(node.id, NodeShape::Bank);
+    let orphaned: u32 = history
+        .transfers
+        .iter()
+        .filter(|mark| mark.to == node.id && mark.is_orphan())
+        .map(|mark| mark.amount)
+        .sum();
+    if orphaned > 0 {
+        style.status = strings::ORPHAN.fill(lang, &[("amount", &dollars(orphaned))]);
+        (style.tint, style.status_tint) = (Tint::Danger, Tint::Danger);
+    } else if style.status.is_empty() && rect.height >= 90.0 {
+        style.status = if log.is_empty() { strings::IN_MEMORY } else { strings::LOG }.get(lang).to_owned();
+    }
+    if font::BODY.width_of(&style.status) > rect.width - 4.0 {
+        style.status.clear();
+    }
+    if rect.width < 80.0 {
+        style.name = branch_letter(node.id);
+    }
+    let mut inside = diagram.node(node.id, rect, &style);
+    let mut widgets = diagram.widgets(node.id);
+
+    let log_row = match log.len() {
+        0 => inside.take_bottom(0.0),
+        _ if inside.height < 36.0 => {
+            inside.take_right(if inside.width >= 70.0 { inside.width - 32.0 } else { 0.0 })
+        }
+        _ => inside.take_bottom(17.0),
+    };
+    let entries: Vec<Chip> =
+        log.iter().map(|event| Chip::new(state::format_event(event), CHECKPOINT)).collect();
+    widgets.chips(log_row, &entries);
+
+    let Some(balance) = state::branch(node).map(|branch| branch.account.balance) else {
+        widgets.first_fitting(
+            inside,
+            &[strings::MEMORY_LOST.get(lang), "?"],
+            font::BODY.middle(),
+            ColorToken::InkSoft,
+        );
+        return;
+    };
+    if inside.width >= 80.0 && inside.height >= 36.0 {
+        let stack = inside.take_left(0.36 * inside.width).centered(40.0, inside.height);
+        widgets.coins(stack, balance.into(), 0, FULL_STACK.max(balance).into());
+    }
+    widgets.value(inside, &dollars(balance), 28.0, Anchor::Middle, ColorToken::Ink);
+}
+
+/// Draws the sum of the balances, the money in flight and the cash withdrawn. It is unknown while a branch is
+/// down, and may be wrong until a rollback has reached every branch.
+fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
+    let lang = diagram.lang();
+    let branches: Vec<_> = world.servers().filter_map(|node| Some((node.id, state::branch(node)?))).collect();
+    let term = |node| state::branch(node).map_or("?".to_owned(), |branch| dollars(branch.account.balance));
+    let terms = world.servers().map(term).collect::<Vec<_>>().join(" + ");
+    let sum_of =
+        |amount: &dyn Fn(&Branch) -> u32| branches.iter().map(|(_, branch)| amount(branch)).sum::<u32>();
+    let in_flight: u32 = branches
+        .iter()
+        .flat_map(|&(from, sender)| {
+            branches.iter().map(move |&(to, receiver)| {
+                sender.account.link(to).sent.saturating_sub(receiver.account.link(from).received)
+            })
+        })
+        .sum();
+    let cash_held = |node: Node<'_>| match node.machine() {
+        Some(Bank::Client(client)) => client.cash,
+        _ => node.durable().map_or(0, |stable| stable.cash),
+    };
+    // Cash is debited before the client has it, and a client keeps it even if the debit is rolled back.
+    let cash = sum_of(&|branch| branch.account.paid_out).max(world.clients().map(cash_held).sum());
+    let mut rest = String::new();
+    for (text, amount) in [(strings::AMOUNT_IN_FLIGHT, in_flight), (strings::AMOUNT_CASH, cash)] {
+        if amount > 0 {
+            rest = format!("{rest} + {}", text.fill(lang, &[("amount", &dollars(amount))]));
+        }
+    }
+    let balances = sum_of(&|branch| branch.account.balance);
+    let (sum, expected) = (balances + in_flight + cash, OPENING_BALANCE * world.servers().len() as u32);
+    let is_recovering = world.params().is_some_and(|params| params.is_enabled(Rule::UndoOrphans))
+        && branches.iter().any(|(_, branch)| !branch.saved.unacked_rollbacks.is_empty());
+    let fill =
+        |text: LocalizedText| text.fill(lang, &[("sum", &dollars(sum)), ("expected", &dollars(expected))]);
+    let is_known = branches.len() == world.servers().len();
+    let (total, icon, ink) = match sum == expected {
+        _ if !is_known => ("?".to_owned(), None, ColorToken::InkSoft),
+        true => (dollars(sum), Some((Icon::Tick, ColorToken::Ok)), ColorToken::Ink),
+        false if is_recovering => (fill(strings::ROLLING_BACK), None, ColorToken::Warn),
+        false => (fill(strings::WRONG_TOTAL), Some((Icon::Cross, ColorToken::Danger)), ColorToken::Danger),
+    };
+    let choices = [
+        format!("{terms}{rest} = {total}"),
+        if rest.is_empty() || !is_known {
+            total.clone()
+        } else {
+            format!("{}{rest} = {total}", dollars(balances))
+        },
+        total,
+    ]
+    .map(|sum| strings::TOTAL.fill(lang, &[("sum", &sum)]));
+    let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 12.0 }).end();
+    let Some(text) = choices.iter().find(|text| font.width_of(text) + 22.0 <= rect.width) else { return };
+    let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);
+    let mut widgets = diagram.widgets(None);
+    let mark = row.take_right(21.0);
+    widgets.text(row, text, font, ink);
+    if let Some((icon, color)) = icon {
+        widgets.icon(mark, icon, color);
+    }
+}
+
+/// Shows a transfer as its amount and labels the other messages. Acknowledgements are background.
+pub(super) fn message_style(message: &Message, lang: Lang) -> MessageStyle {
+    let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+    let money = |amount| Chip::new(dollars(amount), MONEY);
+    match *message {
+        Message::Order { order: Order::Transfer { amount, .. }, .. } => {
+            labeled(strings::TRANSFER_REQUEST).with_payload(money(amount))
+        }
+        Message::Order { order: Order::Withdraw { amount, .. }, .. } => {
+            labeled(strings::WITHDRAW_REQUEST).with_payload(money(amount))
+        }
+        Message::Answer { is_done, .. } => labeled(if is_done { strings::DONE } else { strings::REJECTED }),
+        Message::Money { amount, .. } => MessageStyle::default().with_payload(money(amount)),
+        Message::Received { .. } => MessageStyle::background(),
+        Message::TakeCheckpoint { .. } => labeled(strings::TAKE_CHECKPOINT),
+        Message::Marker { .. } => {
+            MessageStyle::default().with_payload(Chip::new(strings::MARKER.get(lang), CHECKPOINT))
+        }
+        Message::Taken { .. } => labeled(strings::CHECKPOINT_TAKEN),
+        Message::MakePermanent { .. } => labeled(strings::MAKE_PERMANENT),
+        Message::Discard { .. } => labeled(strings::DISCARD),
+        Message::RolledBack { .. } => labeled(strings::ROLLED_BACK),
+    }
+}
