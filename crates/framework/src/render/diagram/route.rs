@@ -85,7 +85,7 @@ fn curved(diagram: &Diagram<'_>, one: NodePlacement, other: NodePlacement) -> [P
     let delta = b.center() - a.center();
     let (across, down) =
         (Point::new(1.0_f64.copysign(delta.x), 0.0), Point::new(0.0, 1.0_f64.copysign(delta.y)));
-    let view = diagram.scene.viewport().inset(3.0, 3.0);
+    let view = diagram.scene.viewport().inset(7.0, 7.0);
     let curve = |out: Point, back: Point, reach: f64| {
         let (start, end) = (port(one, out, b.center()), port(other, back, a.center()));
         let in_view = |point| Rect::from_center(point, 0.0, 0.0).moved_into(view).center();
