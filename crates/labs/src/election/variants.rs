@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
@@ -13,13 +15,14 @@ use faultscope_framework::lab::schema::{
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::{
-    Command, Election, PARENT_PATH, PARTICIPANT, Params, RingOrder, Rule, SWITCHABLE_WITH_SERVICE, StartMode,
-    Variant as Algorithm,
+    Command, Election, Message, PARENT_PATH, PARTICIPANT, Params, RingOrder, Rule, SWITCHABLE_WITH_SERVICE,
+    StartMode, Variant as Algorithm,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
+use super::history::History;
 use super::strings::{self, command, setting, variant};
-use super::{Node, World, appearance, properties, state};
+use super::{Node, World, appearance, controls, diagram, properties, state};
 
 /// The model of the election lab.
 pub(super) struct ElectionModel {
@@ -139,7 +142,7 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
 
 impl LabModel for ElectionModel {
     type Machine = Election;
-    type History = ();
+    type History = History;
 
     const FORMATTERS: Formatters<Election> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -197,6 +200,28 @@ impl LabModel for ElectionModel {
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(node, lang)
+    }
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        if node.role() == PARTICIPANT { String::new() } else { strings::SERVER.get(lang).to_owned() }
+    }
+
+    fn draw(&self, world: World<'_>, history: &History, diagram: &mut Diagram<'_>) {
+        diagram::draw(self.algorithm, world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (from, _): (NodeId, NodeId),
+        message: &Message,
+        _: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(world, from, message)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        controls::controls(self.algorithm, world)
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

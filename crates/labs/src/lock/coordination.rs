@@ -5,7 +5,7 @@ use faultscope_protocol::coordination;
 use faultscope_protocol::coordination::{Client, Role, Server, SessionState};
 use serde_json::{Value, json};
 
-mod words {
+pub(super) mod words {
     use faultscope_protocol::coordination::{Change, Message, Note, OpError, OpResult};
 
     use super::last_part;

@@ -4,8 +4,12 @@
 //! and `state` derives the node state shown in diagrams and traces.
 
 mod appearance;
+mod controls;
 pub(crate) mod coordination;
+mod diagram;
+pub(crate) mod ensemble;
 mod experiments;
+mod history;
 mod ledger;
 mod properties;
 mod state;
@@ -28,7 +32,7 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::SESSION, &experiments::CLOCK],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "lock:ttl-fenced;r1;s4;@400000pause.c1;@900000resume.c1",
-    opening: "lock:ttl-fenced;r1;s1",
+    miniature: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000;@100000pause.c1;@600000resume.c1",
+    opening: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000",
     ..strings::LAB
 };

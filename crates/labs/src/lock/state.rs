@@ -7,7 +7,7 @@
 use faultscope_core::{NodeId, collections};
 use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_protocol::coordination::{SessionId, State, Zxid};
+use faultscope_protocol::coordination::{Server, SessionId, State, Zxid};
 use faultscope_protocol::lock::{
     Client, LOCK_ROOT, Lock, LockKey, MUTEX, Mutex, Owner, RESOURCE, Resource, SERVICE, Stable, Store,
     Variant,
@@ -83,6 +83,22 @@ pub(super) fn as_client(node: Node<'_>) -> Option<&Client> {
     if let Some(Lock::Client(client)) = node.machine() { Some(client) } else { None }
 }
 
+/// Returns the state of a running or paused coordination server.
+pub(super) fn as_server(node: Node<'_>) -> Option<&Server> {
+    if let Some(Lock::Service(server)) = node.machine() { Some(server) } else { None }
+}
+
+/// Returns the fencing token of the service's current grant, if it has one.
+pub(super) fn granted_token(world: World<'_>) -> Option<u64> {
+    let variant = world.params()?.variant;
+    if variant.uses_service() {
+        return znode_grant(newest_state(world)?, variant)?.token;
+    }
+    let running = world.servers().filter(|node| node.status != Status::Down);
+    let primaries = running.filter_map(|node| as_store(node).filter(|store| store.is_primary(node.id)));
+    primaries.max_by_key(|store| store.epoch)?.lock?.token
+}
+
 /// Returns the holder according to this store or mutex alone.
 pub(super) fn holder_at(node: Node<'_>) -> Option<Owner> {
     match node.machine() {
@@ -145,10 +161,7 @@ fn accepted_state(node: Node<'_>) -> Option<&State> {
 
 /// Returns the latest leader's committed state or, without a leader, the newest accepted state.
 pub(super) fn newest_state(world: World<'_>) -> Option<&State> {
-    let served = world.servers().filter_map(|node| match node.machine() {
-        Some(Lock::Service(server)) => server.serving_state(),
-        _ => None,
-    });
+    let served = world.servers().filter_map(|node| as_server(node)?.serving_state());
     let newest = served.max_by_key(|state| state.zxid);
     newest.or_else(|| world.servers().filter_map(accepted_state).max_by_key(|state| state.zxid))
 }

@@ -5,3 +5,8 @@ use faultscope_protocol::lock::{Command, Message, Note, Phase, Reply, StoreComma
 use crate::lock::coordination;
 
 include!(concat!(env!("OUT_DIR"), "/lock/lock.rs"));
+
+/// Formats a fencing token, such as "token 33".
+pub(super) fn token_label(token: u64, lang: faultscope_framework::lab::i18n::Lang) -> String {
+    TOKEN_NUMBER.fill(lang, &[("token", &token.to_string())])
+}

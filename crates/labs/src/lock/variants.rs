@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -14,13 +16,14 @@ use faultscope_framework::lab::schema::{
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
 use faultscope_protocol::coordination;
 use faultscope_protocol::lock::{
-    Command, Fsync, LOCK_ROOT, Lock, MUTEX, Params, RESOURCE, Rule, SERVICE, STORE, SWITCHABLE_WITH_SERVICE,
-    Variant as LockKind,
+    Command, Fsync, LOCK_ROOT, Lock, MUTEX, Message, Params, RESOURCE, Rule, SERVICE, STORE,
+    SWITCHABLE_WITH_SERVICE, Variant as LockKind,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
+use super::history::History;
 use super::strings::{self, command, command_name, setting, variant};
-use super::{Node, World, appearance, properties, state};
+use super::{Node, World, appearance, controls, diagram, properties, state};
 
 pub(super) struct LockModel {
     protocol: LockKind,
@@ -177,7 +180,7 @@ fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Comma
 
 impl LabModel for LockModel {
     type Machine = Lock;
-    type History = ();
+    type History = History;
 
     const FORMATTERS: Formatters<Lock> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -239,8 +242,30 @@ impl LabModel for LockModel {
         properties::all(self.protocol, settings)
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(node, lang)
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::node_name(node, self.protocol, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &History, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        _: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        controls::controls(self.protocol, world)
+    }
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        appearance::appearance(world, node, lang)
     }
 
     /// Returns the epoch of the service's current holder.
