@@ -4,7 +4,10 @@
 //! which rule is disabled.
 
 mod appearance;
+mod controls;
+mod diagram;
 mod experiments;
+mod history;
 mod properties;
 mod state;
 mod strings;
@@ -25,7 +28,7 @@ pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::RTO, &experiments::RPO, &experiments::SYNC_LATENCY],
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "failover:witness;r1;s1;@600000crash.z1;@2600000restart.z1",
-    opening: "failover:witness;r1;s1",
+    miniature: "failover:witness;r1;s1;think_us=80000-160000;@600000crash.z1;@2600000restart.z1",
+    opening: "failover:witness;r1;s1;clients=2;think_us=80000-160000",
     ..strings::LAB
 };

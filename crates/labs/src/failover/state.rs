@@ -1,7 +1,6 @@
 //! Node state as JSON for traces and the inspector, and global queries used by rendering and properties.
 
 use faultscope_core::NodeId;
-use faultscope_core::collections::VecSet;
 use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::failover::{
@@ -86,25 +85,19 @@ pub(super) fn blocking_peer(world: World<'_>, node: Node<'_>) -> Option<NodeId> 
     (waits && !is_reachable).then_some(other.id)
 }
 
-/// The number of each client's recent writes that are checked for loss.
-const RECENT_WRITES: u32 = 12;
-/// The number of recent log records searched for those writes.
-const RECENT_RECORDS: usize = 200;
+/// Returns a site's log, from its disk if it is down.
+pub(super) fn log_of(node: Node<'_>) -> Option<&Log> {
+    site_of(node).map(|site| &site.log).or_else(|| node.durable().map(|disk| &disk.log))
+}
 
-/// Returns the recently acknowledged writes that the active site does not have.
-pub(super) fn lost_writes(world: World<'_>) -> Vec<Write> {
-    let Some((_, site)) = active_site(world) else { return Vec::new() };
-    let logged: VecSet<Write> =
-        site.log.iter().rev().take(RECENT_RECORDS).filter_map(|(_, record)| record.write).collect();
-    let acknowledged = world.clients().filter_map(|node| match node.machine()? {
-        Failover::Client(client) => Some((client.serial_at_boot, client.last_acknowledged?)),
-        Failover::Site(_) | Failover::Witness(_) => None,
-    });
-    let writes = acknowledged.flat_map(|(serial_at_boot, last)| {
-        let first = last.serial.saturating_sub(RECENT_WRITES).max(serial_at_boot) + 1;
-        (first..=last.serial).map(move |serial| Write { serial, ..last })
-    });
-    writes.filter(|write| !logged.contains(write)).collect()
+/// Returns whether both sites acknowledge writes without the other.
+pub(super) fn is_split_brain(world: World<'_>) -> bool {
+    let is_asynchronous = world.params().is_some_and(|params| !params.is_enabled(Rule::BothSites));
+    let acknowledges = |site: &Site| {
+        site.leading.as_ref().is_some_and(|leading| leading.is_started)
+            && (site.view.is_alone || is_asynchronous)
+    };
+    sites(world).filter(|(_, site)| acknowledges(site)).count() == SITES.len()
 }
 
 /// Returns the durations in microseconds of detection, decision, start-up and rediscovery by a client.

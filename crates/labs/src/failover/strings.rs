@@ -6,7 +6,7 @@ use faultscope_protocol::replication::Record;
 include!(concat!(env!("OUT_DIR"), "/failover/failover.rs"));
 
 /// Formats a batch of records as `a3` or `a3…b2`, or as a dash for a heartbeat.
-fn format_records(records: &[Record]) -> String {
+pub(super) fn format_records(records: &[Record]) -> String {
     let name = |record: &Record| record.write.map_or_else(String::new, |write| write.to_string());
     match records {
         [] => "–".to_owned(),

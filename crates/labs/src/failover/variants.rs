@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -13,12 +15,13 @@ use faultscope_framework::lab::schema::{
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::failover::{
-    Command, Failover, FailoverTrigger, Params, Rule, SITE, SITES, WITNESS, WITNESS_ID,
+    Command, Failover, FailoverTrigger, Message, Params, Rule, SITE, SITES, WITNESS,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
+use super::history::History;
 use super::strings::{self, command, command_name, setting, variant};
-use super::{Node, World, appearance, properties, state};
+use super::{Node, World, appearance, controls, diagram, properties, state};
 
 /// The model of the failover protocol.
 pub(super) struct FailoverModel;
@@ -96,7 +99,7 @@ fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Comma
 
 impl LabModel for FailoverModel {
     type Machine = Failover;
-    type History = ();
+    type History = History;
 
     const FORMATTERS: Formatters<Failover> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -168,6 +171,28 @@ impl LabModel for FailoverModel {
 
     fn properties(&self, _: &Settings) -> Vec<Property> {
         properties::all()
+    }
+
+    fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::node_name(world, node.id, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &History, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        ends: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(world, ends, message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        controls::controls(world)
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
