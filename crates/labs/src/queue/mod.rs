@@ -5,7 +5,9 @@
 //! worker. `ledger` tracks acknowledged and committed records from outside the nodes.
 
 mod appearance;
+mod diagram;
 mod experiments;
+mod history;
 mod jobs;
 mod ledger;
 mod properties;
@@ -29,7 +31,8 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::REDELIVERIES, &experiments::RESTARTS, &experiments::ORDER],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "queue:eligible-leader-replicas;r1;s4;@500000crash.n2;@1100000restart.n2",
-    opening: "queue:eligible-leader-replicas;r1;s1",
+    miniature: "queue:eligible-leader-replicas;r1;s4;partitions=2;consumers=2;think_us=60000-100000;\
+        @900000crash.n2;@1600000restart.n2",
+    opening: "queue:eligible-leader-replicas;r1;s1;partitions=2;consumers=2;think_us=60000-100000",
     ..strings::LAB
 };

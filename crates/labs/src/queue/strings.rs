@@ -29,7 +29,7 @@ pub(super) fn format_list<T: ToString>(items: &[T]) -> String {
 }
 
 /// Formats a fetched batch as its first and last record.
-fn format_batch(records: &[(u64, Record)]) -> String {
+pub(super) fn format_batch(records: &[(u64, Record)]) -> String {
     match records {
         [] => "–".to_owned(),
         [(_, only)] => record_label(only),

@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -15,12 +17,13 @@ use faultscope_framework::lab::{
     Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
 };
 use faultscope_protocol::queue::{
-    Acks, BROKER, CONSUMER, CONTROLLER, Command, CommitMode, PRODUCER, Params, Queue, Rule, TOPICS,
+    Acks, BROKER, CONSUMER, CONTROLLER, Command, CommitMode, Message, PRODUCER, Params, Queue, Rule, TOPICS,
 };
-use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
+use super::history::QueueHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, jobs, properties, state};
+use super::{Node, World, appearance, diagram, jobs, properties, state};
 
 struct QueueModel {
     setting_constraints: &'static [SettingConstraint],
@@ -285,7 +288,7 @@ fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Enviro
 
 impl LabModel for QueueModel {
     type Machine = Queue;
-    type History = ();
+    type History = QueueHistory;
 
     const FORMATTERS: Formatters<Queue> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -377,6 +380,52 @@ impl LabModel for QueueModel {
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
         properties::all(settings)
+    }
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        let name = match node.role() {
+            CONTROLLER => strings::CONTROLLER,
+            BROKER => strings::BROKER,
+            PRODUCER => strings::PRODUCER,
+            _ => strings::CONSUMER,
+        };
+        name.get(lang).to_owned()
+    }
+
+    fn draw(&self, world: World<'_>, history: &QueueHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        _: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
+        let running = |role| world.clients().find(|node| node.role() == role && node.status == Status::Up);
+        let (producer, consumer) =
+            (running(PRODUCER).map(|node| node.id), running(CONSUMER).map(|node| node.id));
+        let partitions = world.params().into_iter().flat_map(Params::all_partitions);
+        let leaders: Vec<_> =
+            partitions.filter_map(|partition| state::leader_replica(world, partition)).collect();
+        let newest =
+            leaders.iter().filter_map(|it| it.log.iter_from(0).rfind(|(_, record)| record.is_data()));
+        let value = newest.map(|(_, record)| u64::from(record.value)).max().unwrap_or(0) % MAX_VALUE + 1;
+        vec![
+            Control::command(strings::SEND_RECORD, &world, producer, &format!("send.{value}.1")),
+            // Without a workload, consumers poll only on command.
+            match settings.number(setting::SENDS) {
+                0 => Control::command(strings::POLL, &world, consumer, command_name::POLL),
+                _ => Control::crash(strings::CRASH_CONSUMER, &world, consumer),
+            },
+            Control::crash(strings::CRASH_LEADER, &world, leaders.first().and_then(|replica| replica.leader)),
+            Control::heal(&world),
+        ]
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {

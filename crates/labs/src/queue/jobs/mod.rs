@@ -1,5 +1,7 @@
 //! The RabbitMQ-style work queue variants, which run [`faultscope_protocol::queue::jobs`].
 
+mod diagram;
+mod history;
 mod properties;
 pub(super) mod strings;
 
@@ -7,7 +9,9 @@ use std::sync::Arc;
 
 use faultscope_core::collections::PersistentMap;
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -17,13 +21,14 @@ use faultscope_framework::lab::schema::{
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, merge_fields};
 use faultscope_protocol::queue::jobs::{
-    BROKER, Command, Params, QueuedMessage, Rule, Stable, WORKER, WorkQueueNode,
+    BROKER, Command, Message, Params, QueuedMessage, Rule, Stable, WORKER, WorkQueueNode,
 };
 use faultscope_sim::{
     FaultKind, ParseCommandError, Property, Status, TypedFactory, TypedNode, TypedStep, TypedWorld,
 };
 use serde_json::{Map, Value, json};
 
+use self::history::WorkQueueHistory;
 use self::strings::{argument, command, setting, variant};
 use super::strings::{DISKS_KEEP, setting as shared};
 
@@ -113,7 +118,7 @@ fn queued_messages(node: Node<'_>) -> Option<&PersistentMap<u64, QueuedMessage>>
 
 impl LabModel for WorkQueueModel {
     type Machine = WorkQueueNode;
-    type History = ();
+    type History = WorkQueueHistory;
 
     const FORMATTERS: Formatters<WorkQueueNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -187,10 +192,41 @@ impl LabModel for WorkQueueModel {
         properties::all(settings)
     }
 
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        node_name(node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &WorkQueueHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        _: World<'_>,
+        ends: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(ends.1, message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let broker = world.servers().next();
+        let worker = world.servers().find(|node| node.role() == WORKER && node.status == Status::Up);
+        let newest = broker.and_then(queued_messages).and_then(|items| items.values().next_back());
+        let value = newest.map_or(0, |item| u64::from(item.value)) % MAX_VALUE + 1;
+        let publisher = world.clients().next().map(|node| node.id);
+        vec![
+            Control::command(strings::PUBLISH_FIVE, &world, publisher, &format!("publish.{value}.5")),
+            Control::crash(strings::CRASH_WORKER, &world, worker.map(|node| node.id)),
+            Control::crash(strings::CRASH_BROKER, &world, broker.map(|node| node.id)),
+            Control::heal(&world),
+        ]
+    }
+
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance(node, lang)
     }
-
 }
 
 fn state(node: Node<'_>) -> Map<String, Value> {
@@ -214,62 +250,24 @@ fn state(node: Node<'_>) -> Map<String, Value> {
     merge_fields([value])
 }
 
-/// Returns at most `max_cells` cells: the first ones and the last, with an ellipsis for any omitted.
-fn elide_middle(mut all: impl DoubleEndedIterator<Item = Cell>, max_cells: usize) -> Vec<Cell> {
-    let mut cells: Vec<Cell> = all.by_ref().take(max_cells - 1).collect();
-    let Some(last) = all.next_back() else { return cells };
-    if all.next().is_some() {
-        cells.pop();
-        cells.push(Cell { label: "…".to_owned(), ..last.clone() });
-    }
-    cells.push(last);
-    cells
+fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
+    let (text, count) = match node.machine() {
+        Some(WorkQueueNode::Worker(worker)) => (strings::DONE, worker.processed),
+        Some(WorkQueueNode::Publisher(publisher)) => {
+            (strings::UNCONFIRMED, publisher.unconfirmed.len() as u64)
+        }
+        Some(WorkQueueNode::Broker(broker)) => (strings::QUEUED, broker.items.len() as u64),
+        None => return NodeAppearance::default(),
+    };
+    let remark = text.fill(lang, &[("count", &count.to_string())]);
+    NodeAppearance { role: node_name(node, lang), remark, ..NodeAppearance::default() }
 }
 
-/// Shows the broker's queue, with unacknowledged deliveries dashed, or the messages that a worker or
-/// publisher holds.
-fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
-    let cell = |value: u32, is_tentative| Cell { label: value.to_string(), epoch: 0, is_tentative };
-    let count_label = |text: faultscope_framework::lab::i18n::LocalizedText, count: u64| match count {
-        0 => String::new(),
-        count => text.fill(lang, &[("count", &count.to_string())]),
+fn node_name(node: Node<'_>, lang: Lang) -> String {
+    let name = match node.role() {
+        _ if node.id.is_client() => strings::PUBLISHER,
+        BROKER => strings::BROKER,
+        _ => strings::WORKER,
     };
-    match node.machine() {
-        Some(WorkQueueNode::Worker(worker)) => NodeAppearance {
-            role: strings::WORKER.get(lang).to_owned(),
-            remark: count_label(strings::IN_HAND, worker.held.len() as u64),
-            cells: elide_middle(worker.held.iter().map(|it| cell(it.2, false)), 3),
-            timer_arc: Some("work"),
-            ..NodeAppearance::default()
-        },
-        Some(WorkQueueNode::Publisher(publisher)) => NodeAppearance {
-            role: strings::PUBLISHER.get(lang).to_owned(),
-            cells: publisher.unconfirmed.iter().take(2).map(|it| cell(it.1, true)).collect(),
-            ..NodeAppearance::default()
-        },
-        broker => {
-            let Some(items) = queued_messages(node) else { return NodeAppearance::default() };
-            let (mut unacked, mut dropped) = (PersistentMap::new(), 0);
-            if let Some(WorkQueueNode::Broker(broker)) = broker {
-                let positions = broker.channels.values().flat_map(|channel| channel.unacked.iter());
-                unacked.extend(positions.map(|position| (*position, ())));
-                dropped = broker.dropped;
-            }
-            NodeAppearance {
-                role: strings::BROKER.get(lang).to_owned(),
-                edge: Edge::Thick,
-                remark: if dropped > 0 {
-                    count_label(strings::DROPPED, dropped)
-                } else {
-                    count_label(strings::QUEUED, items.len() as u64)
-                },
-                severity: if dropped > 0 { Severity::Danger } else { Severity::Normal },
-                cells: elide_middle(
-                    items.iter().map(|(position, item)| cell(item.value, unacked.contains_key(position))),
-                    5,
-                ),
-                ..NodeAppearance::default()
-            }
-        }
-    }
+    name.get(lang).to_owned()
 }

@@ -1,0 +1,167 @@
+//! The diagram of the replicated log: producers, brokers with one log per partition, and the consumer group.
+//!
+//! Colour identifies the partition. Records flow from left to right, or from top to bottom on a narrow screen.
+
+mod brokers;
+mod clients;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{
+    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font, layout,
+};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::queue::{Message, Params, ProduceResult, Record, TopicPartition};
+use faultscope_scene::{ColorToken, Icon, Rect};
+
+use super::history::QueueHistory;
+use super::{World, state, strings};
+
+/// The width from which clients are drawn beside the brokers, in pixels.
+pub(super) const MIN_FLOW_WIDTH: f64 = 490.0;
+
+/// The places of the nodes, with clients and brokers in id order.
+struct Regions {
+    controller: Rect,
+    producers: Vec<Rect>,
+    brokers: Vec<Rect>,
+    consumers: Vec<Rect>,
+}
+
+pub(super) fn draw(world: World<'_>, history: &QueueHistory, diagram: &mut Diagram<'_>) {
+    let Some(params) = world.params() else { return diagram.peers() };
+    let (producers, consumers): (Vec<NodeId>, Vec<NodeId>) =
+        world.clients().map(|node| node.id).partition(|&id| params.is_producer(id));
+    let regions = if diagram.area().width >= MIN_FLOW_WIDTH {
+        wide_regions(diagram, params, producers.len(), consumers.len())
+    } else {
+        narrow_regions(diagram, params, producers.len(), consumers.len())
+    };
+    draw_controller(world, params, diagram, regions.controller);
+    brokers::draw(world, params, history, diagram, &regions.brokers);
+    for (&id, &rect) in producers.iter().zip(&regions.producers) {
+        clients::draw_producer(world, params, history, diagram, id, rect);
+    }
+    for (&id, &rect) in consumers.iter().zip(&regions.consumers) {
+        clients::draw_consumer(world, params, history, diagram, id, rect);
+    }
+}
+
+fn wide_regions(diagram: &mut Diagram<'_>, params: &Params, producers: usize, consumers: usize) -> Regions {
+    let mut area = diagram.area();
+    let (side, gap) = ((0.17 * area.width).clamp(109.0, 150.0), (0.2 * area.width - 90.0).clamp(16.0, 100.0));
+    let mut left = area.take_left(side);
+    area.take_left(gap);
+    let mut group = Vec::new();
+    if consumers > 0 {
+        let column = area.take_right(side + 8.0);
+        area.take_right(gap);
+        let height = consumers as f64 * 160.0 + 24.0;
+        let title = diagram.localize(strings::CONSUMER_GROUP);
+        let inside = diagram.widgets(None).zone(column.centered(column.width, height), title, Tint::Neutral);
+        group = layout::lanes(Rect { x: inside.x - 4.0, width: side, ..inside }, consumers, 136.0, 20.0);
+    }
+    let rows = f64::from(params.partitions) + if params.transactions { 1.0 } else { 0.0 };
+    let controller = left.take_bottom((54.0 + 22.0 * rows).min(0.42 * left.height));
+    left.take_bottom(14.0);
+    let count = usize::from(params.brokers);
+    let spacing = (area.height / count as f64 - 100.0).clamp(8.0, 44.0);
+    Regions {
+        controller,
+        producers: layout::lanes(left, producers, 136.0, 12.0),
+        brokers: layout::lanes(area, count, 80.0 + 40.0 * f64::from(params.partitions), spacing),
+        consumers: group,
+    }
+}
+
+fn narrow_regions(diagram: &Diagram<'_>, params: &Params, producers: usize, consumers: usize) -> Regions {
+    let mut area = diagram.area();
+    let (height, gap) = if diagram.is_short() { (26.0, 8.0) } else { (69.0, 18.0) };
+    let top = area.take_top(height);
+    area.take_top(gap);
+    let bottom = area.take_bottom(if consumers > 0 { height.min(58.0) } else { 0.0 });
+    area.take_bottom(if consumers > 0 { gap } else { 0.0 });
+    Regions {
+        controller: top.column(producers, producers + 1, 12.0),
+        producers: (0..producers).map(|index| top.column(index, producers + 1, 12.0)).collect(),
+        brokers: layout::lanes(area.inset(12.0, 0.0), usize::from(params.brokers), 150.0, gap / 2.0 + 2.0),
+        consumers: (0..consumers)
+            .map(|index| bottom.column(index, consumers, 12.0).centered(240.0, height))
+            .collect(),
+    }
+}
+
+/// Draws the controller with each partition's in-sync replicas and the state of an unfinished transaction.
+fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, rect: Rect) {
+    let (id, lang) = (params.controller(), diagram.lang());
+    let style = diagram.node_style(id, NodeShape::Box);
+    let mut inside =
+        diagram.node(id, rect, &NodeStyle { icon: Some(Icon::Eye), status: String::new(), ..style });
+    let Some(controller) = state::controller(world) else { return };
+    let mut widgets = diagram.widgets(id);
+    let count = controller.partitions.len();
+    if params.transactions && inside.height >= 16.0 * (count + 1) as f64 {
+        let transaction = super::appearance::describe_transaction(controller, lang);
+        widgets.text(inside.take_bottom(18.0), &transaction, font::CAPTION, ColorToken::Ink);
+    }
+    if inside.height >= 14.0 + 15.0 * count as f64 {
+        let choices = [strings::IN_SYNC_REPLICAS.get(lang), strings::ISR.get(lang)];
+        widgets.first_fitting(inside.take_top(15.0), &choices, font::CAPTION, ColorToken::InkSoft);
+    } else {
+        widgets.text(inside.take_left(28.0), strings::ISR.get(lang), font::CAPTION, ColorToken::InkSoft);
+    }
+    for (index, (name, partition)) in params.all_partitions().zip(&controller.partitions).enumerate() {
+        let row = inside.row(index, count, 3.0);
+        let mut row = row.centered(row.width, 20.0);
+        if count > 1 && row.width >= 22.0 + 26.0 * f64::from(params.brokers) {
+            widgets.text(row.take_left(22.0), &format!("P{index}"), font::CAPTION, ColorToken::InkSoft);
+        }
+        for (column, broker) in params.brokers().enumerate() {
+            let state = match () {
+                () if partition.leader == Some(broker) => ChipState::Emphasized,
+                () if partition.isr.contains(&broker) => ChipState::Stored,
+                () if partition.elr.contains(&broker) => ChipState::Pending,
+                () => continue,
+            };
+            let cell = row.column(column, usize::from(params.brokers).max(3), 4.0);
+            widgets.chip(cell, &Chip::new(broker.to_string(), partition_tint(name)).with_state(state));
+        }
+    }
+}
+
+fn partition_tint(partition: TopicPartition) -> Tint {
+    Tint::owner(usize::from(partition))
+}
+
+/// Returns a record's chip. Transaction markers are not data, so they have no colour.
+fn record_chip(partition: TopicPartition, record: &Record) -> Chip {
+    let tint = if record.is_data() { partition_tint(partition) } else { Tint::Neutral };
+    Chip::new(strings::record_label(record), tint)
+}
+
+pub(super) fn message_style(message: &Message, lang: Lang) -> MessageStyle {
+    let labeled = MessageStyle::labeled;
+    match message {
+        Message::Produce { partition, record, .. } => {
+            labeled("Produce").with_payload(record_chip(*partition, record))
+        }
+        Message::ProduceResponse { result: ProduceResult::Stored(_), .. } => labeled(strings::ACK.get(lang)),
+        Message::ProduceResponse { .. } | Message::OffsetCommitResponse { is_ok: false, .. } => {
+            labeled(strings::REJECTED.get(lang))
+        }
+        Message::FetchResponse { partition, records, .. } if !records.is_empty() => labeled("Fetch")
+            .with_payload(Chip::new(strings::format_batch(records), partition_tint(*partition))),
+        Message::OffsetCommit { partition, offset, .. } => {
+            let label = strings::OFFSET_NUMBER.fill(lang, &[("offset", &offset.to_string())]);
+            labeled("OffsetCommit").with_payload(Chip::new(label, partition_tint(*partition)))
+        }
+        Message::WriteTxnMarkers { partition, marker } => {
+            labeled("WriteTxnMarkers").with_payload(record_chip(*partition, marker))
+        }
+        Message::EndTxn { is_commit: true, .. } => labeled(strings::COMMIT.get(lang)),
+        Message::EndTxn { .. } => labeled(strings::ABORT.get(lang)),
+        Message::AlterPartition { .. } => labeled("AlterPartition"),
+        _ => MessageStyle::background(),
+    }
+}
