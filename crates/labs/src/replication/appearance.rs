@@ -1,17 +1,10 @@
-//! Node appearance in the diagram, and the table of replication positions.
-//!
-//! Colour is the epoch, a thick border marks the primary and a dashed border a fenced server. Cells are log
-//! records, dashed until flushed, and the bar is the applied position. One write is tracked, and each server
-//! shows its progress.
+//! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, ScreenClass, Severity};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::replication::{
-    Client, Log, Manager, Replication, ReplicationMode, SERVER, Server, Write,
-};
-use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle};
+use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, Severity};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::replication::{Client, Log, Manager, Replication, Server};
 
-use super::state::{self, as_server, flushed_lsn, format_epoch, tracked_write};
+use super::state::{self, flushed_lsn, format_epoch};
 use super::{Node, World, strings};
 
 pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
@@ -49,21 +42,27 @@ fn log_appearance(log: &Log, epoch: u32, flushed: u64) -> NodeAppearance {
 fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: Lang) -> NodeAppearance {
     let (edge, role) = match (&server.leading, server.primary) {
         (Some(_), _) => (Edge::Thick, strings::PRIMARY),
-        (None, None) => (Edge::Tentative, strings::FENCED),
+        (None, None) => (Edge::Tentative, strings::STANDBY),
         (None, Some(_)) => (Edge::Plain, strings::STANDBY),
     };
-    let params = node.params();
     let is_blocked = server.leading.as_ref().is_some_and(|leading| {
         let availability = state::standby_availability(world, node);
         !leading.is_degraded
             && !leading.waiting.is_empty()
             && availability.is_some_and(|(needed, up)| up < needed)
     });
-    let (remark, severity) = remark(world, node, server, lang);
-    let timer_arc = match server.leading {
-        Some(_) => Some("semi-sync timeout"),
-        None if params.is_some_and(|params| params.mode == ReplicationMode::Pull) => Some("pull"),
-        None => Some("apply"),
+    let is_replaced = || state::primary(world).is_some_and(|primary| primary.id != node.id);
+    let warning = match &server.leading {
+        _ if server.has_given_up => Some((strings::STOPPED, Severity::Danger)),
+        Some(_) if is_blocked => Some((strings::BLOCKED, Severity::Warn)),
+        Some(_) if is_replaced() => Some((strings::REPLACED, Severity::Danger)),
+        Some(leading) if leading.is_degraded => Some((strings::DEGRADED, Severity::Warn)),
+        None if server.primary.is_none() => Some((strings::AWAITING_PRIMARY, Severity::Warn)),
+        _ => None,
+    };
+    let (remark, severity) = match warning {
+        Some((text, severity)) => (text.get(lang).to_owned(), severity),
+        None => (strings::POSITION.fill(lang, &[("lsn", &server.log.end().to_string())]), Severity::Normal),
     };
     NodeAppearance {
         edge,
@@ -71,96 +70,31 @@ fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: La
         remark,
         severity,
         commit_bar: Some(state::applied_lsn(node, server) as usize),
-        timer_arc,
         is_blocked,
         ..log_appearance(&server.log, server.epoch, flushed_lsn(node))
     }
 }
 
-/// Returns a warning about the server, or else its progress on the tracked write.
-fn remark(world: World<'_>, node: Node<'_>, server: &Server, lang: Lang) -> (String, Severity) {
-    if server.has_given_up {
-        return (strings::GAVE_UP.get(lang).to_owned(), Severity::Danger);
-    }
-    if server.leading.as_ref().is_some_and(|leading| leading.is_degraded) {
-        return (strings::ALONE.get(lang).to_owned(), Severity::Warn);
-    }
-    let Some((write, is_acknowledged)) = tracked_write(world) else {
-        return (String::new(), Severity::Normal);
-    };
-    let name = write.to_string();
-    let step = match find_lsn(&server.log, write) {
-        Some(lsn) if lsn <= state::applied_lsn(node, server) => strings::APPLIED_WORD,
-        Some(lsn) if lsn <= flushed_lsn(node) => strings::FLUSHED_WORD,
-        Some(_) => strings::WRITTEN_WORD,
-        None if is_acknowledged && server.leading.is_some() => {
-            return (strings::LOST.fill(lang, &[("write", &name)]), Severity::Danger);
-        }
-        None => return (String::new(), Severity::Normal),
-    };
-    (strings::WRITE_AT.fill(lang, &[("write", &name), ("step", step.get(lang))]), Severity::Normal)
-}
-
-fn find_lsn(log: &Log, write: Write) -> Option<u64> {
-    log.iter().rev().find(|(_, record)| record.write == Some(write)).map(|(lsn, _)| lsn)
-}
-
 fn manager_appearance(manager: &Manager, lang: Lang) -> NodeAppearance {
+    let (remark, severity) = match manager.primary {
+        Some(primary) => {
+            (strings::PRIMARY_IS.fill(lang, &[("primary", &primary.to_string())]), Severity::Normal)
+        }
+        None => (strings::FAILING_OVER.get(lang).to_owned(), Severity::Warn),
+    };
     NodeAppearance {
         epoch: manager.epoch.into(),
         epoch_label: format_epoch(manager.epoch),
         role: strings::MANAGER.get(lang).to_owned(),
-        remark: manager.primary.map_or_else(|| strings::ASKS.get(lang).to_owned(), |_| String::new()),
-        severity: if manager.primary.is_none() { Severity::Warn } else { Severity::Normal },
-        timer_arc: Some("detection timeout"),
+        remark,
+        severity,
         ..NodeAppearance::default()
     }
 }
 
 fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
-    if let Some((at, write)) = client.last_read {
-        let write = write.map_or_else(|| "–".to_owned(), |write| write.to_string());
-        let role = strings::FOUND.fill(lang, &[("at", &at.to_string()), ("write", &write)]);
-        return NodeAppearance { role, ..NodeAppearance::default() };
-    }
-    if let Some(write) = client.cancelled {
-        let role = strings::CANCELLED.fill(lang, &[("write", &write.to_string())]);
-        return NodeAppearance { role, ..NodeAppearance::default() };
-    }
-    let role = match (client.call.map(|call| call.write), client.last) {
-        (Some(Some(write)), _) => strings::WRITES.fill(lang, &[("write", &write.to_string())]),
-        (Some(None), _) => strings::READS.get(lang).to_owned(),
-        (None, Some(last)) => strings::DONE.fill(lang, &[("write", &last.write.to_string())]),
-        (None, None) => String::new(),
-    };
-    NodeAppearance { role, ..NodeAppearance::default() }
+    let pending = client.call.and_then(|call| call.write).map(|write| (strings::WRITING, write));
+    let latest = pending.or(client.last.map(|last| (strings::WROTE, last.write)));
+    let remark = latest.map_or_else(String::new, |(text, write)| format!("{} {write}", text.get(lang)));
+    NodeAppearance { role: strings::CLIENT.get(lang).to_owned(), remark, ..NodeAppearance::default() }
 }
-
-// Position table
-
-const ROW_HEIGHT: f64 = 17.0;
-const NAME_COLUMN_WIDTH: f64 = 30.0;
-const LABEL: TextStyle = TextStyle::sans(11.0);
-const NUMBER: TextStyle = TextStyle::sans(11.0).bold();
-
-/// Returns a standby's actual sent, written, flushed and applied LSNs in the primary's log. A crashed standby
-/// has no written or applied position.
-fn standby_positions(primary: &Server, standby: Node<'_>) -> [Option<u64>; 4] {
-    let sent = primary.leading.as_ref().and_then(|leading| leading.standbys.get(&standby.id));
-    let disk = standby.durable().map_or(0, |disk| common_prefix_end(&primary.log, &disk.log));
-    let written = as_server(standby).map(|server| common_prefix_end(&primary.log, &server.log));
-    // Truncated records remain on disk briefly after they leave memory.
-    let disk = written.map_or(disk, |written| disk.min(written));
-    let applied = as_server(standby).map(|server| state::applied_lsn(standby, server).min(disk));
-    [sent.map(|progress| progress.sent.max(written.unwrap_or(0))), written, Some(disk), applied]
-}
-
-/// Returns the last LSN at which two logs agree. Records with the same epoch and LSN are identical.
-fn common_prefix_end(ours: &Log, theirs: &Log) -> u64 {
-    let mut lsn = ours.end().min(theirs.end());
-    while lsn > 0 && ours.get(lsn) != theirs.get(lsn) {
-        lsn -= 1;
-    }
-    lsn
-}
-

@@ -4,7 +4,9 @@
 //! how many are consulted before a promotion, and which rule is disabled.
 
 mod appearance;
+mod diagram;
 mod experiments;
+mod history;
 mod properties;
 mod state;
 mod strings;
@@ -32,7 +34,8 @@ pub static LAB: Lab = Lab {
     ],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "replication:quorum-ack;r1;s1;@600000crash.n1;@1800000restart.n1",
-    opening: "replication:quorum-ack;r1;s1",
+    miniature: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000;\
+        @900000crash.n1;@2000000restart.n1",
+    opening: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000",
     ..strings::LAB
 };

@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::replication::{
-    Client, Log, MANAGER, Manager, Record, Replication, SERVER, Server, Stable, Write,
+    Client, Log, MANAGER, Manager, Record, Replication, SERVER, Server, Stable,
 };
 use faultscope_sim::Status;
 use serde_json::{Map, Value, json};
@@ -95,30 +95,10 @@ pub(super) fn standby_availability(world: World<'_>, primary: Node<'_>) -> Optio
     Some((needed, candidates.filter(is_reachable).count()))
 }
 
-/// The number of later writes for which a lost write stays on display.
-const LOST_WRITE_WINDOW: u32 = 20;
-
-/// Returns the write of c1 that the diagram tracks, and whether it was acknowledged.
-///
-/// In order of preference: an acknowledged write that the primary lacks, the last write before a failover
-/// until every live server has it, the write in progress, or the last write.
-pub(super) fn tracked_write(world: World<'_>) -> Option<(Write, bool)> {
-    let client = world.clients().find_map(|node| match node.machine()? {
-        Replication::Client(client) => Some(client),
-        Replication::Server(_) | Replication::Manager(_) => None,
-    })?;
-    let [before, last] =
-        [client.last_before_failover, client.last].map(|acked| acked.map(|acked| acked.write));
-    let leading = primary(world).and_then(as_server);
-    let is_recent = |write: &Write| client.serial < write.serial.saturating_add(LOST_WRITE_WINDOW);
-    let is_lost =
-        |write: &Write| is_recent(write) && leading.is_some_and(|server| !server.log.contains(*write));
-    let is_missed = |write: &Write| {
-        is_recent(write) && world.servers().filter_map(as_server).any(|server| !server.log.contains(*write))
-    };
-    let acked = before.filter(is_lost).or(last.filter(is_lost)).or(before.filter(is_missed));
-    let pending = client.call.and_then(|call| call.write).map(|write| (write, false));
-    acked.map(|write| (write, true)).or(pending).or(last.map(|write| (write, true)))
+/// Returns a data server's log, from disk if it is down.
+pub(super) fn stored_log(node: Node<'_>) -> Option<&Log> {
+    let log = as_server(node).map(|server| &server.log).or_else(|| Some(&node.durable()?.log));
+    log.filter(|_| node.role() == SERVER)
 }
 
 fn server_state(node: Node<'_>, server: &Server) -> Value {

@@ -7,7 +7,7 @@ use super::state::record_label;
 include!(concat!(env!("OUT_DIR"), "/replication/replication.rs"));
 
 /// Formats a batch of records as `a3` or `a3…b2`.
-fn format_batch(records: &[Record]) -> String {
+pub(super) fn format_batch(records: &[Record]) -> String {
     match records {
         [] => "–".to_owned(),
         [one] => record_label(*one),

@@ -6,15 +6,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::replication::{Message, Reply, Rule, Stable, Write};
-use faultscope_sim::{Step, StepKind, World};
+use faultscope_sim::{History, Step, StepKind, World};
 use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
 use super::LAB;
 use super::experiments::REPLICA_LAG;
+use super::history::ReplicationHistory;
 use super::variants::{DEGRADED, FALSE_SUSPICION, LOST_WRITE, TWO_WRITERS};
 use crate::testing::{
-    assert_only_flawed_variants_fail, observe, oracle_trials, random_trial, violated_properties,
+    assert_only_flawed_variants_fail, assert_shows, observe, oracle_trials, random_trial,
+    violated_properties, visit_forwards_and_backwards,
 };
 
 #[test]
@@ -206,5 +208,43 @@ fn lag_matches_formula() {
         // Lag is a whole number of records.
         let is_near = |sample: &f64| (sample - reference.value).abs() <= 1.0;
         assert!(samples.len() == 3 && samples.iter().all(is_near), "{}: {samples:?}", line.name);
+    }
+}
+
+#[test]
+fn diagram_shows_each_log_and_its_lag() {
+    let spec = "replication:async;r1;s1;clients=1;@300000cut.n1.n3;@900000heal;@1200000crash.n2";
+    let mut lags = 0;
+    visit_forwards_and_backwards(spec, 1_500_000, |session| {
+        let state = |number| {
+            session
+                .variant()
+                .state(session.world().node(NodeId::server(number)).expect("the server should exist"))
+        };
+        let (primary, standby) = (state(1), state(3));
+        for record in primary["log"].as_array().into_iter().flatten().rev().take(3) {
+            assert_shows(session, NodeId::server(1), record.as_str().expect("a record should be a label"));
+        }
+        let lag = primary["end"].as_u64().unwrap_or(0) - standby["end"].as_u64().unwrap_or(0);
+        if lag > 0 {
+            assert_shows(session, NodeId::server(3), &format!("{lag} behind"));
+            lags += 1;
+        }
+    });
+    assert!(lags > 0, "no sample fell during the partition");
+}
+
+#[test]
+fn history_has_the_write_that_the_monitor_reports_lost() {
+    for spec in [LOST_WRITE, DEGRADED, TWO_WRITERS] {
+        let mut history = ReplicationHistory::default();
+        observe(spec, 3_000_000, |state, step| {
+            history.record((&state.world).into(), step.into());
+            let mut properties = state.properties.iter();
+            if properties.any(|property| property.id == "acknowledged-survive" && property.is_violated()) {
+                assert_eq!(history.lost.iter().map(Write::to_string).collect::<Vec<_>>(), ["a1"], "{spec}");
+            }
+        });
+        assert_eq!(history.lost.len(), 1, "{spec}");
     }
 }

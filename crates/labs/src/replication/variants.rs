@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -13,12 +15,13 @@ use faultscope_framework::lab::schema::{
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::replication::{
-    Command, ConfirmLevel, MANAGER, Params, Replication, ReplicationMode, Rule, SERVER,
+    Command, ConfirmLevel, MANAGER, Message, Params, Replication, ReplicationMode, Rule, SERVER,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
+use super::history::ReplicationHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, properties, state};
+use super::{Node, World, appearance, diagram, properties, state};
 
 pub(super) struct ReplicationModel;
 
@@ -158,7 +161,7 @@ fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Enviro
 
 impl LabModel for ReplicationModel {
     type Machine = Replication;
-    type History = ();
+    type History = ReplicationHistory;
 
     const FORMATTERS: Formatters<Replication> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -240,6 +243,43 @@ impl LabModel for ReplicationModel {
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
         properties::all(settings)
+    }
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        // Primary and standby are roles that change, so they cannot be names.
+        let name = match node.role() {
+            _ if node.id.is_client() => strings::CLIENT,
+            MANAGER => strings::MANAGER,
+            _ => strings::SERVER,
+        };
+        name.get(lang).to_owned()
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(world, message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let primary = state::primary(world).map(|node| node.id);
+        let client = world.clients().next().map(|node| node.id);
+        // The first client stays with the primary, so that its writes show what the partition costs.
+        let side = primary.map_or_else(Vec::new, |primary| [primary].into_iter().chain(client).collect());
+        vec![
+            Control::command(strings::WRITE_BUTTON, &world, client, command_name::WRITE),
+            Control::crash(strings::CRASH_PRIMARY, &world, primary),
+            Control::partition(strings::PARTITION_PRIMARY, &world, side),
+            Control::heal(&world),
+        ]
+    }
+
+    fn draw(&self, world: World<'_>, history: &ReplicationHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
