@@ -1,11 +1,14 @@
 //! Node state as JSON for traces and the inspector, and queries on the global state.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::merge_fields;
-use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Client, REGISTRY, Server};
+use faultscope_protocol::balance::{
+    BALANCER, Backend, Balance, Balancer, Checks, Client, Job, Params, PendingRequest, REGISTRY, Server,
+};
 use serde_json::{Map, Value, json};
 
-use super::{Node, World};
+use super::{Node, World, strings};
 
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
@@ -76,7 +79,7 @@ pub(super) fn available_count(balancer: &Balancer) -> u64 {
 }
 
 /// Returns the percentage of all requests that were forwarded to `backend`.
-pub(super) fn share_percent(balancer: &Balancer, backend: &Backend) -> u64 {
+fn share_percent(balancer: &Balancer, backend: &Backend) -> u64 {
     let total: u64 = balancer.backends.iter().map(|backend| backend.total_requests).sum();
     (backend.total_requests * 100 + total / 2).checked_div(total).unwrap_or(0)
 }
@@ -88,4 +91,32 @@ pub(super) fn active_balancer(world: World<'_>) -> Option<(NodeId, &Balancer)> {
         _ => None,
     });
     balancers.into_iter().find(|(_, balancer)| balancer.is_active)
+}
+
+/// Returns the active balancer's view of a server.
+pub(super) fn backend(world: World<'_>, server: NodeId) -> Option<&Backend> {
+    active_balancer(world)?.1.backends.iter().find(|backend| backend.id == server)
+}
+
+/// Returns the reason why a server is out of rotation, if it is.
+pub(super) fn exclusion(backend: &Backend, params: &Params) -> Option<LocalizedText> {
+    match backend {
+        Backend { is_ejected: true, .. } => Some(strings::EJECTED),
+        Backend { is_up: true, .. } => None,
+        _ if params.checks == Checks::Registry => Some(strings::NOT_LISTED),
+        _ => Some(strings::MARKED_DOWN),
+    }
+}
+
+/// Returns the request with this number, if `balancer` is still waiting for its response.
+pub(super) fn pending_request(world: World<'_>, balancer: NodeId, number: u64) -> Option<&PendingRequest> {
+    match world.node(balancer)?.machine()? {
+        Balance::Balancer(balancer) => balancer.calls.get(&number),
+        _ => None,
+    }
+}
+
+/// Returns whether a server's work on a request is wasted, because the balancer no longer waits for it.
+pub(super) fn is_abandoned(world: World<'_>, job: &Job) -> bool {
+    pending_request(world, job.from, job.number).is_none()
 }

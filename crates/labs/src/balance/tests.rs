@@ -6,10 +6,13 @@ use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{Faults, Trial};
 use faultscope_framework::lab::Correctness;
 use faultscope_protocol::balance::{Balance, Message, Note, Rule};
-use faultscope_sim::{MonitorStatus, Status, StepKind};
+use faultscope_sim::{History, MonitorStatus, Status, StepKind};
 
 use super::LAB;
-use crate::testing::{observe, oracle_seeds, violated_invariants};
+use super::history::BalanceHistory;
+use crate::testing::{
+    assert_shows, observe, oracle_seeds, violated_invariants, visit_forwards_and_backwards,
+};
 
 fn violated_properties(spec: &str) -> BTreeSet<&'static str> {
     violated_invariants(spec, 20).into_iter().collect()
@@ -175,4 +178,38 @@ fn slow_start_prevents_burst() {
 fn every_rule_is_documented() {
     let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
     assert_eq!(explained, Rule::ALL.iter().copied().collect::<BTreeSet<_>>());
+}
+
+#[test]
+fn diagram_shows_queues_and_counters() {
+    let spec = "balance:retry-storm;r1;s1;clients=1;requests=0;@100000do.c1.rate.50;@500000crash.n2;@2000000restart.n2";
+    let mut longest_queue = 0;
+    visit_forwards_and_backwards(spec, 3_000_000, |session| {
+        let state = |id| session.variant().state(session.world().node(id).expect("the node should exist"));
+        let (balancer, client) = (NodeId::server(1), NodeId::client(1));
+        assert_shows(session, client, &format!("{} failed", state(client)["failed"]));
+        for id in [3, 4].map(NodeId::server) {
+            let server = state(id);
+            assert_shows(session, id, &format!("{} waiting", server["queue"]));
+            assert_shows(session, id, &format!("{} of 1 busy", server["working"]));
+            assert_shows(session, balancer, &state(balancer)["open"][id.to_string()].to_string());
+            longest_queue = longest_queue.max(server["queue"].as_u64().unwrap_or(0));
+        }
+    });
+    assert!(longest_queue > 5, "{longest_queue}");
+}
+
+#[test]
+fn charts_measure_load_successes_and_latency() {
+    let spec = "balance:no-checks;r1;s1;clients=1;requests=0;retries=0;latency_us=2000-2000;\
+        @100000do.c1.rate.60;@2000000crash.n3";
+    let mut history = BalanceHistory::default();
+    observe(spec, 4_000_000, |state, step| history.record((&state.world).into(), step.into()));
+    let traffic = history.traffic(4_000_000);
+    let at = |points: &[(u64, u64)], at_us| points.iter().find(|point| point.0 == at_us).map(|point| point.1);
+    // Four hops of 2 ms and 10 ms of service; after the crash, every third request fails.
+    assert_eq!(at(&traffic.latency_ms, 1_500_000), Some(18));
+    assert_eq!([1_500_000, 3_500_000].map(|at_us| at(&traffic.requests_per_s, at_us)), [Some(60); 2]);
+    assert_eq!([1_500_000, 3_500_000].map(|at_us| at(&traffic.successes_per_s, at_us)), [Some(60), Some(40)]);
+    assert_eq!(history.share_percent(NodeId::server(3)).map(|share| share / 10), Some(3));
 }

@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -13,12 +15,13 @@ use faultscope_framework::lab::schema::{
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::balance::{
-    Algorithm, BALANCER, Balance, Checks, Command, Params, REGISTRY, Rule, SERVER,
+    Algorithm, BALANCER, Balance, Checks, Command, Message, Params, REGISTRY, Rule, SERVER,
 };
-use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
+use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
+use super::history::BalanceHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, properties, state};
+use super::{Node, World, appearance, diagram, properties, state};
 
 /// The model of the load balancing protocol.
 pub(super) struct BalanceModel;
@@ -105,6 +108,8 @@ pub(super) static ROUND_ROBIN: VariantRow<BalanceModel> =
 
 /// The maximum request rate per second, or number of users, of a client.
 const MAX_LOAD: u64 = 1_000;
+/// The change in request rate per second that the load controls make.
+const LOAD_STEP: u64 = 20;
 const COUNT_ARGUMENT: &[Argument] =
     &[argument::COUNT.argument(ArgumentKind::Number { min: 0, max: MAX_LOAD, default: 20 })];
 const REQUEST_KINDS: &[&str] = &["usual", "slow"];
@@ -140,7 +145,7 @@ fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Comma
 
 impl LabModel for BalanceModel {
     type Machine = Balance;
-    type History = ();
+    type History = BalanceHistory;
 
     const FORMATTERS: Formatters<Balance> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -240,6 +245,43 @@ impl LabModel for BalanceModel {
         properties::all(settings)
     }
 
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::node_name(node, lang)
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        ends: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(world, ends.0, message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let client = world.clients().next();
+        let rate = match client.and_then(Node::machine) {
+            Some(Balance::Client(client)) => u64::from(client.rate),
+            _ => 0,
+        };
+        let set_rate = |label, new_rate: u64| {
+            let client = client.map(|node| node.id).filter(|_| new_rate != rate);
+            Control::command(label, &world, client, &format!("rate.{new_rate}"))
+        };
+        let server = world.servers().find(|node| node.role() == SERVER && node.status == Status::Up);
+        vec![
+            set_rate(strings::INCREASE_LOAD, (rate + LOAD_STEP).min(MAX_LOAD)),
+            set_rate(strings::REDUCE_LOAD, rate.saturating_sub(LOAD_STEP)),
+            Control::crash(strings::CRASH_SERVER, &world, server.map(|node| node.id)),
+            Control::heal(&world),
+        ]
+    }
+
+    fn draw(&self, world: World<'_>, history: &BalanceHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
     }
@@ -249,7 +291,7 @@ impl LabModel for BalanceModel {
     }
 
     fn epoch_label(&self, epoch: u64) -> String {
-        format!("{epoch} up")
+        format!("{epoch}↑")
     }
 }
 
