@@ -28,7 +28,7 @@ pub(super) fn draw(world: World<'_>, history: &TaskHistory, diagram: &mut Diagra
     let shares = if area.width >= MIN_FULL_WIDTH {
         [0.19, 0.27, 0.14, 0.21, 0.19]
     } else {
-        [0.0, 0.45, 0.13, 0.42, 0.0]
+        [0.0, 0.43, 0.16, 0.41, 0.0]
     };
     let width = area.width;
     let mut columns = shares.map(|share| area.take_left(share * width));

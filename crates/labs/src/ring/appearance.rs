@@ -11,12 +11,12 @@ use faultscope_sim::Status;
 use super::ownership::RingHistory;
 use super::{MemberStatus, Node, World, items_of, newest_view, strings, view_of};
 
-/// Returns a server's host name, if it has one, or the name of a client.
-pub(super) fn node_name(node: Node<'_>, lang: Lang) -> String {
+/// Returns a server's host name, if it has one, or the name of the only client.
+pub(super) fn node_name(world: World<'_>, node: Node<'_>, lang: Lang) -> String {
     match node.params().filter(|params| params.named_servers) {
-        _ if node.id.is_client() => strings::CLIENT.get(lang).to_owned(),
-        Some(params) => params.server_name(node.id),
-        None => String::new(),
+        Some(params) if !node.id.is_client() => params.server_name(node.id),
+        _ if node.id.is_client() && world.clients().len() == 1 => strings::CLIENT.get(lang).to_owned(),
+        _ => String::new(),
     }
 }
 

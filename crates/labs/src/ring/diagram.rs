@@ -18,7 +18,7 @@ use self::cluster::{Cluster, MAX_NAMED_KEYS, tint};
 use super::appearance::key_count;
 use super::ownership::RingHistory;
 use super::strings::{self, setting};
-use super::{World, has_ring, newest_view};
+use super::{Node, World, has_ring, newest_view};
 
 /// The smallest height left to the ring when the panel goes below it, in pixels.
 const MIN_DIAL_HEIGHT: f64 = 300.0;
@@ -72,7 +72,7 @@ pub(super) fn message_style(
             carrying(message.into(), item.value.to_string(), from)
         }
         Message::Value { .. } if has_few_keys => {
-            let client = world.node(to).and_then(|node| node.machine()).and_then(Ring::as_client);
+            let client = world.node(to).and_then(Node::machine).and_then(Ring::as_client);
             match client.and_then(Client::call) {
                 Some(call) => carrying("Value", key_name(call.key()), from),
                 None => MessageStyle::background(),

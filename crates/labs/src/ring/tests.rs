@@ -12,7 +12,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::ring::placement::Algorithm;
-use faultscope_protocol::ring::{Params, Reply, Ring, Stable, StableStore, Version, View};
+use faultscope_protocol::ring::{Params, Reply, Stable, StableStore, Version, View};
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
 
 use super::LAB;
@@ -195,6 +195,17 @@ fn verdicts_match_disk_oracle() {
 #[test]
 fn hashing_keys_does_not_fix_mod_n() {
     assert!(violations(&play("ring:mod-n;r1;s1;keys_are=hashed", 1_000_000)).contains("only-what-must"));
+}
+
+#[test]
+fn named_keys_and_servers_rebalance_in_every_correct_variant() {
+    let names = "keys=20;key_names=words;server_names=hosts;join_after_us=100000;leave_after_us=0";
+    for variant in ["ring", "ketama", "jump", "rendezvous", "bounded-load", "slots"] {
+        let session = play(&format!("ring:{variant};r1;s1;{names}"), 1_000_000);
+        assert_eq!(violations(&session), BTreeSet::new(), "{variant}");
+        assert!(matches!(verdict(&session, "placed"), MonitorStatus::Satisfied { .. }), "{variant}");
+    }
+    assert!(violations(&play(&format!("ring:mod-n;r1;s1;{names}"), 1_000_000)).contains("only-what-must"));
 }
 
 /// With one replica, removing a node loses its keys even in a correct variant.

@@ -200,7 +200,7 @@ fn hot_key_workload() -> ClientWorkload<Ring> {
 /// Returns a workload that reads the keys in turn, slowly enough to follow each request.
 fn slow_workload() -> ClientWorkload<Ring> {
     let make: MakeCommand<Ring> = |params, _, number, _| {
-        let index = number.saturating_sub(1) % u64::from(params.key_count().max(1));
+        let index = number % u64::from(params.key_count().max(1));
         Command::Get { key: params.key_ids().start + index as u32 }
     };
     ClientWorkload { start_us: 20_000..21_000, think_us: 60_000..61_000, count: u64::MAX, make }
@@ -322,8 +322,8 @@ impl LabModel for RingModel {
         appearance::appearance(world, node, lang)
     }
 
-    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::node_name(node, lang)
+    fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::node_name(world, node, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &RingHistory, diagram: &mut Diagram<'_>) {

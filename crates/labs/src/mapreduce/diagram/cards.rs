@@ -177,7 +177,7 @@ pub(super) fn draw_input(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, s
     if inside.height >= 30.0 {
         widgets.first_fitting(inside.take_bottom(13.0), &[&long, &list(&workers)], font::CAPTION, color);
     }
-    let font = TextStyle::serif(if inside.height >= 36.0 { 14.0 } else { 12.0 });
+    let font = TextStyle::serif(if inside.height >= 36.0 && inside.width >= 115.0 { 14.0 } else { 12.0 });
     widgets.paragraph(inside, &input_text(job, split), font, ColorToken::Ink);
 }
 
@@ -193,7 +193,12 @@ pub(super) fn draw_map(
     (split, map): (u16, &TaskView<'_>),
     shows_input: bool,
 ) {
-    let inside = draw_task(job, diagram, rect, map);
+    let mut inside = draw_task(job, diagram, rect, map);
+    if inside.height < 14.0 && rect.width >= 210.0 && map.progress == Progress::Done {
+        // A low card has space for its words only between the title and the tick.
+        inside = rect.centered(rect.width - 52.0, 16.0);
+        inside.take_left(72.0);
+    }
     let state = match map.progress {
         Progress::Done => ChipState::Stored,
         Progress::Lost => ChipState::Lost,

@@ -3,13 +3,14 @@
 use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, font};
 use faultscope_protocol::mapreduce::{BlockId, Task, part_name};
 use faultscope_scene::{ColorToken, Rect};
+use faultscope_sim::Status;
 
 use crate::mapreduce::state::{MASTER, as_worker, running_tasks};
 use crate::mapreduce::tasks::Job;
 use crate::mapreduce::{Node, strings};
 
 /// The width of the master's box relative to a worker's.
-const MASTER_WEIGHT: f64 = 1.3;
+const MASTER_WEIGHT: f64 = 1.5;
 
 pub(super) fn draw(job: &Job<'_>, diagram: &mut Diagram<'_>, mut area: Rect) {
     let nodes: Vec<Node<'_>> = job.world.servers().collect();
@@ -52,15 +53,20 @@ fn draw_machine(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>) {
         Task::Reduce(part) => format!("R{}", part_name(part)),
     };
     let short = tasks.iter().map(short).collect::<Vec<_>>().join(" ");
-    let header_status = if is_narrow || tasks.len() > 1 { short.clone() } else { status.clone() };
     let has_content = rect.height >= 50.0;
-    let status_in_header = if is_narrow && has_content { String::new() } else { header_status };
-    let mut inside =
-        diagram.node(node.id, rect, &NodeStyle { name: String::new(), status: status_in_header, ..style });
+    let header = match has_content {
+        // The role would displace the ID from a narrow header, or from one that reports a fault.
+        true if !is_narrow && node.status == Status::Up => (style.name.clone(), String::new()),
+        true => Default::default(),
+        false => (String::new(), if is_narrow || tasks.len() > 1 { short.clone() } else { status.clone() }),
+    };
+    let mut inside = diagram.node(node.id, rect, &NodeStyle { name: header.0, status: header.1, ..style });
     let label = diagram.localize(strings::BLOCKS);
     let mut widgets = diagram.widgets(node.id);
-    if is_narrow {
-        widgets.first_fitting(inside, &[&status, &short], font::CAPTION, color);
+    if is_narrow || !tasks.is_empty() {
+        let (font, color) =
+            if tasks.is_empty() { (font::CAPTION, color) } else { (font::BODY.bold(), ColorToken::Accent) };
+        widgets.first_fitting(inside, &[&status, &short], font, color);
         return;
     }
     let disk = node.durable().into_iter().flat_map(|disk| disk.blocks.keys());

@@ -192,7 +192,7 @@ impl Dial {
             let reach = (outwards.x.abs() * width + outwards.y.abs() * height) / 2.0;
             Rect::from_center(self.center + outwards * (self.radius - depth - extra - reach), width, height)
         };
-        let nearby = [(0.0, 0.0), (0.0, -14.0), (0.0, 14.0), (16.0, 0.0)];
+        let nearby = [(0.0, 0.0), (0.0, -14.0), (0.0, 14.0), (16.0, 0.0), (16.0, -28.0)];
         let is_inside =
             |rect: &Rect| rect.corners().iter().all(|corner| corner.distance(self.center) < self.radius);
         if let Some(rect) =

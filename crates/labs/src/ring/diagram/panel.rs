@@ -122,8 +122,11 @@ pub(super) fn draw_phases(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect
         None if cluster.table.keys.iter().any(has_old_copy) => 2,
         None => 3,
     };
-    let names =
-        [strings::PHASE_COPY, strings::PHASE_SWITCH, strings::PHASE_DELETE].map(|it| diagram.localize(it));
+    let names = match rect.width >= 250.0 {
+        true => [strings::PHASE_COPY, strings::PHASE_SWITCH, strings::PHASE_DELETE],
+        false => [strings::PHASE_COPY_SHORT, strings::PHASE_SWITCH_SHORT, strings::PHASE_DELETE_SHORT],
+    };
+    let names = names.map(|name| diagram.localize(name));
     diagram.widgets(None).phases(rect, &names, Some(current));
 }
 
@@ -192,8 +195,9 @@ fn delta_width(cluster: &Cluster<'_>) -> f64 {
 fn draw_key_rows(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, loads: &[Load]) -> bool {
     let rows: Vec<Vec<Chip>> = loads.iter().map(|load| stored_chips(cluster, load.server)).collect();
     let name_width = name_width(cluster, loads);
-    let chip_width = rows.iter().flatten().map(Chip::width).fold(0.0, f64::max);
-    let fitting = ((rect.width - name_width - delta_width(cluster) + 3.0) / (chip_width + 2.0)) as usize;
+    let chip_width =
+        rows.iter().flatten().map(|chip| font::CAPTION.width_of(&chip.label)).fold(Chip::HEIGHT, f64::max);
+    let fitting = ((rect.width - name_width - delta_width(cluster) + 3.0) / (chip_width + 4.0)) as usize;
     let columns = if rect.height > rect.width / 2.0 { fitting.clamp(1, 3) } else { fitting.clamp(1, 6) };
     let lines_of = |chips: &Vec<Chip>| chips.len().div_ceil(columns).max(1);
     let lines = rows.iter().map(lines_of).sum::<usize>() as f64;

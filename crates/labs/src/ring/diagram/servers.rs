@@ -42,7 +42,7 @@ impl Places {
         }
         let diameter = match (cluster.has_few_keys(), params.named_servers && radius >= 100.0) {
             (true, true) => (radius / 3.3).clamp(NAMED_DIAMETER, 62.0),
-            (true, false) => (radius / 4.6).clamp(MIN_DIAMETER, 48.0),
+            (true, false) => (radius / 3.6).clamp(MIN_DIAMETER, 48.0),
             (false, _) => (radius / 6.0).max(MIN_DIAMETER),
         };
         let inner_radius = radius - diameter - 2.0;
@@ -73,9 +73,11 @@ impl Places {
         let count = cluster.world.servers().len();
         let divisions = slots * count.div_ceil(slots).next_power_of_two();
         let sine = (TAU / 2.0 / divisions as f64).sin();
-        let largest = if cluster.params.named_servers { NAMED_DIAMETER } else { 44.0 };
-        let diameter =
-            (1.9 * radius * sine / (1.0 + sine)).min((radius / 2.5).max(MIN_DIAMETER)).min(largest);
+        let largest = match cluster.params.named_servers && radius >= 115.0 {
+            true => NAMED_DIAMETER,
+            false => (radius / 2.5).clamp(MIN_DIAMETER, 44.0),
+        };
+        let diameter = (1.9 * radius * sine / (1.0 + sine)).min(largest);
         let distance = radius - diameter / 2.0;
         let place = |(index, server): (usize, NodeId)| {
             let offset = [1.0, 0.5, 0.25].get(index / slots).copied().unwrap_or(0.75);
