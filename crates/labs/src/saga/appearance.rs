@@ -1,152 +1,97 @@
-//! Node appearance and the money overlay.
-//!
-//! The tint identifies the order. A service's cells are its account entries, dashed while they may still be
-//! undone. The order service's cells are the completed steps.
+//! Node names, and the summaries shown outside the diagram. The tint identifies the order.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, ScreenClass, Severity};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::saga::{Client, Order, OrderService, Params, Saga, Service, StepAction, Style};
-use faultscope_scene::{ColorToken, HitTarget, Point, Rect, TextStyle};
+use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::saga::{Order, OrderService, Params, Saga, Service, StepAction};
 
-use super::state::{self, Money};
-use super::strings::{self, signed};
-use super::{Node, World};
+use super::strings::{self, dollars};
+use super::{Node, World, state};
 
-/// Maximum number of account entries drawn per service.
-const ENTRIES_SHOWN: usize = 4;
+/// Returns a node's name. Travellers are numbered if there are several.
+pub(super) fn node_name(world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+    let name = match node.id.number() {
+        _ if node.id.is_client() && world.clients().len() > 1 => strings::NUMBERED_TRAVELLER,
+        _ if node.id.is_client() => strings::TRAVELLER,
+        1 => strings::ORDER_SERVICE,
+        2 => strings::PAYMENT,
+        3 => strings::AIRLINE,
+        4 => strings::HOTEL,
+        5 => strings::CAR_RENTAL,
+        _ => strings::TOUR_OPERATOR,
+    };
+    name.fill(lang, &[("number", &node.id.number().to_string())])
+}
 
 pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-    let Some(params) = node.params() else { return NodeAppearance::default() };
-    match node.machine() {
-        Some(Saga::Orders(orders)) => order_service_appearance(params, orders, lang),
-        Some(Saga::Service(service)) => service_appearance(world, (node, params), service, lang),
-        Some(Saga::Client(client)) => client_appearance(client, lang),
-        None => NodeAppearance::default(),
-    }
-}
-
-fn set_tint(appearance: &mut NodeAppearance, order: Order) {
-    appearance.epoch = order_epoch(order);
-    appearance.epoch_label = order.to_string();
-}
-
-fn order_service_appearance(params: &Params, orders: &OrderService, lang: Lang) -> NodeAppearance {
-    let is_orchestrator = matches!(params.style, Style::Orchestrated | Style::Tcc);
-    let mut appearance = NodeAppearance {
-        edge: if is_orchestrator { Edge::Thick } else { Edge::Plain },
-        role: strings::ORDERS.get(lang).to_owned(),
-        ..NodeAppearance::default()
+    let mut appearance = NodeAppearance::default();
+    let order = match (node.machine(), node.params()) {
+        (Some(Saga::Orders(orders)), Some(params)) => describe_orders(&mut appearance, params, orders, lang),
+        (Some(Saga::Service(service)), _) => describe_service(&mut appearance, world, service, lang),
+        (Some(Saga::Client(client)), _) => {
+            let text = if client.trips == 1 { strings::ONE_TRIP } else { strings::TRIPS };
+            appearance.remark = text.fill(lang, &[("count", &client.trips.to_string())]);
+            appearance.remark_is_input = true;
+            client.open
+        }
+        _ => None,
     };
-    let open = state::newest_open_order(orders).and_then(|order| Some((order, orders.open.get(&order)?)));
-    let Some((order, progress)) = open else { return appearance };
-    set_tint(&mut appearance, order);
+    if let Some(order) = order {
+        appearance.epoch = order_epoch(order);
+        appearance.epoch_label = order.to_string();
+    }
+    appearance
+}
+
+/// Summarises the order service and returns its newest open order.
+fn describe_orders(
+    appearance: &mut NodeAppearance,
+    params: &Params,
+    orders: &OrderService,
+    lang: Lang,
+) -> Option<Order> {
+    if !state::is_event_driven(params.style) {
+        appearance.edge = Edge::Thick;
+    }
+    let order = state::newest_open_order(orders)?;
+    let progress = orders.open.get(&order)?;
     let step = state::pending_step(params, order, progress);
     let total = params.steps(order).len();
-    let done = total - progress.pending.len();
     let text = match progress.action {
-        StepAction::Execute => strings::ASKS_FOR_STEP,
-        StepAction::Compensate => strings::TAKES_BACK,
-        StepAction::Try => strings::RESERVED,
-        StepAction::Confirm => strings::CONFIRMED,
-        StepAction::Cancel => strings::CANCELLED,
+        StepAction::Execute => strings::REQUESTS_STEP,
+        StepAction::Compensate => strings::COMPENSATES_STEP,
+        StepAction::Try => strings::RESERVED_COUNT,
+        StepAction::Confirm => strings::CONFIRMED_COUNT,
+        StepAction::Cancel => strings::CANCELLED_COUNT,
         StepAction::Publish => strings::WAITS_FOR_EVENTS,
     };
-    let counts = [step.unwrap_or(0), done, total].map(|count| count.to_string());
-    appearance.remark = text.fill(lang, &[("step", &counts[0]), ("done", &counts[1]), ("all", &counts[2])]);
-    appearance.timer_arc = Some(if progress.action == StepAction::Try { "try timeout" } else { "retry" });
+    let [step, done, all] =
+        [step.unwrap_or(0), total - progress.pending.len(), total].map(|count| count.to_string());
+    appearance.remark = text.fill(lang, &[("step", &step), ("done", &done), ("all", &all)]);
     if progress.action.is_rollback() {
         appearance.severity = Severity::Warn;
     }
-    if let (Some(step), true) = (step, params.style == Style::Orchestrated) {
-        // Show the completed steps, followed by the pending one.
-        let completed = if progress.action == StepAction::Compensate { step } else { step - 1 };
-        let cell = |label: String, is_tentative| Cell { label, epoch: order_epoch(order), is_tentative };
-        let prefix = if progress.action == StepAction::Compensate { 'C' } else { 'T' };
-        appearance.cells = (1..=completed).map(|index| cell(format!("T{index}"), false)).collect();
-        appearance.cells.push(cell(format!("{prefix}{step}"), true));
-    }
-    appearance
+    Some(order)
 }
 
-fn service_appearance(
+/// Summarises a service and returns the open order that it last acted on.
+fn describe_service(
+    appearance: &mut NodeAppearance,
     world: World<'_>,
-    (node, params): (Node<'_>, &Params),
     service: &Service,
     lang: Lang,
-) -> NodeAppearance {
-    let held = state::reserved_amount(params, node, service);
-    let text = match (service.is_seller, held) {
-        _ if service.failures > 0 => strings::CANNOT_UNDO,
-        (false, 0) => strings::HAS,
-        (false, _) => strings::HAS_AND_HOLDS,
-        (true, _) if service.stock <= 0 => strings::HAS_AND_IS_FULL,
-        (true, _) => strings::HAS_AND_SELLS,
-    };
-    let counts = [service.balance, held, service.stock].map(|count| count.to_string());
-    let values = [("balance", &*counts[0]), ("held", &*counts[1]), ("places", &*counts[2])];
+) -> Option<Order> {
+    let text = if service.is_seller { strings::BALANCE_AND_STOCK } else { strings::BALANCE };
+    appearance.remark =
+        text.fill(lang, &[("balance", &dollars(service.balance)), ("stock", &service.stock.to_string())]);
+    appearance.remark_is_input = true;
     // A reservation that outlives its order is never released.
-    let has_leaked_hold = service.holds.iter().any(|&order| !state::is_open(world, order));
-    let cell = |order: Order, label: String, is_tentative: bool| Cell {
-        label,
-        epoch: order_epoch(order),
-        is_tentative,
-    };
-    let entries = service
-        .entries
-        .iter()
-        .map(|entry| cell(entry.order, signed(&entry.amount), state::is_open(world, entry.order)));
-    let holds = service
-        .holds
-        .iter()
-        .map(|&order| cell(order, params.amount(order, node.id).unsigned_abs().to_string(), true));
-    let cells: Vec<Cell> = entries.chain(holds).collect();
-    let earlier = cells.len().saturating_sub(ENTRIES_SHOWN);
-    let mut appearance = NodeAppearance {
-        role: service_label(node.id).get(lang).to_owned(),
-        remark: text.fill(lang, &values),
-        // Keep balances visible: many lessons refer to them and none asks the reader to predict one.
-        remark_is_input: true,
-        severity: match has_leaked_hold {
-            true => Severity::Danger,
-            false if service.failures > 0 => Severity::Warn,
-            false => Severity::Normal,
-        },
-        earlier_cells: earlier,
-        cells: cells.into_iter().skip(earlier).collect(),
-        timer_arc: (!service.outbox.is_empty()).then_some("retry"),
-        ..NodeAppearance::default()
-    };
+    if service.holds.iter().any(|&order| !state::is_open(world, order)) {
+        appearance.severity = Severity::Danger;
+    } else if service.failures > 0 {
+        appearance.severity = Severity::Warn;
+    }
     let last = service.entries.last().map(|entry| entry.order);
-    if let Some(order) = service.holds.last().copied().or(last).filter(|&order| state::is_open(world, order))
-    {
-        set_tint(&mut appearance, order);
-    }
-    appearance
-}
-
-fn service_label(id: NodeId) -> LocalizedText {
-    match id.number() {
-        2 => strings::PAYMENT,
-        3 => strings::FLIGHT,
-        4 => strings::HOTEL,
-        5 => strings::CAR,
-        _ => strings::TOUR,
-    }
-}
-
-fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
-    let text = if client.trips == 1 { strings::ONE_TRIP } else { strings::TRIPS };
-    let mut appearance = NodeAppearance {
-        role: strings::TRAVELLER.get(lang).to_owned(),
-        remark: text.fill(lang, &[("count", &client.trips.to_string())]),
-        remark_is_input: true,
-        ..NodeAppearance::default()
-    };
-    if let Some(order) = client.open {
-        set_tint(&mut appearance, order);
-    }
-    appearance
+    service.holds.last().copied().or(last).filter(|&order| state::is_open(world, order))
 }
 
 /// Offset, among the eight tints, between equal order numbers of consecutive clients.

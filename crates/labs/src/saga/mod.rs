@@ -4,7 +4,9 @@
 //! one rule. `state` totals the money across nodes for both the diagram and the monitors.
 
 mod appearance;
+mod diagram;
 mod experiments;
+mod history;
 mod properties;
 mod state;
 mod strings;
@@ -25,7 +27,7 @@ pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::LATENCY],
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "saga:orchestrated;r1;s4;@400000crash.n1;@900000restart.n1",
-    opening: "saga:orchestrated;r1;s1",
+    miniature: "saga:orchestrated;r1;s4;clients=1;rooms=0;t20",
+    opening: "saga:orchestrated;r1;s1;clients=1;orders=1;rooms=1",
     ..strings::LAB
 };

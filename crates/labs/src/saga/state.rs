@@ -2,6 +2,7 @@
 
 use faultscope_protocol::saga::{
     ORDER_SERVICE, Order, OrderService, PAYMENT, PAYMENT_SERVICE, Params, Progress, Saga, Service, State,
+    Style,
 };
 use serde_json::{Map, Value, json};
 
@@ -49,7 +50,7 @@ fn service_state(node: Node<'_>, service: &Service) -> Value {
 }
 
 /// Returns a node's in-memory state, or its durable state if it is down.
-fn current_state(node: Node<'_>) -> Option<&Saga> {
+pub(super) fn current_state(node: Node<'_>) -> Option<&Saga> {
     node.machine().or_else(|| node.durable()?.as_ref())
 }
 
@@ -59,6 +60,11 @@ pub(super) fn order_service(world: World<'_>) -> Option<&OrderService> {
         Saga::Orders(orders) => Some(orders),
         _ => None,
     }
+}
+
+/// Returns whether the services pass an order on by events, without an orchestrator.
+pub(super) const fn is_event_driven(style: Style) -> bool {
+    matches!(style, Style::Choreographed | Style::Outbox)
 }
 
 /// Returns whether `order` is still in progress.

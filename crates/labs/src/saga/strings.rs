@@ -13,3 +13,13 @@ pub(super) fn signed(amount: &i32) -> String {
     let sign = if *amount < 0 { '−' } else { '+' };
     format!("{sign}{}", amount.unsigned_abs())
 }
+
+/// Formats an amount of money, such as `$300`.
+pub(super) fn dollars(amount: i32) -> String {
+    if amount < 0 { signed_dollars(amount) } else { format!("${amount}") }
+}
+
+/// Formats a change in balance, such as `+$200` or `−$300`.
+pub(super) fn signed_dollars(amount: i32) -> String {
+    format!("{}${}", if amount < 0 { '−' } else { '+' }, amount.unsigned_abs())
+}

@@ -1,5 +1,5 @@
 //! Tests of the monitors against an independent oracle, of the stored counterexamples, and of the money
-//! overlay.
+//! total.
 
 use std::collections::BTreeSet;
 
@@ -84,7 +84,7 @@ fn monitors_agree_with_balance_oracle() {
 
 /// Covers every screen size and language.
 #[test]
-fn money_overlay_is_always_visible() {
+fn money_total_is_always_visible() {
     for variant in LAB.variants {
         let text = format!("saga:{};r1;s3;@700000crash.n1;@900000restart.n1", variant.info().id);
         let mut session = crate::open(&text).expect("the run spec should parse");
@@ -109,14 +109,8 @@ fn money_overlay_is_always_visible() {
                         is_paused: true,
                         ..RenderOptions::default()
                     };
-                    let scene = faultscope_framework::render::diagram::render(
-                        &LAB,
-                        *variant,
-                        session.world(),
-                        &frame,
-                    );
-                    let is_sum =
-                        |shape: &Shape| matches!(shape, Shape::Text(text) if text.content.contains("= "));
+                    let scene = faultscope_framework::render::diagram::render(&session, &frame);
+                    let is_sum = |shape: &Shape| matches!(shape, Shape::Text(text) if text.content.ends_with("$900") && text.content != "$900");
                     let is_visible = scene.marks().any(|mark| is_sum(&mark.shape));
                     assert!(is_visible, "{text};t{} on {width} × {height}", session.step());
                 }

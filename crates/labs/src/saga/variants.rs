@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -15,12 +17,13 @@ use faultscope_framework::lab::{
     Assumptions, ClusterSpec, Correctness, MIN_SETTLE_TIME_US, SettingConstraint, Variant,
 };
 use faultscope_protocol::saga::{
-    Command, ORDER_SERVICE, ORDERS, PAYMENT, Params, Rule, SELLER, Saga, Style, price,
+    Command, Message, ORDER_SERVICE, ORDERS, PAYMENT, Params, Rule, SELLER, Saga, Style, price,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
+use super::history::OrderHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, properties, state};
+use super::{Node, World, appearance, diagram, properties, state};
 
 struct SagaModel {
     style: Style,
@@ -122,15 +125,9 @@ fn next_command(_: &Params, _: NodeId, number: u64, _: &mut dyn Environment) -> 
     if number.is_multiple_of(2) { Command::Book } else { Command::Return }
 }
 
-impl SagaModel {
-    fn is_event_driven(&self) -> bool {
-        matches!(self.style, Style::Choreographed | Style::Outbox)
-    }
-}
-
 impl LabModel for SagaModel {
     type Machine = Saga;
-    type History = ();
+    type History = OrderHistory;
 
     const FORMATTERS: Formatters<Saga> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -222,6 +219,46 @@ impl LabModel for SagaModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         appearance::appearance(world, node, lang)
+    }
+
+    fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::node_name(world, node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &OrderHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (_, to): (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(world, to, message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let is_free =
+            |node: &Node<'_>| matches!(node.machine(), Some(Saga::Client(client)) if client.open.is_none());
+        let traveller = world.clients().find(is_free).or_else(|| world.clients().next());
+        let hotel = world.node(NodeId::server(4));
+        let (label, command) = match hotel.and_then(Node::machine) {
+            Some(Saga::Service(hotel)) if hotel.stock <= 0 => (strings::CONTROL_FREE_ROOM, "places.1"),
+            _ => (strings::CONTROL_FILL_HOTEL, "places.0"),
+        };
+        vec![
+            Control::command(
+                strings::CONTROL_BOOK,
+                &world,
+                traveller.map(|node| node.id),
+                command_name::BOOK,
+            ),
+            Control::command(label, &world, hotel.map(|node| node.id), command),
+            Control::crash(strings::CONTROL_CRASH, &world, Some(ORDER_SERVICE)),
+            Control::heal(&world),
+        ]
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
