@@ -3,7 +3,9 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_protocol::commit::{Commit, Decision, Message, Note, Reply, TransactionId, TransferPart};
+use faultscope_protocol::commit::{
+    Commit, Decision, Message, Note, ParticipantTransaction, Reply, TransactionId, TransferPart,
+};
 use faultscope_sim::{History, Status, StepKind};
 
 use super::node_view;
@@ -112,7 +114,9 @@ impl TransferHistory {
     pub(super) fn oldest_blocked(&self, world: World<'_>) -> Option<&Transfer> {
         let is_blocked = |transfer: &&Transfer| {
             let mut banks = world.servers().filter_map(|node| node.machine()?.as_participant());
-            banks.any(|bank| bank.transactions.get(&transfer.id).is_some_and(|txn| txn.is_blocked()))
+            banks.any(|bank| {
+                bank.transactions.get(&transfer.id).is_some_and(ParticipantTransaction::is_blocked)
+            })
         };
         self.transfers.iter().find(is_blocked)
     }

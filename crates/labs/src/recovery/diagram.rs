@@ -19,6 +19,8 @@ const MONEY: Tint = Tint::Epoch(2);
 const CHECKPOINT: Tint = Tint::owner(0);
 /// The smallest balance that fills the stack of coins, in dollars.
 const FULL_STACK: u32 = 160;
+/// The time for which a branch is marked after losing an acknowledged request, in microseconds.
+const VIOLATION_MARK_US: u64 = 200_000;
 
 pub(super) fn draw(world: World<'_>, history: &Timelines, diagram: &mut Diagram<'_>) {
     let (is_wide, is_short) = (diagram.is_wide(), diagram.is_short());
@@ -70,6 +72,9 @@ fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &
     if orphaned > 0 {
         style.status = strings::ORPHAN.fill(lang, &[("amount", &dollars(orphaned))]);
         (style.tint, style.status_tint) = (Tint::Danger, Tint::Danger);
+    } else if has_just_lost_request(diagram, node) {
+        style.status = strings::REQUEST_LOST.get(lang).to_owned();
+        (style.tint, style.status_tint) = (Tint::Danger, Tint::Danger);
     } else if style.status.is_empty() && rect.height >= 90.0 {
         style.status = if log.is_empty() { strings::IN_MEMORY } else { strings::LOG }.get(lang).to_owned();
     }
@@ -109,6 +114,13 @@ fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &
     widgets.value(inside, &dollars(balance), 28.0, Anchor::Middle, ColorToken::Ink);
 }
 
+/// Returns whether the branch has recently been the first to roll back an acknowledged request.
+fn has_just_lost_request(diagram: &Diagram<'_>, node: Node<'_>) -> bool {
+    diagram.violation("answers-kept").is_some_and(|(at_us, evidence)| {
+        diagram.now_us() < at_us + VIOLATION_MARK_US && evidence.contains(&("node", node.id.to_string()))
+    })
+}
+
 /// Draws the sum of the balances, the money in flight and the cash withdrawn. It is unknown while a branch is
 /// down, and may be wrong until a rollback has reached every branch.
 fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
@@ -131,7 +143,8 @@ fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
         _ => node.durable().map_or(0, |stable| stable.cash),
     };
     // Cash is debited before the client has it, and a client keeps it even if the debit is rolled back.
-    let cash = sum_of(&|branch| branch.account.paid_out).max(world.clients().map(cash_held).sum());
+    let (debited, held) = (sum_of(&|branch| branch.account.paid_out), world.clients().map(cash_held).sum());
+    let cash = debited.max(held);
     let mut rest = String::new();
     for (text, amount) in [(strings::AMOUNT_IN_FLIGHT, in_flight), (strings::AMOUNT_CASH, cash)] {
         if amount > 0 {
@@ -148,7 +161,7 @@ fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
     let (total, icon, ink) = match sum == expected {
         _ if !is_known => ("?".to_owned(), None, ColorToken::InkSoft),
         true => (dollars(sum), Some((Icon::Tick, ColorToken::Ok)), ColorToken::Ink),
-        false if is_recovering => (fill(strings::ROLLING_BACK), None, ColorToken::Warn),
+        false if is_recovering && held <= debited => (fill(strings::ROLLING_BACK), None, ColorToken::Warn),
         false => (fill(strings::WRONG_TOTAL), Some((Icon::Cross, ColorToken::Danger)), ColorToken::Danger),
     };
     let choices = [

@@ -27,7 +27,7 @@ pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::RESPONSE_LATENCY, &experiments::INTERVAL],
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "recovery:independent;r1;s4;clients=2;@450000crash.n2;@500000restart.n2;t110",
+    miniature: "recovery:independent;r1;s4;clients=2;@450000crash.n2;@500000restart.n2;t70",
     opening: "recovery:coordinated;r1;s1;clients=2;interval_us=200000",
     ..strings::LAB
 };

@@ -7,7 +7,7 @@ use faultscope_framework::lab::diagram::{
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::commit::{
-    ACCEPTOR, Commit, CoordinatorRecord, Decision, Phase, Stable, TransactionId, Variant, Vote,
+    ACCEPTOR, Commit, CoordinatorRecord, Decision, Phase, Stable, State, TransactionId, Variant, Vote,
 };
 use faultscope_scene::{ColorToken, Icon, Rect};
 
@@ -160,7 +160,8 @@ fn summarize_votes(
     let count = |state| tally.iter().filter(|vote| vote.state == state).count();
     let (yes, all) = (count(VoteState::Yes).to_string(), tally.len().to_string());
     let has_forgotten = transfer.is_some_and(|transfer| {
-        let is_known = node.machine().is_some_and(|machine| machine.state(transfer.id).is_some());
+        let txn = node.machine().and_then(|machine| machine.as_coordinator()?.transactions.get(&transfer.id));
+        let is_known = txn.is_some_and(|txn| !txn.votes.is_empty());
         transfer.has_begun && !is_known && count(VoteState::Missing) == tally.len()
     });
     let has_ended = transfer.is_some_and(|transfer| transfer.has_ended);
@@ -192,8 +193,14 @@ fn decision(node: Node<'_>, transfer: Option<&Transfer>, lang: Lang) -> (Chip, O
     let announced = transfer.decisions.get(&node.id).copied();
     let remembered = announced
         .filter(|&decision| node.machine().is_some() && (decision == Decision::Abort || transfer.has_ended));
+    let in_memory = match node.machine().and_then(|machine| machine.state(transfer.id)) {
+        Some(State::Committed) => Some(Decision::Commit),
+        Some(State::Aborted) => Some(Decision::Abort),
+        _ => None,
+    };
     let is_declined = transfer.is_stale && !transfer.has_begun && variant != Some(Variant::PaxosCommit);
-    let Some(decision) = logged.or(remembered).or(is_declined.then_some(Decision::Abort)) else {
+    let Some(decision) = logged.or(in_memory).or(remembered).or(is_declined.then_some(Decision::Abort))
+    else {
         let is_lost = announced == Some(Decision::Commit) && variant != Some(Variant::PaxosCommit);
         return (
             none,

@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
-use faultscope_protocol::commit::{Commit, PARTICIPANT, Stable};
+use faultscope_protocol::commit::{Commit, PARTICIPANT, ParticipantTransaction, Stable};
 use faultscope_scene::{HitTarget, Shape};
 use faultscope_sim::Status;
 
@@ -56,7 +56,9 @@ fn diagram_matches_the_banks_under_faults() {
                 let is_locked = bank.is_some_and(|bank| bank.locks.contains_key(&account));
                 assert_eq!(shown.contains(&"locked".to_owned()), is_locked, "{context}: {shown:?}");
                 let is_blocked = node.status == Status::Up
-                    && bank.is_some_and(|bank| bank.transactions.values().any(|txn| txn.is_blocked()));
+                    && bank.is_some_and(|bank| {
+                        bank.transactions.values().any(ParticipantTransaction::is_blocked)
+                    });
                 assert_eq!(has(&shown, "blocked"), is_blocked, "{context}: {shown:?}");
                 locked += usize::from(is_locked);
                 blocked += usize::from(is_blocked);
