@@ -133,8 +133,8 @@ fn draw_site(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, nod
     let shows_losses = !diagram.options.is_question_open;
     let is_active = state::active_site(world).is_some_and(|(id, _)| id == node.id);
     let mut widgets = diagram.widgets(node.id);
+    let line = inside.take_bottom(if inside.height >= 66.0 { 18.0 } else { 14.0 });
     if node.status == Status::Up {
-        let line = inside.take_bottom(if inside.height >= 66.0 { 18.0 } else { 14.0 });
         widgets.text(line, &summary.remark, font::CAPTION, Tint::from(summary.severity).text());
     }
     let mut block = inside.centered(inside.width, 68.0);

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use faultscope_core::NodeId;
 use faultscope_protocol::coordination::Zxid;
-use faultscope_protocol::lock::{Lock, Note, RESOURCE, SERVICE};
+use faultscope_protocol::lock::{Lock, Note, RESOURCE, SERVICE, Variant};
 use faultscope_sim::Status;
 
 use super::{Step, World, state};
@@ -112,7 +112,10 @@ impl faultscope_sim::History<Lock> for History {
             }
         }
         let token = state::granted_token(world);
-        let grants: Vec<_> = state::holders(world).into_iter().map(|client| (client, token)).collect();
+        // Chubby's grant begins only when the znode's owner has also taken a generation number.
+        let is_pending = token.is_none() && state::lock_variant(node) == Some(Variant::Chubby);
+        let holders = if is_pending { Vec::new() } else { state::holders(world) };
+        let grants: Vec<_> = holders.into_iter().map(|client| (client, token)).collect();
         self.update(SpanKind::Granted, None, &grants, step.at_us);
     }
 }
