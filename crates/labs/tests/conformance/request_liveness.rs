@@ -62,7 +62,7 @@ fn stall_after_healing_violates_liveness() {
         assert!(matches!(verdict, PropertyVerdict::Unmet { .. }), "{spec}: {verdict:?}");
     }
     let (_, reason) = request_liveness("lock:setnx;r1;s1;@18000crash.c1;@50000restart.c1");
-    assert!(reason.starts_with("the service still has the lock down for c1"), "{reason}");
+    assert!(reason.starts_with("the service records c1 as the holder"), "{reason}");
 }
 
 fn stall_reason_names_partitioned_client() {
