@@ -7,7 +7,7 @@ use faultscope_sim::{Action, Status};
 
 use super::state::durable_slots;
 use super::variants::MAX_INSTANCE;
-use super::{World, strings};
+use super::{Node, World, strings};
 
 /// Returns the running nodes that have `role`.
 pub(super) fn running(world: &faultscope_sim::World, role: u8) -> impl Iterator<Item = NodeId> {
@@ -25,7 +25,7 @@ pub(super) fn controls(world: World<'_>) -> Vec<Control> {
         Action::Command { node, tokens: vec!["propose".to_owned(), instance.to_string(), value.to_string()] }
     });
     let is_busy = |id: &NodeId| {
-        let machine = world.node(*id).and_then(|node| node.machine());
+        let machine = world.node(*id).and_then(Node::machine);
         matches!(machine, Some(Paxos::Proposer(proposer)) if !proposer.attempts.is_empty())
     };
     let proposer = running(&world, PROPOSER).find(is_busy).or_else(|| running(&world, PROPOSER).next());

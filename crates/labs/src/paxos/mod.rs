@@ -32,7 +32,7 @@ type Step<'a> = TypedStep<'a, Paxos>;
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "paxos:single;r1;s3;clients=1;think_us=30000-50000;@400000crash.n5;@900000restart.n5;t30",
+    miniature: "paxos:single;r1;s3;clients=1;think_us=30000-50000;@400000crash.n5;@900000restart.n5;t25",
     opening: "paxos:single;r1;s1;clients=2;proposals=1",
     ..strings::LAB
 };

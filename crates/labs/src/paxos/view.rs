@@ -9,7 +9,7 @@ use super::diagram::{self, Progress, Storage, Value, View, ballot_chip, ballot_t
 use super::history::PaxosHistory;
 use super::ledger::learned_vote;
 use super::state::durable_slots;
-use super::{World, strings};
+use super::{Node, World, strings};
 
 struct InstanceView<'a> {
     world: World<'a>,
@@ -104,7 +104,7 @@ impl View for InstanceView<'_> {
 
 /// Returns a message's name with its ballot in phase 1, and with its value otherwise.
 pub(super) fn message_style(world: World<'_>, to: NodeId, message: &Message) -> MessageStyle {
-    let is_for_learner = matches!(world.node(to).and_then(|node| node.machine()), Some(Paxos::Learner(_)));
+    let is_for_learner = matches!(world.node(to).and_then(Node::machine), Some(Paxos::Learner(_)));
     let name = MessageStyle::labeled(faultscope_core::Message::name(message));
     match *message {
         Message::Promise { accepted: Some(vote), .. } => name.with_payload(vote_chip(vote)),

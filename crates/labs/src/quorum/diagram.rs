@@ -9,7 +9,9 @@ mod tests;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, Tint, font, layout};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::quorum::{Command, Message, Params, Quorum, Records, Rule, Subtree};
+use faultscope_protocol::quorum::{
+    Command, Message, Params, Quorum, Record, Records, Rule, Subtree, Version,
+};
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
 use super::history::{QuorumHistory, QuorumSet};
@@ -51,8 +53,11 @@ pub(super) fn draw(world: World<'_>, history: &QuorumHistory, diagram: &mut Diag
     draw_replicas(world, history, diagram, area.centered(area.width - 12.0, height));
 }
 
-/// Draws R + W against N.
+/// Draws R + W against N, unless that would answer an open question.
 fn draw_formula(diagram: &mut Diagram<'_>, params: &Params, rect: Rect) {
+    if diagram.options.is_question_open {
+        return;
+    }
     let Params { read_quorum: r, write_quorum: w, replicas: n, .. } = *params;
     let must_overlap = r + w > n;
     let sign = if must_overlap { ">" } else { "≤" };
@@ -138,10 +143,10 @@ fn draw_quorum(
         }
     }
     let mut row = match is_write {
-        true => widest.take_top(LABEL_HEIGHT + 4.0),
-        false => widest.take_bottom(LABEL_HEIGHT + 4.0),
+        true => widest.take_top(LABEL_HEIGHT),
+        false => widest.take_bottom(LABEL_HEIGHT),
     }
-    .inset(6.0, 3.5);
+    .inset(6.0, 2.0);
     let font = font::BODY.bold().middle();
     let Some(label) = labels.iter().find(|label| font.width_of(label) <= row.width) else { return };
     let bounds =
@@ -157,6 +162,21 @@ fn draw_quorum(
     );
 }
 
+/// Formats a record's vector clock, such as `[c1:2 c2:1]`, if it has one.
+fn vector_clock(record: &Record) -> Option<String> {
+    matches!(record.version, Version::Vector(_)).then(|| format!("[{}]", record.version))
+}
+
+/// Formats a record with its vector clock, or else with its key and version.
+fn verbose_label(key: u8, record: &Record) -> String {
+    let value = format_items(&record.items);
+    match vector_clock(record) {
+        Some(clock) if key == 1 => format!("{value} {clock}"),
+        Some(clock) => format!("k{key} = {value} {clock}"),
+        None => format!("k{key} = {value} · {}", epoch_label(version_epoch(&record.version))),
+    }
+}
+
 /// Draws one chip for each version of each key, and a dashed chip for each hinted write.
 fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
     let Some((store, hints)) = storage(node) else { return };
@@ -164,7 +184,7 @@ fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
     for (key, records) in store {
         items.extend(records.iter().map(|record| {
             let (value, epoch) = (format_items(&record.items), version_epoch(&record.version));
-            let labels = [format!("k{key} = {value} · {}", epoch_label(epoch)), format!("k{key}={value}")];
+            let labels = [verbose_label(*key, record), format!("k{key}={value}")];
             (Chip::new(value, Tint::Epoch(epoch)), labels)
         }));
     }
@@ -173,16 +193,21 @@ fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
         let labels = [format!("k{key} = {} → {owner}", chip.label), format!("{}→{owner}", chip.label)];
         items.push((chip, labels));
     }
+    let no_data = diagram.localize(strings::NO_DATA);
     let mut widgets = diagram.widgets(node.id);
+    if items.is_empty() {
+        widgets.first_fitting(rect, &[no_data], font::BODY.middle(), ColorToken::Quiet);
+    }
     if let ([(chip, _)], Some((key, records))) = (&items[..], store.iter().next()) {
         let mut cell = rect.centered(rect.width, 62.0);
         widgets.chip(cell, &Chip::new("", chip.tint));
         cell = cell.inset(1.0, if cell.height >= 44.0 { 4.0 } else { 0.0 });
         if cell.height >= 27.0 {
             let version = epoch_label(newest_epoch(records));
+            let clock = records.first().and_then(vector_clock).unwrap_or_else(|| version.clone());
             widgets.first_fitting(
                 cell.take_bottom(13.0),
-                &[&version],
+                &[&clock, &version],
                 font::CAPTION.middle(),
                 ColorToken::Ink,
             );

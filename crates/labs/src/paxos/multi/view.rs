@@ -138,7 +138,7 @@ impl View for LogView<'_> {
 
 /// Returns a message's name with its ballot or entry. Heartbeats and catch-up traffic are quiet.
 pub(super) fn message_style(world: World<'_>, to: NodeId, message: &Message) -> MessageStyle {
-    let recipient = world.node(to).and_then(|node| node.machine());
+    let recipient = world.node(to).and_then(Node::machine);
     let name = MessageStyle::labeled(faultscope_core::Message::name(message));
     match *message {
         Message::Prepare { ballot, .. }

@@ -7,7 +7,7 @@ use faultscope_protocol::quorum::{Command, Params, Phase, Records, Reply, Rule, 
 use faultscope_scene::{Anchor, ColorToken, Rect};
 
 use crate::quorum::history::{QuorumHistory, Request};
-use crate::quorum::state::{epoch_label, format_value, newest_epoch, value_chip};
+use crate::quorum::state::{epoch_label, format_items, format_value, newest_epoch, value_chip};
 use crate::quorum::{World, strings};
 
 /// An operation's result.
@@ -112,7 +112,9 @@ fn outcome(diagram: &Diagram<'_>, id: NodeId, request: &Request, params: &Params
         Some(Reply::Value { key, records }) => {
             let value = format!("k{key} = {}", format_value(records));
             if let Some(latest) = missed_value(diagram, id, request, records) {
-                let caption = strings::STALE_READ.fill(diagram.lang(), &[("latest", &latest)]);
+                let text =
+                    if latest == format_items(&[]) { strings::WAS_DELETED } else { strings::STALE_READ };
+                let caption = text.fill(diagram.lang(), &[("latest", &latest)]);
                 return Outcome { value, caption, tint: Tint::Danger };
             }
             let caption = match records.len() {

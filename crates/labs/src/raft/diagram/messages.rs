@@ -7,7 +7,7 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::raft::{Message, Raft, Reply, Value};
 
 use super::log::entry_chip;
-use crate::raft::{World, strings};
+use crate::raft::{Node, World, strings};
 
 pub(in crate::raft) fn message_style(
     world: World<'_>,
@@ -15,7 +15,7 @@ pub(in crate::raft) fn message_style(
     message: &Message,
     lang: Lang,
 ) -> MessageStyle {
-    let recipient = world.node(to).and_then(|node| node.machine()).and_then(Raft::as_server);
+    let recipient = world.node(to).and_then(Node::machine).and_then(Raft::as_server);
     let localized = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
     let carrying = |style: MessageStyle, label: String, term: u64| {
         style.with_payload(Chip::new(label, Tint::Epoch(term)))
@@ -55,6 +55,11 @@ pub(in crate::raft) fn message_style(
                 }
                 _ => MessageStyle::background(),
             }
+        }
+        Message::AppendEntriesReply { term, .. }
+            if recipient.is_none_or(|server| server.current_term >= term) =>
+        {
+            localized(strings::LOG_MISMATCH)
         }
         Message::AppendEntriesReply { term, .. } => {
             carrying(localized(strings::REJECTED), format!("T{term}"), term)
