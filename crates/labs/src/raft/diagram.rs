@@ -130,7 +130,14 @@ impl View<'_> {
         notes.retain(|(id, (_, color))| !id.is_client() || *color == ColorToken::Danger);
         let urgent = notes.iter().find(|(_, (_, color))| *color == ColorToken::Danger);
         for (node, slot) in self.world.servers().zip(&slots) {
-            let style = self.server_style(diagram, node);
+            let mut style = self.server_style(diagram, node);
+            // Short titles stay clear of the messages. A leader's votes stand in for its tally.
+            if style.status_tint != Tint::Danger {
+                let votes = |server: &Server| {
+                    format!("{}/{} ✓", server.votes_granted.len(), server.config.voters().len())
+                };
+                style.status = leader(node).map(votes).unwrap_or_default();
+            }
             diagram.node(node.id, slot.disc.inset(1.0, 1.0), &style);
             match campaigner(node).filter(|server| server.role != Role::Leader) {
                 Some(server) => {
