@@ -256,10 +256,7 @@ fn draw_streams(proxies: &[Node<'_>], server: NodeId, history: &BalanceHistory, 
         };
         let style =
             match balancer.backends.iter().any(|backend| backend.id == server && backend.is_available()) {
-                true => Style::stroke(
-                    FIRST_ATTEMPT.fill(),
-                    3.0 + history.share_percent(server).unwrap_or(0) as f32 / 3.0,
-                ),
+                true => Style::stroke(FIRST_ATTEMPT.fill(), width),
                 false => Style::stroke(ColorToken::Quiet, 1.0).dashed(2.0, 4.0),
             };
         diagram.styled_link(node.id, server, style);

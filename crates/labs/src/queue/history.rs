@@ -110,7 +110,7 @@ impl History<Queue> for QueueHistory {
                     let entry =
                         ProcessedRecord { partition, producer: client, value, is_repeat: offset < *end };
                     *end = (*end).max(offset.saturating_add(1));
-                    push_bounded(self.processed.entry(id).or_insert(Vec::new()), entry, MAX_SHOWN);
+                    push_bounded(self.processed.entry(id).or_default(), entry, MAX_SHOWN);
                 }
                 _ => {}
             }

@@ -16,6 +16,8 @@ use crate::queue::{World, state, strings};
 
 /// The height of a row of labels, in pixels.
 const LABEL_HEIGHT: f64 = 13.5;
+/// The width from which a row names its partition and role in full, in pixels.
+const MIN_ROLE_WIDTH: f64 = 330.0;
 /// The write-back delay below which the count of unflushed records would only flicker, in microseconds.
 const MIN_SHOWN_FLUSH_US: u64 = 100_000;
 
@@ -76,6 +78,11 @@ pub(super) fn draw(
             views.iter().filter(|view| is_leader(view)).find_map(|view| view.violation.as_ref())
         {
             (style.status, style.status_tint) = (violation.description.clone(), Tint::Danger);
+        }
+        // Narrow rows do not name their role, so the header does.
+        if style.status.is_empty() && rect.width < MIN_ROLE_WIDTH + 20.0 && rect.height >= 50.0 {
+            let role = if views.iter().any(is_leader) { strings::LEADER } else { strings::FOLLOWER };
+            style.status = diagram.localize(role).to_owned();
         }
         let mut inside = diagram.node(id, rect, &style);
         // A low box has no room below its header, so its logs go beside the name.
@@ -146,7 +153,7 @@ impl LogRow<'_> {
         let offset_row = rect.take_top(height_if(label_rows >= 2.0));
         let cursor_row = rect.take_bottom(height_if(label_rows >= 1.0));
         let mut strip = rect.inset(0.0, 1.5_f64.min(rect.height / 8.0));
-        let is_wide = strip.width >= 330.0;
+        let is_wide = strip.width >= MIN_ROLE_WIDTH;
         let name_width = match () {
             () if is_wide => 128.0,
             () if self.params.topics > 1 && strip.width >= 220.0 => 72.0,

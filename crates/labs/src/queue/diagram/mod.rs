@@ -59,8 +59,11 @@ fn wide_regions(diagram: &mut Diagram<'_>, params: &Params, producers: usize, co
         area.take_right(gap);
         let height = consumers as f64 * 160.0 + 24.0;
         let title = diagram.localize(strings::CONSUMER_GROUP);
-        let inside = diagram.widgets(None).zone(column.centered(column.width, height), title, Tint::Neutral);
-        group = layout::lanes(Rect { x: inside.x - 4.0, width: side, ..inside }, consumers, 136.0, 20.0);
+        let mut widgets = diagram.widgets(None);
+        let inside = widgets.zone(column.centered(column.width, height), "", Tint::Neutral);
+        let mut inside = Rect { x: inside.x - 4.0, width: side, ..inside };
+        widgets.text(inside.take_top(18.0), title, font::CAPTION.middle(), ColorToken::InkSoft);
+        group = layout::lanes(inside, consumers, 136.0, 20.0);
     }
     let rows = f64::from(params.partitions) + if params.transactions { 1.0 } else { 0.0 };
     let controller = left.take_bottom((54.0 + 22.0 * rows).min(0.42 * left.height));
