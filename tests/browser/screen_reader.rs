@@ -203,20 +203,19 @@ fn violation_is_announced_at_its_step() {
     let find_violation = |session: &Session| {
         session.properties().iter().find_map(|property| match property.status {
             MonitorStatus::Triggered { step, .. } if property.kind == PropertyKind::Always => {
-                Some((step, property.id))
+                Some((step, session.describe_violation(property, Lang::En)?))
             }
             _ => None,
         })
     };
-    let (step, id) = find_violation(&session).unwrap();
+    let (step, sentence) = find_violation(&session).unwrap();
     let mut page = Page::open(&format!("#{run};t{}", step - 1), View::DESKTOP);
     wait_for_lab(&mut page, lab.id);
     wait_for_step(&mut page, step - 1);
     page.key("ArrowRight");
     wait_for_step(&mut page, step);
-    let title = lab.property(id).unwrap().title.get(Lang::En);
     let announced = announcement(&mut page);
-    assert!(announced.contains(&format!("Violated: {title}")), "{announced}");
+    assert!(announced.contains(&format!("Violation: {sentence}")), "{announced}");
     page.finish();
 }
 

@@ -93,7 +93,7 @@ pub(super) fn describe_step(session: &Session, lang: Lang) -> String {
     if violations.is_empty() {
         description
     } else {
-        format!("{description} {}", strings::ANNOUNCE_VIOLATIONS.fill(lang, &[("what", &violations)]))
+        strings::ANNOUNCE_VIOLATING_STEP.fill(lang, &[("step", &description), ("what", &violations)])
     }
 }
 
