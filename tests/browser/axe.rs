@@ -259,7 +259,7 @@ fn lessons_have_no_violations() {
         let lab = labs[view_index % labs.len()];
         let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 10)), view);
         wait_for_lab(&mut audit.page, lab.id);
-        audit.page.click(".lesson-list ul button");
+        audit.page.click(".lesson-list ol button");
         wait_for_lesson_text(&mut audit.page);
         audit.check("a lesson");
         if advance_lesson_until(&mut audit.page, ".prompt .option") {

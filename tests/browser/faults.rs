@@ -30,7 +30,7 @@ fn select_node(page: &mut Page, (node, at): (NodeId, Point)) {
     page.click_at(at.0, at.1);
     page.wait_for(&format!(
         "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'
-            && document.querySelector('.inspector .subject b')?.innerText === '{node}'"
+            && document.querySelector('.inspector .subject b')?.innerText.match(/\\b{node}\\b/)"
     ));
 }
 
