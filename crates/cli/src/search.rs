@@ -109,8 +109,8 @@ fn lesson_document<'a>(lab: &Lab, lesson: &'a ParsedLesson, terms: &[Term], is_f
         text: vec![&lesson.prose],
     };
     if is_first {
-        document.names.extend(translations(lab.title));
         document.topics.extend([lab.id].into_iter().chain(translations(lab.title)));
+        document.names.extend_from_slice(&document.topics);
         document.keywords.push(lab.keywords);
     }
     for term in terms {

@@ -26,7 +26,7 @@ use normalize::{normalize, normalize_fields};
 /// For a document's names, topics, keywords and text: the score per match, and the most matches that count.
 const FIELD_WEIGHTS: [(usize, usize); 4] = [(600, 1), (300, 1), (5, 1), (50, 6)];
 /// The extra score of a document with a name that equals the query.
-const EXACT_NAME_BONUS: usize = 200;
+const EXACT_NAME_BONUS: usize = 350;
 /// The extra score of a core lesson. It is worth less than one more match in the text.
 const CORE_BONUS: usize = 40;
 
