@@ -34,7 +34,7 @@ const WINDOW_DURATION_US: u64 = 10_000_000;
 const HOLD_US: u64 = 2_500_000;
 /// The maximum number of new steps simulated per frame.
 const MAX_STEPS_PER_FRAME: u64 = 500;
-/// The maximum number of steps simulated to reach the middle of a window.
+/// The maximum number of steps simulated to reach the middle of a loop.
 const MAX_OPENING_STEPS: u64 = 5_000;
 
 thread_local! {
@@ -204,16 +204,22 @@ impl PreviewPlayer {
         }
         // Tests open every preview. If one fails anyway, it stays blank.
         let Ok(mut session) = faultscope_labs::open(self.run.spec) else { return };
-        // Without animation only the first frame is seen, so start after every node has booted.
-        session.seek_step(session.step().max(session.boot_steps()));
-        self.start_us.set(session.now_us());
-        // A window opens halfway through, where the first frame shows the protocol at work.
-        if let Some((from_us, until_us)) = self.run.window_us {
+        // Without animation only the first frame is seen. Unless the spec's cursor selects that frame, open
+        // halfway through the loop, where the protocol is at work.
+        if self.run.window_us.is_none() && session.step() > session.boot_steps() {
+            self.start_us.set(session.now_us());
+        } else {
+            let (from_us, until_us) = self.run.window_us.unwrap_or((0, CARD_SPAN_US));
             self.start_us.set(from_us);
-            self.elapsed_us.set(WINDOW_DURATION_US / 2);
+            self.elapsed_us.set(self.duration_us() / 2);
             session.advance(u64::midpoint(from_us, until_us), MAX_OPENING_STEPS);
         }
         *self.session.borrow_mut() = Some(session);
+    }
+
+    /// Returns the real time that one loop plays for.
+    fn duration_us(&self) -> u64 {
+        if self.run.window_us.is_some() { WINDOW_DURATION_US } else { CARD_DURATION_US }
     }
 
     fn request_frame(player: &Rc<Self>) {
@@ -230,10 +236,9 @@ impl PreviewPlayer {
         let mut session = self.session.borrow_mut();
         let Some(session) = session.as_mut() else { return };
         let start_us = self.start_us.get();
-        let (span_us, duration_us) = match self.run.window_us {
-            Some((_, until_us)) => (until_us.saturating_sub(start_us), WINDOW_DURATION_US),
-            None => (CARD_SPAN_US, CARD_DURATION_US),
-        };
+        let span_us =
+            self.run.window_us.map_or(CARD_SPAN_US, |(_, until_us)| until_us.saturating_sub(start_us));
+        let duration_us = self.duration_us();
         let elapsed_us = self.elapsed_us.get() + self.clock.borrow_mut().tick(now_ms);
         if elapsed_us > duration_us + HOLD_US {
             self.elapsed_us.set(0);
