@@ -1,6 +1,6 @@
 //! The runs featured on the home page, and `cargo xtask animations`, which renders them for the READMEs.
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail};
 use faultscope_i18n::{Entry, parse};
 use fs_err as fs;
 
@@ -11,9 +11,10 @@ use crate::workspace;
 const SOURCE: &str = "static/featured.i18n";
 /// The directory of the animations, relative to the workspace root.
 const FOLDER: &str = "docs/images";
-const ANIMATION_SIZE: &str = "800x500";
-const ANIMATION_FRAMES: &str = "96";
-const MAX_ANIMATION_BYTES: usize = 250_000;
+const ANIMATION_SIZE: &str = "760x475";
+/// The frame counts to try until the file is small enough. More frames play more slowly.
+const FRAME_COUNTS: [&str; 5] = ["144", "108", "84", "60", "48"];
+const MAX_ANIMATION_BYTES: usize = 220_000;
 
 /// An entry of [`SOURCE`].
 pub(crate) struct FeaturedRun {
@@ -46,19 +47,27 @@ pub(crate) fn write_animations() -> Result<()> {
     let (cli, folder) = (Cli::build()?, workspace::root().join(FOLDER));
     fs::create_dir_all(&folder)?;
     for run in load()? {
-        let (from, until) = (format!("--from={}ms", run.from_ms), format!("--until={}ms", run.until_ms));
         for (language, extension) in [("en", "svg"), ("zh", "zh.svg")] {
-            let options = ["--size", ANIMATION_SIZE, "--frames", ANIMATION_FRAMES, "--lang", language];
-            let svg =
-                cli.run(&[&["run", &run.spec, "--format=animation", &from, &until], &options[..]].concat())?;
-            let (name, bytes) = (format!("{}.{extension}", run.lab), svg.len());
-            ensure!(
-                bytes <= MAX_ANIMATION_BYTES,
-                "{name} has {bytes} bytes; the limit is {MAX_ANIMATION_BYTES}"
-            );
-            fs::write(folder.join(&name), svg)?;
-            println!("wrote {FOLDER}/{name} ({bytes} bytes)");
+            let (name, svg) = (format!("{}.{extension}", run.lab), render_animation(&cli, &run, language)?);
+            fs::write(folder.join(&name), &svg)?;
+            println!("wrote {FOLDER}/{name} ({} bytes)", svg.len());
         }
     }
     Ok(())
+}
+
+fn render_animation(cli: &Cli, run: &FeaturedRun, language: &str) -> Result<String> {
+    let (from, until) = (format!("--from={}ms", run.from_ms), format!("--until={}ms", run.until_ms));
+    let command = ["run", &run.spec, "--format=animation", &from, &until];
+    for frames in FRAME_COUNTS {
+        let options = ["--size", ANIMATION_SIZE, "--frames", frames, "--lang", language];
+        let svg = cli.run(&[&command[..], &options].concat())?;
+        if svg.len() <= MAX_ANIMATION_BYTES {
+            return Ok(svg);
+        }
+    }
+    bail!(
+        "{SOURCE}: the animation of “{}” exceeds {MAX_ANIMATION_BYTES} bytes; choose a quieter run",
+        run.lab
+    )
 }
