@@ -7,8 +7,8 @@ use faultscope_labs::LABS;
 
 use super::harness::{Page, View, checks};
 use super::lab_page::{
-    Point, click_targets, diagram_svg, first_server, horizontal_overflow, node_positions, open_at, reload,
-    step_to_clickable_message, wait_for_url,
+    Point, click_targets, diagram_svg, first_server, horizontal_overflow, native_session, node_positions,
+    open_at, reload, step_to_clickable_message, wait_for_url,
 };
 
 checks![
@@ -64,14 +64,15 @@ fn touch_drag_moves_node_but_tap_does_not(lab: &'static Lab) {
         "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'"
     ));
     assert!(page.eval("!location.hash.includes(';l')").as_bool().unwrap(), "a tap should not move a node");
-    // The corner is free in every layout.
     let corner = page.eval(
         "(() => { const { left, top } = document.querySelector('.diagram-canvas').getBoundingClientRect();
             return [left + 44, top + 44]; })()",
     );
     page.swipe(from, (corner[0].as_f64().unwrap(), corner[1].as_f64().unwrap()));
     wait_for_url(&mut page, &format!("l{node}."), true);
-    assert!(distance(node_position(&mut page, node), from) > 20.0);
+    // A phone has little free space, so the node may be drawn elsewhere. The link holds the requested position.
+    let requested = native_session(&mut page).node_positions().to_vec();
+    assert!(matches!(requested[..], [(moved, 90..=135, 90..=160)] if moved == node), "{requested:?}");
     assert_eq!(page.eval("scrollY"), 0, "a drag should not scroll");
     assert!(horizontal_overflow(&mut page) <= 0);
     page.finish();
@@ -89,14 +90,13 @@ fn keys_move_and_reset_node() {
     let name = page.eval("document.querySelector('.diagram-list [aria-pressed=true]').dataset.item");
     let node: NodeId = name.as_str().unwrap().parse().unwrap();
     let from = node_position(&mut page, node);
-    for _ in 0..3 {
-        page.key("Shift+ArrowDown");
-    }
+    // Stay clear of other nodes' data, which a node never covers.
+    page.key("Shift+ArrowDown");
     page.key("Shift+ArrowRight");
     wait_for_url(&mut page, &format!("l{node}."), true);
     let moved = node_position(&mut page, node);
     assert!(
-        (moved.0 - from.0 - 16.0).abs() < 2.0 && (moved.1 - from.1 - 48.0).abs() < 3.0,
+        (moved.0 - from.0 - 16.0).abs() < 2.0 && (moved.1 - from.1 - 16.0).abs() < 3.0,
         "{from:?}, {moved:?}"
     );
     page.key("u");
