@@ -102,25 +102,30 @@ pub(crate) fn first_server(page: &mut Page) -> (NodeId, Point) {
     node_positions(page).into_iter().find(|(node, _)| !node.is_client()).unwrap()
 }
 
-/// Steps forward until a message is far enough from other targets to click unambiguously. Returns its ID and
-/// position.
+/// An expression that hovers over each message and returns the id and position of the first whose tooltip appears,
+/// which shows that nothing covers it.
+const FIND_HOVERABLE_MESSAGE_JS: &str = "(async () => {
+    const canvas = document.querySelector('.diagram-canvas');
+    const tooltipAt = async ([clientX, clientY]) => {
+        canvas.dispatchEvent(new PointerEvent('pointermove', { clientX, clientY, isPrimary: true, button: -1 }));
+        for (let turn = 0; turn < 20; turn++) await null;
+        return canvas.title;
+    };
+    for (const [name, position] of Object.entries(JSON.parse(faultscope_targets()))) {
+        const item = name.startsWith('message-') && document.querySelector(`[data-item=${name}]`);
+        const at = position.map(Math.round);
+        await tooltipAt([-100, -100]);
+        if (item && await tooltipAt(at) === item.textContent) return [Number(name.slice('message-'.length)), at];
+    }
+    return null;
+})()";
+
+/// Steps forward until a message can be clicked. Returns its ID and position.
 pub(crate) fn step_to_clickable_message(page: &mut Page) -> (u64, Point) {
     for _ in 0..200 {
-        let targets = click_targets(page);
-        let is_isolated = |name: &str, position: Point| {
-            targets.iter().all(|(other, other_position)| {
-                // A click selects the nearest target, and nodes are larger than messages.
-                let clearance = if other.starts_with("message-") { 24.0 } else { 48.0 };
-                other == name
-                    || (other_position.0 - position.0).hypot(other_position.1 - position.1) > clearance
-            })
-        };
-        let isolated = targets.iter().find_map(|(name, &position)| {
-            let id = name.strip_prefix("message-")?.parse().ok()?;
-            is_isolated(name, position).then_some((id, position))
-        });
-        if let Some(isolated) = isolated {
-            return isolated;
+        page.settle();
+        if let Some(found) = serde_json::from_value(page.eval(FIND_HOVERABLE_MESSAGE_JS)).unwrap() {
+            return found;
         }
         let next = current_step(page) + 1;
         page.key("ArrowRight");
