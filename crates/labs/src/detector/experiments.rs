@@ -120,19 +120,22 @@ fn series_for_timeout(missing: u32, loss: u64) -> Vec<Series> {
     let lossy_overrides = move || overrides(loss * 10_000);
     let mut series = vec![
         new_series(name("crash"), Measure::Time, mean(mean_us), detection),
-        new_series(name("mistakes/min"), Measure::Count, mean(mistakes), move |seed| {
+        new_series(name("false positives/min"), Measure::Count, mean(mistakes), move |seed| {
             Sample::Value(f64::from(false_suspicions(&lossy_overrides(), seed).0))
         }),
     ];
     if missing == 1 {
         // A false suspicion ends with the next heartbeat that is not lost.
         let expected_us = INTERVAL_US as f64 * (0.5 + loss_rate / (1.0 - loss_rate));
-        series.push(new_series(name("a mistake"), Measure::Time, mean(expected_us), move |seed| {
-            match false_suspicions(&lossy_overrides(), seed) {
+        series.push(new_series(
+            name("false positive duration"),
+            Measure::Time,
+            mean(expected_us),
+            move |seed| match false_suspicions(&lossy_overrides(), seed) {
                 (0, _) => Sample::Discarded,
                 (count, total_us) => Sample::Value(total_us as f64 / f64::from(count)),
-            }
-        }));
+            },
+        ));
     }
     series
 }

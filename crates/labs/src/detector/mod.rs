@@ -5,7 +5,10 @@
 //! defaults so that a run is easy to follow; the experiments use the products' values.
 
 mod appearance;
+mod controls;
+mod diagram;
 mod experiments;
+mod history;
 mod monitor;
 mod properties;
 mod state;
@@ -35,7 +38,7 @@ pub static LAB: Lab = Lab {
     ],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "detector:swim;r1;s4;@700000crash.n3;@3000000restart.n3",
-    opening: "detector:swim;r1;s1",
+    miniature: "detector:heartbeat;r1;s1;latency_us=40000-50000;@1000000crash.n3;@3000000restart.n3",
+    opening: "detector:heartbeat;r1;s1;latency_us=40000-50000",
     ..strings::LAB
 };

@@ -1,6 +1,7 @@
 //! Failure detector properties, checked against the global state after every step.
 
 use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::detector::{
     DetectionMethod, MAX_HEALTH_MULTIPLIER, Member, Message, Note, PeerStatus, margin_us,
@@ -35,7 +36,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         properties.push(Property::new(
             "flapping-seen",
             PropertyKind::Always,
-            TypedMonitor::boxed(PingHistory::new(), flapping_seen),
+            TypedMonitor::boxed(PingHistory::default(), flapping_seen),
         ));
     }
     properties
@@ -255,14 +256,8 @@ fn restart_noticed((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
 
 /// For each observer and peer: the latest ping number, and whether each of the last ten (newest first) was
 /// acknowledged before the next.
-#[derive(Clone, Hash)]
-struct PingHistory(Vec<(NodeId, NodeId, u64, Vec<bool>)>);
-
-impl PingHistory {
-    const fn new() -> Self {
-        Self(Vec::new())
-    }
-}
+#[derive(Clone, Default, Hash)]
+struct PingHistory(VecMap<(NodeId, NodeId), (u64, Vec<bool>)>);
 
 /// The number of misses among ten pings, consecutive or not, that requires suspicion.
 const MAX_MISSES: usize = 5;
@@ -271,7 +266,7 @@ const MAX_MISSES: usize = 5;
 fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node else { return Observation::NotApplicable };
     if matches!(step.kind, StepKind::Crash | StepKind::Boot | StepKind::Restart) {
-        history.0.retain(|(observer, ..)| *observer != id);
+        history.0.retain(|(observer, _), _| *observer != id);
         return Observation::NotApplicable;
     }
     let Some(member) = world.node(id).and_then(Node::machine) else {
@@ -282,8 +277,7 @@ fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) ->
         _ => None,
     });
     if let Some((number, peer)) = acked.zip(step.from)
-        && let Some((.., results)) =
-            history.0.iter_mut().find(|entry| (entry.0, entry.1, entry.2) == (id, peer, number))
+        && let Some((_, results)) = history.0.get_mut(&(id, peer)).filter(|(latest, _)| *latest == number)
         && let Some(newest) = results.first_mut()
     {
         *newest = true;
@@ -293,12 +287,7 @@ fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) ->
         let &(Message::Ping { number, .. } | Message::Syn { number }) = sent.body else {
             continue;
         };
-        let index =
-            history.0.iter().position(|entry| (entry.0, entry.1) == (id, sent.to)).unwrap_or_else(|| {
-                history.0.push((id, sent.to, 0, Vec::new()));
-                history.0.len() - 1
-            });
-        let (.., last, results) = &mut history.0[index];
+        let (last, results) = history.0.entry((id, sent.to)).or_default();
         let missing = results.iter().filter(|is_answered| !**is_answered).count();
         let is_trusted = member.peers.get(&sent.to).is_some_and(|peer| peer.status == PeerStatus::Trusted);
         if is_trusted && missing >= MAX_MISSES {

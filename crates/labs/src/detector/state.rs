@@ -1,6 +1,7 @@
 //! Member state as JSON for traces and the inspector, and queries on the global state.
 
 use faultscope_core::NodeId;
+use faultscope_core::collections::VecSet;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::detector::{DetectionMethod, Member, Peer, PeerStatus};
 use faultscope_sim::Status;
@@ -53,13 +54,13 @@ pub(super) fn healthy_members(world: World<'_>) -> impl Iterator<Item = (NodeId,
     members.filter(|(_, member)| !member.hangs && !member.is_unplugged)
 }
 
-/// Returns whether any healthy member distrusts `id`.
-pub(super) fn is_suspected(world: World<'_>, id: NodeId) -> bool {
-    let mut views = healthy_members(world).filter_map(|(_, member)| member.peers.get(&id));
-    views.any(|peer| peer.status != PeerStatus::Trusted)
-}
+/// The number of members whose suspicions tint the timeline. The tint is computed at every step, so asking every
+/// member of a large cluster would take quadratic time.
+const MAX_TIMELINE_OBSERVERS: usize = 9;
 
-/// Returns the number of suspected members.
+/// Returns the number of members that the first few healthy members suspect.
 pub(super) fn suspected_count(world: World<'_>) -> u64 {
-    world.servers().filter(|node| is_suspected(world, node.id)).count() as u64
+    let views = healthy_members(world).take(MAX_TIMELINE_OBSERVERS).flat_map(|(_, member)| &member.peers);
+    let suspects = views.filter(|(_, peer)| peer.status != PeerStatus::Trusted).map(|(id, _)| *id);
+    suspects.collect::<VecSet<NodeId>>().len() as u64
 }

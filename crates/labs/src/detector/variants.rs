@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
@@ -11,11 +13,12 @@ use faultscope_framework::lab::schema::{
     disabled_rules_setting, engine, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
-use faultscope_protocol::detector::{Command, DetectionMethod, Member, Params, Rule, margin_us};
+use faultscope_protocol::detector::{Command, DetectionMethod, Member, Message, Params, Rule, margin_us};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
+use super::history::Observations;
 use super::strings::{self, command, command_name, setting, variant};
-use super::{Node, World, appearance, monitor, properties, state};
+use super::{Node, World, appearance, controls, diagram, monitor, properties, state};
 
 /// The model of the failure detector.
 pub(super) struct DetectorModel;
@@ -105,7 +108,7 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
 
 impl LabModel for DetectorModel {
     type Machine = Member;
-    type History = ();
+    type History = Observations;
 
     const FORMATTERS: Formatters<Member> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -171,8 +174,26 @@ impl LabModel for DetectorModel {
         properties::all(settings)
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        appearance::appearance(node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        ends: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(world, ends, message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        controls::controls(world)
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

@@ -1,7 +1,10 @@
 //! The pull-based monitoring variants, which run [`faultscope_protocol::detector::monitor`].
 
+mod appearance;
+mod diagram;
 mod properties;
 pub(super) mod strings;
+mod table;
 #[cfg(test)]
 mod tests;
 
@@ -9,8 +12,10 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
@@ -18,15 +23,18 @@ use faultscope_framework::lab::schema::{
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, merge_fields};
 use faultscope_protocol::detector::monitor::{
-    Command, Localization, MONITOR, Monitor, MonitoringNode, NOTIFIER, Notifier, OnCall, Params, Rule,
-    SERVICE, SERVICE_COUNT, SHOP, SampleStatus as Seen, Service,
+    Command, Localization, MONITOR, Message, Monitor, MonitoringNode, NOTIFIER, Params, Rule, SERVICE,
+    SERVICE_COUNT, SampleStatus as Seen,
 };
 use faultscope_sim::{
     FaultKind, ParseCommandError, Property, TypedFactory, TypedNode, TypedStep, TypedWorld,
 };
 use serde_json::{Map, Value, json};
 
+use self::appearance::{CART_ID, DATABASE_ID, MONITOR_ID, NOTIFIER_ID, SEARCH_ID};
 use self::strings::{argument, command, command_name, setting, variant};
+use self::table::ScrapeHistory;
+use super::controls::heal;
 
 type World<'a> = TypedWorld<'a, MonitoringNode>;
 type Node<'a> = TypedNode<'a, MonitoringNode>;
@@ -90,7 +98,7 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
 
 impl LabModel for MonitorModel {
     type Machine = MonitoringNode;
-    type History = ();
+    type History = ScrapeHistory;
 
     const FORMATTERS: Formatters<MonitoringNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -147,19 +155,42 @@ impl LabModel for MonitorModel {
         properties::all(settings)
     }
 
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::name(node.id).get(lang).to_owned()
+    }
+
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        match node.machine() {
-            Some(MonitoringNode::Monitor(monitor)) => monitor_appearance(monitor, lang),
-            Some(MonitoringNode::Notifier(notifier)) => notifier_appearance(notifier, lang),
-            Some(MonitoringNode::Service(service)) => service_appearance(node.id, service, lang),
-            Some(MonitoringNode::OnCall(on_call)) => on_call_appearance(on_call, lang),
-            None => NodeAppearance::default(),
-        }
+        appearance::appearance(node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &ScrapeHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        _: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let is_slow = |node: &Node<'_>| matches!(node.machine(), Some(MonitoringNode::Service(service)) if service.is_slow);
+        let cart = world.node(CART_ID).filter(|cart| !is_slow(cart)).map(|cart| cart.id);
+        vec![
+            Control::crash(strings::CRASH_DATABASE, &world, Some(DATABASE_ID)),
+            Control::command(strings::SLOW_CART, &world, cart, command_name::SLOW),
+            Control::crash(strings::CRASH_MONITOR, &world, Some(MONITOR_ID)),
+            heal(&world, world.servers().filter(is_slow).map(|node| (node.id, command_name::USUAL))),
+        ]
     }
 
     /// Returns the number of firing alerts.
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
-        let notifier = world.node(NodeId::server(2)).and_then(Node::machine);
+        let notifier = world.node(NOTIFIER_ID).and_then(Node::machine);
         if let Some(MonitoringNode::Notifier(notifier)) = notifier { notifier.firing.len() as u64 } else { 0 }
     }
 
@@ -177,7 +208,7 @@ fn state(node: Node<'_>) -> Map<String, Value> {
             "unwatched": notifier.is_unwatched,
         }),
         Some(MonitoringNode::Service(service)) => json!({
-            "role": service_name(node.id, Lang::En),
+            "role": service_role(node.id),
             "life": service.generation,
             "slow": service.is_slow,
             "ok": service.ok,
@@ -224,88 +255,12 @@ fn monitor_state(monitor: &Monitor) -> Value {
     })
 }
 
-/// Returns the display name of a service.
-fn service_name(id: NodeId, lang: Lang) -> &'static str {
-    let name = match id.number() {
-        3 => strings::SHOP,
-        4 => strings::CART,
-        5 => strings::SEARCH,
-        _ => strings::DATABASE,
-    };
-    name.get(lang)
-}
-
-fn fill_one(text: LocalizedText, lang: Lang, key: &str, value: &dyn ToString) -> String {
-    text.fill(lang, &[(key, &value.to_string())])
-}
-
-/// Shows one cell per target with a sample: dashed if the scrape failed, tinted if the sample is carried
-/// forward.
-fn monitor_appearance(monitor: &Monitor, lang: Lang) -> NodeAppearance {
-    let targets = monitor.targets.iter().filter(|(_, record)| record.value != Seen::None);
-    let cells = targets.map(|(id, record)| Cell {
-        label: id.to_string(),
-        epoch: u64::from(record.value == Seen::Repeated),
-        is_tentative: record.value == Seen::Silent,
-    });
-    let (remark, severity) = match monitor.culprit {
-        Some(culprit) => (fill_one(strings::AT_FAULT, lang, "who", &culprit), Severity::Danger),
-        None => (String::new(), Severity::Normal),
-    };
-    NodeAppearance {
-        edge: Edge::Thick,
-        role: strings::MONITOR.get(lang).to_owned(),
-        remark,
-        severity,
-        cells: cells.collect(),
-        timer_arc: Some("next scrape"),
-        ..NodeAppearance::default()
-    }
-}
-
-fn notifier_appearance(notifier: &Notifier, lang: Lang) -> NodeAppearance {
-    let (remark, severity) = match notifier.firing.len() {
-        _ if notifier.is_unwatched => (strings::MONITOR_SILENT.get(lang).to_owned(), Severity::Danger),
-        0 => (String::new(), Severity::Normal),
-        count => (fill_one(strings::ALARMS, lang, "count", &count), Severity::Warn),
-    };
-    NodeAppearance {
-        role: strings::NOTIFIER.get(lang).to_owned(),
-        remark,
-        severity,
-        timer_arc: Some("group"),
-        ..NodeAppearance::default()
-    }
-}
-
-fn service_appearance(id: NodeId, service: &Service, lang: Lang) -> NodeAppearance {
-    let (remark, severity) = match service.failed {
-        _ if service.is_slow => (strings::IS_SLOW.get(lang).to_owned(), Severity::Danger),
-        0 => (String::new(), Severity::Normal),
-        count => (fill_one(strings::FAILED, lang, "count", &count), Severity::Warn),
-    };
-    NodeAppearance {
-        epoch: u64::from(service.generation),
-        role: service_name(id, lang).to_owned(),
-        remark,
-        severity,
-        ..NodeAppearance::default()
-    }
-}
-
-fn on_call_appearance(on_call: &OnCall, lang: Lang) -> NodeAppearance {
-    let (remark, severity) = match (&on_call.firing[..], on_call.culprit) {
-        _ if on_call.is_unwatched => (strings::NOBODY_WATCHES.get(lang).to_owned(), Severity::Danger),
-        ([], _) => (strings::ALL_WELL.get(lang).to_owned(), Severity::Normal),
-        (_, Some(culprit)) => (fill_one(strings::AT_FAULT, lang, "who", &culprit), Severity::Danger),
-        ([(cause, target)], None) => (format!("{} {target}", strings::alert_name(*cause)), Severity::Danger),
-        (firing, None) => (fill_one(strings::ALARMS, lang, "count", &firing.len()), Severity::Danger),
-    };
-    NodeAppearance {
-        role: strings::ON_CALL.get(lang).to_owned(),
-        remark,
-        severity,
-        remark_is_input: true,
-        ..NodeAppearance::default()
+/// Returns a service's role in traces.
+const fn service_role(id: NodeId) -> &'static str {
+    match id {
+        CART_ID => "cart",
+        SEARCH_ID => "search",
+        DATABASE_ID => "database",
+        _ => "shop",
     }
 }

@@ -22,8 +22,17 @@ pub(super) fn format_alerts(firing: &[(AlertKind, NodeId)]) -> String {
     if formatted.is_empty() { "–".to_owned() } else { formatted }
 }
 
+/// Returns an alert's display name.
+pub(super) const fn alert_title(cause: AlertKind) -> faultscope_framework::lab::i18n::LocalizedText {
+    match cause {
+        AlertKind::Down => ALERT_DOWN,
+        AlertKind::Errors => ALERT_ERRORS,
+        AlertKind::Restart => ALERT_RESTART,
+    }
+}
+
 /// Returns an alert's name as it would appear in a rule file.
-pub(super) const fn alert_name(cause: AlertKind) -> &'static str {
+const fn alert_name(cause: AlertKind) -> &'static str {
     match cause {
         AlertKind::Down => "Down",
         AlertKind::Errors => "Errors",
