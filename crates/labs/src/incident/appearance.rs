@@ -1,140 +1,98 @@
-//! Node appearance and the incident timeline chart.
-//!
-//! A host is tinted by its service, has a dashed edge until its replica is ready, and has an amber ring while
-//! the monitor blames it. The chart shows the duration of each stage of the last incident.
+//! The names and one-line summaries of the nodes.
 
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, ScreenClass, Severity};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::incident::{
-    Console, ConsoleEvent, Customer, Host, Incident, IncidentNode, MONITOR_ID, Monitor, Phase, Replica,
-    Service,
+    BALANCER, CONSOLE, Console, ConsoleEvent, HOST, Host, HostFault, IncidentNode, Job, MONITOR, Monitor,
+    Params, Phase, Replica, Rule,
 };
-use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style, TextStyle};
 
-use super::state::{self, monitor};
-use super::{Node, World, strings};
+use super::{Node, strings};
 
-pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+/// Returns a node's constant name. The service on a host can change, so that is its role instead.
+pub(super) fn name(node: Node<'_>) -> LocalizedText {
+    match node.role() {
+        BALANCER => strings::LOAD_BALANCER,
+        MONITOR => strings::MONITOR,
+        HOST => strings::HOST,
+        CONSOLE => strings::ON_CALL,
+        _ => strings::CUSTOMER,
+    }
+}
+
+/// Returns the job of a host, which keeps it on disk while it is down.
+pub(super) fn job(node: Node<'_>) -> Option<Job> {
     match node.machine() {
-        Some(IncidentNode::Balancer(_)) => {
-            NodeAppearance { role: strings::BALANCER.get(lang).to_owned(), ..NodeAppearance::default() }
-        }
-        Some(IncidentNode::Monitor(monitor)) => monitor_appearance(node, monitor, lang),
-        Some(IncidentNode::Host(host)) => host_appearance(world, node, host, lang),
-        Some(IncidentNode::Customer(customer)) => customer_appearance(customer, lang),
-        Some(IncidentNode::Console(console)) => console_appearance(console, lang),
-        None => NodeAppearance::default(),
+        Some(IncidentNode::Host(host)) => host.replica.map(|replica| replica.job),
+        _ => node.durable()?.job,
     }
 }
 
-const fn tint(service: Service) -> u64 {
-    match service {
-        Service::Shop => 1,
-        Service::Stock => 2,
-    }
-}
-
-fn monitor_appearance(node: Node<'_>, monitor: &Monitor, lang: Lang) -> NodeAppearance {
-    let blamed = monitor.incident.host.filter(|_| monitor.incident.recovered_us == 0);
-    let (remark, severity) = match blamed {
-        Some(host) => (strings::BLAMES.fill(lang, &[("host", &host.to_string())]), Severity::Danger),
-        None if monitor.incident.is_open() && monitor.incident.recovered_us > 0 => {
-            (strings::SHORT.get(lang).to_owned(), Severity::Warn)
+pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
+    let counted = |text: LocalizedText, count: u32| text.fill(lang, &[("count", &count.to_string())]);
+    let (remark, severity) = match node.machine().zip(node.params()) {
+        Some((IncidentNode::Balancer(_), params)) => {
+            let policy = if params.is_enabled(Rule::Retry) { strings::RETRIES } else { strings::NO_RETRIES };
+            (policy.get(lang).to_owned(), Severity::Normal)
         }
-        None if monitor.incident.is_open() => (strings::ALERT.get(lang).to_owned(), Severity::Warn),
-        None => (strings::WELL.get(lang).to_owned(), Severity::Normal),
-    };
-    let role = if node.params().is_some_and(|params| params.console.is_some()) {
-        strings::MONITOR
-    } else {
-        strings::CONTROLLER
-    };
-    NodeAppearance { role: role.get(lang).to_owned(), remark, severity, ..NodeAppearance::default() }
-}
-
-fn host_appearance(world: World<'_>, node: Node<'_>, host: &Host, lang: Lang) -> NodeAppearance {
-    let Some(replica) = host.replica else {
-        return NodeAppearance { role: strings::FREE.get(lang).to_owned(), ..NodeAppearance::default() };
-    };
-    let is_blamed = monitor(world).is_some_and(|monitor| {
-        monitor.incident.host == Some(node.id)
-            && monitor.incident.is_open()
-            && monitor.incident.recovered_us == 0
-    });
-    let (remark, severity) = match replica {
-        _ if host.hangs => (strings::HANGS.get(lang).to_owned(), Severity::Danger),
-        Replica { phase: Phase::Waiting, crashes, .. } => {
-            (strings::CRASHED.fill(lang, &[("count", &crashes.to_string())]), Severity::Danger)
+        Some((IncidentNode::Monitor(monitor), params)) => monitor_status(monitor, params, lang),
+        Some((IncidentNode::Host(host), _)) => host_status(host, lang),
+        Some((IncidentNode::Customer(customer), _)) => match customer.failed {
+            0 => (counted(strings::SUCCEEDED, customer.ok), Severity::Normal),
+            failed => (counted(strings::FAILED, failed), Severity::Danger),
+        },
+        Some((IncidentNode::Console(console), _)) if is_paged(console) => {
+            (strings::PAGED.get(lang).to_owned(), Severity::Danger)
         }
-        Replica { phase: Phase::Starting, .. } => (strings::STARTS.get(lang).to_owned(), Severity::Warn),
-        Replica { phase: Phase::Ready, .. } => (String::new(), Severity::Normal),
+        _ => (String::new(), Severity::Normal),
     };
-    let version = replica.job.version;
+    let role = match job(node) {
+        Some(job) => strings::job_name(&job, lang),
+        None if node.role() == HOST => strings::SPARE.get(lang).to_owned(),
+        None => name(node).get(lang).to_owned(),
+    };
+    let is_unready = matches!(node.machine(), Some(IncidentNode::Host(host)) if !host.replica.is_some_and(|replica| replica.is_ready()));
     NodeAppearance {
-        epoch: tint(replica.job.service),
-        epoch_label: if version > 1 { format!("v{version}") } else { String::new() },
-        edge: if replica.is_ready() { Edge::Plain } else { Edge::Tentative },
-        role: strings::service_name(replica.job.service).get(lang).to_owned(),
+        edge: if is_unready { Edge::Tentative } else { Edge::Plain },
+        role,
         remark,
         severity,
-        timer_arc: Some(if replica.phase == Phase::Waiting { "back-off" } else { "start" }),
-        is_blocked: is_blamed,
-        ..NodeAppearance::default()
-    }
-}
-
-fn customer_appearance(customer: &Customer, lang: Lang) -> NodeAppearance {
-    let (remark, severity) = match customer.failed {
-        0 => (String::new(), Severity::Normal),
-        count => (strings::FAILED.fill(lang, &[("count", &count.to_string())]), Severity::Danger),
-    };
-    // No lesson question asks about past failures, so they need not be hidden.
-    NodeAppearance {
-        role: strings::CUSTOMER.get(lang).to_owned(),
-        remark,
-        severity,
+        // No lesson's question asks about a count that is already on display.
         remark_is_input: true,
         ..NodeAppearance::default()
     }
 }
 
-fn console_appearance(console: &Console, lang: Lang) -> NodeAppearance {
+/// Returns whether the console's latest alert has been neither resolved nor dismissed.
+fn is_paged(console: &Console) -> bool {
     let newest = console.lines.iter().rfind(|line| line.news.is_alert() || line.news == ConsoleEvent::Over);
-    let remark = newest.map_or_else(String::new, |line| strings::console_event(&line.news, lang));
-    let is_alert = newest.is_some_and(|line| line.news.is_alert());
-    let severity = if is_alert { Severity::Warn } else { Severity::Normal };
-    NodeAppearance {
-        role: strings::ON_CALL.get(lang).to_owned(),
-        remark,
-        severity,
-        ..NodeAppearance::default()
+    !console.is_dismissed && newest.is_some_and(|line| line.news.is_alert())
+}
+
+fn monitor_status(monitor: &Monitor, params: &Params, lang: Lang) -> (String, Severity) {
+    match monitor.bad_checks {
+        _ if monitor.incident.is_open() => (strings::INCIDENT_OPEN.get(lang).to_owned(), Severity::Danger),
+        0 => (strings::ALL_HEALTHY.get(lang).to_owned(), Severity::Normal),
+        count => {
+            let values = [("count", &*count.to_string()), ("limit", &*params.hold.to_string())];
+            (strings::BAD_CHECKS.fill(lang, &values), Severity::Warn)
+        }
     }
 }
 
-// Incident timeline chart.
-
-const ROW_HEIGHT: f64 = 17.0;
-/// The height reserved for the chart.
-pub(super) const CHART_HEIGHT: f64 = 5.0 * ROW_HEIGHT + 12.0;
-/// The total width of the bars when no area is reserved below the diagram.
-const BARS_WIDTH: f64 = 84.0;
-const LABEL_STYLE: TextStyle = TextStyle::sans(11.0);
-const TITLE_STYLE: TextStyle = TextStyle::sans(11.0).bold();
-
-/// Formats a duration, truncated to hundredths of a second.
-fn format_duration(us: u64) -> String {
-    format_seconds(us / 10_000 * 10_000)
+fn host_status(host: &Host, lang: Lang) -> (String, Severity) {
+    let (text, severity) = match (host.fault, host.replica) {
+        (Some(HostFault::Halt), _) => (strings::HALTED, Severity::Danger),
+        (Some(HostFault::Block(node)), _) => {
+            return (strings::BLOCKS.fill(lang, &[("node", &node.to_string())]), Severity::Danger);
+        }
+        (_, None) => return (String::new(), Severity::Normal),
+        _ if host.hangs => (strings::HUNG, Severity::Danger),
+        (_, Some(Replica { phase: Phase::Waiting, crashes, .. })) => {
+            return (strings::CRASHES.fill(lang, &[("count", &crashes.to_string())]), Severity::Danger);
+        }
+        (_, Some(Replica { phase: Phase::Starting, .. })) => (strings::STARTING, Severity::Warn),
+        _ => (strings::READY, Severity::Normal),
+    };
+    (text.get(lang).to_owned(), severity)
 }
-
-/// Returns the duration of each completed stage, followed by the time spent in the current one.
-fn durations_so_far(incident: &Incident, now_us: u64) -> Vec<u64> {
-    let mut durations: Vec<u64> =
-        state::stage_durations(incident).into_iter().map_while(|duration_us| duration_us).collect();
-    if durations.len() < 4 {
-        let until_us = incident.last_healthy_us + durations.iter().sum::<u64>();
-        durations.push(now_us.saturating_sub(until_us));
-    }
-    durations
-}
-

@@ -135,7 +135,7 @@ pub(super) static STAGES: Experiment = experiment::INCIDENT_STAGES
             let detect = (hold as f64 - 0.5) * check as f64 + CHECK_TIMEOUT_US as f64;
             let expected_values = [detect, check as f64, check as f64, confirmed_us as f64 - check as f64];
             let sum = expected_values.iter().sum();
-            let names = ["1 detect", "2 locate", "3 recover", "4 back to n", "1–4"];
+            let names = ["1 detect", "2 locate", "3 recover", "4 restore", "1–4"];
             let all_series = names.into_iter().zip(expected_values.into_iter().chain([sum])).enumerate();
             Ok(all_series
                 .map(|(stage_index, (name, expected))| Series {

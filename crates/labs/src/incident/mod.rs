@@ -6,7 +6,10 @@
 
 mod appearance;
 mod console;
+mod controls;
+mod diagram;
 mod experiments;
+mod history;
 mod properties;
 mod state;
 mod strings;

@@ -125,10 +125,10 @@ impl FaultModelTracker {
     }
 }
 
-/// Counts the hosts whose replica hangs or runs the buggy version.
+/// Counts the hosts that have an injected fault, or whose replica hangs or runs the buggy version.
 fn faulty_replica_count(world: World<'_>) -> usize {
     let is_faulty = |host: &faultscope_protocol::incident::Host| {
-        host.hangs || host.replica.is_some_and(|replica| replica.job.version > 1)
+        host.hangs || host.fault.is_some() || host.replica.is_some_and(|replica| replica.job.version > 1)
     };
     running_hosts(world).filter(|(_, host)| is_faulty(host)).count()
 }

@@ -3,8 +3,8 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::incident::{
-    BALANCER, CONSOLE, HOST, Host, Incident, IncidentNode, Job, MONITOR, MONITOR_ID, Monitor, Phase, Service,
-    Stable, hosts,
+    BALANCER, CONSOLE, HOST, Host, HostFault, Incident, IncidentNode, Job, MONITOR, MONITOR_ID, Monitor,
+    Service, Stable, hosts,
 };
 use faultscope_sim::Status;
 use serde_json::{Map, Value, json};
@@ -118,13 +118,20 @@ pub(super) fn running_hosts(world: World<'_>) -> impl Iterator<Item = (NodeId, &
     hosts().filter_map(move |id| Some((id, host(world.node(id)?)?)))
 }
 
-/// Counts the replicas of `service` that actually respond, regardless of the monitor's view.
-pub(super) fn responsive_replicas(world: World<'_>, service: Service) -> usize {
-    let responds = |host: &Host| {
+/// Returns the hosts whose replica of `service` actually responds, regardless of the monitor's view.
+pub(super) fn responsive_hosts(world: World<'_>, service: Service) -> impl Iterator<Item = NodeId> {
+    let responds = move |host: &Host| {
         let replica = host.replica.filter(|replica| replica.job.service == service);
-        !host.hangs && replica.is_some_and(|replica| replica.phase == Phase::Ready)
+        !host.hangs
+            && host.fault != Some(HostFault::Halt)
+            && replica.is_some_and(|replica| replica.is_ready())
     };
-    running_hosts(world).filter(|(_, host)| responds(host)).count()
+    running_hosts(world).filter(move |(_, host)| responds(host)).map(|(id, _)| id)
+}
+
+/// Counts the replicas of `service` that actually respond.
+pub(super) fn responsive_replicas(world: World<'_>, service: Service) -> usize {
+    responsive_hosts(world, service).count()
 }
 
 /// Returns the durations in microseconds of detection, localisation, recovery and restoring redundancy.

@@ -9,16 +9,25 @@ use faultscope_protocol::incident::{
 
 include!(concat!(env!("OUT_DIR"), "/incident/incident.rs"));
 
+/// Returns the host of the deepest failed span of a trace, if any.
+pub(super) fn failed_host(trace: &Trace) -> Option<NodeId> {
+    trace.iter().find(|(_, span)| *span != SpanStatus::Ok).map(|(host, _)| *host)
+}
+
 /// Formats the first failed span of a trace, such as `n4 ✗`, or a tick if there is none.
 fn format_outcome(trace: &Trace) -> String {
-    let failed = trace.iter().find(|(_, span)| *span != SpanStatus::Ok);
-    failed.map_or_else(|| "✓".to_owned(), |(host, _)| format!("{host} ✗"))
+    failed_host(trace).map_or_else(|| "✓".to_owned(), |host| format!("{host} ✗"))
 }
 
 /// Returns a job's service name, with the version unless it is 1.
 pub(super) fn job_name(job: &Job, lang: faultscope_framework::lab::i18n::Lang) -> String {
     let service = service_name(job.service).get(lang);
     if job.version > 1 { format!("{service} v{}", job.version) } else { service.to_owned() }
+}
+
+/// Returns the name of a host's replica, or that of a spare host.
+pub(super) fn replica_name(replica: Option<Replica>, lang: faultscope_framework::lab::i18n::Lang) -> String {
+    replica.map_or_else(|| SPARE.get(lang).to_owned(), |replica| job_name(&replica.job, lang))
 }
 
 pub(super) const fn service_name(service: Service) -> faultscope_framework::lab::i18n::LocalizedText {

@@ -145,6 +145,10 @@ fn on_call_scenarios() -> impl Iterator<Item = (&'static str, Session)> {
         let (mut session, mut player) = Player::new(&LAB, &lesson).expect("the lesson's run should open");
         while player.next(&mut session).expect("the lesson step should play") {}
         assert!(lesson.steps.last().is_some_and(|step| step.hides_diagram), "{}", source.id);
+        // The link names the day, and the only other actions are the console's poor connection.
+        let (link, day) = (session.spec().to_string(), source.id.trim_start_matches("oncall-"));
+        assert!(link.contains(&format!("do.n2.scenario.{day}")), "{link}");
+        assert_eq!(session.run().actions().len(), lesson.run.actions.len() + 1, "{link}");
         (source.id, session)
     })
 }
@@ -307,9 +311,7 @@ fn diagram_shows_monitor_role_and_detection_bound() {
         let frame = RenderOptions { width, height, class, now_us, ..RenderOptions::default() };
         faultscope_framework::render::export::diagram_svg(&session, &frame, Theme::Light)
     };
-    assert!(
-        render("incident:whole;r1;s1", 600_000, (ScreenClass::Phone, 390.0, 300.0)).contains("controller")
-    );
+    assert!(render("incident:whole;r1;s1", 600_000, (ScreenClass::Phone, 390.0, 300.0)).contains("Monitor"));
     let incident =
         render("incident:whole;r1;s1;@1000000crash.n3", 4_000_000, (ScreenClass::Desktop, 760.0, 520.0));
     assert!(incident.contains("≤ 0."), "{incident}");

@@ -3,8 +3,10 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance};
+use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::console::Console;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
@@ -14,13 +16,14 @@ use faultscope_framework::lab::schema::{
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::incident::{
-    BALANCER, BALANCER_ID, CONSOLE, Command, HOST, IncidentNode, MACHINE_COUNT, MONITOR, OperatorAction,
-    Params, Rule, Service, hosts, machine_of,
+    BALANCER, BALANCER_ID, CONSOLE, Command, HOST, HostFault, IncidentNode, MACHINE_COUNT, MONITOR,
+    MONITOR_ID, Message, OperatorAction, Params, Rule, Service, hosts, machine_of,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
+use super::history::IncidentHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, console, properties, state};
+use super::{Node, World, appearance, console, controls, diagram, properties, state};
 
 /// The model of the incident response protocol.
 pub(super) struct IncidentModel;
@@ -89,7 +92,24 @@ const COMMANDS: &[CommandSchema] = &[
     command::DISMISS.targeting(CommandTarget::ClientRole(CONSOLE), &[]),
 ];
 
+const DAYS: &[&str] = &["monday", "tuesday", "wednesday", "thursday", "friday"];
+/// The fault of each day's on-call exercise.
+const SCENARIOS: [Command; DAYS.len()] = [
+    Command::Inject(NodeId::server(7), HostFault::Hang),
+    Command::Inject(NodeId::server(4), HostFault::Halt),
+    Command::Deploy,
+    Command::Inject(NodeId::server(6), HostFault::Block(BALANCER_ID)),
+    Command::Inject(NodeId::server(4), HostFault::Block(MONITOR_ID)),
+];
+/// The command with which a lesson starts an exercise, so that the link names the day and not the fault. It is not
+/// in [`COMMANDS`], because menus should not offer it.
+const SCENARIO: CommandSchema = command::SCENARIO
+    .targeting(CommandTarget::Role(MONITOR), &[argument::DAY.argument(ArgumentKind::Choice(DAYS))]);
+
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    if tokens.first() == Some(&command_name::SCENARIO) {
+        return Ok(SCENARIOS[ParsedCommand::parse(&[SCENARIO], tokens)?.number(0) as usize]);
+    }
     let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
     Ok(match parsed.name {
         command_name::BUY => Command::Buy,
@@ -113,7 +133,7 @@ fn next_command(params: &Params, client: NodeId, _: u64, _: &mut dyn Environment
 
 impl LabModel for IncidentModel {
     type Machine = IncidentNode;
-    type History = ();
+    type History = IncidentHistory;
 
     const FORMATTERS: Formatters<IncidentNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
@@ -186,14 +206,35 @@ impl LabModel for IncidentModel {
         properties::all(settings)
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        appearance::name(node).get(lang).to_owned()
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        appearance::appearance(node, lang)
+    }
+
+    fn draw(&self, world: World<'_>, history: &IncidentHistory, diagram: &mut Diagram<'_>) {
+        diagram::draw(world, history, diagram);
+    }
+
+    fn message_style(
+        &self,
+        _: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        diagram::message_style(message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        controls::controls(world)
     }
 
     fn console(&self, world: World<'_>, lang: Lang) -> Option<Console> {
         console::console(world, lang)
     }
-
 }
 
 fn params(settings: &Settings) -> Params {

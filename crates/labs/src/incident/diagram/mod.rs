@@ -1,0 +1,158 @@
+//! The incident diagram: requests flow from customers through the load balancer to replicas on two machines, above
+//! a chart of their outcomes and the monitor's progress through the four stages.
+
+mod dashboard;
+mod hosts;
+mod panels;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::incident::{BALANCER_ID, CONSOLE, Message, Params};
+use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
+
+use super::history::IncidentHistory;
+use super::{World, strings};
+
+/// The colour of requests.
+const TRAFFIC: Tint = Tint::owner(0);
+
+pub(super) fn draw(world: World<'_>, history: &IncidentHistory, diagram: &mut Diagram<'_>) {
+    let Some(params) = world.params() else { return diagram.peers() };
+    if diagram.options.is_dashboard {
+        return dashboard::draw(world, params, history, diagram);
+    }
+    let area = diagram.area();
+    let layout =
+        if area.width >= 500.0 { Layout::landscape(area, params) } else { Layout::portrait(area, params) };
+    let customers: Vec<NodeId> =
+        world.clients().filter(|node| node.role() != CONSOLE).map(|node| node.id).collect();
+    diagram.clients(layout.customers, &customers);
+    if let Some(console) = params.console {
+        diagram.clients(layout.console, &[console]);
+    }
+    draw_balancer(diagram, layout.balancer);
+    hosts::draw_machines(world, params, history, diagram, layout.machines);
+    panels::draw_monitor(world, diagram, layout.monitor);
+    panels::draw_replicas(world, params, diagram, layout.replicas);
+    panels::draw_requests(history, diagram, layout.chart);
+    draw_streams(params, history, diagram);
+}
+
+/// The parts of the diagram.
+struct Layout {
+    customers: Rect,
+    console: Rect,
+    balancer: Rect,
+    machines: Rect,
+    monitor: Rect,
+    replicas: Rect,
+    chart: Rect,
+}
+
+impl Layout {
+    fn landscape(mut area: Rect, params: &Params) -> Self {
+        let (width, height) = (area.width, area.height);
+        let console_width = if params.console.is_some() { 68.0 } else { 0.0 };
+        let mut bottom = area.take_bottom((0.25 * height).max(80.0));
+        area.take_bottom(0.06 * height);
+        let mut front = area.take_left(if width >= 620.0 { (0.3 * width).max(210.0) } else { 0.3 * width });
+        area.take_left(0.04 * width);
+        let chart = bottom.take_left((width - 260.0 - console_width).min(0.42 * width));
+        bottom.take_left(0.03 * width);
+        let console = bottom.take_right(console_width);
+        // The balancer is level with the gap between the machines, through which it reaches the far hosts.
+        let mut row = front.centered(front.width, 72.0);
+        let replicas = front.take_bottom((0.24 * front.height).max(58.0));
+        let (customers, balancer) = if front.width >= 210.0 {
+            let customers =
+                row.take_left(70.0).translated(Point::new(0.0, (replicas.y - row.bottom()).clamp(0.0, 16.0)));
+            (customers, row.take_right((row.width - 28.0).min(150.0)).centered(150.0, 60.0))
+        } else {
+            front.take_bottom(4.0);
+            (front.take_bottom((0.42 * front.height).min(72.0)), front.centered(150.0, 54.0))
+        };
+        Self {
+            customers,
+            console: console.inset(3.0, 0.0),
+            balancer,
+            machines: area,
+            monitor: bottom,
+            replicas,
+            chart,
+        }
+    }
+
+    fn portrait(mut area: Rect, params: &Params) -> Self {
+        let is_tall = area.height >= 400.0;
+        let mut top = area.take_top(if is_tall { 54.0 } else { 44.0 });
+        area.take_top(if is_tall { 14.0 } else { 8.0 });
+        let chart = area.take_bottom(if is_tall { 0.16 * area.height + 14.0 } else { 0.0 });
+        area.take_bottom(if is_tall { 8.0 } else { 0.0 });
+        let mut monitor = area.take_bottom(74.0);
+        area.take_bottom(8.0);
+        let console = monitor.take_right(if params.console.is_some() { 56.0 } else { 0.0 }).inset(2.0, 0.0);
+        let replicas = top.take_right(0.34 * top.width);
+        let customers = top.take_left(0.4 * top.width);
+        Self { customers, console, balancer: top.inset(10.0, 2.0), machines: area, monitor, replicas, chart }
+    }
+}
+
+fn draw_balancer(diagram: &mut Diagram<'_>, rect: Rect) {
+    let mut style = NodeStyle { icon: Some(Icon::FanOut), ..diagram.node_style(BALANCER_ID, NodeShape::Box) };
+    if font::TITLE.width_of(&style.name) + 60.0 > rect.width {
+        diagram.localize(strings::BALANCER).clone_into(&mut style.name);
+    }
+    let policy = std::mem::take(&mut style.status);
+    let inside = diagram.node(BALANCER_ID, rect, &style);
+    diagram.widgets(BALANCER_ID).first_fitting(inside, &[&policy], font::BODY, ColorToken::InkSoft);
+}
+
+/// Returns how long a path or an error report stays visible after its last use, in microseconds.
+const fn linger_us(params: &Params) -> u64 {
+    12 * params.call_us
+}
+
+/// Draws the paths that requests have recently taken: as streams, or in red dashes while their calls fail.
+fn draw_streams(params: &Params, history: &IncidentHistory, diagram: &mut Diagram<'_>) {
+    let (now_us, width) = (diagram.now_us(), if diagram.is_wide() { 11.0 } else { 7.0 });
+    for (&(caller, callee), calls) in &history.calls {
+        let timeout_us = match caller {
+            _ if caller.is_client() => params.customer_timeout_us(),
+            BALANCER_ID => 2 * params.call_us,
+            _ => params.call_us,
+        };
+        let style = match calls.unanswered_since_us {
+            _ if now_us > calls.sent_us + linger_us(params) => continue,
+            Some(since_us) if now_us >= since_us + timeout_us => {
+                Style::stroke(ColorToken::Danger, 3.0).dashed(6.0, 4.0)
+            }
+            _ => Style::stroke(TRAFFIC.fill(), width),
+        };
+        diagram.styled_link(caller, callee, style);
+    }
+}
+
+/// Labels requests and the monitor's interventions. Health checks and telemetry are background traffic.
+pub(super) fn message_style(message: &Message, lang: Lang) -> MessageStyle {
+    let style = MessageStyle::labeled(strings::message(message, false));
+    let outcome = |is_ok: bool| {
+        let tint = if is_ok { TRAFFIC } else { Tint::Danger };
+        MessageStyle::default().with_payload(Chip::new(style.label.clone(), tint))
+    };
+    match message {
+        Message::Buy { .. } | Message::Serve { .. } | Message::Reserve { .. } => outcome(true),
+        Message::Bought { is_ok, .. } | Message::Reserved { is_ok, .. } => outcome(*is_ok),
+        Message::Served { trace, .. } => outcome(strings::failed_host(trace).is_none()),
+        Message::Run { job: Some(job) } => {
+            style.with_payload(Chip::new(strings::job_name(job, lang), Tint::Neutral))
+        }
+        Message::Order { order, .. } => {
+            style.with_payload(Chip::new(strings::operator_action(order, lang), Tint::Neutral))
+        }
+        Message::Restart | Message::Page { .. } => style,
+        _ => MessageStyle::background(),
+    }
+}
