@@ -1,7 +1,7 @@
 //! Failure detector properties, checked against the global state after every step.
 
 use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::detector::{
     DetectionMethod, MAX_HEALTH_MULTIPLIER, Member, Message, Note, PeerStatus, margin_us,
@@ -225,13 +225,12 @@ fn accuracy(tracker: &mut AccuracyState, world: World<'_>, step: Step<'_>) -> Ob
 
 /// Returns a healthy observer and a healthy peer that it does not trust, if any.
 fn find_false_suspicion(world: World<'_>) -> Option<(NodeId, NodeId)> {
-    let healthy: Vec<(NodeId, &Member)> = healthy_members(world).collect();
-    let distrusts = |member: &Member, id: &NodeId| {
-        member.peers.get(id).is_some_and(|peer| peer.status != PeerStatus::Trusted)
-    };
-    healthy.iter().find_map(|(observer, member)| {
-        let suspect = healthy.iter().map(|(id, _)| *id).find(|id| distrusts(member, id))?;
-        Some((*observer, suspect))
+    let healthy: VecSet<NodeId> = healthy_members(world).map(|(id, _)| id).collect();
+    healthy_members(world).find_map(|(observer, member)| {
+        let mut views = member.peers.iter();
+        let (suspect, _) =
+            views.find(|(id, peer)| peer.status != PeerStatus::Trusted && healthy.contains(id))?;
+        Some((observer, *suspect))
     })
 }
 

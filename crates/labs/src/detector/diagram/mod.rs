@@ -20,7 +20,7 @@ use super::{World, strings};
 pub(super) fn draw(world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {
     match world.params() {
         Some(params) if params.method != DetectionMethod::Swim => {
-            lanes::draw(world, params, history, diagram)
+            lanes::draw(world, params, history, diagram);
         }
         _ => swim::draw(world, diagram),
     }

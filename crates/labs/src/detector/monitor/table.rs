@@ -97,7 +97,7 @@ impl Table<'_> {
             match method {
                 Localization::None => self.draw_errors(widgets, analysis, target, counts_errors),
                 Localization::Trace => {
-                    self.draw_span(widgets, analysis, id, trace.map_or(&[], |trace| trace))
+                    self.draw_span(widgets, analysis, id, trace.map_or(&[], |trace| trace));
                 }
                 Localization::Suspicion => self.draw_coverage(widgets, analysis, id),
             }
