@@ -27,7 +27,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
             .fill(lang, &[("time", &format_time(now_us.saturating_sub(gauge.received_us)))]);
         html! {
             <div key={gauge.name.clone()} class={tone_class(gauge.severity)}>
-                <dt>{ session.with_node_names(&gauge.name, lang) }</dt><dd><b>{ &gauge.value }</b><span>{ ago }</span></dd>
+                <dt>{ &gauge.name }</dt><dd><b>{ &gauge.value }</b><span>{ ago }</span></dd>
             </div>
         }
     };
