@@ -103,18 +103,24 @@ pub(crate) fn visit_forwards_and_backwards(spec: &str, until_us: u64, mut visit:
     }
 }
 
-/// Returns the texts that a desktop-sized diagram draws for a node.
-pub(crate) fn node_labels(session: &Session, id: NodeId) -> Vec<String> {
+/// Returns the texts that a desktop-sized diagram draws for a node, or those that belong to none.
+pub(crate) fn node_labels(session: &Session, owner: impl Into<Option<NodeId>>) -> Vec<String> {
+    let target = owner.into().map_or(HitTarget::None, |id| HitTarget::Node(id.code()));
     let now_us = session.now_us();
     let scene =
         render(session, &RenderOptions { width: 1_000.0, height: 560.0, now_us, ..Default::default() });
-    let marks = scene.marks().filter(|mark| mark.hit_target == HitTarget::Node(id.code()));
+    let marks = scene.marks().filter(|mark| mark.hit_target == target);
     marks
         .filter_map(|mark| match &mark.shape {
             Shape::Text(text) => Some(text.content.to_string()),
             _ => None,
         })
         .collect()
+}
+
+/// Returns whether any of `labels` contains `part`.
+pub(crate) fn any_contains(labels: &[String], part: &str) -> bool {
+    labels.iter().any(|label| label.contains(part))
 }
 
 /// Asserts that the diagram draws `label` for a node.

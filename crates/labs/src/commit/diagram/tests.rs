@@ -1,33 +1,12 @@
 //! Tests that compare the diagram with the nodes' state.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::commit::{Commit, PARTICIPANT, ParticipantTransaction, Stable};
-use faultscope_scene::{HitTarget, Shape};
 use faultscope_sim::Status;
 
 use crate::commit::LAB;
-use crate::testing::random_trial;
-
-/// Returns the texts that belong to a node, or to none.
-fn texts(session: &Session, owner: Option<NodeId>) -> Vec<String> {
-    let options =
-        RenderOptions { width: 1_000.0, height: 560.0, now_us: session.now_us(), ..RenderOptions::default() };
-    let target = owner.map_or(HitTarget::None, |id| HitTarget::Node(id.code()));
-    let scene = render(session, &options);
-    let owned = scene.marks().filter(|mark| mark.hit_target == target);
-    owned
-        .filter_map(
-            |mark| if let Shape::Text(text) = &mark.shape { Some(text.content.to_string()) } else { None },
-        )
-        .collect()
-}
-
-fn has(texts: &[String], part: &str) -> bool {
-    texts.iter().any(|text| text.contains(part))
-}
+use crate::testing::{any_contains, node_labels, random_trial};
 
 #[test]
 fn diagram_matches_the_banks_under_faults() {
@@ -40,10 +19,13 @@ fn diagram_matches_the_banks_under_faults() {
         for sample in (0..60).rev() {
             session.seek_step(session.len() * sample / 60);
             let context = format!("{spec};t{}", session.step());
-            let shared = texts(&session, None);
-            assert!(!has(&shared, "should be") && !has(&shared, "Not atomic"), "{context}: {shared:?}");
+            let shared = node_labels(&session, None);
+            assert!(
+                !any_contains(&shared, "should be") && !any_contains(&shared, "Not atomic"),
+                "{context}: {shared:?}"
+            );
             for node in session.world().servers().filter(|node| node.role() == PARTICIPANT) {
-                let shown = texts(&session, Some(node.id));
+                let shown = node_labels(&session, Some(node.id));
                 let account =
                     shown.iter().find_map(|text| text.strip_prefix("account ")?.parse::<u32>().ok());
                 let account = account.unwrap_or_else(|| panic!("{context}: {shown:?}"));
@@ -59,7 +41,7 @@ fn diagram_matches_the_banks_under_faults() {
                     && bank.is_some_and(|bank| {
                         bank.transactions.values().any(ParticipantTransaction::is_blocked)
                     });
-                assert_eq!(has(&shown, "blocked"), is_blocked, "{context}: {shown:?}");
+                assert_eq!(any_contains(&shown, "blocked"), is_blocked, "{context}: {shown:?}");
                 locked += usize::from(is_locked);
                 blocked += usize::from(is_blocked);
             }
@@ -74,11 +56,13 @@ fn diagram_marks_the_bank_that_violates_atomicity() {
                 disk_us=1000-1000;prepare_work_us=0;@10000do.c1.transfer.20.n2.n3.n4;@41500cut.n4";
     let mut session = crate::open(spec).expect("the run spec should parse");
     session.advance(400_000, 1_000);
-    let shared = texts(&session, None);
+    let shared = node_labels(&session, None);
     assert!(
-        has(&shared, "Not atomic") && has(&shared, "$60 + $120 + $100 = $280, should be $300"),
+        any_contains(&shared, "Not atomic")
+            && any_contains(&shared, "$60 + $120 + $100 = $280, should be $300"),
         "{shared:?}"
     );
-    let is_marked = |number| has(&texts(&session, Some(NodeId::server(number))), "not applied");
+    let is_marked =
+        |number| any_contains(&node_labels(&session, Some(NodeId::server(number))), "not applied");
     assert_eq!([2, 3, 4].map(is_marked), [false, false, true]);
 }

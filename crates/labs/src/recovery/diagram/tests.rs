@@ -1,32 +1,11 @@
 //! Tests that compare the diagram with the nodes' state.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::recovery::Bank;
-use faultscope_scene::{HitTarget, Shape};
 
 use crate::recovery::LAB;
-use crate::testing::random_trial;
-
-/// Returns the texts that belong to a node, or to none.
-fn texts(session: &Session, owner: Option<NodeId>) -> Vec<String> {
-    let options =
-        RenderOptions { width: 1_000.0, height: 560.0, now_us: session.now_us(), ..RenderOptions::default() };
-    let target = owner.map_or(HitTarget::None, |id| HitTarget::Node(id.code()));
-    let scene = render(session, &options);
-    let owned = scene.marks().filter(|mark| mark.hit_target == target);
-    owned
-        .filter_map(
-            |mark| if let Shape::Text(text) = &mark.shape { Some(text.content.to_string()) } else { None },
-        )
-        .collect()
-}
-
-fn has(texts: &[String], part: &str) -> bool {
-    texts.iter().any(|text| text.contains(part))
-}
+use crate::testing::{any_contains, node_labels, random_trial};
 
 #[test]
 fn diagram_matches_the_branches_under_faults() {
@@ -39,8 +18,11 @@ fn diagram_matches_the_branches_under_faults() {
         for sample in (1..=60).rev() {
             session.seek_step(session.len() * sample / 60);
             let context = format!("{spec};t{}", session.step());
-            let shared = texts(&session, None);
-            assert!(!has(&shared, "should be") && !has(&shared, "inconsistent"), "{context}: {shared:?}");
+            let shared = node_labels(&session, None);
+            assert!(
+                !any_contains(&shared, "should be") && !any_contains(&shared, "inconsistent"),
+                "{context}: {shared:?}"
+            );
             for node in session.world().servers() {
                 let expected = if let Some(Bank::Branch(branch)) = node.machine::<Bank>() {
                     format!("${}", branch.account.balance)
@@ -48,7 +30,7 @@ fn diagram_matches_the_branches_under_faults() {
                     crashed += 1;
                     "memory lost".to_owned()
                 };
-                assert!(texts(&session, Some(node.id)).contains(&expected), "{context}: {expected}");
+                assert!(node_labels(&session, Some(node.id)).contains(&expected), "{context}: {expected}");
             }
         }
     }
@@ -66,7 +48,11 @@ fn diagram_marks_an_orphan_until_its_receiver_rolls_back() {
         );
         let mut session = crate::open(&spec).expect("the run spec should parse");
         session.advance(300_000, 1_000);
-        assert_eq!(has(&texts(&session, Some(NodeId::server(2))), "orphan $20"), has_orphan, "{spec}");
-        assert!(has(&texts(&session, None), total), "{spec}");
+        assert_eq!(
+            any_contains(&node_labels(&session, Some(NodeId::server(2))), "orphan $20"),
+            has_orphan,
+            "{spec}"
+        );
+        assert!(any_contains(&node_labels(&session, None), total), "{spec}");
     }
 }
