@@ -167,15 +167,18 @@ impl Server {
         index
     }
 
-    /// Updates a leader's replication state to track exactly the current voters.
+    /// Updates a leader's replication state to track exactly the current voters and any server that is
+    /// catching up.
     fn sync_replication_targets(&mut self, fx: &Fx<'_>) {
         if self.role != Role::Leader {
             return;
         }
         let next = self.log.last_index();
         let voters = self.config.voters();
-        self.next_index.retain(|&server, _| voters.contains(server));
-        self.match_index.retain(|&server, _| voters.contains(server));
+        // A server may be catching up for the next change while a joint configuration ends.
+        let targets = self.change.and_then(|change| change.add).map_or(voters, |server| voters.with(server));
+        self.next_index.retain(|&server, _| targets.contains(server));
+        self.match_index.retain(|&server, _| targets.contains(server));
         for server in voters.iter().filter(|&server| server != fx.id()) {
             self.next_index.entry(server).or_insert(next);
             self.match_index.entry(server).or_insert(0);
