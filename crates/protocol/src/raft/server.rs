@@ -445,6 +445,7 @@ impl Server {
                 for peer in lagging {
                     self.replicate_to(peer, fx);
                 }
+                self.acknowledge_own_entries(fx);
                 self.start_heartbeat_round(fx);
             }
             reads => {
@@ -464,6 +465,11 @@ impl Server {
         if let Some(new_server) = new_server.filter(|&server| !self.config.voters().contains(server)) {
             self.replicate_to(new_server, fx);
         }
+        self.acknowledge_own_entries(fx);
+    }
+
+    /// Lets a sole voter commit once its entries are durable, since no follower will acknowledge them.
+    fn acknowledge_own_entries(&mut self, fx: &mut Fx<'_>) {
         let last_index = self.log.last_index();
         if self.is_sole_voter(fx.id()) && last_index > self.commit_index {
             self.send_append_reply(fx.id(), true, last_index, 0, fx);
