@@ -37,6 +37,14 @@ pub struct Progress {
     pub applied: u64,
 }
 
+impl Progress {
+    /// Returns whether the primary still awaits an acknowledgement of `end`, at any level up to `confirm`. Such an
+    /// acknowledgement may have been lost, and the standby repeats it only in response to another message.
+    fn is_behind(&self, end: u64, confirm: ConfirmLevel) -> bool {
+        !self.is_known || self.written < end || confirm == ConfirmLevel::Applied && self.applied < end
+    }
+}
+
 /// State that exists only while a server is primary.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct PrimaryState {
@@ -220,7 +228,7 @@ impl Server {
             return;
         }
         let end = self.log.end();
-        let is_behind = |progress: &Progress| !progress.is_known || progress.written < end;
+        let is_behind = |progress: &Progress| progress.is_behind(end, fx.params().confirm);
         if self.leading.iter().any(|leading| leading.standbys.values().any(is_behind)) {
             fx.set_timer(Timer::Resend, fx.params().resend_us);
         }
@@ -233,7 +241,7 @@ impl Server {
         let end = self.log.end();
         let mut lagging = Vec::new();
         for (&standby, progress) in &mut leading.standbys {
-            if !progress.is_known || progress.written < end {
+            if progress.is_behind(end, fx.params().confirm) {
                 progress.sent = if progress.is_known { progress.written } else { end };
                 lagging.push(standby);
             }
