@@ -77,8 +77,16 @@ impl Bully {
         }
     }
 
+    /// Starts an election on the user's request. A restarted node does not know the current epoch yet, so it
+    /// keeps listening; it starts an election afterwards unless a higher node leads.
+    pub(super) fn request_election(&mut self, fx: &mut Fx<'_>) {
+        if self.phase != Phase::Listening {
+            self.start_election(fx);
+        }
+    }
+
     /// Starts an election by sending `ELECTION` to all higher nodes.
-    pub(super) fn start_election(&mut self, fx: &mut Fx<'_>) {
+    fn start_election(&mut self, fx: &mut Fx<'_>) {
         self.epoch = self.min_next_epoch.max(self.epoch.saturating_add(1));
         self.phase = Phase::Electing;
         self.leader = None;

@@ -253,7 +253,7 @@ impl Protocol for Election {
         match (self, input) {
             (Self::Bully(bully), Input::Command { op, .. }) => {
                 fx.reply(op, Reply::Started);
-                bully.start_election(fx);
+                bully.request_election(fx);
             }
             (Self::Ring(ring), Input::Command { op, .. }) => {
                 fx.reply(op, Reply::Started);
