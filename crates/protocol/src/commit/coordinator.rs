@@ -234,11 +234,16 @@ impl Coordinator {
             return; // Unreachable from a valid client.
         }
         self.transactions.insert(transaction, CoordinatorTransaction::collecting(changes.keys().copied()));
-        // Hold back the low-water mark so that participants keep outcomes this node still has to recover.
+        // Hold back the low-water mark so that participants keep outcomes this node still has to recover. In 3PC,
+        // a crash can turn any undecided transaction into one of those.
+        let is_three_phase = fx.params().variant == Variant::ThreePhase;
+        let may_recover = |known: &CoordinatorTransaction| {
+            known.phase == Phase::Recovering || is_three_phase && known.decision().is_none()
+        };
         let undecided = self
             .transactions
             .iter()
-            .find(|(id, known)| id.client == transaction.client && known.phase == Phase::Recovering);
+            .find(|(id, known)| id.client == transaction.client && may_recover(known));
         let undecided = undecided.map_or(u32::MAX, |(id, _)| id.serial);
         let open_from = self.open_from(transaction.client).min(undecided);
         let participants: VecSet<NodeId> = changes.keys().copied().collect();
