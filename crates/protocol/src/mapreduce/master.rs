@@ -149,7 +149,7 @@ impl Master {
                 fx.note(Note::Dead { worker });
                 self.remove_worker(worker, fx);
             }
-            Input::Timer(Timer::Copies) => self.pending_copies.clear(),
+            Input::Timer(Timer::Copies) => self.resend_copies(fx),
             Input::Timer(Timer::Backup) => self.start_backups(fx),
             Input::Timer(_) => {}
             Input::Command { op, .. } => {
@@ -360,6 +360,29 @@ impl Master {
         blocks.filter(|block| is_old(block) || is_extra(block)).copied().collect()
     }
 
+    /// Asks for `block` to be copied to a worker. Returns `false` if no live node has it.
+    fn send_copy(&self, block: BlockId, to: NodeId, fx: &mut Fx<'_>) -> bool {
+        match (self.source(block), block) {
+            (Some(from), _) => fx.send(from, Message::Copy { block, to }),
+            (None, BlockId::Text(number)) if !self.is_placed => {
+                fx.send(to, Message::Block { block, lines: fx.params().text[usize::from(number)].clone() });
+            }
+            (None, _) => return false,
+        }
+        true
+    }
+
+    /// Repeats unconfirmed copies of the input to the same workers. The copy may have arrived and only its
+    /// confirmation been lost, so choosing other workers could put every replica in one rack.
+    fn resend_copies(&mut self, fx: &mut Fx<'_>) {
+        let mut pending = std::mem::take(&mut self.pending_copies);
+        pending.retain(|&(block, to)| !self.is_placed && self.send_copy(block, to, fx));
+        if !pending.is_empty() {
+            fx.set_timer(Timer::Copies, fx.params().retry_us);
+        }
+        self.pending_copies = pending;
+    }
+
     /// Requests the missing replicas. The master itself sends input blocks that no worker has received yet.
     fn replicate_blocks(&mut self, fx: &mut Fx<'_>) {
         let params = fx.params();
@@ -369,15 +392,8 @@ impl Master {
                 continue;
             }
             while let Some(to) = self.choose_replica_target(block, params) {
-                match (self.source(block), block) {
-                    (Some(from), _) => fx.send(from, Message::Copy { block, to }),
-                    (None, BlockId::Text(number)) if !self.is_placed => {
-                        fx.send(
-                            to,
-                            Message::Block { block, lines: params.text[usize::from(number)].clone() },
-                        );
-                    }
-                    (None, _) => break,
+                if !self.send_copy(block, to, fx) {
+                    break;
                 }
                 if self.is_placed && is_text {
                     fx.note(Note::Copying { block, to });
