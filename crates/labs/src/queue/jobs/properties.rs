@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentMap, PersistentSet, VecMap};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::queue::RecordId;
-use faultscope_protocol::queue::jobs::{BROKER, Message, Note};
+use faultscope_protocol::queue::jobs::{BROKER, Message, Note, WorkQueueNode};
 use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::strings::setting;
@@ -88,7 +88,7 @@ struct Deliveries {
 }
 
 /// Checks that no message is lost before it is processed.
-fn work_done(monitor: &mut Deliveries, _: World<'_>, step: Step<'_>) -> Observation {
+fn work_done(monitor: &mut Deliveries, world: World<'_>, step: Step<'_>) -> Observation {
     let mut observation = Observation::NotApplicable;
     for note in step.notes() {
         match *note {
@@ -109,9 +109,26 @@ fn work_done(monitor: &mut Deliveries, _: World<'_>, step: Step<'_>) -> Observat
     let lost = match (step.kind, step.message_body()) {
         (StepKind::Crash, _) => monitor.pending.values().find(|(worker, _)| Some(*worker) == step.node),
         (StepKind::Lost, Some(Message::Deliver { stamp, .. })) => monitor.pending.get(stamp),
-        _ => None,
+        _ => {
+            let is_lost = |(stamp, (worker, _)): &(&RecordId, &(NodeId, u32))| {
+                Some(*worker) == step.node && is_discarded(world, *worker, **stamp)
+            };
+            monitor.pending.iter().find(is_lost).map(|(_, delivery)| delivery)
+        }
     };
     lost.map_or(observation, |(_, value)| Observation::violated(&[("record", value)]))
+}
+
+/// Returns whether a running worker neither holds a message nor has it on the way, as after a reconnection.
+fn is_discarded(world: World<'_>, worker: NodeId, record: RecordId) -> bool {
+    let Some(node) = world.node(worker) else { return false };
+    let Some(WorkQueueNode::Worker(state)) = node.machine() else { return false };
+    let mut in_flight = world.messages_in_flight();
+    // A pending write may be holding back the note that the message was processed.
+    node.pending_writes().len() == 0
+        && !state.held.iter().any(|(_, held, ..)| *held == record)
+        && !in_flight
+            .any(|message| matches!(message.body, Message::Deliver { stamp, .. } if *stamp == record))
 }
 
 fn processed_twice(done: &mut PersistentSet<RecordId>, _: World<'_>, step: Step<'_>) -> Observation {
