@@ -1,6 +1,6 @@
 //! `faultscope grade`: grades a directory of submissions by replaying them, or prints the starting links.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -65,12 +65,23 @@ pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcom
         if args.json {
             writeln!(out, "{}", json!({"name": name, "file": file, "result": result, "reason": reason}))?;
         } else {
-            writeln!(out, "{name}\t{result}\t{reason}")?;
+            writeln!(out, "{}\t{result}\t{}", escape_controls(name), escape_controls(reason))?;
         }
     }
-    let reached = rows.iter().filter(|row| row.result == "reached").count();
-    eprintln!("faultscope: {reached} of {} reached the goal", rows.len());
+    let students: BTreeSet<&str> = rows.iter().map(|row| row.name.as_str()).collect();
+    let has_reached = |name: &&&str| rows.iter().any(|row| row.name == **name && row.result == "reached");
+    eprintln!(
+        "faultscope: {} of {} reached the goal",
+        students.iter().filter(has_reached).count(),
+        students.len()
+    );
     Ok(CliOutcome::Passed)
+}
+
+/// Escapes tabs, line breaks and other control characters, with which a file name could forge a result line.
+fn escape_controls(text: &str) -> String {
+    let escape = |ch: char| if ch.is_control() { ch.escape_default().to_string() } else { ch.to_string() };
+    text.chars().map(escape).collect()
 }
 
 /// Loads the goal of a lesson (`LAB/ID` or a file) or of breaking a naive variant (`LAB:VARIANT`).

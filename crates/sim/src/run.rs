@@ -432,6 +432,11 @@ impl SimState {
         self.next_action
     }
 
+    /// Returns whether an action on several nodes, such as a zone's crash, has been applied only in part.
+    pub fn is_within_action(&self) -> bool {
+        !self.pending_parts.is_empty()
+    }
+
     /// Executes the next event or action if it is due by `until_us`. Returns whether it violated an
     /// invariant, or `None` if nothing was due.
     pub(crate) fn advance(

@@ -1,6 +1,6 @@
 //! The data types of a parsed lesson.
 
-use faultscope_sim::RunSpec;
+use faultscope_sim::{Action, NodeAction, RunSpec, SimConfig};
 
 use super::{LessonError, LessonErrorKind};
 use crate::lab::i18n::Lang;
@@ -127,6 +127,20 @@ impl Goal {
     /// Returns whether the budget lists `verb`.
     pub fn allows(&self, verb: &str) -> bool {
         self.allowed.iter().any(|(allowed, _)| allowed == verb)
+    }
+
+    /// Returns how many uses of its verb an action counts as. An action on a zone counts once per node, unless
+    /// it is a partition or the goal's own solution acts on a zone.
+    pub(super) fn cost(&self, action: &Action, config: &SimConfig) -> u32 {
+        let is_zone_action =
+            |directive: &Directive| matches!(Action::parse(&directive.source), Ok(Action::Zone { .. }));
+        match *action {
+            Action::Zone { node_action: NodeAction::Partition { .. }, .. } => 1,
+            Action::Zone { zone, .. } if !self.solution.iter().any(is_zone_action) => {
+                config.nodes.iter().filter(|node| node.zone == zone).count() as u32
+            }
+            _ => 1,
+        }
     }
 }
 

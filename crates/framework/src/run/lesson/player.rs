@@ -245,11 +245,12 @@ impl Player {
         let mut usage: Vec<(String, u32, u32)> =
             goal.allowed.iter().map(|(verb, allowed)| (verb.clone(), 0, *allowed)).collect();
         for scheduled in done {
-            let verb = scheduled.action.verb();
+            let (verb, cost) =
+                (scheduled.action.verb(), goal.cost(&scheduled.action, session.run().config()));
             match usage.iter_mut().find(|(listed, ..)| *listed == verb) {
-                Some((_, count, _)) => *count += 1,
+                Some((_, count, _)) => *count += cost,
                 None if is_free_action(verb) => {}
-                None => usage.push((verb.to_owned(), 1, 0)),
+                None => usage.push((verb.to_owned(), cost, 0)),
             }
         }
         // Stop at the cursor so that the status does not reveal the future.
@@ -489,7 +490,9 @@ fn next_match(
         let chunk_last = last.min(first + CHUNK_STEPS - 1);
         session.run().replay(first, chunk_last, |sim_state: &SimState, step| {
             if found.is_none() {
-                found = matcher.holds(sim_state, Some(step)).map(|node| (step.number, node));
+                // The nodes of a zone fail one step at a time, but at the same instant.
+                let node = matcher.holds(sim_state, Some(step)).filter(|_| !sim_state.is_within_action());
+                found = node.map(|node| (step.number, node));
             }
         });
         first = chunk_last + 1;
