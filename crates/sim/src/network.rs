@@ -65,6 +65,15 @@ impl Latency {
         Self { distribution: LatencyDistribution::Uniform, range_us }
     }
 
+    /// Returns an upper bound on the latency, in microseconds.
+    pub fn max_us(&self) -> u64 {
+        let width_us = self.range_us.end.saturating_sub(self.range_us.start);
+        match self.distribution {
+            LatencyDistribution::Uniform => self.range_us.end,
+            _ => self.range_us.start.saturating_add(width_us.saturating_mul(MAX_TAIL_WIDTHS)),
+        }
+    }
+
     pub(crate) fn sample(&self, random: KeyedRandom) -> u64 {
         let (start_us, width_us) =
             (self.range_us.start, self.range_us.end.saturating_sub(self.range_us.start));

@@ -4,18 +4,21 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecSet, sort};
-use faultscope_sim::{Action, FaultKind, NodeAction, SimConfig};
+use faultscope_sim::{Action, FaultKind, Latency, NodeAction, SimConfig};
 
 use crate::analysis::ablation;
+use crate::lab::SettingConstraint;
 use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label};
+use crate::lab::schema::{SettingValue, Settings, engine};
 use crate::run::session::Session;
 use crate::strings;
 
 /// An assumption that does not hold in a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AssumptionViolation {
-    /// The settings violate the constraint described by this text.
-    Setting(LocalizedText),
+    /// The settings violate the constraint described by this text. The list has the deciding settings, each as
+    /// `key=value`.
+    Setting(LocalizedText, Vec<String>),
     /// The rule with this id is disabled.
     DisabledRule(&'static str),
     /// A fault occurred that is outside the variant's fault model.
@@ -31,10 +34,17 @@ pub enum AssumptionViolation {
 
 impl AssumptionViolation {
     /// Returns a short description.
-    pub fn describe(self, lang: Lang) -> String {
-        match self {
-            Self::Setting(text) => strings::ASSUMPTION_SETTINGS
-                .fill(lang, &[("what", text.get(lang).trim_end_matches(['.', '。']))]),
+    pub fn describe(&self, lang: Lang) -> String {
+        match *self {
+            Self::Setting(text, ref settings) => {
+                let template = if settings.is_empty() {
+                    strings::ASSUMPTION_SETTINGS
+                } else {
+                    strings::ASSUMPTION_NAMED_SETTINGS
+                };
+                let what = text.get(lang).trim_end_matches(['.', '。']);
+                template.fill(lang, &[("what", what), ("settings", &settings.join(", "))])
+            }
             Self::DisabledRule(rule) => strings::ASSUMPTION_RULE_DISABLED.fill(lang, &[("rule", rule)]),
             Self::Fault(kind) => fault_kind_label(kind).get(lang).to_owned(),
             Self::TooManyDown { down, max } => strings::ASSUMPTION_TOO_MANY_DOWN
@@ -55,11 +65,11 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
             .filter(|scheduled| scheduled.time.at_us <= until_us)
             .map(|scheduled| &scheduled.action)
     };
-    let constraints =
-        variant.setting_constraints().iter().filter(|constraint| !(constraint.holds)(session.settings()));
     let mut all: Vec<AssumptionViolation> =
         ablation::extra_disabled_rules(session).into_iter().map(AssumptionViolation::DisabledRule).collect();
-    all.extend(constraints.map(|constraint| AssumptionViolation::Setting(constraint.description)));
+    all.extend(
+        variant.setting_constraints().iter().filter_map(|constraint| check_constraint(session, constraint)),
+    );
     let mut kinds: Vec<FaultKind> =
         applied().filter_map(Action::fault_kind).chain(faults_from_settings(config)).collect();
     kinds.retain(|kind| !assumptions.faults.contains(kind));
@@ -73,6 +83,37 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
     all
 }
 
+/// Returns the violation of a constraint, if any. The deciding settings are those that satisfy it when reset to
+/// their defaults alone or, if there are none, those that violate it when changed alone.
+fn check_constraint(session: &Session, constraint: &SettingConstraint) -> Option<AssumptionViolation> {
+    let holds = |settings: &Settings| (constraint.holds)(&with_worst_case_latency(settings));
+    let (actual, defaults) = (session.settings(), Settings::defaults(session.schema()));
+    if holds(actual) {
+        return None;
+    }
+    let deciding = |base: &Settings, other: &Settings| -> Vec<String> {
+        let flips = |key: &'static str| {
+            let mut changed = base.clone();
+            changed.set(key, other.get(key)?);
+            (holds(&changed) != holds(base)).then_some(format!("{key}={}", actual.get(key)?))
+        };
+        session.schema().iter().filter_map(|setting| flips(setting.key)).collect()
+    };
+    let sufficient = deciding(actual, &defaults);
+    let settings = if sufficient.is_empty() { deciding(&defaults, actual) } else { sufficient };
+    Some(AssumptionViolation::Setting(constraint.description, settings))
+}
+
+/// Returns `settings` with a latency range that covers every possible delay. Only a uniform distribution stays
+/// within the configured range.
+fn with_worst_case_latency(settings: &Settings) -> Settings {
+    let (low_us, high_us) = settings.range(engine::LATENCY_US);
+    let latency = Latency { distribution: settings.choice(engine::LATENCY_SHAPE), range_us: low_us..high_us };
+    let mut worst = settings.clone();
+    worst.set(engine::LATENCY_US.key, SettingValue::Range(low_us, latency.max_us()));
+    worst
+}
+
 /// Returns the faults that the network settings cause without any action.
 fn faults_from_settings(config: &SimConfig) -> impl Iterator<Item = FaultKind> {
     let network = &config.network;
@@ -81,7 +122,9 @@ fn faults_from_settings(config: &SimConfig) -> impl Iterator<Item = FaultKind> {
         (network.duplicate_ppm, FaultKind::Duplication),
         (network.reorder_ppm, FaultKind::Reordering),
     ];
-    probabilities.into_iter().filter(|(parts_ppm, _)| *parts_ppm > 0).map(|(_, kind)| kind)
+    let has_tail = network.latency.max_us() > network.latency.range_us.end;
+    let random = probabilities.into_iter().filter(|(parts_ppm, _)| *parts_ppm > 0).map(|(_, kind)| kind);
+    random.chain(has_tail.then_some(FaultKind::Latency))
 }
 
 /// Returns the number of servers that the variant allows to be down at once.

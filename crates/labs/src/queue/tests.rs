@@ -227,7 +227,7 @@ fn only_current_owner_can_commit() {
 fn flawed_settings_violate_correct_variant_assumptions() {
     let violates_assumptions = |spec: &str| {
         let session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-        assumptions::violations(&session, 0).iter().any(|it| matches!(it, AssumptionViolation::Setting(_)))
+        assumptions::violations(&session, 0).iter().any(|it| matches!(it, AssumptionViolation::Setting(..)))
     };
     for variant in LAB.variants {
         let id = variant.info().id;
