@@ -156,6 +156,16 @@ impl PropertyVerdict {
         matches!(self, Self::Violated { .. } | Self::Unmet { .. })
     }
 
+    /// Returns whether something was owed but the run could not decide it. Unlike a property that was never
+    /// exercised, this may hide a violation.
+    pub const fn is_undecided(&self) -> bool {
+        use InconclusiveReason::{FaultActive, ManualSchedule, TooSoon};
+        matches!(
+            self,
+            Self::GaveUp { .. } | Self::Inconclusive(FaultActive(_) | ManualSchedule | TooSoon { .. })
+        )
+    }
+
     /// Returns whether the run demonstrates the property. Undecided verdicts do not.
     pub const fn is_satisfied(&self) -> bool {
         matches!(self, Self::Held | Self::Reached { .. })
@@ -310,7 +320,7 @@ pub fn evaluate(
         (PropertyKind::Always, MonitorStatus::Undecided) => PropertyVerdict::Held,
         (PropertyKind::Sometimes, MonitorStatus::Undecided) => PropertyVerdict::Unseen,
         (PropertyKind::Eventually, MonitorStatus::Undecided)
-            if !property.had_obligation && state.world.pending_commands().next().is_none() =>
+            if !property.had_obligation && state.world.live_commands().next().is_none() =>
         {
             PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous)
         }

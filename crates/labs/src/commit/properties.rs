@@ -4,7 +4,7 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_protocol::commit::{Decision, Note, Participant, Stable, TransactionId};
+use faultscope_protocol::commit::{Commit, Decision, Note, Participant, Stable, TransactionId};
 use faultscope_sim::{Action, ActiveFault, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 use serde::Serialize;
 
@@ -349,9 +349,16 @@ fn everyone_decides(termination: &mut Termination, world: World<'_>, step: Step<
             .open
             .retain(|&open, _| ledger.history(open).is_some_and(|history| history.undecided().is_some()));
     }
+    // In Paxos Commit another leader may finish a transaction, which its first coordinator then only forgets.
+    let (ledger, open_count) = (&termination.ledger, termination.open.len());
+    termination.open.retain(|&open, _| {
+        let waiting = ledger.history(open).filter(|history| history.is_settled()).and_then(TransactionHistory::undecided);
+        let machine = waiting.and_then(|id| world.node(id)).and_then(Node::machine);
+        !matches!(machine, Some(Commit::Coordinator(coordinator)) if coordinator.disk.forgotten.contains(open))
+    });
     match termination.open.values().find(|&&began_us| began_us + timeout_us < step.at_us) {
         Some(_) => Observation::Pending,
-        _ if has_decided => Observation::Held,
+        _ if has_decided || termination.open.len() < open_count => Observation::Held,
         _ => Observation::NotApplicable,
     }
 }

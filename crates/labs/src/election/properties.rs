@@ -9,8 +9,9 @@ use faultscope_sim::{Observation, Property, PropertyKind, Status, TypedMonitor};
 use super::state::{leader_view, leaders, participants};
 use super::{Step, World};
 
-/// Returns the lab's properties, including the herd check if `uses_service` is set.
-pub(super) fn all(uses_service: bool) -> Vec<Property> {
+/// Returns the lab's properties, including the herd check if `uses_service` is set. If the nodes start
+/// idle, no leader is owed until an election begins.
+pub(super) fn all(uses_service: bool, starts_idle: bool) -> Vec<Property> {
     let mut properties = vec![
         Property::new(
             "one-leader-an-epoch",
@@ -22,10 +23,12 @@ pub(super) fn all(uses_service: bool) -> Vec<Property> {
             PropertyKind::Always,
             TypedMonitor::boxed(AdoptedLeaders::default(), same_leader),
         ),
-        Property::new(
+        Property::eventually_on_request(
             "leader-elected",
-            PropertyKind::Eventually,
-            TypedMonitor::boxed(LivenessConfig { is_announced: !uses_service }, leader_elected),
+            TypedMonitor::boxed(
+                LivenessState { is_announced: !uses_service, is_idle: starts_idle },
+                leader_elected,
+            ),
         ),
         Property::new("two-at-once", PropertyKind::Sometimes, TypedMonitor::boxed((), concurrent_leaders)),
     ];
@@ -96,16 +99,19 @@ fn same_leader(state: &mut AdoptedLeaders, world: World<'_>, step: Step<'_>) -> 
     }
 }
 
-/// The configuration of the liveness check.
+/// The state of the liveness check.
 #[derive(Clone, Hash)]
-struct LivenessConfig {
+struct LivenessState {
     is_announced: bool,
+    /// Whether no election has begun yet.
+    is_idle: bool,
 }
 
 /// Checks that there is exactly one leader and, if the algorithm announces it, that all live participants
 /// know it.
-fn leader_elected(state: &mut LivenessConfig, world: World<'_>, step: Step<'_>) -> Observation {
-    if step.node.is_none() {
+fn leader_elected(state: &mut LivenessState, world: World<'_>, step: Step<'_>) -> Observation {
+    state.is_idle &= step.notes.is_empty();
+    if step.node.is_none() || state.is_idle {
         return Observation::NotApplicable;
     }
     let mut current_leaders = leaders(world);

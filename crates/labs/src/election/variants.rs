@@ -191,8 +191,8 @@ impl LabModel for ElectionModel {
         waits_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
-    fn properties(&self, _: &Settings) -> Vec<Property> {
-        properties::all(self.algorithm.uses_service())
+    fn properties(&self, settings: &Settings) -> Vec<Property> {
+        properties::all(self.algorithm.uses_service(), self.params(settings).start == StartMode::Idle)
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {

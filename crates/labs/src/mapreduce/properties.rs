@@ -141,8 +141,11 @@ fn fully_replicated(copying: &mut Deadline, world: World<'_>, step: Step<'_>) ->
     if step.at_us >= copying.deadline_us { Observation::Pending } else { Observation::NotApplicable }
 }
 
-fn job_finishes(running: &mut Deadline, _: World<'_>, step: Step<'_>) -> Observation {
-    if is_finished(step) {
+/// Checks that every job eventually finishes.
+fn job_finishes(running: &mut Deadline, world: World<'_>, step: Step<'_>) -> Observation {
+    // A crash can keep the job's result on disk but lose the note that announces it.
+    let has_result = || master(world).is_some_and(|master| master.outcome.job == master.jobs_started);
+    if is_finished(step) || step.kind == StepKind::Restart && running.deadline_us < u64::MAX && has_result() {
         running.deadline_us = u64::MAX;
         return Observation::Held;
     }

@@ -6,7 +6,7 @@ use faultscope_framework::lab::linearizability;
 use faultscope_framework::lab::linearizability::{HistoryAdapter, KeyOperation, KeyResult};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::quorum::{Command, Note, Quorum, Records, Reply, dominates, items, merge};
-use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor, stable_hash};
 
 use super::state::{Hints, Store, format_items, format_value, replicas, storage};
 use super::strings::setting;
@@ -25,7 +25,11 @@ pub(super) enum Guarantee {
 
 /// Returns the properties that express a guarantee.
 pub(super) fn for_guarantee(guarantee: Guarantee, settings: &Settings) -> Vec<Property> {
-    let divergence = Divergence { timeout_us: convergence_timeout_us(settings), since_us: VecMap::new() };
+    let divergence = Divergence {
+        timeout_us: convergence_timeout_us(settings),
+        since_us: VecMap::new(),
+        agreed: VecMap::new(),
+    };
     let mut all = vec![
         Property::eventually_on_request("converges", TypedMonitor::boxed(divergence, converges)),
         Property::new("siblings-read", PropertyKind::Sometimes, TypedMonitor::boxed((), siblings_read)),
@@ -189,6 +193,8 @@ fn no_update_lost(monitor: &mut LiveItems, world: World<'_>, step: Step<'_>) -> 
 struct Divergence {
     timeout_us: u64,
     since_us: VecMap<u8, u64>,
+    /// A digest of the latest value on which each key's replicas agreed while a hint was outstanding.
+    agreed: VecMap<u8, u64>,
 }
 
 /// Checks that each key's replicas eventually agree. Triggers while they have diverged for too long, or
@@ -202,10 +208,17 @@ fn converges(monitor: &mut Divergence, world: World<'_>, step: Step<'_>) -> Obse
         });
         for key in 1..=keys.max().unwrap_or(0) {
             let has_hint = |(_, hints): (&Store, &Hints)| hints.keys().any(|(_, hint_key)| *hint_key == key);
-            let mut stores =
-                replicas(world, key).map(|id| held_by(id).and_then(|(store, _)| store.get(&key)));
+            let records =
+                |id| held_by(id).and_then(|(store, _)| store.get(&key)).filter(|records| !records.is_empty());
+            let mut stores = replicas(world, key).map(records);
             let first = stores.next().flatten();
-            if stores.all(|other| other == first) && !world.servers().filter_map(storage).any(has_hint) {
+            // Under steady load some hint always exists, so agreement on a newer value also counts.
+            let mut is_current = || {
+                let digest = stable_hash(&first);
+                !world.servers().filter_map(storage).any(has_hint)
+                    || monitor.agreed.insert(key, digest) != Some(digest)
+            };
+            if stores.all(|other| other == first) && is_current() {
                 let is_unreplicated = replicas(world, key).nth(1).is_none();
                 has_converged |=
                     monitor.since_us.remove(&key).is_some() || is_unreplicated && first.is_some();

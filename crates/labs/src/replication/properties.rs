@@ -14,7 +14,7 @@ use super::{Node, Step, World};
 /// Returns the lab's properties.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let timeout_us = settings.number(setting::PULL_US) * 2 + settings.number(setting::RESEND_US) * 5;
-    let lag = LagMonitor { timeout_us, targets: VecMap::new() };
+    let lag = LagMonitor { has_held: false, timeout_us, targets: VecMap::new() };
     vec![
         Property::new(
             "acknowledged-survive",
@@ -28,7 +28,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
             PropertyKind::Always,
             TypedMonitor::boxed(ReadMonitor::default(), primary_reads),
         ),
-        Property::new("caught-up", PropertyKind::Eventually, TypedMonitor::boxed(lag, caught_up)),
+        Property::eventually_on_request("caught-up", TypedMonitor::boxed(lag, caught_up)),
         Property::new("stale-read", PropertyKind::Sometimes, TypedMonitor::boxed(VecMap::new(), stale_read)),
         Property::new("two-primaries", PropertyKind::Sometimes, TypedMonitor::boxed((), two_primaries)),
     ]
@@ -202,6 +202,8 @@ fn primary_reads(monitor: &mut ReadMonitor, world: World<'_>, step: Step<'_>) ->
 struct LagMonitor {
     timeout_us: u64,
     targets: VecMap<NodeId, (u64, u64)>,
+    /// Whether any standby has received a record yet.
+    has_held: bool,
 }
 
 /// Checks that every standby eventually receives the primary's records.
@@ -228,7 +230,8 @@ fn caught_up(monitor: &mut LagMonitor, world: World<'_>, step: Step<'_>) -> Obse
             observation = Observation::Pending;
         }
     }
-    observation
+    monitor.has_held |= observation == Observation::Held;
+    if end > 0 && !monitor.has_held { Observation::Pending } else { observation }
 }
 
 /// Detects when a client's read misses its own acknowledged write.
