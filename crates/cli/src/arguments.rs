@@ -177,7 +177,12 @@ pub(crate) struct CheckArgs {
     pub(crate) faults: FaultsArg,
     #[command(flatten)]
     pub(crate) nemesis: NemesisArgs,
-    /// Virtual time to stop each run at, e.g. 20s, 500ms.
+    /// Also vary settings, fault kinds and commands between runs. A violation counts only if the run is within
+    /// the variant's assumptions.
+    #[arg(long, conflicts_with_all = ["faults", "fault_rate", "fault_budget", "no_heal"])]
+    pub(crate) swarm: bool,
+    /// Minimum virtual time of each run, e.g. 20s, 500ms. Faults start in the first three quarters, and the run
+    /// continues until liveness can be decided.
     #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "20s")]
     pub(crate) until: u64,
     /// Output JSON.

@@ -8,9 +8,10 @@ use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::check::{Faults, Trial, TrialResult};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::verdict::{PropertyResult, PropertyVerdict};
-use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_framework::run::link;
 use faultscope_framework::run::session::Session;
@@ -32,6 +33,8 @@ struct PropertySummary {
     passed_runs: u64,
     inconclusive_runs: u64,
     limit_exceeded_runs: u64,
+    /// The runs in which something was owed but could not be decided, including those above.
+    undecided_runs: u64,
     /// The smallest seed that violated the property.
     first_seed: Option<u64>,
     /// The smallest violating runs, sorted by action count and then by seed.
@@ -68,6 +71,8 @@ struct Summary {
     steps: u64,
     actions: u64,
     truncated_runs: u64,
+    /// The swarm runs that were skipped because they violate an assumption.
+    excluded_runs: u64,
     outcome_counts: [u64; 3],
     /// Keyed by the property's index in the variant and its id.
     properties: BTreeMap<(usize, &'static str), PropertySummary>,
@@ -95,7 +100,7 @@ pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcom
         );
     }
     let session = run::open_without_actions(&spec)?;
-    let trial = |seed| Trial {
+    let base_trial = |seed| Trial {
         lab: session.lab(),
         variant: session.variant(),
         settings: session.settings().clone(),
@@ -106,34 +111,35 @@ pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcom
         },
         until_us: args.until,
     };
-    let totals = run_trials(args, &trial);
+    let fixed_keys: Vec<&str> = spec.settings.iter().map(|(key, _)| key.as_str()).collect();
+    let trial = |seed| match args.swarm {
+        true => base_trial(seed).swarm(&fixed_keys).with_settling_time(),
+        false => base_trial(seed).with_settling_time(),
+    };
+    let totals = run_trials(args, &trial)?;
     let counterexamples = shrink_violations(&totals, &trial);
     if args.json {
         writeln!(out, "{}", report_json(args, &spec, &session, &totals, &counterexamples))?;
     } else {
         write_report(args, &spec, &session, &totals, &counterexamples, out)?;
     }
-    // An inconclusive or vacuous result is not a pass.
-    let fails = |property: &PropertySummary| {
-        property.violated_runs > 0 || property.limit_exceeded_runs > 0 || property.is_untested()
-    };
-    let has_failed = totals.properties.values().any(|property| property.is_claimed && fails(property));
-    Ok(if has_failed || totals.truncated_runs > 0 { CliOutcome::Failed } else { CliOutcome::Passed })
+    Ok(if totals.has_passed() { CliOutcome::Passed } else { CliOutcome::Failed })
 }
 
-fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Summary {
+fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Result<Summary, OpenError> {
     let bar = progress::bar(args.seeds.end - args.seeds.start, "checking");
     let add_trial = |mut totals: Summary, seed| {
-        totals.add(seed, trial(seed).evaluate());
+        let trial = trial(seed);
+        if args.swarm && !trial.violated_assumptions()?.is_empty() {
+            totals.excluded_runs += 1;
+        } else {
+            totals.add(seed, trial.evaluate());
+        }
         bar.inc(1);
-        totals
+        Ok(totals)
     };
-    let totals = args
-        .seeds
-        .clone()
-        .into_par_iter()
-        .fold(Summary::default, add_trial)
-        .reduce(Summary::default, Summary::merge);
+    let partial = args.seeds.clone().into_par_iter().try_fold(Summary::default, add_trial);
+    let totals = partial.try_reduce(Summary::default, |one, other| Ok(one.merge(other)));
     bar.finish_and_clear();
     totals
 }
@@ -164,6 +170,20 @@ fn shrink_violations(totals: &Summary, trial: &(impl Fn(u64) -> Trial + Sync)) -
 }
 
 impl Summary {
+    fn claimed(&self) -> impl Iterator<Item = &PropertySummary> {
+        self.properties.values().filter(|property| property.is_claimed)
+    }
+
+    fn has_violation(&self) -> bool {
+        self.claimed().any(|property| property.violated_runs > 0)
+    }
+
+    /// Returns whether every claim was exercised, decided in every run and never violated.
+    fn has_passed(&self) -> bool {
+        let is_open = |property: &PropertySummary| property.undecided_runs > 0 || property.is_untested();
+        self.runs > 0 && self.truncated_runs == 0 && !self.has_violation() && !self.claimed().any(is_open)
+    }
+
     fn add(&mut self, seed: u64, trial_result: TrialResult) {
         self.runs += 1;
         self.steps += trial_result.steps;
@@ -182,6 +202,7 @@ impl Summary {
                 passed_runs: u64::from(result.verdict.is_satisfied()),
                 inconclusive_runs: u64::from(matches!(result.verdict, PropertyVerdict::Inconclusive(_))),
                 limit_exceeded_runs: u64::from(matches!(result.verdict, PropertyVerdict::GaveUp { .. })),
+                undecided_runs: u64::from(result.verdict.is_undecided()),
                 first_seed: result.is_violated().then_some(seed),
                 violations: violation.into_iter().collect(),
             };
@@ -199,6 +220,7 @@ impl Summary {
         totals.passed_runs += partial.passed_runs;
         totals.inconclusive_runs += partial.inconclusive_runs;
         totals.limit_exceeded_runs += partial.limit_exceeded_runs;
+        totals.undecided_runs += partial.undecided_runs;
         totals.first_seed = totals.first_seed.into_iter().chain(partial.first_seed).min();
         totals.violations.extend(partial.violations);
         totals.violations.sort_by_key(|violation| (violation.actions, violation.seed));
@@ -210,6 +232,7 @@ impl Summary {
         self.steps += other.steps;
         self.actions += other.actions;
         self.truncated_runs += other.truncated_runs;
+        self.excluded_runs += other.excluded_runs;
         for (totals, count) in self.outcome_counts.iter_mut().zip(other.outcome_counts) {
             *totals += count;
         }
@@ -232,7 +255,7 @@ fn verdict_names(property: &PropertySummary) -> (&'static str, &'static str) {
     if property.violated_runs == 0 && property.limit_exceeded_runs > 0 {
         return ("gave_up", "inconclusive");
     }
-    if property.is_untested() {
+    if property.is_untested() || property.violated_runs == 0 && property.undecided_runs > 0 {
         return ("open", "inconclusive");
     }
     match (property.kind, property.violated_runs, property.passed_runs) {
@@ -267,6 +290,7 @@ fn report_json(
             fields.insert("good_runs".into(), property.passed_runs.into());
             fields.insert("open_runs".into(), property.inconclusive_runs.into());
             fields.insert("gave_up_runs".into(), property.limit_exceeded_runs.into());
+            fields.insert("undecided_runs".into(), property.undecided_runs.into());
             if let Some(seed) = property.first_seed {
                 fields.insert("first_seed".into(), seed.into());
             }
@@ -285,7 +309,10 @@ fn report_json(
         "fault_budget": args.nemesis.fault_budget,
         "heals": !args.nemesis.no_heal,
         "until_us": args.until,
+        "swarm": args.swarm,
+        "passed": totals.has_passed(),
         "runs": totals.runs,
+        "runs_outside_assumptions": totals.excluded_runs,
         "steps": totals.steps,
         "fault_actions": totals.actions,
         "cut_short": totals.truncated_runs,
@@ -333,7 +360,20 @@ fn write_report(
     let lab = session.lab();
     let faults = faults_name(args.faults);
     let until = format_seconds(args.until);
-    writeln!(out, "{}:{}: {} runs of {until}, faults: {faults}", spec.lab, spec.variant, totals.runs)?;
+    let result = match totals.has_violation() {
+        true => "FAILED",
+        false if totals.has_passed() => "PASSED",
+        false => "INCONCLUSIVE",
+    };
+    let (id, runs) = (&spec.variant, totals.runs);
+    writeln!(out, "{}:{id}: {result}: {runs} runs of at least {until}, faults: {faults}", spec.lab)?;
+    if args.swarm {
+        writeln!(
+            out,
+            "swarm: {} more runs were skipped as outside the variant's assumptions",
+            totals.excluded_runs
+        )?;
+    }
     let [ok, fail, info] = totals.outcome_counts;
     writeln!(
         out,
@@ -373,13 +413,18 @@ fn write_report(
                 property.limit_exceeded_runs
             )?;
         }
-        if property.kind == PropertyKind::Eventually && property.inconclusive_runs > 0 {
-            writeln!(
-                out,
-                "  inconclusive in {} runs: still pending, with too little fault-free time to decide",
-                property.inconclusive_runs
-            )?;
+        let pending_runs = property.undecided_runs - property.limit_exceeded_runs;
+        if pending_runs > 0 {
+            writeln!(out, "  inconclusive in {pending_runs} runs: still pending while a fault was active")?;
         }
+    }
+    if let Correctness::Naive { broken_by, .. } = session.variant().info().correctness
+        && !totals.has_violation()
+    {
+        writeln!(
+            out,
+            "this variant is known to be flawed, although these runs missed the flaw:\n  #{broken_by}"
+        )?;
     }
     let claimed =
         totals.properties.iter().filter(|(_, property)| property.is_claimed && property.is_untested());

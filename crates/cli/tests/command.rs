@@ -85,7 +85,7 @@ fn lists_labs_as_text_and_json() {
 #[test]
 fn vacuous_check_fails() {
     let (lab, variant) = find_variant("right");
-    let report = invoke(&["check", &lab, "--variant", &variant, "--seeds", "0..3", "--until", "20us"]);
+    let report = invoke(&["check", &lab, "--variant", &variant, "--seeds", "0..3", "--set", "clients=0"]);
     let stdout = utf8(&report.stdout);
     assert_eq!(report.status.code(), Some(1), "{stdout}");
     assert!(

@@ -7,16 +7,19 @@ use std::sync::Arc;
 use faultscope_core::Outcome;
 use faultscope_sim::{Nemesis, Payload, Property, Run, RunSpec, ScheduledAction, StepKind};
 
+use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::lab::builder::{build_config, nemesis};
+use crate::lab::open_error::OpenError;
 use crate::lab::schema::Settings;
-use crate::lab::{Lab, Variant};
+use crate::lab::{Lab, Variant, liveness_timeout_us};
+use crate::run::session::Session;
 
 /// The step limit of a trial, so that a variant that sends endlessly cannot stall a check.
 pub const MAX_TRIAL_STEPS: u64 = 5_000_000;
 
 /// The faults injected into a trial.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Faults {
     /// No faults.
     None,
@@ -24,6 +27,8 @@ pub enum Faults {
     Random(u64),
     /// Random faults within the variant's assumptions, using these options.
     Custom(NemesisOptions),
+    /// Exactly these actions, in time order.
+    Scheduled(Vec<ScheduledAction>),
 }
 
 /// Options for generating a trial's faults.
@@ -115,7 +120,21 @@ impl Trial {
             Faults::None => Vec::new(),
             Faults::Random(seed) => self.generate_faults(NemesisOptions::with_seed(seed)),
             Faults::Custom(options) => self.generate_faults(options),
+            Faults::Scheduled(ref actions) => actions.clone(),
         }
+    }
+
+    /// Lengthens the trial, without adding faults, so that liveness can be decided after the last action.
+    ///
+    /// The liveness timeout is allowed twice: once for a monitor to find an obligation overdue, and once for the
+    /// verdict to become final.
+    #[must_use]
+    pub fn with_settling_time(self) -> Self {
+        let actions = self.actions();
+        let last_us = actions.last().map_or(0, |scheduled| scheduled.time.at_us);
+        let settling_us = liveness_timeout_us(self.variant, &self.settings).saturating_mul(2);
+        let until_us = self.until_us.max(last_us.saturating_add(settling_us));
+        Self { faults: Faults::Scheduled(actions), until_us, ..self }
     }
 
     fn generate_faults(&self, options: NemesisOptions) -> Vec<ScheduledAction> {
@@ -140,6 +159,14 @@ impl Trial {
             actions: self.actions(),
             ..RunSpec::new(self.lab.id, self.variant.info().id)
         }
+    }
+
+    /// Returns the variant's assumptions that the trial's settings and actions violate.
+    ///
+    /// # Errors
+    /// Returns [`OpenError`] if the trial's run spec is invalid.
+    pub fn violated_assumptions(&self) -> Result<Vec<AssumptionViolation>, OpenError> {
+        Ok(assumptions::violations(&Session::at_start(self.lab, &self.spec())?, u64::MAX))
     }
 
     /// Runs the trial and evaluates every property.

@@ -10,4 +10,5 @@ pub mod explain;
 pub mod explore;
 pub mod grade;
 pub mod shrink;
+pub mod swarm;
 pub mod verdict;
