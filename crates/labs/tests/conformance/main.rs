@@ -16,6 +16,7 @@ mod harness;
 mod layout;
 mod lessons_and_traces;
 mod properties;
+mod reported_runs;
 mod request_liveness;
 mod rules;
 mod sources;
@@ -43,6 +44,7 @@ fn main() -> ExitCode {
         layout::CHECKS,
         lessons_and_traces::CHECKS,
         properties::CHECKS,
+        reported_runs::CHECKS,
         request_liveness::CHECKS,
         rules::CHECKS,
         sources::CHECKS,
