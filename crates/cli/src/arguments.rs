@@ -298,7 +298,7 @@ pub(crate) struct GradeArgs {
     /// Lesson whose goal to reach (LAB/ID or a file), or naive variant to break (LAB:VARIANT).
     #[arg(long, value_name = "GOAL")]
     pub(crate) goal: String,
-    /// Read per-student seeds from FILE, one tab-separated name and seed per line.
+    /// Give each student in FILE their own seed. Each line has a name, and optionally a tab and a seed.
     #[arg(long, value_name = "FILE")]
     pub(crate) seeds: Option<String>,
     /// Output JSON Lines.

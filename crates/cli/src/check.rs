@@ -54,7 +54,7 @@ impl PropertySummary {
 /// A run that violated a property.
 #[derive(Clone)]
 struct Violation {
-    seed: u64,
+    trial: Trial,
     /// The number of actions up to the violation.
     actions: usize,
     result: PropertyResult,
@@ -117,7 +117,7 @@ pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcom
         false => base_trial(seed).with_settling_time(),
     };
     let totals = run_trials(args, &trial)?;
-    let counterexamples = shrink_violations(&totals, &trial);
+    let counterexamples = shrink_violations(&totals);
     if args.json {
         writeln!(out, "{}", report_json(args, &spec, &session, &totals, &counterexamples))?;
     } else {
@@ -133,7 +133,14 @@ fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Resul
         if args.swarm && !trial.violated_assumptions()?.is_empty() {
             totals.excluded_runs += 1;
         } else {
-            totals.add(seed, trial.evaluate());
+            // Faults that never heal leave liveness open however long the run is.
+            let (trial, result) = if args.nemesis.no_heal {
+                let result = trial.evaluate();
+                (trial, result)
+            } else {
+                trial.evaluate_until_decided()
+            };
+            totals.add(&trial, result);
         }
         bar.inc(1);
         Ok(totals)
@@ -148,14 +155,14 @@ fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Resul
 type Counterexamples = BTreeMap<&'static str, (u64, ShrunkRun)>;
 
 /// Shrinks a few violating runs per property and keeps the one with the fewest actions.
-fn shrink_violations(totals: &Summary, trial: &(impl Fn(u64) -> Trial + Sync)) -> Counterexamples {
+fn shrink_violations(totals: &Summary) -> Counterexamples {
     let violation: Vec<&Violation> =
         totals.properties.values().flat_map(|property| &property.violations).collect();
     let bar = progress::bar(violation.len() as u64, "shrinking");
     let shrunk = violation.into_par_iter().map(|violation| {
-        let shrunk = trial(violation.seed).shrink(&violation.trial_result, &violation.result);
+        let shrunk = violation.trial.shrink(&violation.trial_result, &violation.result);
         bar.inc(1);
-        (violation.result.id, violation.seed, shrunk)
+        (violation.result.id, violation.trial.seed, shrunk)
     });
     let shrunk: Vec<(&'static str, u64, ShrunkRun)> = shrunk.collect();
     bar.finish_and_clear();
@@ -184,7 +191,7 @@ impl Summary {
         self.runs > 0 && self.truncated_runs == 0 && !self.has_violation() && !self.claimed().any(is_open)
     }
 
-    fn add(&mut self, seed: u64, trial_result: TrialResult) {
+    fn add(&mut self, trial: &Trial, trial_result: TrialResult) {
         self.runs += 1;
         self.steps += trial_result.steps;
         self.actions += trial_result.actions;
@@ -193,7 +200,7 @@ impl Summary {
             *totals += count;
         }
         for (index, result) in trial_result.properties.iter().enumerate() {
-            let violation = result.is_violated().then(|| Violation::new(seed, result, &trial_result));
+            let violation = result.is_violated().then(|| Violation::new(trial, result, &trial_result));
             let partial = PropertySummary {
                 kind: result.mode,
                 is_claimed: result.is_claimed,
@@ -203,7 +210,7 @@ impl Summary {
                 inconclusive_runs: u64::from(matches!(result.verdict, PropertyVerdict::Inconclusive(_))),
                 limit_exceeded_runs: u64::from(matches!(result.verdict, PropertyVerdict::GaveUp { .. })),
                 undecided_runs: u64::from(result.verdict.is_undecided()),
-                first_seed: result.is_violated().then_some(seed),
+                first_seed: result.is_violated().then_some(trial.seed),
                 violations: violation.into_iter().collect(),
             };
             self.add_property((index, result.id), partial);
@@ -223,7 +230,7 @@ impl Summary {
         totals.undecided_runs += partial.undecided_runs;
         totals.first_seed = totals.first_seed.into_iter().chain(partial.first_seed).min();
         totals.violations.extend(partial.violations);
-        totals.violations.sort_by_key(|violation| (violation.actions, violation.seed));
+        totals.violations.sort_by_key(|violation| (violation.actions, violation.trial.seed));
         totals.violations.truncate(MAX_SHRINK_CANDIDATES);
     }
 
@@ -244,9 +251,9 @@ impl Summary {
 }
 
 impl Violation {
-    fn new(seed: u64, result: &PropertyResult, trial_result: &TrialResult) -> Self {
+    fn new(trial: &Trial, result: &PropertyResult, trial_result: &TrialResult) -> Self {
         let actions = trial_result.counterexample(result).actions.len();
-        Self { seed, actions, result: result.clone(), trial_result: trial_result.clone() }
+        Self { trial: trial.clone(), actions, result: result.clone(), trial_result: trial_result.clone() }
     }
 }
 

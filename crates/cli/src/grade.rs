@@ -15,6 +15,7 @@ use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::link;
 use faultscope_labs::LABS;
 use faultscope_labs::catalogue::lab_of;
+use faultscope_sim::stable_hash;
 use serde_json::json;
 
 use crate::arguments::GradeArgs;
@@ -24,6 +25,9 @@ use crate::run::read_file;
 
 /// The number of replacement seeds to try when the lesson does not hold under a student's seed.
 const MAX_REPLACEMENT_SEEDS: usize = 100;
+
+/// The range of seeds derived from names: short enough to read, and wide enough for a class to get distinct ones.
+const NAME_SEED_RANGE: u64 = 100_000_000;
 
 /// The result for one submission, or for a student who submitted nothing.
 struct GradeRow {
@@ -44,9 +48,16 @@ struct Submission {
 /// Prints one result per submission, or the starting links if no directory is given.
 pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let (lab, lesson) = load_goal(&args.goal)?;
-    let seeds = args.seeds.as_deref().map(read_seeds).transpose()?;
+    let roster = args.seeds.as_deref().map(read_roster).transpose()?;
     let lang = Lang::from(args.lang);
     let mut tasks = TaskCache { lab, lesson, by_seed: BTreeMap::new(), lang };
+    let seeds: Option<BTreeMap<String, u64>> = roster.map(|roster| {
+        let with_seed = |(name, seed): (String, Option<u64>)| {
+            let seed = seed.unwrap_or_else(|| tasks.pick_seed(&name));
+            (name, seed)
+        };
+        roster.into_iter().map(with_seed).collect()
+    });
     let Some(folder) = &args.directory else { return print_starting_links(&mut tasks, seeds.as_ref(), out) };
     let submissions =
         find_submissions(Path::new(folder)).map_err(|error| CliError::Input(format!("{folder}: {error}")))?;
@@ -103,17 +114,17 @@ fn load_goal(name: &str) -> Result<(&'static Lab, Lesson), CliError> {
     Ok((lab, lesson))
 }
 
-/// Reads a file with one tab-separated name and seed per line.
-fn read_seeds(file: &str) -> Result<BTreeMap<String, u64>, CliError> {
+/// Reads a file with one name per line, each optionally followed by a tab and a seed.
+fn read_roster(file: &str) -> Result<BTreeMap<String, Option<u64>>, CliError> {
     let mut seeds = BTreeMap::new();
     for (number, line) in read_file(file)?.trim_start_matches('\u{feff}').lines().enumerate() {
         let invalid = |reason: &str| CliError::Input(format!("{file}, line {}: {reason}", number + 1));
         if line.trim().is_empty() {
             continue;
         }
-        let (name, seed) =
-            line.split_once('\t').ok_or_else(|| invalid("expected a name, a tab and a seed"))?;
-        let seed = seed.trim().parse().map_err(|_| invalid("the seed must be a non-negative integer"))?;
+        let (name, seed) = line.split_once('\t').unwrap_or((line, ""));
+        let seed = Some(seed.trim()).filter(|seed| !seed.is_empty()).map(str::parse).transpose();
+        let seed = seed.map_err(|_| invalid("the seed must be a non-negative integer"))?;
         if seeds.insert(name.trim().to_owned(), seed).is_some() {
             return Err(invalid("duplicate name; list each student once"));
         }
@@ -190,6 +201,20 @@ impl TaskCache {
         })
     }
 
+    /// Picks a seed with which the lesson holds. It depends only on the name, so that grading finds the seed of
+    /// the student's link again even if the list has changed.
+    fn pick_seed(&mut self, name: &str) -> u64 {
+        let first = stable_hash(&name) % NAME_SEED_RANGE;
+        let fitting = (first..).take(MAX_REPLACEMENT_SEEDS).find(|&seed| self.get_or_create(seed).is_ok());
+        fitting.unwrap_or_else(|| {
+            eprintln!(
+                "faultscope: {}: found no other seed that fits; using the lesson's own",
+                escape_controls(name)
+            );
+            self.lesson.run.seed
+        })
+    }
+
     fn grade(&mut self, submission: &Submission, seeds: Option<&BTreeMap<String, u64>>) -> GradeRow {
         let lang = self.lang;
         let (result, reason) = match seeds.map(|seeds| seeds.get(&submission.name)) {
@@ -263,7 +288,7 @@ fn print_starting_links(
     }
     if failures > 0 {
         let all = seeds.len();
-        eprintln!("faultscope: no link for {failures} of {all} students; change their seeds or omit --seeds");
+        eprintln!("faultscope: no link for {failures} of {all} students; change or remove their seeds");
         return Ok(CliOutcome::Failed);
     }
     Ok(CliOutcome::Passed)

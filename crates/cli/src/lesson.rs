@@ -78,7 +78,16 @@ pub(crate) fn load_source(name: &str) -> Result<String, CliError> {
                 Some(suggestion) => {
                     format!("unknown lesson “{name}”; did you mean {}?", format_invocation(&suggestion))
                 }
-                None => tool::unknown_name_message("lesson", name, &known),
+                None => {
+                    let lab = name.split('/').next();
+                    let of_lab: Vec<&str> =
+                        known.iter().copied().filter(|id| id.split('/').next() == lab).collect();
+                    tool::unknown_name_message(
+                        "lesson",
+                        name,
+                        if of_lab.is_empty() { &known } else { &of_lab },
+                    )
+                }
             }))
         }
     }

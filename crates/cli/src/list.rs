@@ -136,7 +136,8 @@ fn variant_json(variant: &dyn Variant) -> Value {
         .collect();
     let faults: Vec<Value> =
         info.assumptions.faults.iter().map(|&kind| localized_json(i18n::fault_kind_label(kind))).collect();
-    let rules = variant.setting_constraints().iter().map(|rule| rule.description);
+    let commands = variant.command_constraints().iter().map(|rule| rule.description);
+    let rules = variant.setting_constraints().iter().map(|rule| rule.description).chain(commands);
     let assumptions: Vec<Value> =
         info.assumptions.other.iter().copied().chain(rules).map(localized_json).collect();
     json!({

@@ -7,10 +7,10 @@ use std::path::Path;
 
 use faultscope_framework::analysis::check::{Faults, Trial};
 use faultscope_framework::analysis::verdict::PropertyVerdict;
-use faultscope_framework::lab::Variant;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::{Lang, excerpt};
 use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::{Variant, builder};
 use faultscope_framework::render::export::AnimationOptions;
 use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, Window};
 use faultscope_framework::render::{export, spacetime};
@@ -231,7 +231,33 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
         spec.settings.retain(|(existing, _)| *existing != key);
         spec.settings.push((key, value));
     }
+    check_overridden_settings(&spec, &parse_settings(&selection.set)?)?;
     Ok(spec)
+}
+
+/// Rejects a setting in `given` that another setting leaves without effect. One in the run spec only gets a
+/// warning, so that old links still open.
+fn check_overridden_settings(spec: &RunSpec, given: &[(String, String)]) -> Result<(), CliError> {
+    let Some(variant) = faultscope_labs::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant)) else {
+        return Ok(());
+    };
+    let schema = variant.settings();
+    let pairs = spec.settings.iter().map(|(key, value)| (key.as_str(), value.as_str()));
+    // Invalid settings are reported when the run is opened.
+    let Ok(settings) = builder::parse_settings(&schema, pairs) else { return Ok(()) };
+    for setting in &schema {
+        let key = setting.key;
+        let changed = settings.get(key).filter(|value| *value != setting.default_value());
+        let other =
+            variant.overriding_setting(key, &settings).and_then(|other| Some((other, settings.get(other)?)));
+        let (Some(value), Some((other, other_value))) = (changed, other) else { continue };
+        let message = format!("{key}={value} cannot take effect with {other}={other_value}");
+        if given.iter().any(|(given, _)| given == key) {
+            return Err(CliError::Input(format!("--set {message}")));
+        }
+        eprintln!("faultscope: {message}");
+    }
+    Ok(())
 }
 
 /// Rejects a setting that belongs only to other variants, and warns about an implausible value. Other errors

@@ -771,3 +771,83 @@ fn unusable_seed_gets_a_replacement() {
     assert!(starting_links(b"ada\t1\nb\xff").2.contains("line 2: invalid UTF-8"));
     std::fs::remove_file(file).expect("the file should be removable");
 }
+
+#[test]
+fn swarm_check_draws_settings_and_counts_skipped_runs() {
+    let check = |variant: &str| {
+        let output = invoke(&["check", variant, "--swarm", "--seeds", "0..8", "--until", "2s", "--json"]);
+        (output.status.code(), json_lines(&utf8(&output.stdout)).remove(0))
+    };
+    let (code, report) = check("failover:witness");
+    let count = |key: &str| report[key].as_u64().expect("the report should have the count");
+    assert_eq!((code, count("runs") + count("runs_outside_assumptions")), (Some(0), 8), "{report}");
+    let (code, report) = check("lock:none");
+    assert_eq!(code, Some(1), "{report}");
+    assert!(as_str(&report["properties"][0]["shortest"]["link"]).starts_with("#lock:none;"), "{report}");
+}
+
+/// A fault that never heals leaves liveness undecided, which must not count as a pass.
+#[test]
+fn undecided_check_fails() {
+    let output = invoke(&["check", "failover:sync", "--seeds", "0..6", "--until", "4s", "--no-heal"]);
+    let stdout = utf8(&output.stdout);
+    assert_eq!(output.status.code(), Some(1), "{stdout}");
+    assert!(stdout.contains(": INCONCLUSIVE: ") && stdout.contains("still pending"), "{stdout}");
+}
+
+#[test]
+fn rejects_settings_without_effect() {
+    assert_rejected(&["run", "detector:heartbeat", "--set", "helpers=7"], &["helpers=7", "method=heartbeat"]);
+    assert_rejected(&["run", "replication:sync", "--set", "pull_us=5000000"], &["copying=stream"]);
+    assert_rejected(&["run", "replication:quorum-ack", "--set", "wait_for=4"], &["standbys=2"]);
+    let link = invoke(&["run", "replication:quorum-ack;r1;s1;wait_for=4", "--until", "100ms"]);
+    assert!(link.status.success() && utf8(&link.stderr).contains("standbys=2"));
+}
+
+#[test]
+fn unknown_lesson_lists_those_of_its_lab() {
+    let error = utf8(&invoke(&["grade", "--goal", "raft/nothing-of-the-kind"]).stderr);
+    assert!(error.contains("raft/") && !error.contains("paxos/"), "{error}");
+}
+
+#[test]
+fn grading_picks_seeds_for_names() {
+    let links = |names: &[u8]| {
+        let file = temp_file("names", names);
+        stdout_of(&["grade", "--goal", "election/tie", "--seeds", &file])
+    };
+    let (class, alone) = (links(b"ada\nbo\ncy\n"), links(b"bo\n"));
+    let distinct: std::collections::BTreeSet<_> =
+        class.lines().filter_map(|line| line.split('\t').nth(1)).collect();
+    assert!(distinct.len() == 3 && class.contains(&alone), "{class}");
+}
+
+#[test]
+fn grading_cannot_be_cheated() {
+    let folder = std::env::temp_dir().join(format!("faultscope-cheats-{}", std::process::id()));
+    std::fs::create_dir_all(folder.join("ada")).expect("a folder");
+    let grade = |goal: &str| invoke(&["grade", &folder.to_string_lossy(), "--goal", goal]);
+    let hand_in = |name: &str, run: &str| {
+        std::fs::write(folder.join(name), stdout_of(&["run", run, "--format", "run"])).expect("a file");
+    };
+
+    // A zone costs one action per node.
+    hand_in("ada/1.txt", "election:unique-max;r1;s1;@1000cut.n1_n2;@100000+5heal;@1005349crash.z1");
+    let result = utf8(&grade("election/two-sides").stdout);
+    assert!(result.starts_with("ada\t") && !result.contains("\treached\t"), "{result}");
+
+    // Two files of one student count once.
+    let (lab, variant, run) = breakable_variant();
+    let goal = format!("{lab}:{variant}");
+    hand_in("ada/1.txt", &run);
+    hand_in("ada/2.txt", &run);
+    assert!(utf8(&grade(&goal).stderr).contains("1 of 1 reached"));
+
+    // Only Unix allows control characters in file names.
+    if cfg!(unix) {
+        std::fs::write(folder.join("bo\treached\treached at 1 s\nx.txt"), "").expect("a file");
+        let result = utf8(&grade(&goal).stdout);
+        assert!(result.lines().count() == 3 && !result.contains("bo\treached"), "{result}");
+    }
+    std::fs::remove_dir_all(&folder).expect("the directory should be removable");
+}

@@ -36,6 +36,9 @@ pub enum Observation {
     /// An obligation is outstanding until the next [`Observation::Held`]. Only for
     /// [`PropertyKind::Eventually`].
     Pending,
+    /// Like [`Observation::Pending`], but part of a finite amount of work was just done, so the time allowed
+    /// for the rest starts anew.
+    Progress,
     /// The check was abandoned after exploring this many states. The monitor is not called again.
     LimitExceeded(u32),
 }
@@ -220,12 +223,19 @@ pub struct Property {
     pub premise_count: u64,
     /// *Eventually*: whether an obligation has ever been pending, either from the start or after a request.
     pub had_obligation: bool,
+    /// The time of the last [`Observation::Progress`] in microseconds, or 0 if there was none.
+    pub progress_us: u64,
     /// If set, the monitor sees only actions and steps that change their server's digest. All properties of a
     /// run that set it must use the same function. Verdicts are unaffected, but premises are counted only in
     /// those steps.
     pub digest_fn: Option<NodeDigestFn>,
+    /// The estimated bytes of monitor state that a snapshot does not share with the previous one.
+    pub(crate) snapshot_bytes: u32,
     monitor: Box<dyn Monitor>,
 }
+
+/// The bytes that a monitor with small or shared state adds to a snapshot.
+const DEFAULT_SNAPSHOT_BYTES: u32 = 512;
 
 impl Clone for Property {
     fn clone(&self) -> Self {
@@ -235,7 +245,9 @@ impl Clone for Property {
             status: self.status.clone(),
             premise_count: self.premise_count,
             had_obligation: self.had_obligation,
+            progress_us: self.progress_us,
             digest_fn: self.digest_fn,
+            snapshot_bytes: self.snapshot_bytes,
             monitor: self.monitor.clone_box(),
         }
     }
@@ -250,7 +262,9 @@ impl Property {
             status: MonitorStatus::Undecided,
             premise_count: 0,
             had_obligation: true,
+            progress_us: 0,
             digest_fn: None,
+            snapshot_bytes: DEFAULT_SNAPSHOT_BYTES,
             monitor,
         }
     }
@@ -259,6 +273,13 @@ impl Property {
     #[must_use]
     pub fn with_digest(self, digest_fn: NodeDigestFn) -> Self {
         Self { digest_fn: Some(digest_fn), ..self }
+    }
+
+    /// Declares how many bytes the monitor adds to each snapshot, so that a run keeps fewer snapshots of a
+    /// large monitor. The default is 512.
+    #[must_use]
+    pub fn with_snapshot_bytes(self, snapshot_bytes: u32) -> Self {
+        Self { snapshot_bytes, ..self }
     }
 
     /// Creates an *eventually* property that has no obligation until a request is made.
@@ -300,7 +321,10 @@ impl Property {
                 debug_assert_eq!(self.kind, PropertyKind::Sometimes, "{} reported a witness", self.id);
                 self.trigger(evidence, step)
             }
-            Observation::Pending => {
+            observation @ (Observation::Pending | Observation::Progress) => {
+                if observation == Observation::Progress {
+                    self.progress_us = step.at_us;
+                }
                 debug_assert_eq!(self.kind, PropertyKind::Eventually, "{} reported an obligation", self.id);
                 self.status = MonitorStatus::Undecided;
                 self.had_obligation = true;

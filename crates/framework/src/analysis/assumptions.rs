@@ -1,4 +1,4 @@
-//! Detects where a run exceeds its variant's assumptions on settings, fault kinds or concurrent crashes.
+//! Detects where a run exceeds its variant's assumptions on settings, commands, fault kinds or concurrent crashes.
 //!
 //! These are reported alongside every verdict, because a correct variant may fail outside its assumptions.
 
@@ -7,9 +7,9 @@ use faultscope_core::collections::{VecSet, sort};
 use faultscope_sim::{Action, FaultKind, Latency, NodeAction, SimConfig};
 
 use crate::analysis::ablation;
-use crate::lab::SettingConstraint;
 use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label};
 use crate::lab::schema::{SettingValue, Settings, engine};
+use crate::lab::{CommandConstraint, SettingConstraint};
 use crate::run::session::Session;
 use crate::strings;
 
@@ -19,6 +19,9 @@ pub enum AssumptionViolation {
     /// The settings violate the constraint described by this text. The list has the deciding settings, each as
     /// `key=value`.
     Setting(LocalizedText, Vec<String>),
+    /// The commands violate the constraint described by this text. The string is the first command that does,
+    /// with its arguments.
+    Command(LocalizedText, String),
     /// The rule with this id is disabled.
     DisabledRule(&'static str),
     /// A fault occurred that is outside the variant's fault model.
@@ -45,6 +48,10 @@ impl AssumptionViolation {
                 let what = text.get(lang).trim_end_matches(['.', '。']);
                 template.fill(lang, &[("what", what), ("settings", &settings.join(", "))])
             }
+            Self::Command(text, ref command) => {
+                let what = text.get(lang).trim_end_matches(['.', '。']);
+                strings::ASSUMPTION_COMMAND.fill(lang, &[("what", what), ("command", command)])
+            }
             Self::DisabledRule(rule) => strings::ASSUMPTION_RULE_DISABLED.fill(lang, &[("rule", rule)]),
             Self::Fault(kind) => fault_kind_label(kind).get(lang).to_owned(),
             Self::TooManyDown { down, max } => strings::ASSUMPTION_TOO_MANY_DOWN
@@ -70,6 +77,9 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
     all.extend(
         variant.setting_constraints().iter().filter_map(|constraint| check_constraint(session, constraint)),
     );
+    for constraint in variant.command_constraints() {
+        all.extend(check_commands(session.settings(), constraint, applied()));
+    }
     let mut kinds: Vec<FaultKind> =
         applied().filter_map(Action::fault_kind).chain(faults_from_settings(config)).collect();
     kinds.retain(|kind| !assumptions.faults.contains(kind));
@@ -102,6 +112,25 @@ fn check_constraint(session: &Session, constraint: &SettingConstraint) -> Option
     let sufficient = deciding(actual, &defaults);
     let settings = if sufficient.is_empty() { deciding(&defaults, actual) } else { sufficient };
     Some(AssumptionViolation::Setting(constraint.description, settings))
+}
+
+/// Returns the violation of a constraint by the commands among `actions`, if any.
+fn check_commands<'a>(
+    settings: &Settings,
+    constraint: &CommandConstraint,
+    actions: impl Iterator<Item = &'a Action>,
+) -> Option<AssumptionViolation> {
+    let mut uses = Vec::new();
+    for action in actions {
+        let Action::Command { tokens, .. } = action else { continue };
+        if tokens.first().is_some_and(|name| name == constraint.command) {
+            uses.push(tokens.get(1).map_or("", String::as_str));
+            if !(constraint.holds)(settings, &uses) {
+                return Some(AssumptionViolation::Command(constraint.description, tokens.join(" ")));
+            }
+        }
+    }
+    None
 }
 
 /// Returns `settings` with a latency range that covers every possible delay. Only a uniform distribution stays

@@ -18,6 +18,9 @@ use crate::run::session::Session;
 /// The step limit of a trial, so that a variant that sends endlessly cannot stall a check.
 pub const MAX_TRIAL_STEPS: u64 = 5_000_000;
 
+/// The number of times that an undecided trial is lengthened by half.
+const MAX_EXTENSIONS: u32 = 4;
+
 /// The faults injected into a trial.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Faults {
@@ -135,6 +138,26 @@ impl Trial {
         let settling_us = liveness_timeout_us(self.variant, &self.settings).saturating_mul(2);
         let until_us = self.until_us.max(last_us.saturating_add(settling_us));
         Self { faults: Faults::Scheduled(actions), until_us, ..self }
+    }
+
+    /// Runs the trial, and runs it for longer while a claimed liveness property is pending but not overdue, as
+    /// during a long migration or under permanent message loss. Returns the trial that gave the result.
+    pub fn evaluate_until_decided(mut self) -> (Self, TrialResult) {
+        let is_pending = |result: &PropertyResult| {
+            result.is_claimed
+                && matches!(result.verdict, PropertyVerdict::Inconclusive(_))
+                && result.verdict.is_undecided()
+        };
+        let mut result = self.evaluate();
+        for _ in 0..MAX_EXTENSIONS {
+            if result.hit_step_limit || !result.properties.iter().any(is_pending) {
+                break;
+            }
+            self.faults = Faults::Scheduled(result.run.actions);
+            self.until_us = self.until_us.saturating_add(self.until_us / 2);
+            result = self.evaluate();
+        }
+        (self, result)
     }
 
     fn generate_faults(&self, options: NemesisOptions) -> Vec<ScheduledAction> {

@@ -325,7 +325,7 @@ pub fn evaluate(
             PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous)
         }
         (PropertyKind::Eventually, MonitorStatus::Undecided) => {
-            evaluate_pending(&state.world, 0, end_us, is_over, needed_us)
+            evaluate_pending(&state.world, property.progress_us, end_us, is_over, needed_us)
         }
     }
 }

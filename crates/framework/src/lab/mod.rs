@@ -7,6 +7,7 @@ pub mod control;
 pub mod diagram;
 pub mod experiment;
 pub mod i18n;
+pub mod impact;
 pub mod linearizability;
 pub mod metric;
 pub mod model;
@@ -402,6 +403,18 @@ pub struct SettingConstraint {
     pub holds: fn(&Settings) -> bool,
 }
 
+/// A constraint on a command that acts as a fault, such as removing more servers than a key has replicas.
+#[derive(Clone, Copy, Debug)]
+pub struct CommandConstraint {
+    /// The command's name in run specs.
+    pub command: &'static str,
+    /// A statement of the constraint.
+    pub description: LocalizedText,
+    /// Tests whether the settings allow the uses of the command so far. Each use is given as its first
+    /// argument, or as an empty string if it has none. Not called before the first use.
+    pub holds: fn(&Settings, &[&str]) -> bool,
+}
+
 /// A node's share of a quantity that only moves between nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ConservedQuantity {
@@ -496,6 +509,15 @@ pub trait Variant: Sync {
     /// Returns the constraints assumed of the settings. Violations are reported alongside a run's verdicts.
     fn setting_constraints(&self) -> &'static [SettingConstraint];
 
+    /// Returns the constraints assumed of the commands. Violations are reported alongside a run's verdicts.
+    fn command_constraints(&self) -> &'static [CommandConstraint];
+
+    /// Returns the key of the setting whose value leaves the setting `key` without effect, if there is one.
+    fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str>;
+
+    /// Creates the meter of the damage that a run does, if the lab has figures of its own.
+    fn impact_meter(&self) -> Option<Box<dyn impact::ImpactMeter>>;
+
     /// Returns a protocol-specific reason why requests are stalled, such as a leader without a majority or a
     /// crashed lock holder.
     ///
@@ -558,6 +580,9 @@ pub trait Variant: Sync {
 
     /// Returns the term, ballot or view that tints the timeline, or 0 before the first.
     fn timeline_epoch(&self, world: &World) -> u64;
+
+    /// Returns whether `step` may have changed [`Variant::timeline_epoch`].
+    fn may_change_epoch(&self, step: &Step) -> bool;
 
     /// Returns the label of an epoch, such as `T3`.
     fn epoch_label(&self, epoch: u64) -> String;

@@ -12,10 +12,12 @@ use crate::lab::console::Console;
 use crate::lab::control::Control;
 use crate::lab::diagram::{Diagram, MessageStyle};
 use crate::lab::i18n::Lang;
+use crate::lab::impact::ImpactMeter;
 use crate::lab::request_liveness::StallReason;
 use crate::lab::schema::{CommandSchema, Setting, Settings, preset};
 use crate::lab::{
-    ClusterSpec, ConservedQuantity, Correctness, MIN_SETTLE_TIME_US, SettingConstraint, Variant, VariantInfo,
+    ClusterSpec, CommandConstraint, ConservedQuantity, Correctness, MIN_SETTLE_TIME_US, SettingConstraint,
+    Variant, VariantInfo,
 };
 
 /// A cluster whose nodes all run the protocol `P`.
@@ -104,6 +106,22 @@ pub trait LabModel: Sync {
         &[]
     }
 
+    /// Returns the constraints that correct variants assume of the commands.
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        &[]
+    }
+
+    /// Returns the key of the setting whose value leaves the setting `key` without effect, if there is one.
+    fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
+        let _ = (key, settings);
+        None
+    }
+
+    /// Creates the meter of the damage that a run does.
+    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
+        None
+    }
+
     /// Returns a protocol-specific reason why requests are stalled, such as a leader without a majority or a
     /// crashed lock holder.
     fn stall_reason(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Option<StallReason> {
@@ -174,6 +192,12 @@ pub trait LabModel: Sync {
         0
     }
 
+    /// Returns whether `step` may have changed [`LabModel::timeline_epoch`]. Override it if that is expensive.
+    fn may_change_epoch(&self, step: &faultscope_sim::Step) -> bool {
+        let _ = step;
+        true
+    }
+
     /// Returns the label of an epoch, such as `T3`.
     fn epoch_label(&self, epoch: u64) -> String {
         let _ = epoch;
@@ -224,6 +248,21 @@ impl<M: LabModel> Variant for VariantRow<M> {
 
     fn setting_constraints(&self) -> &'static [SettingConstraint] {
         self.model.setting_constraints(self.info.correctness)
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        match self.info.correctness {
+            Correctness::Correct => self.model.command_constraints(),
+            Correctness::Naive { .. } => &[],
+        }
+    }
+
+    fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
+        self.model.overriding_setting(key, settings)
+    }
+
+    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
+        self.model.impact_meter()
     }
 
     fn stall_reason(&self, world: &World, settings: &Settings) -> Option<StallReason> {
@@ -285,6 +324,10 @@ impl<M: LabModel> Variant for VariantRow<M> {
 
     fn timeline_epoch(&self, world: &World) -> u64 {
         self.model.timeline_epoch(world.into())
+    }
+
+    fn may_change_epoch(&self, step: &faultscope_sim::Step) -> bool {
+        self.model.may_change_epoch(step)
     }
 
     fn epoch_label(&self, epoch: u64) -> String {

@@ -35,10 +35,11 @@ use serde_json::{Map, Value, json};
 pub use shiviz::{SHIVIZ_EXPRESSION, shiviz};
 
 use crate::analysis::assumptions::{self, AssumptionViolation};
-use crate::analysis::verdict::PropertyResult;
+use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::lab::Lab;
 use crate::lab::appearance::RenderOptions;
 use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::impact::Figure;
 use crate::lab::schema::SettingValue;
 use crate::lab::units::format_seconds;
 use crate::render::diagram;
@@ -392,6 +393,10 @@ pub struct Summary {
     pub commands: u64,
     /// The number of replies by outcome.
     pub replies: collections::VecMap<&'static str, u64>,
+    /// The lab's own figures for the damage done by the last step.
+    pub impact: Vec<Figure>,
+    /// The client that went longest between two successful replies, and that time in microseconds.
+    pub longest_gap: Option<(NodeId, u64)>,
     /// The result for each property at the last step.
     pub verdicts: Vec<PropertyResult>,
     /// The variant's assumptions that the run violated.
@@ -403,7 +408,13 @@ pub fn summary(session: &Session, last: u64) -> Summary {
     let last = last.min(session.len());
     let mut messages: collections::VecMap<&'static str, (u64, u64)> = collections::VecMap::new();
     let (mut commands, mut replies) = (0, collections::VecMap::new());
-    session.run().replay(1, last, |_, step| {
+    let mut meter = session.variant().impact_meter();
+    let mut served_us: collections::VecMap<NodeId, u64> = collections::VecMap::new();
+    let mut longest_gap: Option<(NodeId, u64)> = None;
+    session.run().replay(1, last, |state, step| {
+        if let Some(meter) = &mut meter {
+            meter.observe(&state.world, step);
+        }
         for sent in &step.sent {
             messages.entry(sent.body.name()).or_default().0 += 1;
         }
@@ -414,6 +425,12 @@ pub fn summary(session: &Session, last: u64) -> Summary {
             StepKind::Reply => {
                 if let Some(outcome) = body.and_then(Payload::outcome) {
                     *replies.entry(outcome_name(outcome)).or_default() += 1;
+                    if let Some(client) = step.node.filter(|id| id.is_client() && outcome == Outcome::Ok)
+                        && let Some(before_us) = served_us.insert(client, step.at_us)
+                        && longest_gap.is_none_or(|(_, gap_us)| step.at_us - before_us > gap_us)
+                    {
+                        longest_gap = Some((client, step.at_us - before_us));
+                    }
                 }
             }
             _ => {}
@@ -434,6 +451,8 @@ pub fn summary(session: &Session, last: u64) -> Summary {
         messages,
         commands,
         replies,
+        impact: meter.map(|meter| meter.figures(&sim_state.world)).unwrap_or_default(),
+        longest_gap,
         verdicts: sim_state.properties.iter().map(result).collect(),
         assumption_violations: assumptions::violations(session, end_us),
     }
@@ -482,6 +501,13 @@ impl Summary {
                 Value::Object(fields)
             })
             .collect();
+        let mut impact = Map::new();
+        for Figure { id, count, total, .. } in &self.impact {
+            impact.insert((*id).to_owned(), json!({"count": count, "total": total}));
+        }
+        if let Some((client, gap_us)) = self.longest_gap {
+            impact.insert("longest_gap".to_owned(), json!({"client": client.to_string(), "us": gap_us}));
+        }
         json!({
             "run": self.run,
             "steps": self.steps,
@@ -489,14 +515,31 @@ impl Summary {
             "fingerprint": format_fingerprint(self.fingerprint),
             "messages": messages,
             "commands": {"given": self.commands, "answered": self.replies},
+            "impact": impact,
             "properties": verdicts,
             "beyond": self.assumption_violations.iter().map(|violated| violated.describe(Lang::En)).collect::<Vec<_>>(),
         })
     }
 
-    /// Formats the summary as human-readable lines.
+    /// Formats the summary as human-readable lines: the result, the damage, each verdict and then statistics.
     pub fn format(&self, lang: Lang) -> String {
-        let mut lines = vec![
+        let mut lines = vec![self.format_field(strings::SUMMARY_RESULT, self.format_result(lang), lang)];
+        lines.extend(assumptions::summarize(&self.assumption_violations, lang));
+        for Figure { label, count, total, .. } in &self.impact {
+            let values = [("count", &*count.to_string()), ("total", &*total.to_string())];
+            lines.push(self.format_field(*label, strings::SUMMARY_SHARE.fill(lang, &values), lang));
+        }
+        lines.extend(self.longest_gap.map(|(client, gap_us)| {
+            self.format_field(
+                strings::SUMMARY_LONGEST_GAP,
+                format!("{} ({client})", format_seconds(gap_us)),
+                lang,
+            )
+        }));
+        lines.push(String::new());
+        lines.extend(self.verdicts.iter().map(|result| self.verdict_line(result, lang)));
+        lines.extend([
+            String::new(),
             self.format_field(strings::SUMMARY_RUN, self.run.clone(), lang),
             self.format_field(
                 strings::SUMMARY_STEPS,
@@ -509,10 +552,22 @@ impl Summary {
             self.format_field(strings::SUMMARY_FINGERPRINT, format_fingerprint(self.fingerprint), lang),
             self.format_field(strings::SUMMARY_MESSAGES, self.format_messages(lang), lang),
             self.format_field(strings::SUMMARY_COMMANDS, self.format_commands(lang), lang),
-        ];
-        lines.extend(assumptions::summarize(&self.assumption_violations, lang));
-        lines.extend(self.verdicts.iter().map(|result| self.verdict_line(result, lang)));
+        ]);
         lines.join("\n") + "\n"
+    }
+
+    /// Names the claimed properties that are violated or, failing that, undecided.
+    fn format_result(&self, lang: Lang) -> String {
+        let claimed = |is_listed: fn(&PropertyVerdict) -> bool| {
+            let listed =
+                self.verdicts.iter().filter(|result| result.is_claimed && is_listed(&result.verdict));
+            listed.map(|result| result.id).collect::<Vec<_>>().join(", ")
+        };
+        match (claimed(PropertyVerdict::is_violated), claimed(PropertyVerdict::is_undecided)) {
+            (ids, _) if !ids.is_empty() => strings::SUMMARY_VIOLATED.fill(lang, &[("ids", &ids)]),
+            (_, ids) if !ids.is_empty() => strings::SUMMARY_UNDECIDED.fill(lang, &[("ids", &ids)]),
+            _ => strings::SUMMARY_NO_VIOLATION.get(lang).to_owned(),
+        }
     }
 
     fn format_field(&self, key: LocalizedText, value: String, lang: Lang) -> String {

@@ -201,6 +201,12 @@ const CRASH_US: u64 = 10_000_000;
 
 fn failover_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     let rate = settings.number(setting::RATE);
+    // The products were measured at 200 requests per second.
+    let (haproxy, nginx) = if rate == 200 {
+        (words::HAPROXY, words::NGINX)
+    } else {
+        (words::HAPROXY_SCALED, words::NGINX_SCALED)
+    };
     let measured =
         |value: f64, source: LocalizedText| ReferenceValue { value: value * rate as f64 / 200.0, source };
     let series = |name: &str, statistics, product, command, count| Series {
@@ -211,13 +217,13 @@ fn failover_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     };
     let median = |reference| ReportedStatistic { statistic: Statistic::MEDIAN, reference: Some(reference) };
     let mut lossy = mean_with_reference(rate as f64 / 3.0 * MEAN_DETECTION_S, words::FORMULA);
-    lossy.push(median(measured(337.0, words::HAPROXY)));
+    lossy.push(median(measured(337.0, haproxy)));
     let closed_loop = ReferenceValue { value: 2.0, source: words::HAPROXY };
     Ok(vec![
         series("HAProxy", lossy, HAPROXY, "rate", rate),
         series("HAProxy, 1 user", vec![median(closed_loop)], HAPROXY, "users", 1),
-        series("HAProxy, redispatch", vec![median(measured(1.0, words::HAPROXY))], REDISPATCH, "rate", rate),
-        series("nginx", vec![median(measured(0.0, words::NGINX))], NGINX, "rate", rate),
+        series("HAProxy, redispatch", vec![median(measured(1.0, haproxy))], REDISPATCH, "rate", rate),
+        series("nginx", vec![median(measured(0.0, nginx))], NGINX, "rate", rate),
     ])
 }
 

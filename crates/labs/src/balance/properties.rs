@@ -2,7 +2,9 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::balance::{BALANCER, Balance, Balancer, Message, Note, REGISTRY, SERVER, Status};
+use faultscope_protocol::balance::{
+    self, BALANCER, Balance, Balancer, Message, Note, REGISTRY, SERVER, Status,
+};
 use faultscope_sim::{
     Action, ActiveFault, Observation, Property, PropertyKind, Status as Is, StepKind, TypedMonitor,
 };
@@ -118,7 +120,11 @@ impl QuietPeriod {
             (FaultScope::AllButRegistry, Some(node)) => node.role() != REGISTRY || !is_crash,
             _ => true,
         };
-        if step.action.as_ref().is_some_and(|action| !is_benign(action)) && is_in_scope() {
+        // A server that is told to hang or fail is as faulty as one that crashes.
+        let is_fault =
+            matches!(step.command(), Some(balance::Command::Hang | balance::Command::Answer { .. }))
+                || step.action.as_ref().is_some_and(|action| !is_benign(action));
+        if is_fault && is_in_scope() {
             self.last_fault_us = Some(step.at_us);
         }
     }
@@ -283,7 +289,9 @@ fn up_stays_up(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_>) -> Obs
         _ => None,
     });
     match marked {
-        Some(server) if quiet.has_elapsed(world) && world.active_faults().is_empty() => {
+        Some(server)
+            if quiet.has_elapsed(world) && world.active_faults().is_empty() && !has_bad_server(world) =>
+        {
             Observation::Violated(vec![("server", server.to_string())])
         }
         _ if forwarded_requests(world, step).is_some_and(|(_, mut servers)| servers.next().is_some()) => {

@@ -7,13 +7,16 @@ use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::impact::ImpactMeter;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
-    Settings, disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand,
+    Setting, Settings, disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, CommandConstraint, Correctness, SettingConstraint, Variant,
+};
 use faultscope_protocol::balance::{
     Algorithm, BALANCER, Balance, Checks, Command, Message, Params, REGISTRY, Rule, SERVER,
 };
@@ -33,6 +36,86 @@ const ASSUMPTIONS: Assumptions = Assumptions {
     max_down_percent: 100,
     other: &[strings::READS_ONLY, strings::ENOUGH],
 };
+
+/// The constraints on timeouts, followed by those that only correct variants assume.
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::LONG_CLIENT_TIMEOUT,
+        holds: |settings| {
+            settings.number(setting::CLIENT_TIMEOUT_US)
+                > (settings.number(setting::RETRIES) + 1) * settings.number(setting::SERVER_TIMEOUT_US)
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_SERVER_TIMEOUT,
+        holds: |settings| {
+            settings.number(setting::SERVER_TIMEOUT_US)
+                > response_time_us(settings, settings.number(setting::CLIENTS))
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_CONNECT_TIMEOUT,
+        holds: |settings| {
+            settings.number(setting::CONNECT_TIMEOUT_US) == 0
+                || settings.number(setting::CONNECT_TIMEOUT_US) > settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_CHECK_TIMEOUT,
+        holds: |settings| settings.number(setting::CHECK_TIMEOUT_US) > settings.round_trip_us(),
+    },
+    SettingConstraint {
+        description: strings::LONG_LEASE,
+        holds: |settings| {
+            settings.choice(setting::CHECKS) != setting::Checks::Registry
+                || settings.number(setting::LEASE_US) > 3 * settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::CHECKED,
+        holds: |settings| {
+            !matches!(settings.choice(setting::CHECKS), setting::Checks::None | setting::Checks::Passive)
+        },
+    },
+    SettingConstraint {
+        description: strings::ROOM_FOR_CLIENTS,
+        holds: |settings| {
+            settings.number(setting::WORKERS) + settings.number(setting::QUEUE)
+                >= settings.number(setting::CLIENTS)
+        },
+    },
+];
+const TIMEOUT_CONSTRAINT_COUNT: usize = 5;
+
+/// An exponential service time exceeds this multiple of its mean once in three million requests.
+const EXPONENTIAL_TAIL: u64 = 15;
+
+const COMMAND_CONSTRAINTS: &[CommandConstraint] = &[
+    CommandConstraint {
+        command: command_name::RATE,
+        description: strings::MODERATE_RATE,
+        holds: |settings, uses| {
+            total(uses).saturating_mul(settings.number(setting::SERVICE_US))
+                <= settings.number(setting::WORKERS) * 1_000_000
+        },
+    },
+    CommandConstraint {
+        command: command_name::USERS,
+        description: strings::FEW_USERS,
+        holds: |settings, uses| {
+            let requests = total(uses).saturating_add(settings.number(setting::CLIENTS));
+            requests <= settings.number(setting::WORKERS) + settings.number(setting::QUEUE)
+                && response_time_us(settings, requests) < settings.number(setting::SERVER_TIMEOUT_US)
+        },
+    },
+    CommandConstraint {
+        command: command_name::GET,
+        description: strings::FEW_SLOW_REQUESTS,
+        holds: |settings, uses| {
+            (uses.iter().filter(|kind| **kind == "slow").count() as u64) < settings.number(setting::WORKERS)
+        },
+    },
+];
 
 const CLAIMS: &[&str] =
     &["down-gets-none", "answered-once", "littles-law", "dead-left-out", "up-stays-up", "healthy-answers"];
@@ -171,11 +254,11 @@ impl LabModel for BalanceModel {
             setting::MAX_FAILS.number(1..=100, u64::from(defaults.max_fails)),
             setting::EJECT_US.micros(defaults.eject_us),
             setting::EJECT_ON.choice(),
-            setting::SLOW_START_US.micros(defaults.slow_start_us).within(0..=60_000_000),
+            setting::SLOW_START_US.micros(defaults.slow_start_us).within(0..=MAX_DURATION_US),
             setting::RETRIES.number(0..=5, u64::from(defaults.retries)),
             setting::RETRY_ON.choice(),
             setting::SERVER_TIMEOUT_US.micros(defaults.server_timeout_us),
-            setting::CONNECT_TIMEOUT_US.micros(defaults.connect_us).within(0..=10_000_000),
+            setting::CONNECT_TIMEOUT_US.micros(defaults.connect_us).within(0..=MAX_DURATION_US),
             setting::CLIENT_TIMEOUT_US.micros(defaults.client_timeout_us),
             setting::WORKERS.number(1..=1_000, u64::from(defaults.workers)),
             setting::QUEUE.number(0..=10_000, u64::from(defaults.queue)),
@@ -211,34 +294,30 @@ impl LabModel for BalanceModel {
     }
 
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
-        const CONSTRAINTS: &[SettingConstraint] = &[
-            SettingConstraint {
-                description: strings::PATIENCE,
-                holds: |settings| {
-                    let attempts = settings.number(setting::RETRIES) + 1;
-                    let server_us = settings.number(setting::SERVER_TIMEOUT_US);
-                    settings.number(setting::CLIENT_TIMEOUT_US) > attempts * server_us
-                        && server_us > settings.number(setting::SERVICE_US) + settings.round_trip_us()
-                        && settings.number(setting::CHECK_TIMEOUT_US) > settings.round_trip_us()
-                        && settings.number(setting::LEASE_US) > 3 * settings.round_trip_us()
-                },
-            },
-            SettingConstraint {
-                description: strings::CHECKED,
-                holds: |settings| {
-                    !matches!(
-                        settings.choice(setting::CHECKS),
-                        setting::Checks::None | setting::Checks::Passive
-                    )
-                },
-            },
-        ];
-        // Two naive variants exist to show what happens without active checks.
-        if correctness == Correctness::Correct { CONSTRAINTS } else { &CONSTRAINTS[..1] }
+        // The naive variants exist to show what happens without active checks or spare capacity.
+        if correctness == Correctness::Correct {
+            SETTING_CONSTRAINTS
+        } else {
+            &SETTING_CONSTRAINTS[..TIMEOUT_CONSTRAINT_COUNT]
+        }
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         state::active_balancer(world).is_none().then(|| StallReason::new(strings::NO_BALANCER, &[]))
+    }
+
+    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
+        Some(Box::new(super::impact::Meter::default()))
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        COMMAND_CONSTRAINTS
+    }
+
+    fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
+        let needs_registry = key == setting::LEASE_US.key || key == setting::FETCH_US.key;
+        (needs_registry && settings.choice(setting::CHECKS) != setting::Checks::Registry)
+            .then_some(setting::CHECKS.key)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -293,6 +372,19 @@ impl LabModel for BalanceModel {
     fn epoch_label(&self, epoch: u64) -> String {
         format!("{epoch}↑")
     }
+}
+
+/// Returns the time in which one server answers `requests` simultaneous requests, including a round trip.
+fn response_time_us(settings: &Settings, requests: u64) -> u64 {
+    let tail =
+        if settings.choice(setting::TIMES) == setting::Times::Exponential { EXPONENTIAL_TAIL - 1 } else { 0 };
+    let rounds = requests.div_ceil(settings.number(setting::WORKERS)).max(1).saturating_add(tail);
+    rounds.saturating_mul(settings.number(setting::SERVICE_US)).saturating_add(settings.round_trip_us())
+}
+
+/// Adds up numeric command arguments.
+fn total(arguments: &[&str]) -> u64 {
+    arguments.iter().filter_map(|count| count.parse().ok()).fold(0, u64::saturating_add)
 }
 
 fn params(settings: &Settings) -> Params {

@@ -10,8 +10,8 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
+    ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand, Setting,
+    Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::commit::{
@@ -35,8 +35,6 @@ const OVERDRAWN_ONE_IN: u32 = 12;
 /// An amount larger than any balance.
 const OVERDRAFT_AMOUNT: i64 = 1_000_000;
 const PARTICIPANTS_MAX: u64 = 8;
-/// Upper limit of most duration settings.
-const MINUTE_US: u64 = 60_000_000;
 
 struct CommitModel {
     protocol: Protocol,
@@ -56,13 +54,18 @@ const SYNCHRONOUS_ASSUMPTIONS: Assumptions = Assumptions {
     other: &[strings::NEVER_CUT, strings::SYNCHRONY, strings::ALL_COME_BACK],
 };
 
-const SETTING_CONSTRAINTS: &[SettingConstraint] = &[SettingConstraint {
+const LONG_VOTE_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::LONG_VOTE_TIMEOUT,
     holds: |settings| {
         settings.number(setting::VOTE_TIMEOUT_US)
             > settings.round_trip_us().saturating_add(settings.number(setting::PREPARE_WORK_US))
     },
-}];
+};
+/// A participant that asks too early makes others abort, except in plain 2PC, where it asks only the coordinator.
+const LONG_DECISION_TIMEOUT: SettingConstraint = SettingConstraint {
+    description: strings::LONG_DECISION_TIMEOUT,
+    holds: |settings| settings.number(setting::INQUIRY_US) > 2 * settings.round_trip_us(),
+};
 
 const CLAIMS: &[&str] = &["ac1", "ac2", "ac3", "ac4", "ac5", "money-conserved"];
 
@@ -177,7 +180,10 @@ impl LabModel for CommitModel {
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
-        SETTING_CONSTRAINTS
+        match self.protocol {
+            Protocol::TwoPhase => &[LONG_VOTE_TIMEOUT],
+            _ => &[LONG_VOTE_TIMEOUT, LONG_DECISION_TIMEOUT],
+        }
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
@@ -268,13 +274,13 @@ fn protocol_settings(protocol: Protocol) -> Vec<Setting> {
     }
     settings.extend([
         setting::CLIENTS.number(1..=3, if takes_longer { 3 } else { 2 }),
-        setting::VOTE_TIMEOUT_US.micros(250_000).within(1_000..=MINUTE_US),
-        setting::RETRY_US.micros(150_000).within(1_000..=MINUTE_US),
-        setting::INQUIRY_US.micros(120_000).within(1_000..=MINUTE_US),
-        setting::PREPARE_WORK_US.micros(4_000).within(0..=10_000_000),
+        setting::VOTE_TIMEOUT_US.micros(250_000),
+        setting::RETRY_US.micros(150_000),
+        setting::INQUIRY_US.micros(120_000),
+        setting::PREPARE_WORK_US.micros(4_000).within(0..=MAX_DURATION_US),
         setting::ACCOUNTS.number(1..=20, 8),
         setting::TRANSFERS.number(0..=1_000_000, 1_000_000),
-        setting::THINK_US.range((4_000, 16_000)).within(0..=MINUTE_US),
+        setting::THINK_US.range((4_000, 16_000)).within(0..=MAX_DURATION_US),
     ]);
     settings
 }

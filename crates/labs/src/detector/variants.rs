@@ -7,8 +7,8 @@ use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
-    CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine, engine_settings,
+    CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand, Setting, SettingKey,
+    Settings, disabled_rules_setting, engine, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::detector::{Command, DetectionMethod, Member, Params, Rule, margin_us};
@@ -23,6 +23,45 @@ pub(super) struct DetectorModel;
 /// Every fault except disk loss is tolerated. There are no clients.
 const ASSUMPTIONS: Assumptions =
     Assumptions { faults: &FaultKind::WITHOUT_CLIENTS, max_down_percent: 100, other: &[strings::IN_TIME] };
+
+/// The timing requirements. Each applies only to the methods that it names.
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::LONG_HEARTBEAT_TIMEOUT,
+        holds: |settings| {
+            settings.choice(setting::METHOD) != setting::Method::Heartbeat
+                || settings.number(setting::TIMEOUT_US) > settings.number(setting::INTERVAL_US)
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_PHI_MARGIN,
+        holds: |settings| {
+            settings.choice(setting::METHOD) != setting::Method::Phi || phi_covers_interval(settings)
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_PING_TIMEOUT,
+        holds: |settings| {
+            !matches!(settings.choice(setting::METHOD), setting::Method::Ping | setting::Method::Swim)
+                || settings.number(setting::ACK_US) > settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_PING_INTERVAL,
+        holds: |settings| {
+            settings.choice(setting::METHOD) != setting::Method::Ping
+                || settings.number(setting::INTERVAL_US) > settings.number(setting::ACK_US)
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_SWIM_INTERVAL,
+        holds: |settings| {
+            settings.choice(setting::METHOD) != setting::Method::Swim
+                || settings.number(setting::INTERVAL_US)
+                    > settings.number(setting::ACK_US) + 2 * settings.round_trip_us()
+        },
+    },
+];
 
 const COMPLETENESS: &str = "completeness";
 const ACCURACY: &str = "accuracy";
@@ -122,13 +161,13 @@ impl LabModel for DetectorModel {
             setting::ACK_US.micros(defaults.ack_us),
             setting::MISSES.number(1..=10, u64::from(defaults.misses)),
             setting::THRESHOLD.number(5..=200, u64::from(defaults.threshold)),
-            setting::PAUSE_US.micros(defaults.pause_us).within(0..=10_000_000),
+            setting::PAUSE_US.micros(defaults.pause_us).within(0..=MAX_DURATION_US),
             setting::DEVIATION_US.micros(defaults.deviation_us),
             setting::LOOK_US.micros(defaults.tick_us),
             setting::HELPERS.number(0..=10, u64::from(defaults.indirect_probes)),
             setting::SUSPICION_US.micros(defaults.suspicion_us),
-            setting::ALONE_US.micros(defaults.max_suspicion_us).within(1_000..=60_000_000),
-            setting::GOSSIP_US.micros(defaults.gossip_us).within(0..=10_000_000),
+            setting::ALONE_US.micros(defaults.max_suspicion_us),
+            setting::GOSSIP_US.micros(defaults.gossip_us).within(0..=MAX_DURATION_US),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((2_000, 12_000), (0, 1_000)));
@@ -145,26 +184,37 @@ impl LabModel for DetectorModel {
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
-        &[SettingConstraint {
-            description: strings::PATIENCE,
-            holds: |settings| match settings.choice(setting::METHOD) {
-                setting::Method::Heartbeat => {
-                    settings.number(setting::TIMEOUT_US) > settings.number(setting::INTERVAL_US)
-                }
-                // A burst can drive the estimated interval to zero, leaving only the pause and the margin.
-                setting::Method::Phi => {
-                    let (min_latency_us, max_latency_us) = settings.range(engine::LATENCY_US);
-                    let silence_us = settings.number(setting::INTERVAL_US) + max_latency_us - min_latency_us;
-                    let params = params(settings);
-                    silence_us + params.tick_us
-                        < params.pause_us + margin_us(params.threshold * 100, params.deviation_us)
-                }
-                _ => {
-                    let ack_us = settings.number(setting::ACK_US);
-                    ack_us > settings.round_trip_us() && settings.number(setting::INTERVAL_US) > 2 * ack_us
-                }
-            },
-        }]
+        SETTING_CONSTRAINTS
+    }
+
+    fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
+        use setting::Method::{Heartbeat, Phi, Ping, Swim};
+        let is_among = |keys: &[SettingKey<u64>]| keys.iter().any(|setting| setting.key == key);
+        let methods: &[setting::Method] = match () {
+            () if is_among(&[setting::TIMEOUT_US]) => &[Heartbeat],
+            () if is_among(&[setting::ACK_US]) => &[Ping, Swim],
+            () if is_among(&[setting::MISSES]) => &[Ping],
+            () if is_among(&[
+                setting::THRESHOLD,
+                setting::PAUSE_US,
+                setting::DEVIATION_US,
+                setting::LOOK_US,
+            ]) =>
+            {
+                &[Phi]
+            }
+            () if is_among(&[
+                setting::HELPERS,
+                setting::SUSPICION_US,
+                setting::ALONE_US,
+                setting::GOSSIP_US,
+            ]) =>
+            {
+                &[Swim]
+            }
+            () => return None,
+        };
+        (!methods.contains(&settings.choice(setting::METHOD))).then_some(setting::METHOD.key)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -179,9 +229,22 @@ impl LabModel for DetectorModel {
         state::suspected_count(world)
     }
 
+    fn may_change_epoch(&self, step: &faultscope_sim::Step) -> bool {
+        state::may_change_suspicions(step)
+    }
+
     fn epoch_label(&self, epoch: u64) -> String {
         format!("{epoch} ?")
     }
+}
+
+/// Returns whether phi tolerates the silence between two heartbeats. A burst can drive the estimated interval to
+/// zero, leaving only the pause and the margin.
+fn phi_covers_interval(settings: &Settings) -> bool {
+    let (min_latency_us, max_latency_us) = settings.range(engine::LATENCY_US);
+    let params = params(settings);
+    let silence_us = params.interval_us + max_latency_us - min_latency_us;
+    silence_us + params.tick_us < params.pause_us + margin_us(params.threshold * 100, params.deviation_us)
 }
 
 fn params(settings: &Settings) -> Params {

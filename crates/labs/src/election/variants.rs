@@ -12,7 +12,7 @@ use faultscope_framework::lab::schema::{
     CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting, Settings,
     disabled_rules_setting, engine, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::{
     Command, Election, Message, PARENT_PATH, PARTICIPANT, Params, RingOrder, Rule, SWITCHABLE_WITH_SERVICE,
@@ -62,6 +62,59 @@ const SERVICE_ASSUMPTIONS: Assumptions = Assumptions {
     max_down_percent: 100,
     other: &[strings::DISKS_KEEP, strings::MAJORITY_TALKS, strings::EPOCHS_CHECKED],
 };
+
+const FREQUENT_HEARTBEATS: SettingConstraint = SettingConstraint {
+    description: strings::FREQUENT_HEARTBEATS,
+    holds: |settings| {
+        settings.number(setting::DETECT_US)
+            > settings.number(setting::HEARTBEAT_US) + settings.round_trip_us()
+    },
+};
+
+const BULLY_CONSTRAINTS: &[SettingConstraint] = &[
+    FREQUENT_HEARTBEATS,
+    SettingConstraint {
+        description: strings::LONG_ANSWER_TIMEOUT,
+        holds: |settings| settings.number(setting::ANSWER_US) > settings.round_trip_us(),
+    },
+];
+
+const RING_CONSTRAINTS: &[SettingConstraint] = &[
+    FREQUENT_HEARTBEATS,
+    SettingConstraint {
+        description: strings::LONG_RING_TIMEOUT,
+        holds: |settings| {
+            settings.number(setting::DETECT_US)
+                > settings.number(setting::PARTICIPANTS) * settings.round_trip_us()
+        },
+    },
+];
+
+const SERVICE_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::FREQUENT_PINGS,
+        holds: |settings| {
+            settings.number(setting::SESSION_TIMEOUT_US)
+                > settings.number(setting::PING_US) + 2 * settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_SERVICE_TIMEOUT,
+        holds: |settings| {
+            settings.range(setting::SERVICE_ELECTION_US).0
+                > settings.number(setting::SERVICE_HEARTBEAT_US) + settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::RANDOM_SERVICE_TIMEOUT,
+        holds: |settings| {
+            settings.number(setting::SERVICE_SERVERS) == 1
+                || settings.range(setting::SERVICE_ELECTION_US).1
+                    - settings.range(setting::SERVICE_ELECTION_US).0
+                    > settings.range(engine::LATENCY_US).1
+        },
+    },
+];
 
 const GUARANTEES: &[&str] = &["one-leader-an-epoch", "same-leader", "leader-elected"];
 const SAFETY: &[&str] = &["one-leader-an-epoch", "same-leader"];
@@ -194,6 +247,15 @@ impl LabModel for ElectionModel {
         waits_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
+        match self.algorithm {
+            Algorithm::Bully => BULLY_CONSTRAINTS,
+            Algorithm::Ring => RING_CONSTRAINTS,
+            Algorithm::Znode | Algorithm::ZnodeSameWord => SERVICE_CONSTRAINTS,
+            Algorithm::RandomMax => &[],
+        }
+    }
+
     fn properties(&self, settings: &Settings) -> Vec<Property> {
         properties::all(self.algorithm.uses_service(), self.params(settings).start == StartMode::Idle)
     }
@@ -232,9 +294,6 @@ impl LabModel for ElectionModel {
         appearance::epoch_label(epoch)
     }
 }
-
-/// The upper limit for the coordination service's election timeout.
-const MAX_SERVICE_ELECTION_US: u64 = 60_000_000;
 
 /// Replaces the simulator's message ordering setting with one for FIFO links.
 fn use_fifo_links(engine: &mut [Setting]) {
@@ -344,8 +403,6 @@ fn service_settings(defaults: &coordination::Params) -> [Setting; 6] {
         setting::PING_US.micros(defaults.ping_us),
         setting::RETRY_US.micros(defaults.retry_us),
         setting::SERVICE_HEARTBEAT_US.micros(defaults.heartbeat_us),
-        setting::SERVICE_ELECTION_US
-            .range(defaults.election_timeout_us)
-            .within(1_000..=MAX_SERVICE_ELECTION_US),
+        setting::SERVICE_ELECTION_US.range(defaults.election_timeout_us),
     ]
 }

@@ -8,6 +8,7 @@ mod controls;
 mod diagram;
 mod experiments;
 mod history;
+mod impact;
 mod properties;
 mod state;
 mod strings;

@@ -109,7 +109,8 @@ fn in_sync((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
 /// The time of the last acknowledgement before an outage, and the recovery milestones reached since.
 #[derive(Clone, Default, Hash)]
 struct OutageTimes {
-    answered_us: u64,
+    /// Kept per client, because a deposed site may go on serving some of them.
+    answered_us: VecMap<NodeId, u64>,
     detected_us: u64,
     decided_us: u64,
     started_us: u64,
@@ -131,17 +132,18 @@ fn service_restored(times: &mut OutageTimes, _: World<'_>, step: Step<'_>) -> Ob
             _ => {}
         }
     }
-    if acknowledged_write(step).is_none() {
+    let Some(client) = acknowledged_write(step).and(step.node) else { return Observation::NotApplicable };
+    let OutageTimes { detected_us, decided_us, started_us, .. } = *times;
+    // A client that was served after the detection was not cut off, so it has no service to get back.
+    let was_cut_off = times.answered_us.get(&client).is_none_or(|&at_us| at_us <= detected_us);
+    if started_us == 0 || !was_cut_off {
+        if decided_us == 0 || !was_cut_off {
+            times.answered_us.insert(client, step.at_us);
+        }
         return Observation::NotApplicable;
     }
-    let OutageTimes { answered_us, detected_us, decided_us, started_us } = *times;
-    if decided_us == 0 {
-        // The suspected site served a client, so the suspicion was false.
-        (times.answered_us, times.detected_us) = (step.at_us, 0);
-    }
-    if started_us == 0 {
-        return Observation::NotApplicable;
-    }
+    let answered_us =
+        times.answered_us.values().copied().filter(|&at_us| at_us <= detected_us).max().unwrap_or(0);
     let elapsed = |from_us: u64, until_us: u64| format_seconds(until_us.saturating_sub(from_us));
     Observation::witnessed(&[
         ("total", &elapsed(answered_us, step.at_us)),

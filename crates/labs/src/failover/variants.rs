@@ -7,6 +7,7 @@ use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::impact::ImpactMeter;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
@@ -167,6 +168,10 @@ impl LabModel for FailoverModel {
         };
         let awaited = state::blocking_peer(world, world.node(id)?)?;
         Some(StallReason::new(strings::WAITS_IN_VAIN, &[("active", &id), ("other", &awaited)]))
+    }
+
+    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
+        Some(Box::new(super::impact::Meter::default()))
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {

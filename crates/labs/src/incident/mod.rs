@@ -7,6 +7,7 @@
 mod appearance;
 mod console;
 mod experiments;
+mod impact;
 mod properties;
 mod state;
 mod strings;

@@ -29,12 +29,21 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
             PropertyKind::Always,
             TypedMonitor::boxed(tracker.clone(), single_fault_masked),
         ),
-        Property::new("right-one", PropertyKind::Always, TypedMonitor::boxed(tracker, blames_only_faulty)),
+        Property::new(
+            "right-one",
+            PropertyKind::Always,
+            TypedMonitor::boxed(tracker.clone(), blames_only_faulty),
+        ),
         Property::new("back-to-n", PropertyKind::Eventually, TypedMonitor::boxed((), redundancy_restored)),
         Property::new(
             "repaired",
             PropertyKind::Sometimes,
             TypedMonitor::boxed(IncidentTimes::default(), repaired),
+        ),
+        Property::new(
+            "wrongly-blamed",
+            PropertyKind::Sometimes,
+            TypedMonitor::boxed(tracker, blamed_outside_model),
         ),
         Property::new("all-at-once", PropertyKind::Sometimes, TypedMonitor::boxed((), service_outage)),
     ]
@@ -192,24 +201,38 @@ fn single_fault_masked(tracker: &mut FaultModelTracker, world: World<'_>, step: 
     Observation::NotApplicable
 }
 
-/// Checks that no healthy replica is blamed.
+/// Checks that no healthy replica is blamed while the faults are within the fault model.
 fn blames_only_faulty(tracker: &mut FaultModelTracker, world: World<'_>, step: Step<'_>) -> Observation {
     tracker.observe(world, step);
     if step.node != Some(MONITOR_ID) || step.kind != StepKind::Timer || !tracker.is_within_model(world) {
         return Observation::NotApplicable;
     }
-    let blamed = step.notes().find_map(|note| match note {
-        &Note::Located { host } => Some(host),
-        _ => None,
-    });
-    let is_healthy = |id: &NodeId| {
-        let host = world.node(*id).and_then(host);
-        host.is_some_and(|host| !host.hangs && host.replica.is_some_and(|replica| replica.job.version == 1))
-    };
-    match blamed.filter(is_healthy) {
+    match blamed_healthy_host(world, step) {
         Some(host) => Observation::Violated(vec![("host", host.to_string())]),
         None => Observation::Held,
     }
+}
+
+/// Detects when a healthy replica is blamed at a time that `right-one` does not judge.
+fn blamed_outside_model(tracker: &mut FaultModelTracker, world: World<'_>, step: Step<'_>) -> Observation {
+    tracker.observe(world, step);
+    match blamed_healthy_host(world, step).filter(|_| !tracker.is_within_model(world)) {
+        Some(host) => {
+            let fault = format_seconds(tracker.last_fault_us.unwrap_or(0));
+            Observation::witnessed(&[("host", &host), ("fault", &fault)])
+        }
+        None => Observation::NotApplicable,
+    }
+}
+
+/// Returns the host that the monitor blames in `step`, if its replica is healthy.
+fn blamed_healthy_host(world: World<'_>, step: Step<'_>) -> Option<NodeId> {
+    let blamed = step.notes().find_map(|note| match note {
+        &Note::Located { host } => Some(host),
+        _ => None,
+    })?;
+    let host = world.node(blamed).and_then(host)?;
+    (!host.hangs && host.replica.is_some_and(|replica| replica.job.version == 1)).then_some(blamed)
 }
 
 /// Checks that eventually each service has its desired number of responsive replicas.

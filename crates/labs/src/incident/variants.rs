@@ -3,16 +3,19 @@
 use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance};
+use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::console::Console;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::impact::ImpactMeter;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
     Settings, disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, CommandConstraint, Correctness, SettingConstraint, Variant,
+};
 use faultscope_protocol::incident::{
     BALANCER, BALANCER_ID, CONSOLE, Command, HOST, IncidentNode, MACHINE_COUNT, MONITOR, OperatorAction,
     Params, Rule, Service, hosts, machine_of,
@@ -34,17 +37,24 @@ const ASSUMPTIONS: Assumptions = Assumptions {
 
 const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
-        description: strings::TWO_OF_EACH,
-        holds: |settings| settings.number(setting::REDUNDANCY) > 1 && settings.number(setting::STOCKS) > 1,
+        description: strings::TWO_SHOPS,
+        holds: |settings| settings.number(setting::REDUNDANCY) > 1,
     },
     SettingConstraint {
-        description: strings::TIMING,
-        holds: |settings| {
-            let round_us = settings.round_trip_us();
-            settings.number(setting::CALL_US) > 2 * round_us
-                && settings.number(setting::CHECK_TIMEOUT_US) > round_us
-                && settings.number(setting::CHECK_US) > settings.number(setting::CHECK_TIMEOUT_US)
-        },
+        description: strings::TWO_STOCKS,
+        holds: |settings| settings.number(setting::STOCKS) > 1,
+    },
+    SettingConstraint {
+        description: strings::LONG_CALL_TIMEOUT,
+        holds: |settings| settings.number(setting::CALL_US) > 2 * settings.round_trip_us(),
+    },
+    SettingConstraint {
+        description: strings::LONG_CHECK_TIMEOUT,
+        holds: |settings| settings.number(setting::CHECK_TIMEOUT_US) > settings.round_trip_us(),
+    },
+    SettingConstraint {
+        description: strings::LONG_CHECK_INTERVAL,
+        holds: |settings| settings.number(setting::CHECK_US) > settings.number(setting::CHECK_TIMEOUT_US),
     },
 ];
 
@@ -182,6 +192,25 @@ impl LabModel for IncidentModel {
         is_down.then(|| StallReason::new(strings::NO_BALANCER, &[]))
     }
 
+    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
+        Some(Box::new(super::impact::Meter::default()))
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        &[
+            CommandConstraint {
+                command: command_name::DEPLOY,
+                description: strings::NO_FAULTY_VERSION,
+                holds: |_, _| false,
+            },
+            CommandConstraint {
+                command: command_name::HANG,
+                description: strings::HANGS_ARE_HANDLED,
+                holds: |settings, _| settings.choice(setting::HEALER) == setting::Healer::Controller,
+            },
+        ]
+    }
+
     fn properties(&self, settings: &Settings) -> Vec<Property> {
         properties::all(settings)
     }
@@ -193,7 +222,6 @@ impl LabModel for IncidentModel {
     fn console(&self, world: World<'_>, lang: Lang) -> Option<Console> {
         console::console(world, lang)
     }
-
 }
 
 fn params(settings: &Settings) -> Params {

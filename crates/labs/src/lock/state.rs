@@ -143,11 +143,18 @@ pub(super) fn stall_reason(world: World<'_>) -> Option<StallReason> {
         let text = match world.node(id)?.status {
             Status::Down => strings::CRASHED_WITH_THE_LOCK,
             Status::Paused => strings::FROZEN_WITH_THE_LOCK,
-            _ if as_client(world.node(id)?)?.holding.is_none() => strings::HOLDER_FORGOT,
+            _ if has_forgotten_lock(world.node(id)?) => strings::HOLDER_FORGOT,
             _ => return None,
         };
         Some(StallReason::new(text, &[("node", &id)]))
     })
+}
+
+/// Returns whether the service's holder is unaware of its lock. A client that is acquiring or releasing the
+/// lock is not, unless the lock dates from before its restart.
+fn has_forgotten_lock(node: Node<'_>) -> bool {
+    let has_restarted = node.crash_count() > 0;
+    as_client(node).is_some_and(|client| client.holding.is_none() && (has_restarted || client.job.is_none()))
 }
 
 /// Returns a coordination server's accepted state, from disk if it is down.

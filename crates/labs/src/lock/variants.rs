@@ -10,10 +10,12 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting, SettingKey, Settings,
-    disabled_rules_setting, engine_settings,
+    CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand, Setting, SettingKey,
+    Settings, disabled_rules_setting, engine, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, CommandConstraint, Correctness, SettingConstraint, Variant,
+};
 use faultscope_protocol::coordination;
 use faultscope_protocol::lock::{
     Command, Fsync, LOCK_ROOT, Lock, MUTEX, Message, Params, RESOURCE, Rule, SERVICE, STORE,
@@ -51,10 +53,8 @@ const ASSUMPTIONS: Assumptions = Assumptions {
     other: &[strings::DISKS_KEEP, strings::STORE_CLOCK],
 };
 
-const FENCED_ASSUMPTIONS: Assumptions = Assumptions {
-    other: &[strings::NO_FAILOVER, strings::CLOCK_FOR_GRANTS, strings::READS_CARRY_TOKEN],
-    ..ASSUMPTIONS
-};
+const FENCED_ASSUMPTIONS: Assumptions =
+    Assumptions { other: &[strings::NO_FAILOVER, strings::CLOCK_FOR_GRANTS], ..ASSUMPTIONS };
 
 const REDLOCK_ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FAULTS,
@@ -67,6 +67,48 @@ const SERVICE_ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,
     max_down_percent: 50,
     other: &[strings::DISKS_KEEP, strings::MAJORITY_TALKS],
+};
+
+const FENCED_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::GRANTS_ARE_FLUSHED,
+        holds: |settings| settings.choice(setting::FSYNC) == setting::Fsync::Always,
+    },
+    SettingConstraint {
+        description: strings::READS_CARRY_TOKEN,
+        holds: |settings| settings.choice(setting::FENCING) != setting::Fencing::Writes,
+    },
+    SettingConstraint {
+        description: strings::LONG_LEASE,
+        holds: |settings| {
+            settings.number(setting::TTL_US)
+                > settings.number(setting::WORK_US) + 3 * settings.round_trip_us()
+        },
+    },
+];
+
+const FREQUENT_PINGS: SettingConstraint = SettingConstraint {
+    description: strings::FREQUENT_PINGS,
+    holds: |settings| {
+        let minimum_us = settings.optional_number(setting::SESSION_LEAST_US).unwrap_or(0);
+        settings.number(setting::SESSION_TIMEOUT_US).max(minimum_us)
+            > settings.number(setting::PING_US) + 2 * settings.round_trip_us()
+    },
+};
+const FAST_SERVICE: SettingConstraint = SettingConstraint {
+    description: strings::FAST_SERVICE,
+    holds: |settings| {
+        let service = coordination::Params::default();
+        service.election_timeout_us.0 > service.heartbeat_us + settings.round_trip_us()
+    },
+};
+/// Clients poll for the lock, and with a constant latency their attempts can fall into a fixed order.
+const VARYING_LATENCY: SettingConstraint = SettingConstraint {
+    description: strings::VARYING_LATENCY,
+    holds: |settings| {
+        settings.number(setting::CLIENTS) == 1
+            || settings.range(engine::LATENCY_US).0 < settings.range(engine::LATENCY_US).1
+    },
 };
 
 /// c1 crashes while holding the lock and restarts unaware of it.
@@ -238,6 +280,27 @@ impl LabModel for LockModel {
         state::stall_reason(world)
     }
 
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
+        match (self.protocol, correctness) {
+            (LockKind::Store, Correctness::Correct) => FENCED_CONSTRAINTS,
+            (LockKind::Znode | LockKind::ZnodePersistent, _) => &[FREQUENT_PINGS, FAST_SERVICE],
+            (LockKind::Chubby, _) => &[FREQUENT_PINGS, FAST_SERVICE, VARYING_LATENCY],
+            _ => &[],
+        }
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        if self.has_replicas() {
+            &[CommandConstraint {
+                command: command_name::PROMOTE,
+                description: strings::NO_PROMOTION,
+                holds: |settings, _| settings.number(setting::REPLICAS) == 0,
+            }]
+        } else {
+            &[]
+        }
+    }
+
     fn properties(&self, settings: &Settings) -> Vec<Property> {
         properties::all(self.protocol, settings)
     }
@@ -331,28 +394,25 @@ impl LockModel {
     }
 }
 
-/// Upper limit of duration settings.
-const MINUTE_US: u64 = 60_000_000;
-
 fn protocol_settings(protocol: LockKind) -> Vec<Setting> {
     let defaults = Params::default();
     let mut settings = vec![
         setting::CLIENTS.number(1..=10, 3),
         setting::INCREMENTS.number(0..=1_000_000, 1_000),
-        setting::WORK_US.micros(defaults.work_us).within(0..=MINUTE_US),
+        setting::WORK_US.micros(defaults.work_us).within(0..=MAX_DURATION_US),
     ];
     settings.extend(service_settings(protocol, &defaults));
     settings.extend([
-        setting::RETRY_US.micros(defaults.retry_us).within(1_000..=MINUTE_US),
-        setting::BACKOFF_US.range(defaults.backoff_us).within(1_000..=MINUTE_US),
-        setting::THINK_US.range((1_000, 10_000)).within(0..=MINUTE_US),
+        setting::RETRY_US.micros(defaults.retry_us),
+        setting::BACKOFF_US.range(defaults.backoff_us),
+        setting::THINK_US.range((1_000, 10_000)).within(0..=MAX_DURATION_US),
     ]);
     settings
 }
 
 /// Returns the settings specific to a lock implementation.
 fn service_settings(protocol: LockKind, defaults: &Params) -> Vec<Setting> {
-    let micros = |key: SettingKey<u64>, default| key.micros(default).within(1_000..=MINUTE_US);
+    let micros = |key: SettingKey<u64>, default| key.micros(default);
     let ttl = micros(setting::TTL_US, defaults.ttl_us);
     let replicas = setting::REPLICAS.number(0..=4, 0);
     let fsync = setting::FSYNC.choice();
@@ -360,7 +420,7 @@ fn service_settings(protocol: LockKind, defaults: &Params) -> Vec<Setting> {
         let defaults = coordination::Params::default();
         vec![
             setting::SERVERS.number(1..=7, servers),
-            micros(setting::SESSION_TIMEOUT_US, defaults.session_timeout_us).within(10_000..=MINUTE_US),
+            micros(setting::SESSION_TIMEOUT_US, defaults.session_timeout_us).within(10_000..=MAX_DURATION_US),
             micros(setting::PING_US, defaults.ping_us),
         ]
     };
@@ -375,15 +435,15 @@ fn service_settings(protocol: LockKind, defaults: &Params) -> Vec<Setting> {
         LockKind::Store => vec![ttl, replicas, fsync, setting::FENCING.choice()],
         LockKind::ZnodePersistent => sessions(3),
         LockKind::Znode => {
-            let min_timeout = setting::SESSION_LEAST_US.micros(0).within(0..=MINUTE_US);
-            let tick = setting::SESSION_TICK_US.micros(0).within(0..=MINUTE_US);
+            let min_timeout = setting::SESSION_LEAST_US.micros(0).within(0..=MAX_DURATION_US);
+            let tick = setting::SESSION_TICK_US.micros(0).within(0..=MAX_DURATION_US);
             with(sessions(3), &[min_timeout, tick, setting::WATCHES.choice()])
         }
         LockKind::Chubby => {
             let grace = micros(setting::GRACE_US, defaults.grace_us);
             with(
                 sessions(5),
-                &[grace, setting::LOCK_DELAY_US.micros(defaults.lock_delay_us).within(0..=MINUTE_US)],
+                &[grace, setting::LOCK_DELAY_US.micros(defaults.lock_delay_us).within(0..=MAX_DURATION_US)],
             )
         }
         LockKind::Redlock => {

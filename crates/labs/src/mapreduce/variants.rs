@@ -41,7 +41,15 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     },
     SettingConstraint {
         description: strings::TWO_RACKS,
-        holds: |settings| settings.number(engine::ZONES) > 1 && settings.number(setting::REPLICAS) > 1,
+        holds: |settings| settings.number(engine::ZONES) > 1,
+    },
+    SettingConstraint {
+        description: strings::TWO_REPLICAS,
+        holds: |settings| settings.number(setting::REPLICAS) > 1,
+    },
+    SettingConstraint {
+        description: strings::UNLIMITED_ATTEMPTS,
+        holds: |settings| settings.number(setting::MAX_FAILURES) == 0,
     },
 ];
 

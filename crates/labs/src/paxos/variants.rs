@@ -43,10 +43,19 @@ pub(super) fn stall_reason(world: &faultscope_sim::World) -> Option<StallReason>
 }
 
 /// The timing requirement, needed for liveness but not for safety.
-pub(super) const SETTING_CONSTRAINTS: &[SettingConstraint] = &[SettingConstraint {
+pub(super) const PHASE_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::TIMING,
     holds: |settings| settings.number(setting::PHASE_TIMEOUT_US) > settings.round_trip_us(),
-}];
+};
+/// Duelling proposers can pre-empt each other forever (Lamport 2001, section 2.4).
+const RANDOM_BACKOFF: SettingConstraint = SettingConstraint {
+    description: strings::RANDOM_BACKOFF,
+    holds: |settings| {
+        settings.number(setting::PROPOSERS) == 1
+            || settings.choice(setting::BACKOFF) == setting::Backoff::Random
+                && settings.range(setting::BACKOFF_US).0 < settings.range(setting::BACKOFF_US).1
+    },
+};
 
 /// A run in which n3 and n4 choose 7, n4 forgets it in a crash, and n4 and n5 then choose 8.
 pub(super) const FORGETFUL_ACCEPTOR_RUN: &str = "paxos:forgetful-acceptor;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;\
@@ -184,7 +193,7 @@ impl LabModel for PaxosModel {
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
-        SETTING_CONSTRAINTS
+        &[PHASE_TIMEOUT, RANDOM_BACKOFF]
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {

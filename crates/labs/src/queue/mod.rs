@@ -8,6 +8,7 @@ mod appearance;
 mod diagram;
 mod experiments;
 mod history;
+mod impact;
 mod jobs;
 mod ledger;
 mod properties;

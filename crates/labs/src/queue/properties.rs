@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentMap, PersistentSet, VecMap};
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::queue::{Message, Note, Queue, RecordId, TopicPartition, TransactionState};
+use faultscope_protocol::queue::{Message, Note, Queue, RecordId, Reply, TopicPartition, TransactionState};
 use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
 
 use super::ledger::{RequiredRecords, StableCursor, acknowledged};
@@ -45,6 +45,10 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
                 "none-skipped",
                 PropertyKind::Always,
                 TypedMonitor::boxed(SkipMonitor::default(), none_skipped),
+            ),
+            Property::eventually_on_request(
+                "group-advances",
+                TypedMonitor::boxed(ProgressMonitor::default(), group_advances),
             ),
             Property::new(
                 "processed-twice",
@@ -257,6 +261,49 @@ fn none_skipped(monitor: &mut SkipMonitor, world: World<'_>, step: Step<'_>) -> 
             None => Observation::Held,
         }
     }))
+}
+
+/// The number of rejected commits, without a new record in between, that shows a livelock. A fault or a
+/// rebalance costs each consumer at most one.
+const LIVELOCK_REJECTIONS: u32 = 5;
+
+/// How far the group has got in each partition, and how often it has failed to commit since.
+#[derive(Clone, Default, Hash)]
+struct ProgressMonitor {
+    next: VecMap<TopicPartition, u64>,
+    rejections: u32,
+    /// The last intervention at the time of the last rejection.
+    intervention_us: u64,
+}
+
+/// Checks that the group does not process the same records over and over because its commits are rejected.
+fn group_advances(monitor: &mut ProgressMonitor, world: World<'_>, step: Step<'_>) -> Observation {
+    let was_stuck = monitor.rejections >= LIVELOCK_REJECTIONS;
+    match step.delivered() {
+        Some(Message::OffsetCommitResponse { is_ok: true, .. }) => monitor.rejections = 0,
+        Some(Message::OffsetCommitResponse { .. }) if !was_stuck => {
+            let intervention_us = world.last_intervention_us();
+            let is_undisturbed =
+                std::mem::replace(&mut monitor.intervention_us, intervention_us) == intervention_us;
+            monitor.rejections = if is_undisturbed { monitor.rejections + 1 } else { 1 };
+        }
+        _ => {}
+    }
+    for note in step.notes() {
+        if let Note::Processed { partition, offset, .. } = *note {
+            let next = monitor.next.entry(partition).or_default();
+            if offset >= *next {
+                (*next, monitor.rejections) = (offset + 1, 0);
+            }
+        }
+    }
+    if monitor.rejections >= LIVELOCK_REJECTIONS {
+        Observation::Pending
+    } else if was_stuck || matches!(step.reply(), Some(Reply::Processed { .. })) {
+        Observation::Held
+    } else {
+        Observation::NotApplicable
+    }
 }
 
 fn processed_twice(

@@ -7,17 +7,19 @@ use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::impact::ImpactMeter;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
-    Settings, disabled_rules_setting, engine, engine_settings, preset,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand,
+    Setting, Settings, disabled_rules_setting, engine, engine_settings, preset,
 };
 use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant, VariantInfo,
+    Assumptions, ClusterSpec, CommandConstraint, Correctness, SettingConstraint, Variant, VariantInfo,
 };
 use faultscope_protocol::queue::{
-    Acks, BROKER, CONSUMER, CONTROLLER, Command, CommitMode, Message, PRODUCER, Params, Queue, Rule, TOPICS,
+    Acks, BROKER, CONSUMER, CONTROLLER, Command, CommitMode, MAX_POLL_RECORDS, Message, PRODUCER, Params,
+    Queue, Rule, TOPICS,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
@@ -83,13 +85,48 @@ const READS_COMMITTED: SettingConstraint = SettingConstraint {
     },
 };
 
+const TIMELY_POLLS: SettingConstraint = SettingConstraint {
+    description: strings::TIMELY_POLLS,
+    holds: |settings| {
+        let batch_us = MAX_POLL_RECORDS as u64 * settings.number(setting::WORK_US);
+        settings.number(setting::POLL_INTERVAL_US)
+            > settings.number(setting::FETCH_US)
+                + batch_us
+                + settings.round_trip_us()
+                + settings.range(setting::THINK_US).1
+    },
+};
+const FREQUENT_HEARTBEATS: SettingConstraint = SettingConstraint {
+    description: strings::FREQUENT_HEARTBEATS,
+    holds: |settings| {
+        settings.number(setting::SESSION_US)
+            > settings.number(setting::HEARTBEAT_US) + settings.round_trip_us()
+    },
+};
+
 /// The constraints under which replication alone protects unflushed records.
-const REPLICATED_CONSTRAINTS: &[SettingConstraint] =
-    &[ACKS_ALL, MIN_ISR_TWO, CLEAN_ELECTION, IDEMPOTENT, FROM_EARLIEST, COMMIT_AFTER_PROCESSING];
+const REPLICATED_CONSTRAINTS: &[SettingConstraint] = &[
+    ACKS_ALL,
+    MIN_ISR_TWO,
+    CLEAN_ELECTION,
+    IDEMPOTENT,
+    FROM_EARLIEST,
+    COMMIT_AFTER_PROCESSING,
+    TIMELY_POLLS,
+    FREQUENT_HEARTBEATS,
+];
 /// The constraints without eligible leader replicas: every record is flushed, so a single in-sync replica is
 /// safe.
-const FLUSHED_CONSTRAINTS: &[SettingConstraint] =
-    &[ACKS_ALL, FLUSH_EACH, CLEAN_ELECTION, IDEMPOTENT, FROM_EARLIEST, COMMIT_AFTER_PROCESSING];
+const FLUSHED_CONSTRAINTS: &[SettingConstraint] = &[
+    ACKS_ALL,
+    FLUSH_EACH,
+    CLEAN_ELECTION,
+    IDEMPOTENT,
+    FROM_EARLIEST,
+    COMMIT_AFTER_PROCESSING,
+    TIMELY_POLLS,
+    FREQUENT_HEARTBEATS,
+];
 const TRANSACTIONAL_CONSTRAINTS: &[SettingConstraint] = &[
     ACKS_ALL,
     MIN_ISR_TWO,
@@ -98,6 +135,8 @@ const TRANSACTIONAL_CONSTRAINTS: &[SettingConstraint] = &[
     FROM_EARLIEST,
     COMMIT_AFTER_PROCESSING,
     READS_COMMITTED,
+    TIMELY_POLLS,
+    FREQUENT_HEARTBEATS,
 ];
 
 /// Counterexample: with n3 and n4 partitioned away, n2 alone acknowledges a record and then loses it.
@@ -133,6 +172,7 @@ const IN_ORDER: &str = "in-order";
 const NO_DUPLICATE: &str = "no-duplicate";
 const NO_GAP: &str = "no-gap";
 const NONE_SKIPPED: &str = "none-skipped";
+const GROUP_ADVANCES: &str = "group-advances";
 const ONE_OWNER: &str = "one-owner";
 const ATOMIC: &str = "atomic";
 const NO_HANGING: &str = "no-hanging-transaction";
@@ -150,14 +190,16 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &VariantRow {
         info: &variant::ELIGIBLE_LEADER_REPLICAS.correct(
             ONE_CRASH_AT_A_TIME,
-            &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED],
+            &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED, GROUP_ADVANCES],
         ),
         preset: &[],
         model: QueueModel { setting_constraints: REPLICATED_CONSTRAINTS },
     },
     &VariantRow {
-        info: &variant::ACKS_ALL
-            .correct(ANY_CRASHES, &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED]),
+        info: &variant::ACKS_ALL.correct(
+            ANY_CRASHES,
+            &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED, GROUP_ADVANCES],
+        ),
         preset: &[(setting::FLUSH.key, setting::Flush::Each.id()), (DISABLED_RULES_KEY, "eligible-leader")],
         model: QueueModel { setting_constraints: FLUSHED_CONSTRAINTS },
     },
@@ -170,6 +212,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
                 NO_DUPLICATE,
                 ONE_OWNER,
                 NONE_SKIPPED,
+                GROUP_ADVANCES,
                 ATOMIC,
                 NO_HANGING,
                 ABORTED_UNREAD,
@@ -309,7 +352,7 @@ impl LabModel for QueueModel {
             setting::MIN_ISR.number(1..=5, 2).at_most(setting::BROKERS),
             setting::UNCLEAN.choice(),
             setting::FLUSH.choice(),
-            setting::FLUSH_US.micros(10_000).within(0..=60_000_000),
+            setting::FLUSH_US.micros(10_000).within(0..=MAX_DURATION_US),
             setting::IDEMPOTENCE.choice(),
             setting::IN_FLIGHT.number(1..=5, u64::from(defaults.in_flight)),
             setting::AHEAD.number(0..=5, u64::from(defaults.prepared_requests)),
@@ -318,7 +361,7 @@ impl LabModel for QueueModel {
             setting::ISOLATION.choice(),
             setting::OFFSET_RESET.choice(),
             setting::OFFSET_COMMIT.choice(),
-            setting::WORK_US.micros(defaults.work_us).within(0..=10_000_000),
+            setting::WORK_US.micros(defaults.work_us).within(0..=MAX_DURATION_US),
             setting::HEARTBEAT_US.micros(defaults.heartbeat_us),
             setting::SESSION_US.micros(defaults.session_us),
             setting::LAG_US.micros(defaults.lag_us),
@@ -376,6 +419,18 @@ impl LabModel for QueueModel {
 
     fn stall_reason(&self, world: World<'_>, settings: &Settings) -> Option<StallReason> {
         state::stall_reason(world, settings.number(setting::MIN_ISR))
+    }
+
+    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
+        Some(Box::new(super::impact::Meter::default()))
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        &[CommandConstraint {
+            command: command_name::SEEK,
+            description: strings::SEEKS_TO_START,
+            holds: |_, uses| uses.iter().all(|offset| offset.parse() == Ok(0_u64)),
+        }]
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

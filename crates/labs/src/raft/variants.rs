@@ -37,11 +37,29 @@ const ASSUMPTIONS: Assumptions = Assumptions {
     other: &[strings::DISKS_KEEP, strings::NO_FALSE_MESSAGES],
 };
 
-/// The timing requirement (5.6), needed for stable leadership but not for safety.
-const TIMING: SettingConstraint = SettingConstraint {
-    description: strings::TIMING,
-    holds: |settings| settings.range(setting::ELECTION_TIMEOUT_US).0 > settings.round_trip_us(),
-};
+/// The timing requirements (5.2, 5.6), needed for stable leadership but not for safety.
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::TIMING,
+        holds: |settings| settings.range(setting::ELECTION_TIMEOUT_US).0 > settings.round_trip_us(),
+    },
+    SettingConstraint {
+        description: strings::RANDOM_TIMEOUTS,
+        holds: |settings| {
+            settings.number(setting::SERVERS) == 1
+                || settings.range(setting::ELECTION_TIMEOUT_US).1
+                    - settings.range(setting::ELECTION_TIMEOUT_US).0
+                    > settings.range(engine::LATENCY_US).1
+        },
+    },
+    SettingConstraint {
+        description: strings::FREQUENT_HEARTBEATS,
+        holds: |settings| {
+            settings.range(setting::ELECTION_TIMEOUT_US).0
+                > settings.number(setting::HEARTBEAT_US) + settings.range(engine::LATENCY_US).1
+        },
+    },
+];
 
 /// The safety properties of Figure 3, two supporting invariants, election liveness and linearizability (8).
 const GUARANTEES: &[&str] = &[
@@ -380,13 +398,16 @@ impl LabModel for RaftModel {
         }
     }
 
-    /// Allows ten election timeouts, because more than nine consecutive split votes are unlikely.
+    /// Allows ten election timeouts, because more than nine consecutive split votes are unlikely, or time for a
+    /// client to try every server twice.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        settings.range(setting::ELECTION_TIMEOUT_US).1.saturating_mul(10)
+        let retries_us =
+            settings.number(setting::CLIENT_RETRY_US).saturating_mul(2 * settings.number(setting::SERVERS));
+        settings.range(setting::ELECTION_TIMEOUT_US).1.saturating_mul(10).max(retries_us)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
-        const { &[TIMING] }
+        SETTING_CONSTRAINTS
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {

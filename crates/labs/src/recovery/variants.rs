@@ -32,14 +32,16 @@ const ASSUMPTIONS: Assumptions = Assumptions {
     other: &[strings::DISKS_KEEP, strings::SAME_AGAIN],
 };
 
-const TIMING_CONSTRAINT: SettingConstraint = SettingConstraint {
-    description: strings::TIMING,
-    holds: |settings| {
-        let timeout_us = settings.number(setting::PATIENCE_US);
-        timeout_us >= settings.round_trip_us().saturating_mul(2)
-            && settings.number(setting::INTERVAL_US) > timeout_us
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::TIMING,
+        holds: |settings| settings.number(setting::PATIENCE_US) >= settings.round_trip_us().saturating_mul(2),
     },
-};
+    SettingConstraint {
+        description: strings::LONG_INTERVAL,
+        holds: |settings| settings.number(setting::INTERVAL_US) > settings.number(setting::PATIENCE_US),
+    },
+];
 
 const CLAIMS: &[&str] = &["cut-consistent", "money-conserved", "no-orphan", "permanent-kept", "answers-kept"];
 
@@ -169,7 +171,7 @@ impl LabModel for BankModel {
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
-        &[TIMING_CONSTRAINT]
+        SETTING_CONSTRAINTS
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {

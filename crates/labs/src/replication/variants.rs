@@ -7,11 +7,12 @@ use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::impact::ImpactMeter;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
-    Settings, disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand,
+    Setting, Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::replication::{
@@ -180,7 +181,7 @@ impl LabModel for ReplicationModel {
             setting::CLIENTS.number(0..=3, 2),
             setting::OPERATIONS.number(0..=1_000_000, 1_000_000),
             setting::THINK_US.range((20_000, 60_000)),
-            setting::APPLY_US.micros(defaults.apply_us).within(100..=10_000_000),
+            setting::APPLY_US.micros(defaults.apply_us).within(100..=MAX_DURATION_US),
             setting::BUSY_ONE_IN.number(0..=1_000, 0),
             setting::DETECT_US.micros(defaults.detect_us),
             setting::PING_US.micros(defaults.ping_us),
@@ -239,6 +240,19 @@ impl LabModel for ReplicationModel {
         let facts: &[(&'static str, &dyn ToString)] =
             &[("primary", &primary.id), ("needed", &needed), ("up", &up)];
         (is_waiting && up < needed).then(|| StallReason::new(strings::TOO_FEW, facts))
+    }
+
+    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
+        Some(Box::new(super::impact::Meter::default()))
+    }
+
+    fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
+        if key == setting::PULL_US.key && settings.choice(setting::COPYING) != setting::Copying::Pull {
+            return Some(setting::COPYING.key);
+        }
+        let is_capped = key == setting::WAIT_FOR.key
+            && settings.number(setting::WAIT_FOR) > settings.number(setting::STANDBYS);
+        is_capped.then_some(setting::STANDBYS.key)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

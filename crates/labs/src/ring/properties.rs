@@ -210,13 +210,16 @@ struct PlacementMonitor {
     is_met: bool,
     /// The total copy count at the last full scan, used to skip redundant scans.
     scanned_copies: Option<u64>,
+    /// The total copy count on all disks when a change was last observed.
+    stored_copies: usize,
 }
 
 fn fully_placed(monitor: &mut PlacementMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     if monitor.latest.update(world, step).is_some() {
         monitor.scanned_copies = None;
-        if std::mem::take(&mut monitor.is_met) && monitor.latest.view.is_some() {
-            return Observation::Pending;
+        let is_changing = monitor.latest.view.as_ref().is_some_and(|view| view.change().is_some());
+        if std::mem::take(&mut monitor.is_met) || is_changing {
+            return Observation::Progress;
         }
     }
     if monitor.is_met {
@@ -229,7 +232,10 @@ fn fully_placed(monitor: &mut PlacementMonitor, world: World<'_>, step: Step<'_>
         |node: Node<'_>| durable_store(node).is_some_and(|found| found.view.version() == view.version());
     let all_have_view = || view.members().iter().all(|&id| world.node(id).is_some_and(has_view));
     if view.change().is_some() || !all_have_view() {
-        return Observation::NotApplicable;
+        // A migration may take arbitrarily long if shares are uneven. It is stuck only if no key moves.
+        let copies = world.servers().filter_map(durable_store).map(|found| found.items.len()).sum();
+        let has_moved = std::mem::replace(&mut monitor.stored_copies, copies) != copies;
+        return if has_moved { Observation::Progress } else { Observation::NotApplicable };
     }
     let Some(disks) = disks(world, view.members()) else { return Observation::NotApplicable };
     let copies: u64 = disks.values().map(|items| items.len() as u64).sum();

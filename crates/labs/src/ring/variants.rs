@@ -11,10 +11,10 @@ use faultscope_framework::lab::experiment::ProductPreset;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
-    Settings, disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand,
+    Setting, Settings, disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Variant};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, CommandConstraint, Variant};
 use faultscope_protocol::ring::placement::{Algorithm, Proxy, Scheme};
 use faultscope_protocol::ring::{Command, FIRST_NAMED_KEY, KEY_NAMES, Message, Params, Ring, Rule};
 use faultscope_sim::{ClientWorkload, FaultKind, MakeCommand, ParseCommandError, Property, TypedFactory};
@@ -37,9 +37,6 @@ const WRITTEN_KEYS: u32 = 64;
 
 /// The word limit of a key to look up. Each Chinese character counts as a word.
 const MAX_LOOKUP_WORDS: u64 = 12;
-
-/// The maximum delay of a scheduled change.
-const MAX_CHANGE_DELAY_US: u64 = 60_000_000;
 
 pub(super) struct RingModel {
     algorithm: Algorithm,
@@ -278,8 +275,8 @@ impl LabModel for RingModel {
         settings.extend([
             setting::CLIENTS.number(1..=2, 2),
             setting::READS.choice(),
-            setting::JOIN_AFTER_US.micros(400_000).within(0..=MAX_CHANGE_DELAY_US),
-            setting::LEAVE_AFTER_US.micros(4_000_000).within(0..=MAX_CHANGE_DELAY_US),
+            setting::JOIN_AFTER_US.micros(400_000).within(0..=MAX_DURATION_US),
+            setting::LEAVE_AFTER_US.micros(4_000_000).within(0..=MAX_DURATION_US),
             setting::BATCH_KEYS.number(1..=1_000, 8),
             setting::RETRY_US.micros(150_000).within(10_000..=5_000_000),
         ]);
@@ -312,6 +309,14 @@ impl LabModel for RingModel {
         let changes_us =
             settings.number(setting::JOIN_AFTER_US).max(settings.number(setting::LEAVE_AFTER_US));
         changes_us + batches * settings.round_trip_us()
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        &[CommandConstraint {
+            command: command_name::REMOVE,
+            description: strings::REMOVALS_BELOW_REPLICAS,
+            holds: |settings, uses| (uses.len() as u64) < settings.number(setting::REPLICATION_FACTOR),
+        }]
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {

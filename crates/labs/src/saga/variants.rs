@@ -14,7 +14,7 @@ use faultscope_framework::lab::schema::{
     Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, Correctness, MIN_SETTLE_TIME_US, SettingConstraint, Variant,
+    Assumptions, ClusterSpec, CommandConstraint, Correctness, MIN_SETTLE_TIME_US, SettingConstraint, Variant,
 };
 use faultscope_protocol::saga::{
     Command, Message, ORDER_SERVICE, ORDERS, PAYMENT, Params, Rule, SELLER, Saga, Style, price,
@@ -196,14 +196,16 @@ impl LabModel for SagaModel {
                 description: strings::LONG_TRY_TIMEOUT,
                 holds: |settings| settings.number(setting::TRY_TIMEOUT_US) > settings.round_trip_us(),
             }],
-            Style::Outbox => &[SettingConstraint {
-                description: strings::ENOUGH_PLACES,
-                holds: |settings| {
-                    let trips = settings.number(setting::MONEY)
-                        / price(settings.number(setting::SELLERS) as u16) as u64;
-                    settings.number(setting::SEATS) >= trips && settings.number(setting::ROOMS) >= trips
+            Style::Outbox => &[
+                SettingConstraint {
+                    description: strings::ENOUGH_SEATS,
+                    holds: |settings| settings.number(setting::SEATS) >= affordable_trips(settings),
                 },
-            }],
+                SettingConstraint {
+                    description: strings::ENOUGH_ROOMS,
+                    holds: |settings| settings.number(setting::ROOMS) >= affordable_trips(settings),
+                },
+            ],
             Style::Orchestrated | Style::Choreographed => &[],
         }
     }
@@ -211,6 +213,17 @@ impl LabModel for SagaModel {
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let order = state::newest_open_order(state::order_service(world)?)?;
         Some(StallReason::new(strings::NOT_ENDED, &[("order", &order)]))
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        match self.style {
+            Style::Outbox => &[CommandConstraint {
+                command: command_name::PLACES,
+                description: strings::STOCK_UNCHANGED,
+                holds: |_, _| false,
+            }],
+            _ => &[],
+        }
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -268,4 +281,8 @@ impl LabModel for SagaModel {
     fn epoch_label(&self, epoch: u64) -> String {
         appearance::epoch_label(epoch)
     }
+}
+
+fn affordable_trips(settings: &Settings) -> u64 {
+    settings.number(setting::MONEY) / price(settings.number(setting::SELLERS) as u16) as u64
 }

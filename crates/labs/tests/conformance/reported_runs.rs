@@ -1,14 +1,22 @@
-//! Regression tests of verdicts: the runs in `tests/reported_runs.txt`, and a deadlock that short trials missed.
+//! Regression tests of verdicts: the runs in `tests/reported_runs.txt`, a sample of swarm trials, a deadlock that
+//! short trials missed, and the damage that summaries report.
 
 use faultscope_framework::analysis::{assumptions, verdict};
-use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::{Correctness, Lab};
+use faultscope_framework::render::export;
+use faultscope_testing::by_tier;
 
 use super::harness::{Check, once, per_lab};
 use super::trial;
 
-pub(super) const CHECKS: &[Check] =
-    &[per_lab!(reported_runs_get_the_right_verdict), once!(short_trials_decide_liveness)];
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(reported_runs_get_the_right_verdict),
+    per_lab!(swarm_violations_name_an_assumption),
+    once!(short_trials_decide_liveness),
+    once!(product_timings_satisfy_assumptions),
+    once!(summary_reports_the_damage),
+];
 
 fn reported_runs_get_the_right_verdict(lab: &'static Lab) {
     let lines = include_str!("../reported_runs.txt").lines().filter(|line| !line.starts_with('#'));
@@ -51,4 +59,68 @@ fn short_trials_decide_liveness() {
     assert!(
         results.iter().flat_map(|result| &result.properties).all(|result| !result.verdict.is_undecided())
     );
+}
+
+/// With random settings, faults and commands, a correct variant keeps its claims or names a violated assumption.
+fn swarm_violations_name_an_assumption(lab: &'static Lab) {
+    let correct = lab.variants.iter().filter(|variant| variant.info().correctness == Correctness::Correct);
+    for &variant in correct {
+        for seed in 0..by_tier(2, 6, 20) {
+            let trial = trial(lab, variant, seed, 4_000_000).swarm(&[]).with_settling_time();
+            if trial.violated_assumptions().expect("a swarm trial should be valid").is_empty() {
+                let result = trial.evaluate();
+                assert_eq!(result.violations().next(), None, "{}", result.run);
+            }
+        }
+    }
+}
+
+fn product_timings_satisfy_assumptions() {
+    let serf = "detector:swim;r1;s1;latency_us=1000-1000;interval_us=1000000;ack_us=500000";
+    let session = faultscope_labs::open(serf).expect("the run spec should open");
+    assert_eq!(assumptions::violations(&session, u64::MAX), []);
+}
+
+fn summary_reports_the_damage() {
+    let summarize = |spec: &str, seconds: u64| {
+        let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error}"));
+        session.advance(seconds * 1_000_000, 1_000_000);
+        export::summary(&session, u64::MAX)
+    };
+    let figure = |summary: &export::Summary, id: &str| {
+        let figure =
+            summary.impact.iter().find(|figure| figure.id == id).expect("the figure should be reported");
+        (figure.count, figure.total)
+    };
+    let is_satisfied = |summary: &export::Summary, id: &str| {
+        summary.verdicts.iter().any(|result| result.id == id && result.verdict.is_satisfied())
+    };
+
+    // The deposed site acknowledges writes for seconds after the few that are missing at the takeover.
+    let split_brain = summarize("failover:active-passive-async;r1;s1;@1000000cut.n1_c1;@44000000heal", 50);
+    assert!(figure(&split_brain, "writes_lost").0 > 100 && is_satisfied(&split_brain, "service-back"));
+    assert!(split_brain.longest_gap.is_some_and(|(_, gap_us)| gap_us > 1_000_000));
+    assert!(split_brain.format(Lang::En).starts_with("result: FAILED (acknowledged-survive)\n"));
+    assert!(
+        figure(&summarize("replication:async;r1;s1;@500000cut.n1.n2_n3;@900000crash.n1", 4), "writes_lost").0
+            > 0
+    );
+    assert_eq!(
+        figure(&summarize("replication:sync;r1;s1;@900000crash.n1;@2000000restart.n1", 4), "writes_lost").0,
+        0
+    );
+
+    let livelock = summarize("queue:eligible-leader-replicas;r1;s1;work_us=200000", 10);
+    let (processed, stored) = figure(&livelock, "records_processed");
+    assert!(processed == 12 && stored > 300 && figure(&livelock, "records_reprocessed").0 == 10);
+
+    let open_loop =
+        summarize("balance:no-checks;r1;s1;requests=0;retries=0;@1000do.c1.rate.30;@1000000crash.n3", 4);
+    let (failed, completed) = figure(&open_loop, "requests_failed");
+    assert!(open_loop.commands == 1 && failed > 20 && completed > 100);
+
+    assert!(is_satisfied(
+        &summarize("incident:whole;r1;s1;@1000000cut.n2;@5000000heal", 6),
+        "wrongly-blamed"
+    ));
 }

@@ -55,6 +55,7 @@ fn labs_and_variants_are_translated(lab: &'static Lab) {
         }
         info.assumptions.other.iter().for_each(|&text| assert_translated(text, &name));
         variant.setting_constraints().iter().for_each(|rule| assert_translated(rule.description, &name));
+        variant.command_constraints().iter().for_each(|rule| assert_translated(rule.description, &name));
         let preview =
             faultscope_labs::open(lab.miniature).unwrap_or_else(|error| panic!("{name}: {error:?}"));
         assert_eq!(preview.lab().id, lab.id);

@@ -10,8 +10,10 @@ use super::message::{Leaders, Message, ProduceResult, Timer};
 use super::note::Note;
 use super::{Acks, Fx, Params, Queue, Reply, Rule, Stable, TopicPartition};
 
-/// The maximum records per fetch response for a follower and for a consumer (`max.poll.records`).
-const MAX_BATCH_RECORDS: (usize, usize) = (50, 10);
+/// The maximum records per fetch response for a follower.
+const MAX_REPLICA_RECORDS: usize = 50;
+/// The maximum records per fetch response for a consumer (`max.poll.records`).
+pub const MAX_POLL_RECORDS: usize = 10;
 
 /// A leader's view of a follower's progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -552,7 +554,7 @@ impl Replica {
         };
         // A consumer past the log end has read records that have since been lost.
         let diverging = (offset > log_end).then_some((self.epoch, log_end));
-        let max_records = if to.is_client() { MAX_BATCH_RECORDS.1 } else { MAX_BATCH_RECORDS.0 };
+        let max_records = if to.is_client() { MAX_POLL_RECORDS } else { MAX_REPLICA_RECORDS };
         let end = bound.min(offset.saturating_add(max_records as u64)).max(offset);
         if let Some(follower) = self.followers.get_mut(&to) {
             if offset >= end && !(is_requester && follower.sent_high_watermark < self.high_watermark) {

@@ -31,7 +31,7 @@ mod tests;
 mod topic;
 mod transaction;
 
-pub use broker::{Broker, Follower, ProducerState, Replica};
+pub use broker::{Broker, Follower, MAX_POLL_RECORDS, ProducerState, Replica};
 pub use consumer::{AppState, Batch, Consumer, Phase};
 pub use controller::{Controller, Partition, Registration};
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};

@@ -33,7 +33,7 @@ use super::appearance::role_name;
 use super::controls::{crash_acceptor, running};
 use super::state::MAX_PROPOSERS;
 use super::strings::setting as shared;
-use super::variants::{ASSUMPTIONS, SETTING_CONSTRAINTS, backoff_strategy, stall_reason};
+use super::variants::{ASSUMPTIONS, PHASE_TIMEOUT, backoff_strategy, stall_reason};
 
 type World<'a> = TypedWorld<'a, MultiPaxosNode>;
 type Node<'a> = TypedNode<'a, MultiPaxosNode>;
@@ -138,7 +138,16 @@ impl LabModel for MultiPaxosModel {
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
-        SETTING_CONSTRAINTS
+        &[
+            PHASE_TIMEOUT,
+            SettingConstraint {
+                description: super::strings::FREQUENT_HEARTBEATS,
+                holds: |settings| {
+                    settings.number(setting::SUSPECT_US)
+                        > settings.number(setting::ALIVE_US) + settings.round_trip_us()
+                },
+            },
+        ]
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
