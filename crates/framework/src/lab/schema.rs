@@ -180,16 +180,16 @@ impl SettingKey<u64> {
         self.build(Unit::Ppm, SettingKind::Number { min: *bounds.start(), max: *bounds.end(), default })
     }
 
-    /// Creates a duration setting in microseconds, from 1 ms to 10 s.
+    /// Creates a duration setting in microseconds, from 1 ms to [`MAX_DURATION_US`].
     pub const fn micros(self, default: u64) -> Setting {
-        self.build(Unit::Micros, SettingKind::Number { min: 1_000, max: 10_000_000, default })
+        self.build(Unit::Micros, SettingKind::Number { min: 1_000, max: MAX_DURATION_US, default })
     }
 }
 
 impl SettingKey<(u64, u64)> {
-    /// Creates a duration range setting in microseconds, from 1 ms to 10 s.
+    /// Creates a duration range setting in microseconds, from 1 ms to [`MAX_DURATION_US`].
     pub const fn range(self, default: (u64, u64)) -> Setting {
-        self.build(Unit::Micros, SettingKind::Range { min: 1_000, max: 10_000_000, default })
+        self.build(Unit::Micros, SettingKind::Range { min: 1_000, max: MAX_DURATION_US, default })
     }
 }
 
@@ -206,6 +206,10 @@ impl SettingKey<&str> {
         self.build(Unit::Count, SettingKind::FreeText { max_words, default })
     }
 }
+
+/// The longest timeout or interval that a setting accepts, in microseconds. Ten minutes cover the defaults of the
+/// products that the labs name, such as Kafka's `max.poll.interval.ms` and Hadoop's task timeout.
+pub const MAX_DURATION_US: u64 = 600_000_000;
 
 /// The value of a setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -55,9 +55,9 @@ pub(super) static RTO: Experiment = experiment::FAILOVER_RTO
         || {
             vec![
                 setting::DETECT_US.micros(500_000).within(50_000..=5_000_000),
-                setting::DECIDE_US.micros(200_000),
-                setting::START_US.micros(300_000),
-                setting::TTL_US.micros(1_000_000),
+                setting::DECIDE_US.micros(200_000).within(1_000..=10_000_000),
+                setting::START_US.micros(300_000).within(1_000..=10_000_000),
+                setting::TTL_US.micros(1_000_000).within(1_000..=10_000_000),
             ]
         },
         |settings: &Settings| {

@@ -123,7 +123,7 @@ pub(super) static STAGES: Experiment = experiment::INCIDENT_STAGES
             vec![
                 setting::CHECK_US.micros(200_000).within(100_000..=10_000_000),
                 setting::HOLD.number(2..=20, 3),
-                setting::START_US.micros(400_000),
+                setting::START_US.micros(400_000).within(1_000..=10_000_000),
             ]
         },
         |settings: &Settings| {

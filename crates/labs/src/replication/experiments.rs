@@ -43,7 +43,7 @@ fn overrides(pairs: &[(&'static str, &str)]) -> Pairs {
 /// The growth in lag of a standby that applies writes more slowly than they arrive.
 pub(super) static REPLICA_LAG: Experiment = experiment::REPLICA_LAG.build(
     5,
-    || vec![setting::APPLY_US.micros(100_000)],
+    || vec![setting::APPLY_US.micros(100_000).within(1_000..=10_000_000)],
     |settings: &Settings| {
         let apply_us = settings.number(setting::APPLY_US);
         let mut series: Vec<Series> = [15, 30, 60].map(|seconds| lag_series(apply_us, seconds)).into();

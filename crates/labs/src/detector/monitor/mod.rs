@@ -5,14 +5,13 @@ pub(super) mod strings;
 #[cfg(test)]
 mod tests;
 
-use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{Cell, Edge, NodeAppearance, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
-use faultscope_framework::lab::schema::{
+use faultscope_framework::lab::schema::{MAX_DURATION_US, 
     Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
     Settings, disabled_rules_setting, engine_settings,
 };
@@ -41,8 +40,6 @@ const ASSUMPTIONS: Assumptions = Assumptions {
     other: &[strings::ONE_FAULT, strings::NOTIFIER_RUNS],
 };
 
-/// A range of up to ten minutes, because product defaults are minutes where this lab's are seconds.
-const LONG_DURATION_RANGE_US: RangeInclusive<u64> = 1_000..=600_000_000;
 
 const ON_CALL_KNOWS: &str = "on-call-knows";
 const ROOT_CAUSE: &str = "root-cause";
@@ -104,12 +101,12 @@ impl LabModel for MonitorModel {
             setting::SCRAPE_US.micros(defaults.scrape_us),
             setting::SCRAPE_TIMEOUT_US.micros(defaults.scrape_timeout_us),
             setting::HOLD_US.micros(defaults.hold_us),
-            setting::RULES_US.micros(defaults.rules_us).within(0..=10_000_000),
-            setting::LOOKBACK_US.micros(defaults.lookback_us).within(LONG_DURATION_RANGE_US),
+            setting::RULES_US.micros(defaults.rules_us).within(0..=MAX_DURATION_US),
+            setting::LOOKBACK_US.micros(defaults.lookback_us),
             setting::STALE_ROUNDS.number(0..=10, defaults.stale_rounds.into()),
-            setting::GROUP_WAIT_US.micros(defaults.group_wait_us).within(LONG_DURATION_RANGE_US),
-            setting::GROUP_INTERVAL_US.micros(defaults.group_interval_us).within(LONG_DURATION_RANGE_US),
-            setting::RESOLVE_US.micros(defaults.resolve_us).within(LONG_DURATION_RANGE_US),
+            setting::GROUP_WAIT_US.micros(defaults.group_wait_us),
+            setting::GROUP_INTERVAL_US.micros(defaults.group_interval_us),
+            setting::RESOLVE_US.micros(defaults.resolve_us),
             setting::REQUEST_US.micros(defaults.request_us),
             setting::CALL_US.micros(defaults.call_us),
             disabled_rules_setting(Rule::SWITCHABLE),

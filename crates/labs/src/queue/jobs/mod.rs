@@ -15,7 +15,7 @@ use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{
+use faultscope_framework::lab::schema::{MAX_DURATION_US, 
     Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
     Settings, disabled_rules_setting, engine, engine_settings, preset,
 };
@@ -134,10 +134,10 @@ impl LabModel for WorkQueueModel {
             setting::PREFETCH.number(1..=20, u64::from(defaults.prefetch)),
             setting::DELIVERY_LIMIT.number(0..=20, 0),
             setting::POISON.number(0..=MAX_VALUE, 0),
-            setting::DUPLICATES_US.micros(0).within(0..=600_000_000),
-            setting::IDLE_US.micros(0).within(0..=60_000_000),
-            shared::WORK_US.micros(defaults.work_us).within(0..=10_000_000),
-            shared::FLUSH_US.micros(200_000).within(0..=60_000_000),
+            setting::DUPLICATES_US.micros(0).within(0..=MAX_DURATION_US),
+            setting::IDLE_US.micros(0).within(0..=MAX_DURATION_US),
+            shared::WORK_US.micros(defaults.work_us).within(0..=MAX_DURATION_US),
+            shared::FLUSH_US.micros(200_000).within(0..=MAX_DURATION_US),
             shared::HEARTBEAT_US.micros(defaults.heartbeat_us),
             shared::SESSION_US.micros(defaults.session_us),
             shared::REQUEST_US.micros(defaults.request_us),
