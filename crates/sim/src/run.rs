@@ -33,7 +33,7 @@ pub struct SimState {
 }
 
 /// The maximum number of snapshots. When it is exceeded, every other one is evicted and the interval doubles.
-const MAX_SNAPSHOTS: usize = 1_024;
+const MAX_SNAPSHOTS: usize = 512;
 /// The memory budget for snapshots, as estimated by [`World::unshared_bytes`]. Exceeding it also evicts every
 /// other one. With 16 bytes of index per step, a million-step run stays under 64 MB.
 const MAX_SNAPSHOT_BYTES: usize = 40 << 20;
@@ -414,15 +414,13 @@ impl Run {
     }
 }
 
-/// The estimated bytes of monitor state not shared with an earlier snapshot, confirmed by benchmarks.
-const PROPERTY_BYTES: usize = 512;
 /// The size that a recorder is expected to stay within.
 const RECORDER_BYTES: usize = 8 << 10;
 
 impl SimState {
     fn unshared_bytes(&self, earlier: &Self) -> usize {
         self.world.unshared_bytes(&earlier.world)
-            + self.properties.len() * PROPERTY_BYTES
+            + self.properties.iter().map(|property| property.snapshot_bytes as usize).sum::<usize>()
             + self.stats.estimated_bytes()
             + self.recorder.as_ref().map_or(0, |_| RECORDER_BYTES)
     }

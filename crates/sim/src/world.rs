@@ -755,10 +755,8 @@ impl World {
     fn make_durable(&mut self, id: NodeId, write: u64, step: &mut Step) {
         step.kind = StepKind::Durable;
         step.node = Some(id);
-        if self
-            .node(id)
-            .is_some_and(|node| node.writes.iter().any(|pending| pending.id <= write && pending.is_delayed))
-        {
+        let writes = self.node(id).into_iter().flat_map(|node| &node.writes);
+        if writes.take_while(|pending| pending.id <= write).any(|pending| pending.is_delayed) {
             self.last_intervention_us = self.now_us;
         }
         let Some((node, mut context)) = self.node_with_context(id) else { return };

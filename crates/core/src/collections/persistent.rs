@@ -438,3 +438,9 @@ impl<T> Default for PersistentSet<T> {
         Self { items: PersistentMap::new() }
     }
 }
+
+impl<T: Serialize> Serialize for PersistentSet<T> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(self.items.keys())
+    }
+}

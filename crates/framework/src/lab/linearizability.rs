@@ -74,7 +74,7 @@ impl Model for Register {
 pub struct HistoryAdapter<P: Protocol> {
     /// Extracts the key and operation from a command, if it concerns a key.
     pub operation: fn(&P::Command) -> Option<KeyedOperation>,
-    /// Extracts the result from a successful reply.
+    /// Extracts the result from a successful reply. A call without one counts as indeterminate.
     pub result: fn(&P::Reply) -> Option<KeyResult>,
 }
 
@@ -130,7 +130,8 @@ impl<P: Protocol> Linearizable<P> {
         match body.outcome() {
             Some(Outcome::Ok) => match body.get().and_then(self.adapter.result) {
                 Some(result) => self.keys.complete(call, at_us, &CallOutcome::Completed(result)),
-                None => Observation::NotApplicable,
+                // Left pending, each such read would multiply the configurations to explore.
+                None => self.keys.complete(call, at_us, &CallOutcome::Indeterminate),
             },
             Some(Outcome::Fail) => self.keys.complete(call, at_us, &CallOutcome::Failed),
             Some(Outcome::Info) => self.keys.complete(call, at_us, &CallOutcome::Indeterminate),

@@ -22,6 +22,8 @@ use super::{Node, Step, World};
 const PRUNE_THRESHOLD: usize = 96;
 /// Number of recent transactions that are never pruned.
 const MIN_RETAINED: u64 = 48;
+/// The typical heap size of a [`Ledger`] in bytes: 72 transactions of about 340 bytes.
+pub(super) const LEDGER_BYTES: u32 = 24 << 10;
 
 /// A transaction event derived from a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -287,8 +289,7 @@ fn decisions_after(stable: Option<&Stable>, after_lsn: u64) -> (u64, Vec<(u64, T
 }
 
 fn decisions_in<R: Record>(log: &Log<R>, after_lsn: u64) -> (u64, Vec<(u64, TransactionId, Decision)>) {
-    let last_lsn = log.iter().last().map_or(0, |(lsn, _)| lsn);
-    let fresh = log.iter().filter(|&(lsn, _)| lsn > after_lsn);
+    let fresh = log.iter_after(after_lsn);
     let decisions = fresh.filter_map(|(lsn, record)| Some((lsn, record.transaction(), record.decision()?)));
-    (last_lsn, decisions.collect())
+    (log.last_retained_lsn(), decisions.collect())
 }

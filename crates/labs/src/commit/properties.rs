@@ -8,7 +8,7 @@ use faultscope_protocol::commit::{Commit, Decision, Note, Participant, Stable, T
 use faultscope_sim::{Action, ActiveFault, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 use serde::Serialize;
 
-use super::ledger::{Event, Ledger, TransactionHistory};
+use super::ledger::{Event, LEDGER_BYTES, Ledger, TransactionHistory};
 use super::node_view::{blocked_totals, decision_name};
 use super::strings::setting;
 use super::{Node, Step, World};
@@ -23,7 +23,7 @@ const FAULT_GRACE_US: u64 = 2_000_000;
 /// Returns the lab's properties, including `nonblocking` only for variants that claim it.
 pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
     let termination = Termination { timeout_us: decision_timeout_us(settings), ..Termination::default() };
-    let mut properties = vec![
+    let mut with_ledger = vec![
         Property::new("ac1", PropertyKind::Always, TypedMonitor::serializable(Ledger::default(), agreement)),
         Property::new(
             "ac2",
@@ -46,6 +46,15 @@ pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
             TypedMonitor::serializable(MoneyConservation::default(), money_conserved),
         ),
         Property::eventually_on_request("ac5", TypedMonitor::boxed(termination, everyone_decides)),
+    ];
+    if is_nonblocking {
+        let state = NonBlocking { bound_us: termination_bound_us(settings), ..NonBlocking::default() };
+        with_ledger.insert(
+            5,
+            Property::new("nonblocking", PropertyKind::Always, TypedMonitor::boxed(state, nonblocking)),
+        );
+    }
+    let examples = [
         Property::new("blocked", PropertyKind::Sometimes, TypedMonitor::serializable((), blocked)),
         Property::new(
             "long-locks",
@@ -53,14 +62,11 @@ pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
             TypedMonitor::serializable(LockHolders::new(), long_locks),
         ),
     ];
-    if is_nonblocking {
-        let state = NonBlocking { bound_us: termination_bound_us(settings), ..NonBlocking::default() };
-        properties.insert(
-            5,
-            Property::new("nonblocking", PropertyKind::Always, TypedMonitor::boxed(state, nonblocking)),
-        );
-    }
-    properties
+    with_ledger
+        .into_iter()
+        .map(|property| property.with_snapshot_bytes(LEDGER_BYTES))
+        .chain(examples)
+        .collect()
 }
 
 /// Returns the time within which a 3PC participant that stays up must decide, allowing each peer in turn to

@@ -1,13 +1,14 @@
 //! Failure detector properties, checked against the global state after every step.
 
 use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::detector::{
     DetectionMethod, MAX_HEALTH_MULTIPLIER, Member, Message, Note, PeerStatus, margin_us,
 };
 use faultscope_sim::{Action, Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
-use super::state::healthy_members;
+use super::state::{distrusted_peers, healthy_members, may_change_suspicions};
 use super::strings::setting;
 use super::{Node, Step, World};
 
@@ -208,8 +209,11 @@ struct AccuracyState {
 
 /// Checks that eventually no healthy member is suspected for a sustained period.
 fn accuracy(tracker: &mut AccuracyState, world: World<'_>, step: Step<'_>) -> Observation {
-    if !step.notes.is_empty() || !matches!(step.kind, StepKind::Deliver | StepKind::Timer | StepKind::Lost) {
+    let may_have_changed = may_change_suspicions(&step);
+    if may_have_changed {
         tracker.has_false_suspicion = find_false_suspicion(world).is_some();
+    }
+    if may_have_changed || !step.notes.is_empty() {
         tracker.since_us = if tracker.has_false_suspicion || !suspicions(step).is_empty() {
             step.at_us
         } else {
@@ -224,13 +228,9 @@ fn accuracy(tracker: &mut AccuracyState, world: World<'_>, step: Step<'_>) -> Ob
 
 /// Returns a healthy observer and a healthy peer that it does not trust, if any.
 fn find_false_suspicion(world: World<'_>) -> Option<(NodeId, NodeId)> {
-    let healthy: Vec<(NodeId, &Member)> = healthy_members(world).collect();
-    let distrusts = |member: &Member, id: &NodeId| {
-        member.peers.get(id).is_some_and(|peer| peer.status != PeerStatus::Trusted)
-    };
+    let healthy: VecMap<NodeId, &Member> = healthy_members(world).collect();
     healthy.iter().find_map(|(observer, member)| {
-        let suspect = healthy.iter().map(|(id, _)| *id).find(|id| distrusts(member, id))?;
-        Some((*observer, suspect))
+        Some((*observer, distrusted_peers(member).find(|id| healthy.contains_key(id))?))
     })
 }
 
@@ -253,25 +253,25 @@ fn restart_noticed((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
     }
 }
 
-/// For each observer and peer: the latest ping number, and whether each of the last ten (newest first) was
-/// acknowledged before the next.
-#[derive(Clone, Hash)]
-struct PingHistory(Vec<(NodeId, NodeId, u64, Vec<bool>)>);
+/// The recent pings of each observer to each peer.
+type PingHistory = VecMap<(NodeId, NodeId), RecentPings>;
 
-impl PingHistory {
-    const fn new() -> Self {
-        Self(Vec::new())
-    }
+/// The last ten pings of one observer to one peer.
+#[derive(Clone, Copy, Default, Hash)]
+struct RecentPings {
+    latest_number: u64,
+    /// One bit per ping, newest lowest, set unless it was acknowledged before the next.
+    missed: u16,
 }
 
 /// The number of misses among ten pings, consecutive or not, that requires suspicion.
-const MAX_MISSES: usize = 5;
+const MAX_MISSES: u32 = 5;
 
 /// Checks that a member which misses half of its pings is suspected.
 fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node else { return Observation::NotApplicable };
     if matches!(step.kind, StepKind::Crash | StepKind::Boot | StepKind::Restart) {
-        history.0.retain(|(observer, ..)| *observer != id);
+        history.retain(|(observer, _), _| *observer != id);
         return Observation::NotApplicable;
     }
     let Some(member) = world.node(id).and_then(Node::machine) else {
@@ -282,33 +282,24 @@ fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) ->
         _ => None,
     });
     if let Some((number, peer)) = acked.zip(step.from)
-        && let Some((.., results)) =
-            history.0.iter_mut().find(|entry| (entry.0, entry.1, entry.2) == (id, peer, number))
-        && let Some(newest) = results.first_mut()
+        && let Some(pings) = history.get_mut(&(id, peer)).filter(|pings| pings.latest_number == number)
     {
-        *newest = true;
+        pings.missed &= !1;
     }
     let mut signal = Observation::NotApplicable;
     for sent in step.sent() {
         let &(Message::Ping { number, .. } | Message::Syn { number }) = sent.body else {
             continue;
         };
-        let index =
-            history.0.iter().position(|entry| (entry.0, entry.1) == (id, sent.to)).unwrap_or_else(|| {
-                history.0.push((id, sent.to, 0, Vec::new()));
-                history.0.len() - 1
-            });
-        let (.., last, results) = &mut history.0[index];
-        let missing = results.iter().filter(|is_answered| !**is_answered).count();
+        let pings = history.entry((id, sent.to)).or_default();
+        let missing = pings.missed.count_ones();
         let is_trusted = member.peers.get(&sent.to).is_some_and(|peer| peer.status == PeerStatus::Trusted);
         if is_trusted && missing >= MAX_MISSES {
             let count = ("count", missing.to_string());
             return Observation::Violated([pair_evidence(id, sent.to), vec![count]].concat());
         }
         signal = Observation::Held;
-        results.insert(0, false);
-        results.truncate(10);
-        *last = number;
+        *pings = RecentPings { latest_number: number, missed: (pings.missed << 1 | 1) & 0x3ff };
     }
     signal
 }

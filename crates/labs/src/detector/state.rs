@@ -1,9 +1,10 @@
 //! Member state as JSON for traces and the inspector, and queries on the global state.
 
 use faultscope_core::NodeId;
+use faultscope_core::collections::VecSet;
 use faultscope_framework::lab::merge_fields;
-use faultscope_protocol::detector::{DetectionMethod, Member, Peer, PeerStatus};
-use faultscope_sim::Status;
+use faultscope_protocol::detector::{DetectionMethod, Member, Note, Peer, PeerStatus};
+use faultscope_sim::{Payload, Status, Step, StepKind};
 use serde_json::{Map, Value, json};
 
 use super::{Node, World};
@@ -61,5 +62,23 @@ pub(super) fn is_suspected(world: World<'_>, id: NodeId) -> bool {
 
 /// Returns the number of suspected members.
 pub(super) fn suspected_count(world: World<'_>) -> u64 {
-    world.servers().filter(|node| is_suspected(world, node.id)).count() as u64
+    let mut suspects = VecSet::new();
+    for id in healthy_members(world).flat_map(|(_, member)| distrusted_peers(member)) {
+        suspects.insert(id);
+    }
+    world.servers().filter(|node| suspects.contains(&node.id)).count() as u64
+}
+
+/// Iterates over the peers that `member` suspects or has declared faulty.
+pub(super) fn distrusted_peers(member: &Member) -> impl Iterator<Item = NodeId> {
+    member.peers.iter().filter(|(_, peer)| peer.status != PeerStatus::Trusted).map(|(id, _)| *id)
+}
+
+/// Returns whether `step` may have changed who is healthy or whom a member trusts. Members note every change of
+/// opinion, so most messages and timers cannot.
+pub(super) fn may_change_suspicions(step: &Step) -> bool {
+    let is_change =
+        |note: &Note| matches!(note, Note::Suspects { .. } | Note::Trusts { .. } | Note::Buried { .. });
+    step.notes.iter().filter_map(Payload::get).any(is_change)
+        || !matches!(step.kind, StepKind::Deliver | StepKind::Timer | StepKind::Lost)
 }

@@ -1,5 +1,7 @@
 //! Persistent state for each role: the write-ahead log and its metadata.
 
+use std::ops::Bound;
+
 use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
 use serde::{Serialize, Serializer};
@@ -300,6 +302,16 @@ impl<R: Record> Log<R> {
     /// A record whose LSN is in the in-memory log but not in the on-disk log is not yet durable.
     pub fn iter(&self) -> impl Iterator<Item = (u64, &R)> {
         self.records.iter().map(|(&lsn, record)| (lsn, record))
+    }
+
+    /// Iterates over the retained records whose LSN exceeds `lsn`, oldest first.
+    pub fn iter_after(&self, lsn: u64) -> impl Iterator<Item = (u64, &R)> {
+        self.records.range((Bound::Excluded(lsn), Bound::Unbounded)).map(|(&lsn, record)| (lsn, record))
+    }
+
+    /// Returns the LSN of the newest retained record, or 0 if there is none.
+    pub fn last_retained_lsn(&self) -> u64 {
+        self.records.last_key_value().map_or(0, |(&lsn, _)| lsn)
     }
 
     /// Returns the record with the given LSN, if retained.

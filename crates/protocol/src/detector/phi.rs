@@ -74,22 +74,30 @@ impl ArrivalWindow {
     /// Advances the silence by one tick and recomputes phi.
     pub(super) fn tick(&mut self, tick_us: u64, min_deviation_us: u64, pause_us: u64) {
         self.silent_ticks = self.silent_ticks.saturating_add(1);
-        let (mean_us, deviation_us) = self.mean_and_deviation_us(tick_us, min_deviation_us);
-        self.phi = phi(u64::from(self.silent_ticks) * tick_us, mean_us + pause_us, deviation_us);
+        let (silence_us, mean_us) = (u64::from(self.silent_ticks) * tick_us, self.mean_us(tick_us));
+        // Until a heartbeat is late, phi does not depend on the deviation, which is slow to compute.
+        self.phi = if silence_us <= mean_us + pause_us {
+            PHI_TABLE[0]
+        } else {
+            phi(silence_us, mean_us + pause_us, self.deviation_us(tick_us, min_deviation_us))
+        };
     }
 
     /// Returns the silence at which phi reaches the threshold.
     pub fn tolerated_silence_us(&self, params: &Params) -> u64 {
-        let (mean_us, deviation_us) = self.mean_and_deviation_us(params.tick_us, params.deviation_us);
-        mean_us + params.pause_us + margin_us(params.threshold * 100, deviation_us)
+        let deviation_us = self.deviation_us(params.tick_us, params.deviation_us);
+        self.mean_us(params.tick_us) + params.pause_us + margin_us(params.threshold * 100, deviation_us)
     }
 
-    /// Returns the mean and standard deviation of the recorded intervals.
-    fn mean_and_deviation_us(&self, tick_us: u64, min_deviation_us: u64) -> (u64, u64) {
-        let count = self.intervals.len().max(1) as u64;
-        let to_us = |ticks: &u32| u64::from(*ticks) * tick_us;
-        let mean_us = self.intervals.iter().map(to_us).sum::<u64>() / count;
-        let squares = self.intervals.iter().map(|ticks| to_us(ticks).abs_diff(mean_us).pow(2));
-        (mean_us, (squares.sum::<u64>() / count).isqrt().max(min_deviation_us))
+    fn mean_us(&self, tick_us: u64) -> u64 {
+        let ticks: u64 = self.intervals.iter().copied().map(u64::from).sum();
+        ticks * tick_us / self.intervals.len().max(1) as u64
+    }
+
+    /// Returns the standard deviation of the recorded intervals, but at least `min_deviation_us`.
+    fn deviation_us(&self, tick_us: u64, min_deviation_us: u64) -> u64 {
+        let (count, mean_us) = (self.intervals.len().max(1) as u64, self.mean_us(tick_us));
+        let square = |ticks: &u32| (u64::from(*ticks) * tick_us).abs_diff(mean_us).saturating_pow(2);
+        (self.intervals.iter().map(square).fold(0, u64::saturating_add) / count).isqrt().max(min_deviation_us)
     }
 }

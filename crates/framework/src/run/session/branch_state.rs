@@ -86,6 +86,9 @@ impl BranchState {
     pub(super) fn play_ahead(&mut self, variant: &dyn Variant, until_us: u64, max_steps: u64) -> u64 {
         let epochs = &mut self.epochs;
         self.run.play_with_observer(until_us, max_steps, |sim_state, step| {
+            if !variant.may_change_epoch(step) {
+                return;
+            }
             let epoch = variant.timeline_epoch(&sim_state.world);
             if epochs.last().is_none_or(|last| last.epoch != epoch) {
                 epochs.push(EpochSpan { step: step.number, from_us: step.at_us, epoch });

@@ -37,9 +37,10 @@ fn role_name(node: Node<'_>) -> &'static str {
 
 /// Returns an acceptor's promise and votes, taken from disk while it is down or a forced write is pending.
 pub(super) fn durable_acceptor_state(node: Node<'_>) -> Option<(Option<Ballot>, &BySlot<Vote>)> {
-    let is_writing = node.pending_writes().any(|write| write.force);
+    // Only acceptors are asked: proposers and learners can have a long queue of unforced writes.
+    let is_writing = || node.pending_writes().any(|write| write.force);
     match node.machine() {
-        Some(MultiPaxosNode::Acceptor(acceptor)) if !is_writing => {
+        Some(MultiPaxosNode::Acceptor(acceptor)) if !is_writing() => {
             Some((acceptor.promised, &acceptor.accepted))
         }
         Some(MultiPaxosNode::Acceptor(_)) | None => {

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use faultscope_core::Input;
-use faultscope_core::collections::VecSet;
+use faultscope_core::collections::PersistentSet;
 use serde::Serialize;
 
 use super::super::log::RecordId;
@@ -19,7 +19,7 @@ pub struct Worker {
     pub held: VecDeque<(u64, RecordId, u32, u32)>,
     /// The deliveries processed on this connection, as `(position, ID, delivery count)`. A message published
     /// twice has two positions.
-    pub done: VecSet<(u64, RecordId, u32)>,
+    pub done: PersistentSet<(u64, RecordId, u32)>,
     /// The number of messages processed since boot.
     pub processed: u64,
 }
@@ -35,7 +35,7 @@ impl Worker {
     fn connect(&mut self, fx: &mut Fx<'_>) {
         self.connection += 1;
         self.held.clear();
-        self.done.clear();
+        self.done = PersistentSet::default();
         fx.cancel_timer(Timer::Work);
         fx.persist_forced(Stable::Worker(self.connection));
         self.send_heartbeat(fx);
