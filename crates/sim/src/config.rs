@@ -10,6 +10,7 @@ use crate::network::NetworkConfig;
 use crate::node::DiskConfig;
 
 /// The initial configuration of a run.
+#[derive(Clone)]
 pub struct SimConfig {
     /// The seed of all randomness.
     pub seed: u64,

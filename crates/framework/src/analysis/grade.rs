@@ -2,7 +2,9 @@
 //!
 //! File handling and student identities are left to the caller.
 
-use faultscope_sim::RunSpec;
+use std::sync::Arc;
+
+use faultscope_sim::{Run, RunSpec, SimConfig};
 
 use crate::lab::Lab;
 use crate::lab::i18n::Lang;
@@ -11,17 +13,21 @@ use crate::lab::units::format_seconds;
 use crate::run::lesson::{Lesson, LessonError, MAX_UNTIL_STEPS, Player};
 use crate::run::lesson_progress::LessonProgress;
 use crate::run::link;
+use crate::run::predicate::{Predicate, PredicateMatcher};
 use crate::run::session::Session;
 use crate::strings;
 
-/// The virtual time simulated between goal checks, in microseconds.
-const CHUNK_US: u64 = 2_000_000;
+/// The number of steps simulated before checking whether the goal has been reached.
+const CHUNK_STEPS: u64 = 256;
 
 /// A lesson's goal under one seed, against which submissions are graded.
 pub struct Assignment {
     /// The session at the start of the goal.
     start: Session,
     player: Player,
+    condition: Option<Predicate>,
+    /// The run up to the start of the goal, with only the monitors that the goal reads.
+    prefix: Run,
 }
 
 /// The result of grading a submission.
@@ -68,7 +74,14 @@ impl Assignment {
         let (mut session, mut player) = Player::new(lab, &lesson)?;
         while player.next(&mut session)? {}
         player.verify_goal_needs_action(&session)?;
-        Ok(Self { start: session, player })
+        let condition = player.goal_condition();
+        let mut config = SimConfig::clone(session.run().config());
+        config
+            .properties
+            .retain(|property| condition.as_ref().is_some_and(|it| it.tests_property(property.id)));
+        let mut prefix = Run::new(Arc::new(config), session.run().actions().to_vec());
+        prefix.play_until(u64::MAX, session.step());
+        Ok(Self { start: session, player, condition, prefix })
     }
 
     /// Returns a link that opens the lesson at the start of the goal.
@@ -81,10 +94,22 @@ impl Assignment {
 
     /// Replays and grades a submission.
     pub fn grade(&self, run: &RunSpec) -> Grade {
-        self.open(run).map_or_else(Grade::Rejected, |session| self.evaluate(session))
+        let session = match self.open(run) {
+            Ok(session) => session,
+            Err(rejection) => return Grade::Rejected(rejection),
+        };
+        let mut replay = self.prefix.with_actions(session.run().actions().to_vec());
+        let reached_us = self.play_to_goal(&mut replay);
+        if run.fingerprint != Some(session.link_fingerprint_from(&replay)) {
+            return Grade::Rejected(Rejection::FingerprintMismatch);
+        }
+        match self.player.goal_usage(&session).into_iter().find(|(_, used, allowed)| used > allowed) {
+            Some((verb, used, allowed)) => Grade::OverBudget(verb, used, allowed),
+            None => reached_us.map_or(Grade::Missed, Grade::Reached),
+        }
     }
 
-    /// Opens a submission after checking that it belongs to this goal.
+    /// Opens a submission, without simulating it, after checking that it belongs to this goal.
     fn open(&self, run: &RunSpec) -> Result<Session, Rejection> {
         let expected = self.start.spec_without_cursor();
         let qualified_name = |run: &RunSpec| format!("{}:{}", run.lab, run.variant);
@@ -94,8 +119,10 @@ impl Assignment {
         if run.seed != expected.seed {
             return Err(Rejection::Seed(expected.seed, run.seed));
         }
-        let claimed_fingerprint = run.fingerprint.ok_or(Rejection::MissingFingerprint)?;
-        let mut session = Session::open(self.start.lab(), run).map_err(Rejection::Run)?;
+        if run.fingerprint.is_none() {
+            return Err(Rejection::MissingFingerprint);
+        }
+        let session = Session::at_start(self.start.lab(), run).map_err(Rejection::Run)?;
         let actual = session.spec_without_cursor();
         if let Some(key) = differing_setting(&expected, &actual) {
             return Err(Rejection::Setting(key));
@@ -103,34 +130,33 @@ impl Assignment {
         if actual.manual != expected.manual || !self.player.has_lesson_prefix(&session) {
             return Err(Rejection::AlteredStart);
         }
-        if session.spec().fingerprint != Some(claimed_fingerprint) {
-            return Err(Rejection::FingerprintMismatch);
-        }
-        session.go_to(self.start.cursor_position(), MAX_UNTIL_STEPS);
         Ok(session)
     }
 
-    fn evaluate(&self, mut session: Session) -> Grade {
-        let within_us = self.player.goal().map_or(0, |goal| goal.within_us);
-        let end_us = self.start.now_us().saturating_add(within_us);
-        // Check in chunks, because most goals are reached long before the time limit.
-        let status = loop {
-            let (checked_until, until_us) =
-                (session.step(), session.now_us().saturating_add(CHUNK_US).min(end_us));
-            let max_steps = MAX_UNTIL_STEPS.saturating_sub(checked_until.saturating_sub(self.start.step()));
-            let is_over = !session.advance(until_us, max_steps) || until_us == end_us;
-            let Some(status) = self.player.evaluate_goal_from(&session, checked_until) else {
-                return Grade::Missed;
-            };
-            if is_over || status.reached.is_some() {
-                break status;
+    /// Simulates `run` until the goal is reached or expires. Returns the virtual time at which it was reached,
+    /// in microseconds.
+    fn play_to_goal(&self, run: &mut Run) -> Option<u64> {
+        let end_us = self.start.now_us().saturating_add(self.player.goal()?.within_us);
+        let mut matcher = PredicateMatcher::new(self.condition.as_ref()?, self.start.variant());
+        run.play_until(u64::MAX, self.start.step().saturating_sub(run.len()));
+        let mut reached_us = matcher.holds(run.head(), None).map(|_| run.head().world.now_us());
+        let mut remaining = MAX_UNTIL_STEPS;
+        while reached_us.is_none() {
+            let played = run.play_with_observer(end_us, remaining.min(CHUNK_STEPS), |state, step| {
+                // The nodes of a zone fail one step at a time, but at the same instant.
+                if reached_us.is_none()
+                    && matcher.holds(state, Some(step)).is_some()
+                    && !state.is_within_action()
+                {
+                    reached_us = Some(step.at_us);
+                }
+            });
+            if played == 0 {
+                break;
             }
-        };
-        if let Some((verb, used, allowed)) = status.usage.into_iter().find(|(_, used, limit)| used > limit) {
-            return Grade::OverBudget(verb, used, allowed);
+            remaining -= played;
         }
-        let at_us = |step| session.run().state_after(step).world.now_us();
-        status.reached.map_or(Grade::Missed, |step| Grade::Reached(at_us(step)))
+        reached_us
     }
 }
 

@@ -153,7 +153,19 @@ pub const fn status_name(status: Status) -> Option<&'static str> {
     }
 }
 
+impl Condition {
+    const fn reads_fields(&self) -> bool {
+        matches!(self.kind, ConditionKind::Field { .. } | ConditionKind::Count { .. })
+    }
+}
+
 impl Predicate {
+    /// Returns whether a condition tests the property with this id.
+    pub(crate) fn tests_property(&self, property: &str) -> bool {
+        let is_test = |condition: &Condition| matches!(&condition.kind, ConditionKind::Property { id, .. } if id == property);
+        self.conditions.iter().any(is_test)
+    }
+
     /// Parses a predicate.
     ///
     /// # Errors
@@ -261,7 +273,12 @@ impl<'a> PredicateMatcher<'a> {
             None => self.cache.clear(),
         }
         let mut found = None;
-        for (condition_index, condition) in self.predicate.conditions.iter().enumerate() {
+        // Field tests serialise a node's state, so they run only if the cheap conditions hold.
+        let conditions = |reads_fields: bool| {
+            let all = self.predicate.conditions.iter().enumerate();
+            all.filter(move |(_, condition)| condition.reads_fields() == reads_fields)
+        };
+        for (condition_index, condition) in conditions(false).chain(conditions(true)) {
             let known = RefCell::new(std::mem::take(&mut self.cache));
             let context =
                 EvalContext { variant: self.variant, sim_state, step, condition_index, cache: &known };

@@ -286,6 +286,16 @@ impl Session {
         }
     }
 
+    /// Returns the fingerprint of this session's link without loading it. `run` must have the same execution,
+    /// but may omit the monitors.
+    pub(crate) fn link_fingerprint_from(&self, run: &Run) -> u64 {
+        let end = run.state_at(self.initial_span_end_us(&self.active), MAX_LOOKAHEAD_STEPS).world;
+        match self.link_cursor() {
+            cursor if cursor <= end.steps() => end.fingerprint(),
+            cursor => run.state_at(u64::MAX, cursor).world.fingerprint(),
+        }
+    }
+
     /// Returns whether the run behaves differently from when its link was created.
     pub fn has_changed_behavior(&self) -> bool {
         self.has_changed_behavior

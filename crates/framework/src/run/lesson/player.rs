@@ -240,7 +240,25 @@ impl Player {
     /// runs is slow.
     pub(crate) fn evaluate_goal_from(&self, session: &Session, checked_until: u64) -> Option<GoalStatus> {
         let (goal, checkpoint) = (self.goal()?, self.checkpoints.last()?);
-        let condition = parse_predicate(&goal.condition, &checkpoint.bindings).ok()?;
+        let condition = self.goal_condition()?;
+        let usage = self.goal_usage(session);
+        // Stop at the cursor so that the status does not reveal the future.
+        let until_us = checkpoint.position.now_us.saturating_add(goal.within_us);
+        let last = session.run().steps_until(until_us).min(session.step());
+        let from = checkpoint.position.step.max(checked_until.min(last));
+        let reached = first_match(session, &condition, from, last).map(|(step, _)| step);
+        let is_expired = session.now_us() > until_us;
+        Some(GoalStatus { reached, is_expired, has_altered_start: !self.has_lesson_prefix(session), usage })
+    }
+
+    /// Returns the condition that reaches the current goal, if there is one.
+    pub(crate) fn goal_condition(&self) -> Option<Predicate> {
+        parse_predicate(&self.goal()?.condition, &self.checkpoints.last()?.bindings).ok()
+    }
+
+    /// Returns each verb that the current goal allows or the reader has used, with its used and allowed counts.
+    pub(crate) fn goal_usage(&self, session: &Session) -> Vec<(String, u32, u32)> {
+        let Some((goal, checkpoint)) = self.goal().zip(self.checkpoints.last()) else { return Vec::new() };
         let done = session.run().actions().iter().skip(checkpoint.run.actions.len());
         let mut usage: Vec<(String, u32, u32)> =
             goal.allowed.iter().map(|(verb, allowed)| (verb.clone(), 0, *allowed)).collect();
@@ -253,13 +271,7 @@ impl Player {
                 None => usage.push((verb.to_owned(), cost, 0)),
             }
         }
-        // Stop at the cursor so that the status does not reveal the future.
-        let until_us = checkpoint.position.now_us.saturating_add(goal.within_us);
-        let last = session.run().steps_until(until_us).min(session.step());
-        let from = checkpoint.position.step.max(checked_until.min(last));
-        let reached = first_match(session, &condition, from, last).map(|(step, _)| step);
-        let is_expired = session.now_us() > until_us;
-        Some(GoalStatus { reached, is_expired, has_altered_start: !self.has_lesson_prefix(session), usage })
+        usage
     }
 
     /// Verifies a lesson by playing every step and every goal's solution.
