@@ -4,7 +4,6 @@ mod appearance;
 mod controls;
 mod diagram;
 mod experiments;
-mod nutcracker;
 mod ownership;
 mod properties;
 mod state;

@@ -1,13 +1,16 @@
 //! `faultscope ring`: prints the owner of each key, and the keys that move when the node list changes.
 //!
 //! Input files have one name per line; blank lines and `#` comments are ignored. For `ketama`, a weight may
-//! follow a server's name, as in libketama's server lists. With `--as nutcracker`, lines use nutcracker's
-//! config syntax.
+//! follow a server's name, as in libketama's server lists. With `--as nutcracker`, the file is a nutcracker
+//! config or its list of servers. For `slots`, it may be the output of Redis's `CLUSTER NODES`.
 //!
 //! JSON output is `{"owner": {key: node}}`. `--then` adds `"then": {key: node}` and
 //! `"moved": {key: {"from": node, "to": node}}`.
 
-use std::collections::BTreeMap;
+mod nutcracker;
+mod redis;
+
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
 use faultscope_framework::lab::tool::{Arguments, ReadFile, Tool, ToolError, unknown_name_message};
@@ -16,40 +19,55 @@ use faultscope_protocol::ring::placement::{
 };
 use serde_json::{Map, Value, json};
 
-use super::nutcracker;
+use self::nutcracker::KeyHasher;
 
 pub(super) const TOOL: Tool = Tool {
     name: "ring",
     about: super::strings::PLACES_KEYS,
     usage: "--algo ring|ketama|jump|rendezvous|bounded-load|slots|mod-n|mod-360|off-by-ring|by-position|unmixed \
            --nodes FILE --keys FILE [--then FILE] [--virtual-nodes N] [--bound PERCENT] [--hashed] \
-           [--as nutcracker [--hash NAME]] [--json]",
+           [--as nutcracker [--pool NAME] [--hash NAME] [--hash-tag XY]] [--json]",
     run,
 };
 
 fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
     let arguments = Arguments::parse(
         args,
-        &["--algo", "--nodes", "--keys", "--then", "--virtual-nodes", "--bound", "--as", "--hash"],
+        &[
+            "--algo",
+            "--nodes",
+            "--keys",
+            "--then",
+            "--virtual-nodes",
+            "--bound",
+            "--as",
+            "--pool",
+            "--hash",
+            "--hash-tag",
+        ],
         &["--hashed", "--json"],
     )?;
     let scheme = parse_scheme(&arguments)?;
     let keys_path = arguments.required("--keys")?;
-    let hash = parse_hash(&arguments, scheme.algorithm)?;
-    let mut read_nodes = |path: &str| match hash {
-        None => read_placement(scheme, path, read),
-        Some(_) => read_nutcracker_placement(path, read),
+    let is_nutcracker = is_nutcracker(&arguments, scheme.algorithm)?;
+    let mut read_cluster = |path: &str| {
+        let text = read(path)?;
+        if is_nutcracker {
+            parse_nutcracker(&arguments, path, &text)
+        } else {
+            parse_cluster(scheme, path, &text)
+        }
     };
-    let placement = read_nodes(arguments.required("--nodes")?)?;
-    let later = arguments.value("--then").map(read_nodes).transpose()?;
-    let later = later.map(|later| placement.rebalance_to(later));
+    let cluster = read_cluster(arguments.required("--nodes")?)?;
+    let later =
+        arguments.value("--then").map(read_cluster).transpose()?.map(|later| cluster.change_to(later));
     let keys = read_keys(keys_path, read)?;
-    let before = owners(&placement, &keys, hash);
-    let after = later.as_ref().map(|later| owners(later, &keys, hash));
+    let before = cluster.owners(&keys);
+    let after = later.as_ref().map(|later| later.owners(&keys));
     if arguments.has("--json") {
         write_json(&before, after.as_ref(), out)
     } else {
-        write_text(&placement, &before, after.as_ref(), out)
+        write_text(&cluster.placement, &before, after.as_ref(), out)
     }
 }
 
@@ -90,34 +108,43 @@ fn parse_scheme(arguments: &Arguments) -> Result<Scheme, ToolError> {
     Ok(scheme)
 }
 
-/// Returns the key hash if `--as nutcracker` was given.
-fn parse_hash(arguments: &Arguments, algorithm: Algorithm) -> Result<Option<nutcracker::KeyHash>, ToolError> {
-    let known = nutcracker::HASHES.map(|(name, _)| name);
-    let name = match (arguments.value("--as"), arguments.value("--hash")) {
-        (None, None) => return Ok(None),
-        (None, Some(_)) => {
-            return Err(ToolError::Input("--hash has no effect without --as nutcracker".into()));
-        }
-        (Some("nutcracker"), name) => name.unwrap_or(known[0]),
-        (Some(other), _) => {
-            return Err(ToolError::Input(unknown_name_message("program", other, &["nutcracker"])));
-        }
-    };
-    if algorithm != Algorithm::Ketama {
-        return Err(ToolError::Input("--as nutcracker requires --algo ketama".into()));
-    }
-    let found = nutcracker::HASHES.into_iter().find(|(known, _)| *known == name);
-    found
-        .map(|(_, hash)| Some(hash))
-        .ok_or_else(|| ToolError::Input(unknown_name_message("hash", name, &known)))
+/// Returns whether `--as nutcracker` was given, after checking the options that depend on it.
+fn is_nutcracker(arguments: &Arguments, algorithm: Algorithm) -> Result<bool, ToolError> {
+    let option = ["--pool", "--hash", "--hash-tag"].into_iter().find(|name| arguments.value(name).is_some());
+    Err(ToolError::Input(match (arguments.value("--as"), option) {
+        (None, None) => return Ok(false),
+        (None, Some(option)) => format!("{option} has no effect without --as nutcracker"),
+        (Some("nutcracker"), _) if algorithm == Algorithm::Ketama => return Ok(true),
+        (Some("nutcracker"), _) => "--as nutcracker requires --algo ketama".to_owned(),
+        (Some(other), _) => unknown_name_message("program", other, &["nutcracker"]),
+    }))
 }
 
-/// Returns the owner of each key.
-fn owners<'a>(placement: &'a Placement, keys: &'a [String], hash: Option<nutcracker::KeyHash>) -> Owners<'a> {
-    let keys = keys.iter().map(String::as_str);
-    let Some(hash) = hash else { return placement.place(keys) };
-    let owner = |key| placement.nodes().get(placement.owner(u64::from(hash(key)))? as usize);
-    keys.filter_map(|key| Some((key, owner(key)?.as_str()))).collect()
+/// The nodes described by one file.
+struct Cluster {
+    placement: Placement,
+    /// The key hash of a nutcracker pool, which replaces the algorithm's own.
+    hasher: Option<KeyHasher>,
+    /// Whether the file assigned the hash slots itself.
+    has_slot_table: bool,
+}
+
+impl Cluster {
+    /// Returns the cluster that results from changing to the nodes of `later`.
+    fn change_to(&self, later: Self) -> Self {
+        if self.placement.scheme().algorithm != Algorithm::Slots || later.has_slot_table {
+            return later;
+        }
+        Self { placement: redis::rebalance(&self.placement, later.placement), ..later }
+    }
+
+    /// Returns the owner of each key.
+    fn owners<'a>(&'a self, keys: &'a [String]) -> Owners<'a> {
+        let (placement, keys) = (&self.placement, keys.iter().map(String::as_str));
+        let Some(hasher) = self.hasher else { return placement.place(keys) };
+        let owner = |key| placement.nodes().get(placement.owner(u64::from(hasher.hash(key)))? as usize);
+        keys.filter_map(|key| Some((key, owner(key)?.as_str()))).collect()
+    }
 }
 
 /// A non-blank input line, with its `path:line` location for errors.
@@ -165,15 +192,28 @@ fn read_keys(path: &str, read: &mut ReadFile<'_>) -> Result<Vec<String>, ToolErr
     if keys.is_empty() { Err(ToolError::Input(format!("{path}: no keys found"))) } else { Ok(keys) }
 }
 
-/// Reads a node list in libketama's format: a name and an optional weight per line, with `#` comments.
-fn read_placement(scheme: Scheme, path: &str, read: &mut ReadFile<'_>) -> Result<Placement, ToolError> {
-    let text = read(path)?;
-    let mut nodes: Vec<(String, Option<u32>)> = Vec::new();
-    for line in input_lines(path, &text)? {
-        if line.text.starts_with('#') {
-            continue;
+/// Parses a node list or a Redis slot table, ignoring `#` comments.
+fn parse_cluster(scheme: Scheme, path: &str, text: &str) -> Result<Cluster, ToolError> {
+    let mut lines = input_lines(path, text)?;
+    lines.retain(|line| !line.text.starts_with('#'));
+    let has_slot_table = lines.first().is_some_and(|line| redis::is_node_line(line.text));
+    let wrong_format = |advice: &str| Err(ToolError::Input(format!("{path}: this is {advice}")));
+    let placement = match has_slot_table {
+        true if scheme.algorithm == Algorithm::Slots => redis::parse_slot_table(path, &lines)?,
+        true => return wrong_format("the output of CLUSTER NODES; use --algo slots"),
+        false if nutcracker::is_config(text) => {
+            return wrong_format("a nutcracker config; use --algo ketama --as nutcracker");
         }
-        let (name, weight) = parse_node(&line)?;
+        false => parse_node_list(scheme, path, &lines)?,
+    };
+    Ok(Cluster { placement, hasher: None, has_slot_table })
+}
+
+/// Parses a node list in libketama's format: a name and an optional weight per line.
+fn parse_node_list(scheme: Scheme, path: &str, lines: &[InputLine<'_>]) -> Result<Placement, ToolError> {
+    let mut nodes: Vec<(String, Option<u32>)> = Vec::new();
+    for line in lines {
+        let (name, weight) = parse_node(line)?;
         if nodes.iter().any(|(known, _)| known == name) {
             return Err(line.error(&format!("duplicate node “{name}”")));
         }
@@ -199,22 +239,33 @@ fn read_placement(scheme: Scheme, path: &str, read: &mut ReadFile<'_>) -> Result
     })
 }
 
-/// Reads a node list in the format of nutcracker's `servers:` section.
-fn read_nutcracker_placement(path: &str, read: &mut ReadFile<'_>) -> Result<Placement, ToolError> {
-    let text = read(path)?;
-    let mut servers: Vec<nutcracker::Server> = Vec::new();
-    for line in input_lines(path, &text)?.into_iter().filter(|line| !line.text.starts_with('#')) {
-        let invalid = || line.error("expected a server in nutcracker's format, such as “- 10.0.1.1:11211:1”");
-        let server = nutcracker::parse_server(line.text).ok_or_else(invalid)?;
-        if servers.iter().any(|known| known.name == server.name) {
-            return Err(line.error(&format!("duplicate node “{}”", server.name)));
+/// Parses a nutcracker config, or the entries of its `servers:` section.
+fn parse_nutcracker(arguments: &Arguments, path: &str, text: &str) -> Result<Cluster, ToolError> {
+    let error = |reason: String| ToolError::Input(format!("{path}: {reason}"));
+    let [pool, hash, tag] = ["--pool", "--hash", "--hash-tag"].map(|name| arguments.value(name));
+    let (servers, hasher) = match nutcracker::is_config(text) {
+        true if hash.or(tag).is_some() => {
+            return Err(error("the pool sets its own hash and hash tag; omit --hash and --hash-tag".into()));
         }
-        servers.push(server);
+        true => nutcracker::parse_pool(text, pool).map_err(error)?,
+        false if pool.is_some() => return Err(error("--pool has no effect with a list of servers".into())),
+        false => {
+            let hasher = KeyHasher::new(hash, tag).map_err(ToolError::Input)?;
+            let lines = input_lines(path, text)?.into_iter().filter(|line| !line.text.starts_with('#'));
+            let servers = lines.map(|line| {
+                nutcracker::parse_server(line.text).ok_or_else(|| line.error(nutcracker::EXPECTED_SERVER))
+            });
+            (servers.collect::<Result<_, _>>()?, hasher)
+        }
+    };
+    let mut names = BTreeSet::new();
+    if let Some(server) = servers.iter().find(|server| !names.insert(&server.name)) {
+        return Err(error(format!("duplicate node “{}”", server.name)));
     }
     if servers.is_empty() {
-        return Err(ToolError::Input(format!("{path}: no nodes found")));
+        return Err(error("no nodes found".into()));
     }
-    Ok(nutcracker::placement(servers))
+    Ok(Cluster { placement: nutcracker::placement(servers), hasher: Some(hasher), has_slot_table: false })
 }
 
 fn parse_node<'a>(line: &InputLine<'a>) -> Result<(&'a str, Option<u32>), ToolError> {
@@ -411,6 +462,104 @@ mod tests {
         }
     }
 
+    /// The output of `CLUSTER NODES` after Redis 7.0.15 rebalanced from three masters to four.
+    const CLUSTER_NODES: &str = "\
+11d6a9787e67a0e6010e4cb3dc598d56e99e9d37 127.0.0.1:17302@27302 master - 0 1798191385531 2 connected 6827-10922
+cf79ab87f20c4504d8f7b649c6124723c41ac839 127.0.0.1:17303@27303 master - 0 1798191387566 3 connected 12288-16383
+1173029ae995d1cfdeae2e061353e0a6f238c779 127.0.0.1:17304@27304 master - 0 1798191386549 4 connected 0-1364 5461-6826 10923-12287
+7820bbbff44f6c9c4ca13fa0cc0638ffb4254a65 127.0.0.1:17301@27301 myself,master - 0 1798191385000 1 connected 1365-5460
+";
+
+    fn redis_nodes(numbers: &[u32]) -> String {
+        numbers.iter().map(|number| format!("127.0.0.1:1730{number}\n")).collect()
+    }
+
+    /// Returns the last digit of each key's owner in `column`, where 1 is before the change and 2 after it.
+    fn owner_digits(args: &str, files: &[(&str, &str)], keys: &[&str], column: usize) -> String {
+        let list = keys.join("\n");
+        let output = run_tool(&format!("{args} --keys keys"), &[files, &[("keys", &list)]].concat())
+            .expect("the tool should succeed");
+        let rows: Vec<Vec<&str>> = output.lines().map(|line| line.split('\t').collect()).collect();
+        keys.iter().filter_map(|key| rows.iter().find(|row| row[0] == *key)?[column].chars().last()).collect()
+    }
+
+    /// The expected owners were recorded from Redis 7.0.15.
+    #[test]
+    fn slot_owners_match_redis() {
+        let (three, four) = (redis_nodes(&[1, 2, 3]), redis_nodes(&[1, 2, 3, 4]));
+        let extra = format!(
+            "{CLUSTER_NODES}{} 10.0.0.9:1@2 slave - 0 0 1 connected\nvars currentEpoch 4",
+            "a".repeat(40)
+        )
+        .replace("6827-10922", "6827-10921 10922 [7000->-cf79]");
+        let files = [("three", &*three), ("four", &four), ("table", CLUSTER_NODES), ("extra", &extra)];
+        let keys = ["user:0", "user:1", "user:12", "user:13", "user:16", "user:17"];
+        for (args, column, owners) in [
+            ("three", 1, "321111"),
+            ("three --then four", 2, "324141"),
+            ("three --then table", 2, "324141"),
+            ("table", 1, "324141"),
+            ("extra --then four", 2, "324141"),
+        ] {
+            assert_eq!(
+                owner_digits(&format!("--algo slots --nodes {args}"), &files, &keys, column),
+                owners,
+                "{args}"
+            );
+        }
+        let tagged = [
+            "a{}b}",
+            "cart{}{42}",
+            "two words",
+            "x{a}{b}",
+            "{user:7}:cart",
+            "{{deep}}",
+            "{}",
+            "{}x}",
+            "{}{x}",
+            "订单{42}",
+        ];
+        assert_eq!(owner_digits("--algo slots --nodes three", &files, &tagged, 1), "3213123212");
+    }
+
+    const POOL: &str = "pool:\n  listen: 127.0.0.1:17320\n  hash: fnv1a_64\n  hash_tag: \"{}\"\n  \
+        distribution: ketama\n  redis: true\n  servers:\n";
+
+    /// The expected owners were recorded from nutcracker 0.5.0.
+    #[test]
+    fn pool_files_and_hash_tags_match_nutcracker() {
+        let servers: String = (1..=4).map(|n| format!("   - 127.0.0.1:1731{n}:1 shard-{n}\n")).collect();
+        let pool = format!("{POOL}{servers}");
+        let two = format!("{pool}plain:\n  servers:\n{servers}");
+        let files = [("servers", &*servers), ("pool", &pool), ("two", &two)];
+        let keys =
+            ["cart:{ann}", "cart:{bob}", "cart:{dmitri}", "profile:{ann}", "profile:{bob}", "profile:{eve}"];
+        for (args, owners) in [
+            ("servers", "241411"),
+            ("two --pool plain", "241411"),
+            ("servers --hash-tag {}", "214213"),
+            ("pool", "214213"),
+            ("two --pool pool", "214213"),
+        ] {
+            let args = format!("--algo ketama --as nutcracker --nodes {args}");
+            assert_eq!(owner_digits(&args, &files, &keys, 1), owners, "{args}");
+        }
+        for (text, options, part) in [
+            (two, "", "several pools (pool, plain)"),
+            (pool.clone(), "--pool pol", "did you mean “pool”?"),
+            (pool.clone(), "--hash md5", "omit --hash"),
+            (pool.replace("ketama", "modula"), "", "“distribution: modula” is not supported"),
+            (pool.replace("fnv1a_64", "murmur"), "", "unknown hash “murmur”"),
+            (pool.replace("\"{}\"", "\"{\""), "", "invalid hash tag"),
+            (pool.replace("\"{}\"", "\"{"), "", "invalid YAML"),
+            (pool.replace(":1 shard-2", ""), "", "server 2: expected a server"),
+        ] {
+            let args = format!("--algo ketama --as nutcracker --nodes pool --keys keys {options}");
+            let error = run_tool(&args, &[("pool", &text), KEYS]).expect_err(part);
+            assert!(error.contains(part), "{error}");
+        }
+    }
+
     #[test]
     fn comments_and_bom_are_ignored() {
         let files = [("nodes", "\u{feff}# mine\na\n#b\nc\n"), ("keys", "\u{feff}0\n# two of them\n\\#1\n")];
@@ -435,7 +584,17 @@ mod tests {
             ("ketama", "a 1 # first", "0", "nodes:1: invalid weight"),
             ("ketama", "a:11211:1", "0", "nodes:1: separate the weight with a space"),
             ("ring", "[\"a\", \"b\"]", "0", "nodes:1: expected one name per line"),
-            ("ring", "servers:\n - a:1", "0", "nodes:2: expected one name per line"),
+            ("ring", "hosts:\n - a:1", "0", "nodes:2: expected one name per line"),
+            ("ring", "servers:\n - a:1", "0", "nodes: this is a nutcracker config"),
+            ("ring", CLUSTER_NODES, "0", "use --algo slots"),
+            ("slots", &CLUSTER_NODES.replace("0-1364", "1-1364"), "0", "nodes: no master owns slot 0"),
+            (
+                "slots",
+                &CLUSTER_NODES.replace("0-1364", "0-1365"),
+                "0",
+                "nodes:4: another master already owns",
+            ),
+            ("slots", &CLUSTER_NODES.replace("16383", "16384"), "0", "nodes:2: invalid slot range"),
             ("ring", "a\nb\u{1}", "0", "nodes:2: unexpected control character"),
             ("ring", "a", "0\ta", "keys:1: unexpected tab"),
             ("ring", "a", "0\n#1", "keys:2: ambiguous “#”"),

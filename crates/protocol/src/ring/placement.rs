@@ -163,7 +163,7 @@ pub const DEFAULT_VIRTUAL_NODES: u32 = 10;
 pub const VIRTUAL_NODES_FOR_BALANCE: u32 = 100;
 
 /// The number of Redis Cluster hash slots.
-const SLOTS: u64 = 1 << 14;
+pub const SLOTS: u64 = 1 << 14;
 
 /// The number of MD5 digests per node in libketama when weights are equal.
 pub const KETAMA_DIGESTS: u32 = 40;
@@ -316,8 +316,8 @@ impl Placement {
     }
 
     /// Assigns hash slots to `owners`, starting at slot 0, with one point at the end of each contiguous
-    /// range.
-    fn with_slot_owners(self, owners: impl Iterator<Item = u32>) -> Self {
+    /// range. Owners are indices into [`Placement::nodes`].
+    pub fn with_slot_owners(self, owners: impl Iterator<Item = u32>) -> Self {
         let mut ends = vec![Vec::new(); self.nodes.len()];
         let mut run: Option<(u64, u32)> = None;
         for next in (0..).zip(owners).map(Some).chain([None]) {
@@ -331,7 +331,7 @@ impl Placement {
 
     /// Returns the placement that results from changing to the nodes of `later`.
     ///
-    /// Only [`Algorithm::Slots`] depends on history: nodes above their new share release their highest slots,
+    /// Only [`Algorithm::Slots`] depends on history: nodes above their new share release their lowest slots,
     /// which go to nodes below their share along with the slots of departed nodes.
     pub fn rebalance_to(&self, later: Self) -> Self {
         if self.scheme.algorithm != Algorithm::Slots || self.nodes.is_empty() || later.nodes.is_empty() {
@@ -349,7 +349,7 @@ impl Placement {
         sort_by(&mut ranks, |&a, &b| (held[b], a).cmp(&(held[a], b)));
         let mut shares = vec![SLOTS as usize / held.len(); held.len()];
         ranks.iter().take(SLOTS as usize % held.len()).for_each(|&node| shares[node] += 1);
-        for owner in owners.iter_mut().rev() {
+        for owner in &mut owners {
             if let Some(node) = owner.take_if(|node| held[*node] > shares[*node]) {
                 held[node] -= 1;
             }

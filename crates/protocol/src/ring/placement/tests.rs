@@ -216,7 +216,7 @@ fn slots_match_redis_cluster() {
     let three = Placement::new(scheme, ["n1", "n2", "n3"]);
     assert_eq!(ends(&three), [(5460, 0), (10922, 1), (16383, 2)]);
     let four = three.rebalance_to(Placement::new(scheme, ["n1", "n2", "n3", "n4"]));
-    assert_eq!(ends(&four), [(4095, 0), (5460, 3), (9556, 1), (10922, 3), (15018, 2), (16383, 3)]);
+    assert_eq!(ends(&four), [(1364, 3), (5460, 0), (6826, 3), (10922, 1), (12287, 3), (16383, 2)]);
 }
 
 /// Slots move only to a joining node or from a leaving one, and shares differ by at most one slot.
