@@ -16,6 +16,7 @@ mod harness;
 mod layout;
 mod lessons_and_traces;
 mod properties;
+mod real_systems;
 mod reported_runs;
 mod request_liveness;
 mod rules;
@@ -44,6 +45,7 @@ fn main() -> ExitCode {
         layout::CHECKS,
         lessons_and_traces::CHECKS,
         properties::CHECKS,
+        real_systems::CHECKS,
         reported_runs::CHECKS,
         request_liveness::CHECKS,
         rules::CHECKS,

@@ -247,7 +247,8 @@ impl Balancer {
     /// temporarily.
     fn record_request_outcome(&mut self, server: Option<NodeId>, succeeded: bool, fx: &mut Fx<'_>) {
         let params = fx.params();
-        if !matches!(params.checks, Checks::Passive | Checks::Both) {
+        // As in nginx, `max_fails` is ignored when there is only one server.
+        if !matches!(params.checks, Checks::Passive | Checks::Both) || self.backends.len() == 1 {
             return;
         }
         let none_ejected = self.backends.iter().all(|backend| !backend.is_ejected);

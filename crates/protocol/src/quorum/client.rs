@@ -135,7 +135,14 @@ impl Client {
             call.command == (Command::Read { key }) && !params.is_enabled(Rule::NewestVersion);
         let first = replicas.find(|replica| !timed_out || call.responses.contains_key(replica));
         let has_first = first.is_some_and(|first| call.responses.contains_key(&first));
-        if call.responses.len() < usize::from(params.read_quorum) || ignores_versions && !has_first {
+        // A timestamp does not depend on earlier versions, so such a write never needs more than W servers.
+        let needed = match (params.versions, call.command) {
+            (Versioning::Clock, Command::Write { .. } | Command::Delete { .. }) => {
+                params.read_quorum.min(params.write_quorum)
+            }
+            _ => params.read_quorum,
+        };
+        if call.responses.len() < usize::from(needed) || ignores_versions && !has_first {
             return;
         }
         let mut newest = Records::new();
