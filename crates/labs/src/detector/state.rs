@@ -54,12 +54,6 @@ pub(super) fn healthy_members(world: World<'_>) -> impl Iterator<Item = (NodeId,
     members.filter(|(_, member)| !member.hangs && !member.is_unplugged)
 }
 
-/// Returns whether any healthy member distrusts `id`.
-pub(super) fn is_suspected(world: World<'_>, id: NodeId) -> bool {
-    let mut views = healthy_members(world).filter_map(|(_, member)| member.peers.get(&id));
-    views.any(|peer| peer.status != PeerStatus::Trusted)
-}
-
 /// Returns the number of suspected members.
 pub(super) fn suspected_count(world: World<'_>) -> u64 {
     let mut suspects = VecSet::new();
