@@ -9,9 +9,12 @@ use faultscope_sim::{Action, FaultKind, Latency, NodeAction, SimConfig};
 use crate::analysis::ablation;
 use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label};
 use crate::lab::schema::{SettingValue, Settings, engine};
-use crate::lab::{CommandConstraint, SettingConstraint};
+use crate::lab::{CommandConstraint, SettingConstraint, Variant};
 use crate::run::session::Session;
 use crate::strings;
+
+/// The most by which the simulator multiplies the latency of a message in order to reorder it.
+const REORDERING_FACTOR: u64 = 4;
 
 /// An assumption that does not hold in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -93,6 +96,12 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
     all
 }
 
+/// Returns whether `settings` satisfy all of the variant's setting constraints.
+pub(super) fn satisfies_constraints(variant: &dyn Variant, settings: &Settings) -> bool {
+    let worst = with_worst_case_latency(settings);
+    variant.setting_constraints().iter().all(|constraint| (constraint.holds)(&worst))
+}
+
 /// Returns the violation of a constraint, if any. The deciding settings are those that satisfy it when reset to
 /// their defaults alone or, if there are none, those that violate it when changed alone.
 fn check_constraint(session: &Session, constraint: &SettingConstraint) -> Option<AssumptionViolation> {
@@ -134,12 +143,13 @@ fn check_commands<'a>(
 }
 
 /// Returns `settings` with a latency range that covers every possible delay. Only a uniform distribution stays
-/// within the configured range.
+/// within the configured range, and reordering works by delaying messages.
 fn with_worst_case_latency(settings: &Settings) -> Settings {
     let (low_us, high_us) = settings.range(engine::LATENCY_US);
     let latency = Latency { distribution: settings.choice(engine::LATENCY_SHAPE), range_us: low_us..high_us };
+    let factor = if settings.number(engine::REORDER_PPM) > 0 { REORDERING_FACTOR } else { 1 };
     let mut worst = settings.clone();
-    worst.set(engine::LATENCY_US.key, SettingValue::Range(low_us, latency.max_us()));
+    worst.set(engine::LATENCY_US.key, SettingValue::Range(low_us, latency.max_us().saturating_mul(factor)));
     worst
 }
 

@@ -9,6 +9,7 @@ use std::ops::Range;
 use faultscope_core::NodeId;
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Nemesis, ScheduledAction, SimConfig, sort_by_time};
 
+use crate::analysis::assumptions::satisfies_constraints;
 use crate::analysis::check::{Faults, Trial};
 use crate::lab::builder::{build_config, nemesis, parse_settings, validate_actions};
 use crate::lab::schema::{
@@ -35,7 +36,11 @@ impl Trial {
     #[must_use]
     pub fn swarm(self, fixed_keys: &[&str]) -> Self {
         let mut generator = Generator { seed: self.seed, draws: 0 };
-        let settings = generator.settings(&self.variant.settings(), &self.settings, fixed_keys);
+        let mut settings = generator.settings(&self.variant.settings(), &self.settings, fixed_keys);
+        // A trial outside the assumptions cannot find a bug, so it gets one more draw.
+        if !satisfies_constraints(self.variant, &settings) {
+            settings = generator.settings(&self.variant.settings(), &self.settings, fixed_keys);
+        }
         let config = build_config(self.variant, &settings, self.seed, false);
         let all_faults = nemesis(self.variant, &settings, &config, self.seed, self.until_us);
         let kinds = all_faults.kinds.iter().copied().filter(|_| generator.in_range(0..2) == 0).collect();
