@@ -16,6 +16,7 @@ use faultscope_framework::run::link;
 use faultscope_labs::LABS;
 use faultscope_labs::catalogue::lab_of;
 use faultscope_sim::stable_hash;
+use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
 use serde_json::json;
 
 use crate::arguments::GradeArgs;
@@ -28,6 +29,9 @@ const MAX_REPLACEMENT_SEEDS: usize = 100;
 
 /// The range of seeds derived from names: short enough to read, and wide enough for a class to get distinct ones.
 const NAME_SEED_RANGE: u64 = 100_000_000;
+
+/// The number of simulation steps to spend on finding a seed for one name.
+const SEED_SEARCH_STEPS: u64 = 500_000;
 
 /// The result for one submission, or for a student who submitted nothing.
 struct GradeRow {
@@ -64,8 +68,11 @@ pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcom
     if submissions.is_empty() {
         return Err(CliError::Input(format!("{folder}: the directory contains no submissions")));
     }
+    if seeds.is_none() {
+        tasks.get_or_create(tasks.lesson.run.seed);
+    }
     let mut rows: Vec<GradeRow> =
-        submissions.iter().map(|submission| tasks.grade(submission, seeds.as_ref())).collect();
+        submissions.par_iter().map(|submission| tasks.grade(submission, seeds.as_ref())).collect();
     for name in seeds.iter().flat_map(BTreeMap::keys) {
         if !submissions.iter().any(|submission| submission.name == *name) {
             let (result, reason) = missing_result();
@@ -192,20 +199,26 @@ struct TaskCache {
 }
 
 impl TaskCache {
-    fn get_or_create(&mut self, seed: u64) -> &Result<Assignment, String> {
-        let (lab, lesson, lang) = (self.lab, &self.lesson, self.lang);
-        self.by_seed.entry(seed).or_insert_with(|| {
-            Assignment::new(lab, lesson, Some(seed)).map_err(|error| {
-                format!("the lesson does not hold with seed {seed}: {}", error.message(lang))
-            })
+    fn create(&self, seed: u64) -> Result<Assignment, String> {
+        Assignment::new(self.lab, &self.lesson, Some(seed)).map_err(|error| {
+            format!("the lesson does not hold with seed {seed}: {}", error.message(self.lang))
         })
+    }
+
+    fn get_or_create(&mut self, seed: u64) -> &Result<Assignment, String> {
+        let task = self.by_seed.remove(&seed).unwrap_or_else(|| self.create(seed));
+        self.by_seed.entry(seed).or_insert(task)
     }
 
     /// Picks a seed with which the lesson holds. It depends only on the name, so that grading finds the seed of
     /// the student's link again even if the list has changed.
     fn pick_seed(&mut self, name: &str) -> u64 {
         let first = stable_hash(&name) % NAME_SEED_RANGE;
-        let fitting = (first..).take(MAX_REPLACEMENT_SEEDS).find(|&seed| self.get_or_create(seed).is_ok());
+        // Some short lessons hold under only one seed in hundreds, but they are cheap to try.
+        let own = self.get_or_create(self.lesson.run.seed).as_ref().ok();
+        let steps = own.and_then(|task| link::decode_link(&task.link()).ok()?.cursor).unwrap_or(0);
+        let tries = (SEED_SEARCH_STEPS / steps.max(100)).max(MAX_REPLACEMENT_SEEDS as u64);
+        let fitting = (first..first + tries).find(|&seed| self.get_or_create(seed).is_ok());
         fitting.unwrap_or_else(|| {
             eprintln!(
                 "faultscope: {}: found no other seed that fits; using the lesson's own",
@@ -215,28 +228,35 @@ impl TaskCache {
         })
     }
 
-    fn grade(&mut self, submission: &Submission, seeds: Option<&BTreeMap<String, u64>>) -> GradeRow {
+    fn grade(&self, submission: &Submission, seeds: Option<&BTreeMap<String, u64>>) -> GradeRow {
         let lang = self.lang;
         let (result, reason) = match seeds.map(|seeds| seeds.get(&submission.name)) {
             _ if submission.is_empty => missing_result(),
             Some(None) => ("refused", "this name is not in the --seeds file".to_owned()),
             seed => match read_submission(&submission.path, lang) {
                 Err(error) => ("unreadable", error),
-                Ok(text) => match self.get_or_create(seed.flatten().copied().unwrap_or(self.lesson.run.seed))
-                {
-                    Err(error) => ("refused", error.clone()),
-                    Ok(task) => match link::decode_link(&text) {
-                        Err(error) => ("unreadable", error.message(lang)),
-                        Ok(run) => {
-                            let grade = task.grade(&run);
-                            (grade_name(&grade), grade.message(lang))
-                        }
-                    },
-                },
+                Ok(text) => self.grade_link(&text, seed.flatten().copied().unwrap_or(self.lesson.run.seed)),
             },
         };
         let file = submission.path.display().to_string();
         GradeRow { name: submission.name.clone(), file, result, reason }
+    }
+
+    /// Returns the result and reason for a submitted link. A task that is not cached is built for this link alone.
+    fn grade_link(&self, text: &str, seed: u64) -> (&'static str, String) {
+        let mut created = None;
+        let task = match self.by_seed.get(&seed) {
+            Some(task) => task,
+            None => created.insert(self.create(seed)),
+        };
+        match (task, link::decode_link(text)) {
+            (Err(error), _) => ("refused", error.clone()),
+            (_, Err(error)) => ("unreadable", error.message(self.lang)),
+            (Ok(task), Ok(run)) => {
+                let grade = task.grade(&run);
+                (grade_name(&grade), grade.message(self.lang))
+            }
+        }
     }
 }
 

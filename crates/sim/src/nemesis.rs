@@ -258,7 +258,9 @@ impl FaultGenerator<'_> {
         if zones < 2 || self.below(4) > 0 {
             return None;
         }
-        Some(self.below(usize::from(zones)) as u16)
+        // With more zones than nodes, some zones are empty.
+        let zone = self.below(usize::from(zones)) as u16;
+        self.config.nodes.iter().any(|node_spec| node_spec.zone == zone).then_some(zone)
     }
 
     fn servers_in_zone(&self, zone: u16) -> Vec<NodeId> {

@@ -133,7 +133,7 @@ fn deleted_key_reads_as_never_written() {
 
 fn timeout_below_ping_interval_violates_assumptions() {
     let (_, assumptions) = evaluate("replication:sync;r1;s1;detect_us=50000", 1, "one-writer");
-    assert!(assumptions.contains("time between two pings"), "{assumptions}");
+    assert!(assumptions.contains("ping interval"), "{assumptions}");
 }
 
 fn command_with_unknown_node_is_rejected() {

@@ -16,11 +16,11 @@ use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
-use faultscope_framework::lab::schema::{MAX_DURATION_US, 
-    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
-    Settings, disabled_rules_setting, engine_settings,
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand,
+    Setting, Settings, disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, merge_fields};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, merge_fields};
 use faultscope_protocol::detector::monitor::{
     Command, Localization, MONITOR, Message, Monitor, MonitoringNode, NOTIFIER, Params, Rule, SERVICE,
     SERVICE_COUNT, SampleStatus as Seen,
@@ -48,6 +48,16 @@ const ASSUMPTIONS: Assumptions = Assumptions {
     other: &[strings::ONE_FAULT, strings::NOTIFIER_RUNS],
 };
 
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::LONG_SCRAPE_TIMEOUT,
+        holds: |settings| settings.number(setting::SCRAPE_TIMEOUT_US) > settings.round_trip_us(),
+    },
+    SettingConstraint {
+        description: strings::LONG_CALL_TIMEOUT,
+        holds: |settings| settings.number(setting::CALL_US) > 2 * settings.round_trip_us(),
+    },
+];
 
 const ON_CALL_KNOWS: &str = "on-call-knows";
 const ROOT_CAUSE: &str = "root-cause";
@@ -146,6 +156,10 @@ impl LabModel for MonitorModel {
         };
         let machine = TypedFactory { params: Arc::new(params), workload: None, parse_command };
         ClusterSpec::new(&[(1, MONITOR), (1, NOTIFIER), (SERVICE_COUNT, SERVICE)], 1, machine)
+    }
+
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
+        SETTING_CONSTRAINTS
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

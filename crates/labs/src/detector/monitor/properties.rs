@@ -96,6 +96,10 @@ fn faulty_services(world: World<'_>) -> Vec<NodeId> {
 /// Checks that the monitor blames no other service when exactly one is faulty.
 fn root_cause(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>) -> Observation {
     quiet.1.observe(&step);
+    // Commands slow a service down or change what is scraped, so the evidence is mixed for a while after them.
+    if step.command().is_some() {
+        quiet.1 = LastFault(step.at_us);
+    }
     if step.timer != Some("scrape timeout") {
         return Observation::NotApplicable;
     }
