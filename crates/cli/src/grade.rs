@@ -1,6 +1,6 @@
 //! `faultscope grade`: grades a directory of submissions by replaying them, or prints the starting links.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -15,6 +15,8 @@ use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::link;
 use faultscope_labs::LABS;
 use faultscope_labs::catalogue::lab_of;
+use faultscope_sim::stable_hash;
+use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
 use serde_json::json;
 
 use crate::arguments::GradeArgs;
@@ -24,6 +26,12 @@ use crate::run::read_file;
 
 /// The number of replacement seeds to try when the lesson does not hold under a student's seed.
 const MAX_REPLACEMENT_SEEDS: usize = 100;
+
+/// The range of seeds derived from names: short enough to read, and wide enough for a class to get distinct ones.
+const NAME_SEED_RANGE: u64 = 100_000_000;
+
+/// The number of simulation steps to spend on finding a seed for one name.
+const SEED_SEARCH_STEPS: u64 = 500_000;
 
 /// The result for one submission, or for a student who submitted nothing.
 struct GradeRow {
@@ -44,17 +52,27 @@ struct Submission {
 /// Prints one result per submission, or the starting links if no directory is given.
 pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let (lab, lesson) = load_goal(&args.goal)?;
-    let seeds = args.seeds.as_deref().map(read_seeds).transpose()?;
+    let roster = args.seeds.as_deref().map(read_roster).transpose()?;
     let lang = Lang::from(args.lang);
     let mut tasks = TaskCache { lab, lesson, by_seed: BTreeMap::new(), lang };
+    let seeds: Option<BTreeMap<String, u64>> = roster.map(|roster| {
+        let with_seed = |(name, seed): (String, Option<u64>)| {
+            let seed = seed.unwrap_or_else(|| tasks.pick_seed(&name));
+            (name, seed)
+        };
+        roster.into_iter().map(with_seed).collect()
+    });
     let Some(folder) = &args.directory else { return print_starting_links(&mut tasks, seeds.as_ref(), out) };
     let submissions =
         find_submissions(Path::new(folder)).map_err(|error| CliError::Input(format!("{folder}: {error}")))?;
     if submissions.is_empty() {
         return Err(CliError::Input(format!("{folder}: the directory contains no submissions")));
     }
+    if seeds.is_none() {
+        tasks.get_or_create(tasks.lesson.run.seed);
+    }
     let mut rows: Vec<GradeRow> =
-        submissions.iter().map(|submission| tasks.grade(submission, seeds.as_ref())).collect();
+        submissions.par_iter().map(|submission| tasks.grade(submission, seeds.as_ref())).collect();
     for name in seeds.iter().flat_map(BTreeMap::keys) {
         if !submissions.iter().any(|submission| submission.name == *name) {
             let (result, reason) = missing_result();
@@ -65,12 +83,23 @@ pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcom
         if args.json {
             writeln!(out, "{}", json!({"name": name, "file": file, "result": result, "reason": reason}))?;
         } else {
-            writeln!(out, "{name}\t{result}\t{reason}")?;
+            writeln!(out, "{}\t{result}\t{}", escape_controls(name), escape_controls(reason))?;
         }
     }
-    let reached = rows.iter().filter(|row| row.result == "reached").count();
-    eprintln!("faultscope: {reached} of {} reached the goal", rows.len());
+    let students: BTreeSet<&str> = rows.iter().map(|row| row.name.as_str()).collect();
+    let has_reached = |name: &&&str| rows.iter().any(|row| row.name == **name && row.result == "reached");
+    eprintln!(
+        "faultscope: {} of {} reached the goal",
+        students.iter().filter(has_reached).count(),
+        students.len()
+    );
     Ok(CliOutcome::Passed)
+}
+
+/// Escapes tabs, line breaks and other control characters, with which a file name could forge a result line.
+fn escape_controls(text: &str) -> String {
+    let escape = |ch: char| if ch.is_control() { ch.escape_default().to_string() } else { ch.to_string() };
+    text.chars().map(escape).collect()
 }
 
 /// Loads the goal of a lesson (`LAB/ID` or a file) or of breaking a naive variant (`LAB:VARIANT`).
@@ -92,17 +121,17 @@ fn load_goal(name: &str) -> Result<(&'static Lab, Lesson), CliError> {
     Ok((lab, lesson))
 }
 
-/// Reads a file with one tab-separated name and seed per line.
-fn read_seeds(file: &str) -> Result<BTreeMap<String, u64>, CliError> {
+/// Reads a file with one name per line, each optionally followed by a tab and a seed.
+fn read_roster(file: &str) -> Result<BTreeMap<String, Option<u64>>, CliError> {
     let mut seeds = BTreeMap::new();
     for (number, line) in read_file(file)?.trim_start_matches('\u{feff}').lines().enumerate() {
         let invalid = |reason: &str| CliError::Input(format!("{file}, line {}: {reason}", number + 1));
         if line.trim().is_empty() {
             continue;
         }
-        let (name, seed) =
-            line.split_once('\t').ok_or_else(|| invalid("expected a name, a tab and a seed"))?;
-        let seed = seed.trim().parse().map_err(|_| invalid("the seed must be a non-negative integer"))?;
+        let (name, seed) = line.split_once('\t').unwrap_or((line, ""));
+        let seed = Some(seed.trim()).filter(|seed| !seed.is_empty()).map(str::parse).transpose();
+        let seed = seed.map_err(|_| invalid("the seed must be a non-negative integer"))?;
         if seeds.insert(name.trim().to_owned(), seed).is_some() {
             return Err(invalid("duplicate name; list each student once"));
         }
@@ -170,37 +199,64 @@ struct TaskCache {
 }
 
 impl TaskCache {
-    fn get_or_create(&mut self, seed: u64) -> &Result<Assignment, String> {
-        let (lab, lesson, lang) = (self.lab, &self.lesson, self.lang);
-        self.by_seed.entry(seed).or_insert_with(|| {
-            Assignment::new(lab, lesson, Some(seed)).map_err(|error| {
-                format!("the lesson does not hold with seed {seed}: {}", error.message(lang))
-            })
+    fn create(&self, seed: u64) -> Result<Assignment, String> {
+        Assignment::new(self.lab, &self.lesson, Some(seed)).map_err(|error| {
+            format!("the lesson does not hold with seed {seed}: {}", error.message(self.lang))
         })
     }
 
-    fn grade(&mut self, submission: &Submission, seeds: Option<&BTreeMap<String, u64>>) -> GradeRow {
+    fn get_or_create(&mut self, seed: u64) -> &Result<Assignment, String> {
+        let task = self.by_seed.remove(&seed).unwrap_or_else(|| self.create(seed));
+        self.by_seed.entry(seed).or_insert(task)
+    }
+
+    /// Picks a seed with which the lesson holds. It depends only on the name, so that grading finds the seed of
+    /// the student's link again even if the list has changed.
+    fn pick_seed(&mut self, name: &str) -> u64 {
+        let first = stable_hash(&name) % NAME_SEED_RANGE;
+        // Some short lessons hold under only one seed in hundreds, but they are cheap to try.
+        let own = self.get_or_create(self.lesson.run.seed).as_ref().ok();
+        let steps = own.and_then(|task| link::decode_link(&task.link()).ok()?.cursor).unwrap_or(0);
+        let tries = (SEED_SEARCH_STEPS / steps.max(100)).max(MAX_REPLACEMENT_SEEDS as u64);
+        let fitting = (first..first + tries).find(|&seed| self.get_or_create(seed).is_ok());
+        fitting.unwrap_or_else(|| {
+            eprintln!(
+                "faultscope: {}: found no other seed that fits; using the lesson's own",
+                escape_controls(name)
+            );
+            self.lesson.run.seed
+        })
+    }
+
+    fn grade(&self, submission: &Submission, seeds: Option<&BTreeMap<String, u64>>) -> GradeRow {
         let lang = self.lang;
         let (result, reason) = match seeds.map(|seeds| seeds.get(&submission.name)) {
             _ if submission.is_empty => missing_result(),
             Some(None) => ("refused", "this name is not in the --seeds file".to_owned()),
             seed => match read_submission(&submission.path, lang) {
                 Err(error) => ("unreadable", error),
-                Ok(text) => match self.get_or_create(seed.flatten().copied().unwrap_or(self.lesson.run.seed))
-                {
-                    Err(error) => ("refused", error.clone()),
-                    Ok(task) => match link::decode_link(&text) {
-                        Err(error) => ("unreadable", error.message(lang)),
-                        Ok(run) => {
-                            let grade = task.grade(&run);
-                            (grade_name(&grade), grade.message(lang))
-                        }
-                    },
-                },
+                Ok(text) => self.grade_link(&text, seed.flatten().copied().unwrap_or(self.lesson.run.seed)),
             },
         };
         let file = submission.path.display().to_string();
         GradeRow { name: submission.name.clone(), file, result, reason }
+    }
+
+    /// Returns the result and reason for a submitted link. A task that is not cached is built for this link alone.
+    fn grade_link(&self, text: &str, seed: u64) -> (&'static str, String) {
+        let mut created = None;
+        let task = match self.by_seed.get(&seed) {
+            Some(task) => task,
+            None => created.insert(self.create(seed)),
+        };
+        match (task, link::decode_link(text)) {
+            (Err(error), _) => ("refused", error.clone()),
+            (_, Err(error)) => ("unreadable", error.message(self.lang)),
+            (Ok(task), Ok(run)) => {
+                let grade = task.grade(&run);
+                (grade_name(&grade), grade.message(self.lang))
+            }
+        }
     }
 }
 
@@ -252,7 +308,7 @@ fn print_starting_links(
     }
     if failures > 0 {
         let all = seeds.len();
-        eprintln!("faultscope: no link for {failures} of {all} students; change their seeds or omit --seeds");
+        eprintln!("faultscope: no link for {failures} of {all} students; change or remove their seeds");
         return Ok(CliOutcome::Failed);
     }
     Ok(CliOutcome::Passed)

@@ -3,8 +3,8 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 use faultscope_framework::lab::merge_fields;
-use faultscope_protocol::detector::{DetectionMethod, Member, Peer, PeerStatus};
-use faultscope_sim::Status;
+use faultscope_protocol::detector::{DetectionMethod, Member, Note, Peer, PeerStatus};
+use faultscope_sim::{Payload, Status, Step, StepKind};
 use serde_json::{Map, Value, json};
 
 use super::{Node, World};
@@ -54,13 +54,25 @@ pub(super) fn healthy_members(world: World<'_>) -> impl Iterator<Item = (NodeId,
     members.filter(|(_, member)| !member.hangs && !member.is_unplugged)
 }
 
-/// The number of members whose suspicions tint the timeline. The tint is computed at every step, so asking every
-/// member of a large cluster would take quadratic time.
-const MAX_TIMELINE_OBSERVERS: usize = 9;
-
-/// Returns the number of members that the first few healthy members suspect.
+/// Returns the number of suspected members.
 pub(super) fn suspected_count(world: World<'_>) -> u64 {
-    let views = healthy_members(world).take(MAX_TIMELINE_OBSERVERS).flat_map(|(_, member)| &member.peers);
-    let suspects = views.filter(|(_, peer)| peer.status != PeerStatus::Trusted).map(|(id, _)| *id);
-    suspects.collect::<VecSet<NodeId>>().len() as u64
+    let mut suspects = VecSet::new();
+    for id in healthy_members(world).flat_map(|(_, member)| distrusted_peers(member)) {
+        suspects.insert(id);
+    }
+    world.servers().filter(|node| suspects.contains(&node.id)).count() as u64
+}
+
+/// Iterates over the peers that `member` suspects or has declared faulty.
+pub(super) fn distrusted_peers(member: &Member) -> impl Iterator<Item = NodeId> {
+    member.peers.iter().filter(|(_, peer)| peer.status != PeerStatus::Trusted).map(|(id, _)| *id)
+}
+
+/// Returns whether `step` may have changed who is healthy or whom a member trusts. Members note every change of
+/// opinion, so most messages and timers cannot.
+pub(super) fn may_change_suspicions(step: &Step) -> bool {
+    let is_change =
+        |note: &Note| matches!(note, Note::Suspects { .. } | Note::Trusts { .. } | Note::Buried { .. });
+    step.notes.iter().filter_map(Payload::get).any(is_change)
+        || !matches!(step.kind, StepKind::Deliver | StepKind::Timer | StepKind::Lost)
 }

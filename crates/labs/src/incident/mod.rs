@@ -10,6 +10,7 @@ mod controls;
 mod diagram;
 mod experiments;
 mod history;
+mod impact;
 mod properties;
 mod state;
 mod strings;

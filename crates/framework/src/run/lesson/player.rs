@@ -241,18 +241,8 @@ impl Player {
     /// runs is slow.
     pub(crate) fn evaluate_goal_from(&self, session: &Session, checked_until: u64) -> Option<GoalStatus> {
         let (goal, checkpoint) = (self.goal()?, self.checkpoints.last()?);
-        let condition = parse_predicate(&goal.condition, &checkpoint.bindings).ok()?;
-        let done = session.run().actions().iter().skip(checkpoint.run.actions.len());
-        let mut usage: Vec<(String, u32, u32)> =
-            goal.allowed.iter().map(|(verb, allowed)| (verb.clone(), 0, *allowed)).collect();
-        for scheduled in done {
-            let verb = scheduled.action.verb();
-            match usage.iter_mut().find(|(listed, ..)| *listed == verb) {
-                Some((_, count, _)) => *count += 1,
-                None if is_free_action(verb) => {}
-                None => usage.push((verb.to_owned(), 1, 0)),
-            }
-        }
+        let condition = self.goal_condition()?;
+        let usage = self.goal_usage(session);
         // Stop at the cursor so that the status does not reveal the future.
         let until_us = checkpoint.position.now_us.saturating_add(goal.within_us);
         let last = session.run().steps_until(until_us).min(session.step());
@@ -260,6 +250,29 @@ impl Player {
         let reached = first_match(session, &condition, from, last).map(|(step, _)| step);
         let is_expired = session.now_us() > until_us;
         Some(GoalStatus { reached, is_expired, has_altered_start: !self.has_lesson_prefix(session), usage })
+    }
+
+    /// Returns the condition that reaches the current goal, if there is one.
+    pub(crate) fn goal_condition(&self) -> Option<Predicate> {
+        parse_predicate(&self.goal()?.condition, &self.checkpoints.last()?.bindings).ok()
+    }
+
+    /// Returns each verb that the current goal allows or the reader has used, with its used and allowed counts.
+    pub(crate) fn goal_usage(&self, session: &Session) -> Vec<(String, u32, u32)> {
+        let Some((goal, checkpoint)) = self.goal().zip(self.checkpoints.last()) else { return Vec::new() };
+        let done = session.run().actions().iter().skip(checkpoint.run.actions.len());
+        let mut usage: Vec<(String, u32, u32)> =
+            goal.allowed.iter().map(|(verb, allowed)| (verb.clone(), 0, *allowed)).collect();
+        for scheduled in done {
+            let (verb, cost) =
+                (scheduled.action.verb(), goal.cost(&scheduled.action, session.run().config()));
+            match usage.iter_mut().find(|(listed, ..)| *listed == verb) {
+                Some((_, count, _)) => *count += cost,
+                None if is_free_action(verb) => {}
+                None => usage.push((verb.to_owned(), cost, 0)),
+            }
+        }
+        usage
     }
 
     /// Verifies a lesson by playing every step and every goal's solution.
@@ -490,7 +503,9 @@ fn next_match(
         let chunk_last = last.min(first + CHUNK_STEPS - 1);
         session.run().replay(first, chunk_last, |sim_state: &SimState, step| {
             if found.is_none() {
-                found = matcher.holds(sim_state, Some(step)).map(|node| (step.number, node));
+                // The nodes of a zone fail one step at a time, but at the same instant.
+                let node = matcher.holds(sim_state, Some(step)).filter(|_| !sim_state.is_within_action());
+                found = node.map(|node| (step.number, node));
             }
         });
         first = chunk_last + 1;

@@ -8,7 +8,6 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
@@ -18,10 +17,10 @@ use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
-    Settings, disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand,
+    Setting, Settings, disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, merge_fields};
+use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, merge_fields};
 use faultscope_protocol::detector::monitor::{
     Command, Localization, MONITOR, Message, Monitor, MonitoringNode, NOTIFIER, Params, Rule, SERVICE,
     SERVICE_COUNT, SampleStatus as Seen,
@@ -49,8 +48,16 @@ const ASSUMPTIONS: Assumptions = Assumptions {
     other: &[strings::ONE_FAULT, strings::NOTIFIER_RUNS],
 };
 
-/// A range of up to ten minutes, because product defaults are minutes where this lab's are seconds.
-const LONG_DURATION_RANGE_US: RangeInclusive<u64> = 1_000..=600_000_000;
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::LONG_SCRAPE_TIMEOUT,
+        holds: |settings| settings.number(setting::SCRAPE_TIMEOUT_US) > settings.round_trip_us(),
+    },
+    SettingConstraint {
+        description: strings::LONG_CALL_TIMEOUT,
+        holds: |settings| settings.number(setting::CALL_US) > 2 * settings.round_trip_us(),
+    },
+];
 
 const ON_CALL_KNOWS: &str = "on-call-knows";
 const ROOT_CAUSE: &str = "root-cause";
@@ -112,12 +119,12 @@ impl LabModel for MonitorModel {
             setting::SCRAPE_US.micros(defaults.scrape_us),
             setting::SCRAPE_TIMEOUT_US.micros(defaults.scrape_timeout_us),
             setting::HOLD_US.micros(defaults.hold_us),
-            setting::RULES_US.micros(defaults.rules_us).within(0..=10_000_000),
-            setting::LOOKBACK_US.micros(defaults.lookback_us).within(LONG_DURATION_RANGE_US),
+            setting::RULES_US.micros(defaults.rules_us).within(0..=MAX_DURATION_US),
+            setting::LOOKBACK_US.micros(defaults.lookback_us),
             setting::STALE_ROUNDS.number(0..=10, defaults.stale_rounds.into()),
-            setting::GROUP_WAIT_US.micros(defaults.group_wait_us).within(LONG_DURATION_RANGE_US),
-            setting::GROUP_INTERVAL_US.micros(defaults.group_interval_us).within(LONG_DURATION_RANGE_US),
-            setting::RESOLVE_US.micros(defaults.resolve_us).within(LONG_DURATION_RANGE_US),
+            setting::GROUP_WAIT_US.micros(defaults.group_wait_us),
+            setting::GROUP_INTERVAL_US.micros(defaults.group_interval_us),
+            setting::RESOLVE_US.micros(defaults.resolve_us),
             setting::REQUEST_US.micros(defaults.request_us),
             setting::CALL_US.micros(defaults.call_us),
             disabled_rules_setting(Rule::SWITCHABLE),
@@ -149,6 +156,10 @@ impl LabModel for MonitorModel {
         };
         let machine = TypedFactory { params: Arc::new(params), workload: None, parse_command };
         ClusterSpec::new(&[(1, MONITOR), (1, NOTIFIER), (SERVICE_COUNT, SERVICE)], 1, machine)
+    }
+
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
+        SETTING_CONSTRAINTS
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
