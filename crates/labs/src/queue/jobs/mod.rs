@@ -15,9 +15,9 @@ use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{MAX_DURATION_US, 
-    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
-    Settings, disabled_rules_setting, engine, engine_settings, preset,
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand,
+    Setting, Settings, disabled_rules_setting, engine, engine_settings, preset,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, merge_fields};
 use faultscope_protocol::queue::jobs::{
