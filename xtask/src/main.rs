@@ -2,7 +2,6 @@
 //!
 //! No product code depends on this crate. It only runs other programs and reads the source tree.
 
-mod audit;
 mod chromium;
 mod chunks;
 mod console;
@@ -10,6 +9,7 @@ mod dist;
 mod featured;
 mod labs;
 mod licenses;
+mod lighthouse;
 mod npm;
 mod postprocess;
 mod screenshots;
@@ -75,7 +75,7 @@ fn main() -> ExitCode {
         Task::Sizes => sizes::run(),
         Task::Screenshots { only } => screenshots::run(only.as_deref()),
         Task::Animations => featured::write_animations(),
-        Task::Audit => audit::run(),
+        Task::Audit => lighthouse::run(),
         Task::Tidy => tidy::run(&workspace::root()).map(|()| println!("tidy: no findings")),
         Task::Licenses { package, target } => {
             licenses::notices(&package, &target).map(|text| print!("{text}"))
