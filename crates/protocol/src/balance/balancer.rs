@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::message::{Message, Reply, Status, Timer};
 use super::note::Note;
-use super::pick::{Backend, FULL_WARMTH, pick};
+use super::selection::{Backend, FULL_WARMTH, pick};
 use super::{Balance, Checks, Fx, Params, Rule, Stable, start_incarnation};
 
 /// The number of concurrent retries that is allowed regardless of load (Envoy's `min_retry_concurrency`).
@@ -30,7 +30,7 @@ pub struct PendingRequest {
     pub is_accepted: bool,
 }
 
-/// A balancer's state.
+/// A load balancer, which routes client requests to servers.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Balancer {
     /// Whether this balancer holds the virtual address.

@@ -16,8 +16,8 @@ mod balancer;
 mod client;
 mod message;
 mod note;
-mod pick;
 mod registry;
+mod selection;
 mod server;
 #[cfg(test)]
 mod tests;
@@ -27,8 +27,8 @@ pub use client::{Client, RequestOrigin};
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use message::{Command, Message, Reply, Status, Timer};
 pub use note::Note;
-pub use pick::{Backend, FULL_WARMTH, pick};
 pub use registry::Registry;
+pub use selection::{Backend, FULL_WARMTH, pick};
 use serde::Serialize;
 pub use server::{Job, Server};
 

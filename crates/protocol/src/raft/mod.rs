@@ -8,12 +8,13 @@
 //! Safety (Figure 3), and each client command takes effect once. Servers in different terms may consider
 //! themselves leader at the same time, and progress requires timely communication among a majority.
 //!
-//! Submodules implement the dissertation's extensions: PreVote (`prevote`), CheckQuorum (`quorum`), reads
+//! Submodules implement the dissertation's extensions: PreVote (`prevote`), CheckQuorum (`check_quorum`), reads
 //! that bypass the log (`reads`), log compaction (`snapshot`) and membership changes (`membership`).
 //! [`Params`] selects the extensions and can disable individual [`Rule`]s.
 //!
 //! A cluster has at most 16 servers, `n1` to `n16`.
 
+mod check_quorum;
 mod client;
 mod config;
 mod log;
@@ -21,7 +22,6 @@ mod membership;
 mod message;
 mod note;
 mod prevote;
-mod quorum;
 mod reads;
 mod server;
 mod snapshot;
