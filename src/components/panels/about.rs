@@ -1,6 +1,6 @@
 //! The introduction to a lab and its variant: summary, flaw, assumptions and commands.
 
-use faultscope_framework::analysis::{ablation, assumptions};
+use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::experiment::{Experiment, ProductPreset};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText, fault_kind_label};
 use faultscope_framework::lab::{CodeLine, Correctness, Lab};
@@ -30,7 +30,7 @@ pub(super) fn About(props: &AboutProps) -> Html {
     let lang = panel.lang;
     let (lab, variant) = (session.lab(), session.variant());
     let about = variant.info();
-    let disabled_rules = ablation::extra_disabled_rules(&session);
+    let disabled_rules = assumptions::extra_disabled_rules(&session);
     html! {
         <>
             <p class="label">{ strings::ABOUT.get(lang) }</p>

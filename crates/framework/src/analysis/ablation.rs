@@ -137,13 +137,3 @@ fn simulate(lab: &'static Lab, run: &RunSpec) -> Option<Session> {
 pub fn size(run: &RunSpec) -> (usize, usize) {
     (run.actions.len(), run.to_string().len())
 }
-
-/// Returns the rules that the session disables but its variant enables by default.
-pub fn extra_disabled_rules(session: &Session) -> Vec<&'static str> {
-    let defaults = Settings::defaults(session.schema());
-    session
-        .settings()
-        .disabled_rules()
-        .filter(|rule| !defaults.disabled_rules().any(|known| known == *rule))
-        .collect()
-}

@@ -6,7 +6,6 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{VecSet, sort};
 use faultscope_sim::{Action, FaultKind, Latency, NodeAction, SimConfig};
 
-use crate::analysis::ablation;
 use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label};
 use crate::lab::schema::{SettingValue, Settings, engine};
 use crate::lab::{CommandConstraint, SettingConstraint, Variant};
@@ -76,7 +75,7 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
             .map(|scheduled| &scheduled.action)
     };
     let mut all: Vec<AssumptionViolation> =
-        ablation::extra_disabled_rules(session).into_iter().map(AssumptionViolation::DisabledRule).collect();
+        extra_disabled_rules(session).into_iter().map(AssumptionViolation::DisabledRule).collect();
     all.extend(
         variant.setting_constraints().iter().filter_map(|constraint| check_constraint(session, constraint)),
     );
@@ -151,6 +150,16 @@ fn with_worst_case_latency(settings: &Settings) -> Settings {
     let mut worst = settings.clone();
     worst.set(engine::LATENCY_US.key, SettingValue::Range(low_us, latency.max_us().saturating_mul(factor)));
     worst
+}
+
+/// Returns the rules that the session disables but its variant enables by default.
+pub fn extra_disabled_rules(session: &Session) -> Vec<&'static str> {
+    let defaults = Settings::defaults(session.schema());
+    session
+        .settings()
+        .disabled_rules()
+        .filter(|rule| !defaults.disabled_rules().any(|known| known == *rule))
+        .collect()
 }
 
 /// Returns the faults that the network settings cause without any action.
