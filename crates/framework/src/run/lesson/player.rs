@@ -171,6 +171,8 @@ impl Player {
             }
             _ => (session.cursor_position(), &[][..], Pace::Instant),
         };
+        // Nodes boot at time 0, and the diagram has nothing to show before that.
+        let from = CursorPosition { step: from.step.max(session.boot_steps().min(session.step())), ..from };
         rewind_for_transition(session, from, waypoints, pace)
     }
 
