@@ -192,7 +192,7 @@ fn diagrams_with_dragged_nodes_are_legible(lab: &'static Lab) {
             }
         }
     }
-    assert!(rendered > by_tier(90, 500, 500), "{rendered}");
+    assert!(rendered > by_tier(40, 250, 250) * lab.variants.len(), "{rendered}");
     assert!(problems.is_empty(), "{problems:#?}");
 }
 

@@ -106,7 +106,9 @@ fn assert_extremes_run(lab: &Lab, variant: &dyn Variant, setting: &Setting) {
         SettingKind::Number { min, max, .. } => vec![min.to_string(), max.to_string()],
         SettingKind::Range { min, max, .. } => vec![format!("{min}-{min}"), format!("{max}-{max}")],
         SettingKind::Choice { options } => options.iter().map(|(word, _)| (*word).to_owned()).collect(),
-        SettingKind::Rules { ids } => ids.iter().map(|id| (*id).to_owned()).chain([ids.join("+")]).collect(),
+        SettingKind::Rules { ids } => {
+            ids.iter().map(|id| (*id).to_owned()).chain((!ids.is_empty()).then(|| ids.join("+"))).collect()
+        }
         SettingKind::FreeText { max_words, .. } => {
             vec!["-".to_owned(), vec!["a"; max_words as usize].join("+")]
         }
