@@ -548,7 +548,10 @@ impl LabPage {
             }
             TickOutcome::RunEnded => {
                 self.live_region.announce_summary(&self.handle.read(), ctx.props().lang);
-                self.notice = Some(Notice::run_ended(ctx.props().lang, &self.handle.read()));
+                // An idle system is the normal end of a transaction, and a notice would cover its result.
+                if self.handle.read().world().is_manual() {
+                    self.notice = Some(Notice::run_ended(ctx.props().lang, &self.handle.read()));
+                }
                 self.schedule_url_update(ctx);
             }
             TickOutcome::Advanced | TickOutcome::Idle => {}

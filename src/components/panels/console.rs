@@ -1,7 +1,7 @@
 //! The on-call console, which shows only the metrics, alerts and log lines that have reached the operator.
 
 use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::console::{ConsoleLine, Gauge};
+use faultscope_framework::lab::console::{Gauge, OnCallLogEntry};
 use faultscope_framework::lab::units::format_time;
 use yew::prelude::*;
 
@@ -31,7 +31,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
             </div>
         }
     };
-    let line = |line: &ConsoleLine| {
+    let line = |line: &OnCallLogEntry| {
         let delay_us = line.received_us.saturating_sub(line.written_us);
         html! {
             <li class={classes!(tone_class(line.severity), line.is_alert.then_some("alert"))}>
@@ -50,8 +50,11 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
             <h3 class="label">{ strings::CONSOLE_LINES.get(lang) }</h3>
             if console.lines.is_empty() { <p class="note">{ strings::CONSOLE_EMPTY.get(lang) }</p> }
             <ol>{ for console.lines.iter().rev().take(MAX_LINES).map(line) }</ol>
-            <h3 class="label">{ strings::CONSOLE_METRICS.get(lang) }</h3>
-            <dl>{ for console.gauges.iter().map(gauge) }</dl>
+            // The dashboard draws the same values.
+            <div class="visually-hidden">
+                <h3>{ strings::CONSOLE_METRICS.get(lang) }</h3>
+                <dl>{ for console.gauges.iter().map(gauge) }</dl>
+            </div>
         </section>
     }
 }
