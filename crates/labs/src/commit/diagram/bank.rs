@@ -42,6 +42,7 @@ pub(super) fn draw(
     (style.tint, style.status_tint) = match status {
         _ if is_wrong => (Tint::Danger, Tint::Danger),
         _ if is_blocked => (Tint::Warn, Tint::Warn),
+        _ if long == strings::WILL_VOTE_NO => (Tint::Neutral, Tint::Warn),
         Some(TransactionStatus::Committed) => (Tint::Neutral, Tint::Ok),
         _ => (Tint::Neutral, Tint::Neutral),
     };
