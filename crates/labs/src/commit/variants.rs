@@ -223,11 +223,13 @@ impl LabModel for CommitModel {
             node.machine().and_then(Commit::as_participant).is_some_and(|bank| bank.refuse_next)
         };
         let second_bank = world.node(NodeId::server(3)).filter(|node| !will_refuse(node)).map(|node| node.id);
+        // The diagram follows one transfer, and a second one would only find the accounts locked.
+        let is_busy = world.clients().len() == 1 && world.live_commands().next().is_some();
         vec![
             Control::command(
                 strings::CONTROL_TRANSFER,
                 &world,
-                Some(NodeId::client(1)),
+                (!is_busy).then_some(NodeId::client(1)),
                 &transfer_command(world),
             ),
             Control::command(strings::CONTROL_VOTE_NO, &world, second_bank, command_name::REFUSE),
