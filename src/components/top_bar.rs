@@ -1,6 +1,6 @@
 //! The lab page's header: the lab's title, the variant picker and page-wide controls.
 
-use faultscope_framework::analysis::ablation;
+use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{Correctness, Lab, Variant};
 use yew::prelude::*;
@@ -33,7 +33,7 @@ pub(crate) fn top_bar(props: &TopBarProps) -> Html {
         <header class="top-bar">
             { home_link(props.lang) }
             <div class="breadcrumb"><span class="separator" aria-hidden="true">{ "/" }</span><h1>{ lab.title.get(props.lang) }</h1></div>
-            { variant_picker(lab, session.variant(), &ablation::extra_disabled_rules(&session), props) }
+            { variant_picker(lab, session.variant(), &assumptions::extra_disabled_rules(&session), props) }
             { page_controls(props) }
         </header>
     }

@@ -56,5 +56,5 @@ pub use search::{
     Asymmetry, Bounds, Counterexample, DiskModel, Limit, Progress, Search, SearchResult, SearchVerdict,
     StopCondition, Symmetry, SymmetryCounts, count_symmetry_classes,
 };
-pub use typed::{ObserveFn, Typed, TypedMonitor, TypedNode, TypedStep, TypedWorld, WithBody};
+pub use typed::{ObserveFn, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld, WithBody};
 pub use world::{ActiveFault, PendingCommand, SentMessage, Step, StepKind, World};

@@ -19,33 +19,33 @@ use crate::node::Node;
 use crate::world::{PendingCommand, SentMessage, Step, StepKind, World};
 
 /// A reference to a type-erased `T` that belongs to a run of the protocol `P`.
-pub struct Typed<'a, T, P> {
+pub struct TypedRef<'a, T, P> {
     erased: &'a T,
     protocol: PhantomData<fn() -> P>,
 }
 
 /// A [`World`] whose nodes run `P`.
-pub type TypedWorld<'a, P> = Typed<'a, World, P>;
+pub type TypedWorld<'a, P> = TypedRef<'a, World, P>;
 /// A [`Node`] that runs `P`.
-pub type TypedNode<'a, P> = Typed<'a, Node, P>;
+pub type TypedNode<'a, P> = TypedRef<'a, Node, P>;
 /// A [`Step`] of a world whose nodes run `P`.
-pub type TypedStep<'a, P> = Typed<'a, Step, P>;
+pub type TypedStep<'a, P> = TypedRef<'a, Step, P>;
 
-impl<'a, T, P> From<&'a T> for Typed<'a, T, P> {
+impl<'a, T, P> From<&'a T> for TypedRef<'a, T, P> {
     fn from(erased: &'a T) -> Self {
         Self { erased, protocol: PhantomData }
     }
 }
 
-impl<T, P> Clone for Typed<'_, T, P> {
+impl<T, P> Clone for TypedRef<'_, T, P> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<T, P> Copy for Typed<'_, T, P> {}
+impl<T, P> Copy for TypedRef<'_, T, P> {}
 
-impl<'a, T, P> Deref for Typed<'a, T, P> {
+impl<'a, T, P> Deref for TypedRef<'a, T, P> {
     // The target is the reference, so that borrows of `T` can outlive the view.
     type Target = &'a T;
 
@@ -72,22 +72,22 @@ impl<T, B> Deref for WithBody<'_, T, B> {
 impl<'a, P: Protocol> TypedWorld<'a, P> {
     /// Returns the servers, then the clients.
     pub fn nodes(self) -> impl Iterator<Item = TypedNode<'a, P>> {
-        self.erased.nodes().map(Typed::from)
+        self.erased.nodes().map(TypedRef::from)
     }
 
     /// Returns the servers in numeric order.
     pub fn servers(self) -> impl ExactSizeIterator<Item = TypedNode<'a, P>> {
-        self.erased.servers().map(Typed::from)
+        self.erased.servers().map(TypedRef::from)
     }
 
     /// Returns the clients in numeric order.
     pub fn clients(self) -> impl ExactSizeIterator<Item = TypedNode<'a, P>> {
-        self.erased.clients().map(Typed::from)
+        self.erased.clients().map(TypedRef::from)
     }
 
     /// Looks up a node by id.
     pub fn node(self, id: NodeId) -> Option<TypedNode<'a, P>> {
-        self.erased.node(id).map(Typed::from)
+        self.erased.node(id).map(TypedRef::from)
     }
 
     /// Returns the protocol parameters, or `None` if there is no server.

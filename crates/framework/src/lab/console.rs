@@ -13,7 +13,7 @@ pub struct Console {
     /// The latest received value of each metric.
     pub gauges: Vec<Gauge>,
     /// Alerts and log lines in arrival order.
-    pub lines: Vec<ConsoleLine>,
+    pub lines: Vec<OnCallLogEntry>,
 }
 
 /// The latest received value of a metric.
@@ -31,7 +31,7 @@ pub struct Gauge {
 
 /// An alert or log line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ConsoleLine {
+pub struct OnCallLogEntry {
     /// The virtual time at which the line was written, in microseconds.
     pub written_us: u64,
     /// The virtual time of arrival, in microseconds.

@@ -86,7 +86,7 @@ pub struct NodePlacement {
 
 /// The run that a diagram shows.
 #[derive(Clone, Copy)]
-pub(crate) struct DiagramSource<'a> {
+pub(crate) struct DiagramInputs<'a> {
     pub(crate) world: &'a World,
     pub(crate) properties: &'a [Property],
     pub(crate) settings: &'a Settings,
@@ -98,7 +98,7 @@ pub(crate) struct DiagramSource<'a> {
 pub struct Diagram<'a> {
     /// The options for this frame. The size is the one to lay out, before any scaling.
     pub options: &'a RenderOptions,
-    pub(crate) source: DiagramSource<'a>,
+    pub(crate) source: DiagramInputs<'a>,
     pub(crate) scene: Scene,
     /// The nodes drawn so far. The renderer sorts them by id when the lab has finished.
     pub(crate) placements: Vec<NodePlacement>,
@@ -108,7 +108,7 @@ pub struct Diagram<'a> {
 }
 
 impl<'a> Diagram<'a> {
-    pub(crate) fn new(scene: Scene, source: DiagramSource<'a>, options: &'a RenderOptions) -> Self {
+    pub(crate) fn new(scene: Scene, source: DiagramInputs<'a>, options: &'a RenderOptions) -> Self {
         Self { options, source, scene, placements: Vec::new(), links: Vec::new(), occupied: Vec::new() }
     }
 

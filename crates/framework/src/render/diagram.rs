@@ -17,7 +17,7 @@ pub use legend::{LegendEntry, legend};
 
 use self::route::Route;
 use crate::lab::appearance::{RenderOptions, ScreenClass};
-use crate::lab::diagram::{Diagram, DiagramSource, MAX_SIZE, MIN_SIZE};
+use crate::lab::diagram::{Diagram, DiagramInputs, MAX_SIZE, MIN_SIZE};
 use crate::lab::schema::Settings;
 use crate::lab::{Lab, Variant};
 use crate::run::session::Session;
@@ -63,7 +63,7 @@ pub fn render_into(mut scene: Scene, frame: Frame<'_>, options: &RenderOptions) 
     scene.clear();
     (scene.width, scene.height) = (layout.width, layout.height);
     scene.label = format!("{}, {}", lab.title.get(lang), variant.info().id);
-    let source = DiagramSource {
+    let source = DiagramInputs {
         world,
         properties: &state.properties,
         settings,

@@ -74,7 +74,7 @@ fn compress(text: &str) -> String {
     }
     bytes.push(length as u8);
     bytes.extend_from_slice(&checksum(text));
-    let mut coder = Encoder { low: 0, high: u32::MAX, out: bytes };
+    let mut coder = ArithmeticEncoder { low: 0, high: u32::MAX, out: bytes };
     let mut model = ContextModel::new();
     for ch in text.bytes() {
         model.code(|prediction| {
@@ -89,7 +89,7 @@ fn compress(text: &str) -> String {
 /// Recovers the complete leading fields of a truncated compressed link, if there are any.
 pub fn decompress_prefix(link: &str) -> Option<String> {
     let compressed = CompressedLink::parse(link.strip_prefix(COMPRESSED_PREFIX)?).ok()?;
-    let mut decoder = Decoder::new(&compressed.payload);
+    let mut decoder = ArithmeticDecoder::new(&compressed.payload);
     let mut model = ContextModel::new();
     let mut text = String::new();
     // Characters decoded before the input runs out are reliable.
@@ -128,7 +128,7 @@ impl CompressedLink {
 
 fn decompress_payload(encoded: &str) -> Result<String, LinkError> {
     let CompressedLink { length, stored_checksum, payload } = CompressedLink::parse(encoded)?;
-    let mut decoder = Decoder::new(&payload);
+    let mut decoder = ArithmeticDecoder::new(&payload);
     let mut model = ContextModel::new();
     let text: String = (0..length)
         .map(|_| char::from(model.code(|prediction| u8::from(decoder.decode_bit(prediction.probability)))))
@@ -225,13 +225,13 @@ fn split_point(low: u32, high: u32, probability: u32) -> u32 {
     low + ((u64::from(high - low) * u64::from(probability)) >> 16) as u32
 }
 
-struct Encoder {
+struct ArithmeticEncoder {
     low: u32,
     high: u32,
     out: Vec<u8>,
 }
 
-impl Encoder {
+impl ArithmeticEncoder {
     fn encode_bit(&mut self, probability: u32, bit: bool) {
         let middle = split_point(self.low, self.high, probability);
         if bit {
@@ -255,14 +255,14 @@ impl Encoder {
     }
 }
 
-struct Decoder<'a> {
+struct ArithmeticDecoder<'a> {
     low: u32,
     high: u32,
     code: u32,
     rest: std::slice::Iter<'a, u8>,
 }
 
-impl<'a> Decoder<'a> {
+impl<'a> ArithmeticDecoder<'a> {
     fn new(bytes: &'a [u8]) -> Self {
         let mut decoder = Self { low: 0, high: u32::MAX, code: 0, rest: bytes.iter() };
         for _ in 0..4 {

@@ -2,7 +2,7 @@
 //! coordinator.
 //!
 //! Every variant, from two-phase commit to Paxos Commit, runs [`faultscope_protocol::commit`]; each naive
-//! variant disables one rule. `node_view` derives the node state shown in diagrams and traces, and `ledger`
+//! variant disables one rule. `node_view` derives the node state shown in diagrams and traces, and `transaction_tracker`
 //! tracks votes and decisions for the monitors.
 
 mod appearance;
@@ -10,13 +10,13 @@ pub mod costs;
 mod diagram;
 mod experiments;
 mod history;
-mod ledger;
 mod node_view;
 mod properties;
 mod state;
 mod strings;
 #[cfg(test)]
 mod tests;
+mod transaction_tracker;
 mod variants;
 
 use faultscope_framework::lab::Lab;

@@ -8,9 +8,9 @@ use faultscope_protocol::commit::{Commit, Decision, Note, Participant, Stable, T
 use faultscope_sim::{Action, ActiveFault, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 use serde::Serialize;
 
-use super::ledger::{Event, LEDGER_BYTES, Ledger, TransactionHistory};
 use super::node_view::{blocked_totals, decision_name};
 use super::strings::setting;
+use super::transaction_tracker::{Event, LEDGER_BYTES, TransactionHistory, TransactionTracker};
 use super::{Node, Step, World};
 
 /// Minimum hold time that the `long-locks` property reports.
@@ -24,16 +24,20 @@ const FAULT_GRACE_US: u64 = 2_000_000;
 pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
     let termination = Termination { timeout_us: decision_timeout_us(settings), ..Termination::default() };
     let mut with_ledger = vec![
-        Property::new("ac1", PropertyKind::Always, TypedMonitor::serializable(Ledger::default(), agreement)),
+        Property::new(
+            "ac1",
+            PropertyKind::Always,
+            TypedMonitor::serializable(TransactionTracker::default(), agreement),
+        ),
         Property::new(
             "ac2",
             PropertyKind::Always,
-            TypedMonitor::serializable(Ledger::default(), no_reversal),
+            TypedMonitor::serializable(TransactionTracker::default(), no_reversal),
         ),
         Property::new(
             "ac3",
             PropertyKind::Always,
-            TypedMonitor::serializable(Ledger::default(), all_voted_yes),
+            TypedMonitor::serializable(TransactionTracker::default(), all_voted_yes),
         ),
         Property::new(
             "ac4",
@@ -94,7 +98,7 @@ fn decision_timeout_us(settings: &Settings) -> u64 {
 // ---------------------------------------------------------------------------------------------------------------
 // AC1 to AC3
 
-fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
+fn agreement(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>) -> Observation {
     let check = |history: &TransactionHistory, event: Event| {
         let Event::Decided(node, decision) = event else { return Observation::NotApplicable };
         let mut others = history.decided.iter().filter(|(other, _)| **other != node).peekable();
@@ -111,10 +115,10 @@ fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observati
             ]),
         }
     };
-    check_events(ledger, world, step, check)
+    check_events(tracker, world, step, check)
 }
 
-fn no_reversal(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
+fn no_reversal(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>) -> Observation {
     let check = |_: &TransactionHistory, event: Event| match event {
         Event::Decided(..) => Observation::Held,
         Event::Reversed(node, decision) => {
@@ -122,10 +126,10 @@ fn no_reversal(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observa
         }
         Event::Began | Event::VotedYes(_) => Observation::NotApplicable,
     };
-    check_events(ledger, world, step, check)
+    check_events(tracker, world, step, check)
 }
 
-fn all_voted_yes(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
+fn all_voted_yes(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>) -> Observation {
     let check = |history: &TransactionHistory, event: Event| {
         let Event::Decided(node, Decision::Commit) = event else { return Observation::NotApplicable };
         match history.missing_yes() {
@@ -135,19 +139,19 @@ fn all_voted_yes(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Obser
             }
         }
     };
-    check_events(ledger, world, step, check)
+    check_events(tracker, world, step, check)
 }
 
-/// Records a step in the ledger and checks each resulting event against its transaction's history.
+/// Records a step in the tracker and checks each resulting event against its transaction's history.
 fn check_events(
-    ledger: &mut Ledger,
+    tracker: &mut TransactionTracker,
     world: World<'_>,
     step: Step<'_>,
     check: impl Fn(&TransactionHistory, Event) -> Observation,
 ) -> Observation {
     let mut worst = Observation::NotApplicable;
-    for (transaction, event) in ledger.observe(world, step) {
-        let Some(history) = ledger.history(transaction) else { continue };
+    for (transaction, event) in tracker.observe(world, step) {
+        let Some(history) = tracker.history(transaction) else { continue };
         worst = most_severe(worst, with_transaction(transaction, check(history, event)));
     }
     worst
@@ -181,21 +185,21 @@ fn decision_label(decision: Decision) -> String {
 /// Timeouts are not faults, so a vote timeout shorter than a round trip violates AC4.
 #[derive(Clone, Debug, Default, Hash, Serialize)]
 struct FaultFreeCommit {
-    ledger: Ledger,
+    tracker: TransactionTracker,
     #[serde(rename = "touched")]
     exempt: VecSet<TransactionId>,
     last_fault_us: Option<u64>,
 }
 
 fn commits_without_faults(state: &mut FaultFreeCommit, world: World<'_>, step: Step<'_>) -> Observation {
-    let events = state.ledger.observe(world, step);
+    let events = state.tracker.observe(world, step);
     state.track_faults(world, step);
     let mut worst = Observation::NotApplicable;
     for (transaction, event) in events {
         if event == Event::Began {
             state.begin(transaction, world, step.at_us);
         } else if !state.exempt.contains(&transaction)
-            && let Some(history) = state.ledger.history(transaction)
+            && let Some(history) = state.tracker.history(transaction)
         {
             worst = most_severe(worst, with_transaction(transaction, check_fault_free(history, event)));
         }
@@ -219,7 +223,7 @@ impl FaultFreeCommit {
     fn track_faults(&mut self, world: World<'_>, step: Step<'_>) {
         if step.action.as_ref().is_some_and(|action| !is_benign(action, world)) {
             self.last_fault_us = Some(step.at_us);
-            self.exempt.extend(self.ledger.histories().map(|(transaction, _)| transaction));
+            self.exempt.extend(self.tracker.histories().map(|(transaction, _)| transaction));
         }
         if step.kind == StepKind::Lost
             && let Some(message) = step.message_body()
@@ -236,8 +240,8 @@ impl FaultFreeCommit {
         if in_grace_period || world.active_faults().iter().any(|fault| *fault != ActiveFault::Lossy) {
             self.exempt.insert(transaction);
         }
-        let ledger = &self.ledger;
-        self.exempt.retain(|&id| ledger.history(id).is_some());
+        let tracker = &self.tracker;
+        self.exempt.retain(|&id| tracker.history(id).is_some());
     }
 }
 
@@ -273,14 +277,14 @@ fn is_benign(action: &Action, world: World<'_>) -> bool {
 /// partially decided transactions.
 #[derive(Clone, Debug, Default, Hash, Serialize)]
 struct MoneyConservation {
-    ledger: Ledger,
+    tracker: TransactionTracker,
     changes: VecMap<NodeId, i128>,
     #[serde(rename = "in_between")]
     partial_changes: VecMap<TransactionId, i128>,
 }
 
 fn money_conserved(money: &mut MoneyConservation, world: World<'_>, step: Step<'_>) -> Observation {
-    let events = money.ledger.observe(world, step);
+    let events = money.tracker.observe(world, step);
     let affects_disk =
         !events.is_empty() || matches!(step.kind, StepKind::Durable | StepKind::Crash | StepKind::Restart);
     if affects_disk && let Some(node) = step.node.and_then(|id| world.node(id)) {
@@ -288,7 +292,7 @@ fn money_conserved(money: &mut MoneyConservation, world: World<'_>, step: Step<'
     }
     let mut settled = None;
     for (transaction, event) in events {
-        let Some(history) = money.ledger.history(transaction) else { continue };
+        let Some(history) = money.tracker.history(transaction) else { continue };
         match history.partial_change() {
             0 => money.partial_changes.remove(&transaction),
             change => money.partial_changes.insert(transaction, change),
@@ -331,16 +335,16 @@ fn change_on_disk(node: Node<'_>) -> i128 {
 /// Monitor state for AC5.
 #[derive(Clone, Debug, Default, Hash)]
 struct Termination {
-    ledger: Ledger,
+    tracker: TransactionTracker,
     timeout_us: u64,
     /// The start time of each unfinished transaction, in microseconds.
     open: VecMap<TransactionId, u64>,
 }
 
 fn everyone_decides(termination: &mut Termination, world: World<'_>, step: Step<'_>) -> Observation {
-    let events = termination.ledger.observe(world, step);
+    let events = termination.tracker.observe(world, step);
     for (transaction, _) in &events {
-        let history = termination.ledger.history(*transaction);
+        let history = termination.tracker.history(*transaction);
         match history.filter(|history| history.undecided().is_some()) {
             Some(history) => termination.open.insert(*transaction, history.began_us),
             None => termination.open.remove(transaction),
@@ -350,15 +354,15 @@ fn everyone_decides(termination: &mut Termination, world: World<'_>, step: Step<
     let timeout_us = termination.timeout_us;
     if step.kind == StepKind::Restart {
         // A restarted Paxos Commit coordinator need not decide the transactions it began.
-        let ledger = &termination.ledger;
+        let tracker = &termination.tracker;
         termination
             .open
-            .retain(|&open, _| ledger.history(open).is_some_and(|history| history.undecided().is_some()));
+            .retain(|&open, _| tracker.history(open).is_some_and(|history| history.undecided().is_some()));
     }
     // In Paxos Commit another leader may finish a transaction, which its first coordinator then only forgets.
-    let (ledger, open_count) = (&termination.ledger, termination.open.len());
+    let (tracker, open_count) = (&termination.tracker, termination.open.len());
     termination.open.retain(|&open, _| {
-        let waiting = ledger.history(open).filter(|history| history.is_settled()).and_then(TransactionHistory::undecided);
+        let waiting = tracker.history(open).filter(|history| history.is_settled()).and_then(TransactionHistory::undecided);
         let machine = waiting.and_then(|id| world.node(id)).and_then(Node::machine);
         !matches!(machine, Some(Commit::Coordinator(coordinator)) if coordinator.disk.forgotten.contains(open))
     });
@@ -374,17 +378,17 @@ fn everyone_decides(termination: &mut Termination, world: World<'_>, step: Step<
 /// Monitor state holding the vote time of each uncertain participant that has not crashed since.
 #[derive(Clone, Debug, Default, Hash)]
 struct NonBlocking {
-    ledger: Ledger,
+    tracker: TransactionTracker,
     bound_us: u64,
     waiting: VecMap<(TransactionId, NodeId), u64>,
 }
 
 fn nonblocking(state: &mut NonBlocking, world: World<'_>, step: Step<'_>) -> Observation {
     let mut has_decided = false;
-    for (transaction, event) in state.ledger.observe(world, step) {
+    for (transaction, event) in state.tracker.observe(world, step) {
         match event {
             Event::VotedYes(node) => {
-                let history = state.ledger.history(transaction);
+                let history = state.tracker.history(transaction);
                 if history.is_some_and(|history| history.yes_votes.get(&node) == Some(&step.at_us)) {
                     state.waiting.insert((transaction, node), step.at_us);
                 }

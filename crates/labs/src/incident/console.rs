@@ -5,7 +5,7 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::console::{Console, ConsoleLine, Gauge};
+use faultscope_framework::lab::console::{Console, Gauge, OnCallLogEntry};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::incident::{self, ConsoleEvent, IncidentNode, Phase, Replica};
 
@@ -25,7 +25,7 @@ pub(super) fn find(world: World<'_>) -> Option<(NodeId, &incident::Console)> {
 /// Returns the console's contents, or `None` if remediation is automatic.
 pub(super) fn console(world: World<'_>, lang: Lang) -> Option<Console> {
     let (id, console) = find(world)?;
-    let received = console.lines.iter().map(|line| ConsoleLine {
+    let received = console.lines.iter().map(|line| OnCallLogEntry {
         written_us: line.written_us,
         received_us: line.received_us,
         is_alert: line.news.is_alert(),
@@ -33,7 +33,7 @@ pub(super) fn console(world: World<'_>, lang: Lang) -> Option<Console> {
         text: strings::console_event(&line.news, lang),
         severity: if line.news.is_alert() { Severity::Danger } else { Severity::Normal },
     });
-    let entered = console.entered.iter().map(|(at_us, action)| ConsoleLine {
+    let entered = console.entered.iter().map(|(at_us, action)| OnCallLogEntry {
         written_us: *at_us,
         received_us: *at_us,
         is_alert: false,
@@ -41,7 +41,7 @@ pub(super) fn console(world: World<'_>, lang: Lang) -> Option<Console> {
         text: strings::COMMAND_SENT.fill(lang, &[("command", &strings::operator_action(action, lang))]),
         severity: Severity::Warn,
     });
-    let mut lines: Vec<ConsoleLine> = received.chain(entered).collect();
+    let mut lines: Vec<OnCallLogEntry> = received.chain(entered).collect();
     sort_by_key(&mut lines, |line| line.received_us);
     Some(Console { gauges: gauges(console, world.now_us(), lang), lines })
 }

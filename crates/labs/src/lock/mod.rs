@@ -1,6 +1,6 @@
 //! The distributed lock lab: clients increment a shared counter under various locks, correct and flawed.
 //!
-//! Every variant runs [`faultscope_protocol::lock`]. `ledger` tracks the service's grants for the monitors,
+//! Every variant runs [`faultscope_protocol::lock`]. `grant_tracker` tracks the service's grants for the monitors,
 //! and `state` derives the node state shown in diagrams and traces.
 
 mod appearance;
@@ -9,8 +9,8 @@ pub(crate) mod coordination;
 mod diagram;
 pub(crate) mod ensemble;
 mod experiments;
+mod grant_tracker;
 mod history;
-mod ledger;
 mod properties;
 mod state;
 mod strings;

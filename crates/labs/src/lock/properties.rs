@@ -5,7 +5,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::lock::{Message, Note, Owner, Phase, Stable, Variant};
 use faultscope_sim::{Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
-use super::ledger::{Event, Ledger};
+use super::grant_tracker::{Event, GrantTracker};
 use super::strings::setting;
 use super::{Node, Step, World, state};
 
@@ -16,13 +16,16 @@ pub(super) fn all(protocol: Variant, settings: &Settings) -> Vec<Property> {
     if protocol == Variant::None {
         return vec![counter];
     }
-    let waiting =
-        GrantLiveness { ledger: Ledger::default(), timeout_us: grant_timeout_us(settings), since_us: None };
+    let waiting = GrantLiveness {
+        tracker: GrantTracker::default(),
+        timeout_us: grant_timeout_us(settings),
+        since_us: None,
+    };
     let mut properties = vec![
         Property::new(
             "service-exclusive",
             PropertyKind::Always,
-            TypedMonitor::boxed(Ledger::default(), service_exclusive),
+            TypedMonitor::boxed(GrantTracker::default(), service_exclusive),
         ),
         counter,
         Property::new(
@@ -52,7 +55,7 @@ pub(super) fn all(protocol: Variant, settings: &Settings) -> Vec<Property> {
             properties.push(Property::new(
                 "fifo",
                 PropertyKind::Always,
-                TypedMonitor::boxed(Ledger::default(), znodes_in_order),
+                TypedMonitor::boxed(GrantTracker::default(), znodes_in_order),
             ));
         }
         Variant::LocalMutex => {
@@ -95,8 +98,8 @@ fn most_severe(signals: impl Iterator<Item = Observation>) -> Observation {
     })
 }
 
-fn service_exclusive(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
-    most_severe(ledger.observe(world, step).into_iter().map(|event| match event {
+fn service_exclusive(tracker: &mut GrantTracker, world: World<'_>, step: Step<'_>) -> Observation {
+    most_severe(tracker.observe(world, step).into_iter().map(|event| match event {
         Event::Granted { owner, other: Some(other), .. } => {
             Observation::Violated(vec![("first", client_name(other)), ("second", client_name(owner))])
         }
@@ -126,15 +129,15 @@ fn no_lost_increment(_: &mut (), world: World<'_>, step: Step<'_>) -> Observatio
 /// Monitor state tracking the latest grant that the resource has served.
 #[derive(Clone, Debug, Default, Hash)]
 struct StaleWriteState {
-    ledger: Ledger,
+    tracker: GrantTracker,
     latest: Option<(u64, Owner)>,
 }
 
 fn no_stale_write(monitor: &mut StaleWriteState, world: World<'_>, step: Step<'_>) -> Observation {
-    let events = monitor.ledger.observe(world, step);
+    let events = monitor.tracker.observe(world, step);
     most_severe(events.into_iter().map(|event| {
         let Event::Served { owner, is_write } = event else { return Observation::NotApplicable };
-        let Some(rank) = monitor.ledger.rank(owner) else { return Observation::NotApplicable };
+        let Some(rank) = monitor.tracker.rank(owner) else { return Observation::NotApplicable };
         match monitor.latest.filter(|&(latest, _)| latest > rank) {
             Some((_, later)) if is_write => {
                 Observation::Violated(vec![("owner", client_name(owner)), ("later", client_name(later))])
@@ -151,13 +154,13 @@ fn no_stale_write(monitor: &mut StaleWriteState, world: World<'_>, step: Step<'_
 /// Monitor state tracking how long clients have waited without any grant.
 #[derive(Clone, Debug, Hash)]
 struct GrantLiveness {
-    ledger: Ledger,
+    tracker: GrantTracker,
     timeout_us: u64,
     since_us: Option<u64>,
 }
 
 fn lock_granted(monitor: &mut GrantLiveness, world: World<'_>, step: Step<'_>) -> Observation {
-    let mut events = monitor.ledger.observe(world, step).into_iter();
+    let mut events = monitor.tracker.observe(world, step).into_iter();
     let is_granted = events.any(|event| matches!(event, Event::Granted { .. }));
     if is_granted {
         monitor.since_us = None;
@@ -202,12 +205,12 @@ fn two_claim_lock(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
 /// Monitor state tracking the highest token issued.
 #[derive(Clone, Debug, Default, Hash)]
 struct TokenState {
-    ledger: Ledger,
+    tracker: GrantTracker,
     highest: Option<u64>,
 }
 
 fn tokens_increase(monitor: &mut TokenState, world: World<'_>, step: Step<'_>) -> Observation {
-    let events = monitor.ledger.observe(world, step);
+    let events = monitor.tracker.observe(world, step);
     most_severe(events.into_iter().map(|event| {
         let Event::Granted { owner, token: Some(token), .. } = event else {
             return Observation::NotApplicable;
@@ -277,9 +280,9 @@ impl MutexQueues {
 }
 
 /// Checks that the lock is never granted while an earlier znode exists.
-fn znodes_in_order(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
-    most_severe(ledger.observe(world, step).into_iter().map(|event| match event {
-        Event::Granted { owner, .. } => match ledger.queued_ahead_of(owner) {
+fn znodes_in_order(tracker: &mut GrantTracker, world: World<'_>, step: Step<'_>) -> Observation {
+    most_severe(tracker.observe(world, step).into_iter().map(|event| match event {
+        Event::Granted { owner, .. } => match tracker.queued_ahead_of(owner) {
             Some(first) => {
                 Observation::Violated(vec![("first", client_name(first)), ("second", client_name(owner))])
             }

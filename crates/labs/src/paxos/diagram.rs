@@ -50,7 +50,7 @@ pub(super) enum Storage<'a> {
     Log(u64, Box<dyn Fn(u64) -> Option<Chip> + 'a>),
 }
 
-/// The contents of one frame.
+/// Supplies the protocol-specific data that the diagram draws.
 pub(super) trait View {
     /// Returns the headline, its caption and its colour.
     fn headline(&self) -> (String, String, Tint);

@@ -2,14 +2,14 @@
 //! crashes.
 //!
 //! The `multi` variant has its own state machine. The others run [`faultscope_protocol::paxos`], and each
-//! naive one disables a single rule. `ledger` tracks accepted and chosen values by observing the acceptors'
+//! naive one disables a single rule. `acceptance_tracker` tracks accepted and chosen values by observing the acceptors'
 //! messages.
 
+mod acceptance_tracker;
 mod appearance;
 mod controls;
 mod diagram;
 mod history;
-mod ledger;
 mod multi;
 mod properties;
 mod state;

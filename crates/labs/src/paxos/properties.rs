@@ -6,7 +6,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::paxos::{Acceptor, Ballot, ByInstance, Command, Message, Note, Paxos, Reply, Slot};
 use faultscope_sim::{Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
-use super::ledger::{Ledger, delivered_message, learned_vote, step_machine};
+use super::acceptance_tracker::{AcceptanceTracker, delivered_message, learned_vote, step_machine};
 use super::strings::setting;
 use super::{Node, Step, World};
 
@@ -14,7 +14,11 @@ use super::{Node, Step, World};
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let progress = Progress { timeout_us: progress_timeout_us(settings), start_times: Vec::new() };
     vec![
-        Property::new("agreement", PropertyKind::Always, TypedMonitor::boxed(Ledger::default(), agreement)),
+        Property::new(
+            "agreement",
+            PropertyKind::Always,
+            TypedMonitor::boxed(AcceptanceTracker::default(), agreement),
+        ),
         Property::new(
             "validity",
             PropertyKind::Always,
@@ -23,7 +27,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         Property::new(
             "learned-is-chosen",
             PropertyKind::Always,
-            TypedMonitor::boxed(Ledger::default(), learned_is_chosen),
+            TypedMonitor::boxed(AcceptanceTracker::default(), learned_is_chosen),
         ),
         Property::new(
             "promise-kept",
@@ -43,8 +47,8 @@ pub(super) fn progress_timeout_us(settings: &Settings) -> u64 {
 }
 
 /// Checks that at most one value is chosen per instance.
-fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
-    let Some(choice) = ledger.observe(world, step) else { return Observation::NotApplicable };
+fn agreement(tracker: &mut AcceptanceTracker, world: World<'_>, step: Step<'_>) -> Observation {
+    let Some(choice) = tracker.observe(world, step) else { return Observation::NotApplicable };
     match choice.previous.filter(|&before| before != choice.vote.value) {
         Some(before) => Observation::Violated(vec![
             ("instance", choice.instance.to_string()),
@@ -60,7 +64,7 @@ fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observati
 #[derive(Clone, Default, Hash)]
 pub(super) struct ValidityState {
     proposed: PersistentSet<(u64, u32)>,
-    ledger: Ledger,
+    tracker: AcceptanceTracker,
 }
 
 /// Checks that only proposed values are chosen.
@@ -68,7 +72,7 @@ pub(super) fn validity(state: &mut ValidityState, world: World<'_>, step: Step<'
     if let Some(&Command::Propose { instance, value }) = step.command() {
         state.proposed.insert((instance, value));
     }
-    let Some(choice) = state.ledger.observe(world, step) else { return Observation::NotApplicable };
+    let Some(choice) = state.tracker.observe(world, step) else { return Observation::NotApplicable };
     if state.proposed.contains(&(choice.instance, choice.vote.value)) {
         return Observation::Held;
     }
@@ -79,10 +83,10 @@ pub(super) fn validity(state: &mut ValidityState, world: World<'_>, step: Step<'
 }
 
 /// Checks that only chosen values are learned or returned to clients.
-fn learned_is_chosen(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
-    ledger.observe(world, step);
+fn learned_is_chosen(tracker: &mut AcceptanceTracker, world: World<'_>, step: Step<'_>) -> Observation {
+    tracker.observe(world, step);
     let Some((node, instance, value)) = learned_in(world, step) else { return Observation::NotApplicable };
-    if ledger.chosen(instance) == Some(value) {
+    if tracker.chosen(instance) == Some(value) {
         return Observation::Held;
     }
     Observation::Violated(vec![

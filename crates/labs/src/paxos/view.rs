@@ -5,9 +5,9 @@ use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, MessageStyle,
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::paxos::{Ballot, Message, Paxos, Slot, Vote};
 
+use super::acceptance_tracker::learned_vote;
 use super::diagram::{self, Progress, Storage, Value, View, ballot_chip, ballot_tint};
 use super::history::PaxosHistory;
-use super::ledger::learned_vote;
 use super::state::durable_slots;
 use super::{Node, World, strings};
 

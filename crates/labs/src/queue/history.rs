@@ -5,7 +5,7 @@ use faultscope_core::collections::VecMap;
 use faultscope_protocol::queue::{Command, Message, Note, Queue, Record, TopicPartition};
 use faultscope_sim::History;
 
-use super::{Step, World, ledger, state};
+use super::{Step, World, record_tracker, state};
 
 /// The number of acknowledged records that are checked against a new leader's log.
 const MAX_ACKNOWLEDGED: usize = 48;
@@ -81,7 +81,7 @@ impl QueueHistory {
 impl History<Queue> for QueueHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         let Some(id) = step.node else { return };
-        for (partition, offset, client, stamp) in ledger::acknowledged(step) {
+        for (partition, offset, client, stamp) in record_tracker::acknowledged(step) {
             let Some(replica) = state::replica(world, id, partition) else { continue };
             let record = replica.log.get(offset).filter(|it| (it.client, it.stamp) == (client, stamp));
             let Some(&record) = record else { continue };

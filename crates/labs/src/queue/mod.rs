@@ -2,7 +2,7 @@
 //!
 //! Most variants run [`faultscope_protocol::queue`], and each flawed one changes a single setting or rule
 //! seen in real deployments. The variants in `jobs` are work queues, which deliver each message to one
-//! worker. `ledger` tracks acknowledged and committed records from outside the nodes.
+//! worker. `record_tracker` tracks acknowledged and committed records from outside the nodes.
 
 mod appearance;
 mod diagram;
@@ -10,8 +10,8 @@ mod experiments;
 mod history;
 mod impact;
 mod jobs;
-mod ledger;
 mod properties;
+mod record_tracker;
 mod state;
 mod strings;
 #[cfg(test)]

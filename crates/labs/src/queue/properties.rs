@@ -6,7 +6,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::queue::{Message, Note, Queue, RecordId, Reply, TopicPartition, TransactionState};
 use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
 
-use super::ledger::{RequiredRecords, StableCursor, acknowledged};
+use super::record_tracker::{RequiredRecords, StableCursor, acknowledged};
 use super::strings::setting;
 use super::{Node, Step, World, state, strings};
 

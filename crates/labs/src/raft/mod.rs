@@ -7,7 +7,7 @@ pub mod elections;
 mod experiments;
 mod history;
 mod properties;
-mod stall;
+mod stall_reason;
 mod strings;
 #[cfg(test)]
 mod tests;

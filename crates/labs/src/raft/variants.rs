@@ -19,7 +19,7 @@ use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::history::RaftHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, controls, diagram, properties, stall};
+use super::{Node, World, appearance, controls, diagram, properties, stall_reason};
 
 /// The model of the Raft lab.
 pub(super) struct RaftModel {
@@ -411,7 +411,7 @@ impl LabModel for RaftModel {
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
-        stall::diagnose(world)
+        stall_reason::diagnose(world)
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {

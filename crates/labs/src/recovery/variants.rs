@@ -162,8 +162,7 @@ impl LabModel for BankModel {
         ClusterSpec::new(&[(branches, 0)], settings.number(setting::CLIENTS) as u16, machine)
     }
 
-    /// Allows an interval to retry a lost order, another for its response, and time for a rollback in
-    /// between.
+    /// Returns enough time to retry a lost command, receive its response and complete a rollback.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let wait_us =
             settings.number(setting::INTERVAL_US).saturating_add(settings.number(setting::PATIENCE_US));

@@ -348,8 +348,8 @@ impl State {
         }
     }
 
-    /// Applies a transition and its immediate consequences. Returns the machine's choices, each with its
-    /// number of alternatives.
+    /// Applies a transition and its immediate consequences. Returns the nondeterministic choices made, each
+    /// with its number of alternatives.
     fn apply_transition(
         &mut self,
         transition: &Transition,

@@ -128,7 +128,7 @@ impl Diagram<'_> {
             return widgets.titled_line(rect, &style.name, (status, color), anchor);
         }
         match style.icon {
-            Some(_) => _ = widgets.name(rect, id, &style.name, anchor),
+            Some(_) => widgets.name(rect, id, &style.name, anchor),
             None => _ = widgets.text(rect, &style.name, font::TITLE.anchored(anchor), ColorToken::Ink),
         }
     }
@@ -183,7 +183,7 @@ impl Diagram<'_> {
         }
         match style.icon {
             Some(icon) if radius >= 8.0 => {
-                widgets.icon(inside.centered(1.2 * radius, inside.height), icon, ColorToken::InkSoft)
+                widgets.icon(inside.centered(1.2 * radius, inside.height), icon, ColorToken::InkSoft);
             }
             _ if radius < MIN_LABELED_RADIUS - 1.0 => {}
             _ => {

@@ -87,12 +87,12 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
             draw_timer_arc(&mut widgets.pen(), center, 17.0, 0.7);
         }
         LegendSymbol::Owner => {
-            widgets.strip(row, window, &|index| Some(Chip::new("", Tint::owner(index as usize))))
+            widgets.strip(row, window, &|index| Some(Chip::new("", Tint::owner(index as usize))));
         }
         LegendSymbol::Cell => widgets.strip(row, window, &|_| cell(ChipState::Stored)),
         LegendSymbol::TentativeCell => widgets.strip(row, window, &|_| cell(ChipState::Pending)),
         LegendSymbol::LostCell => {
-            widgets.chip(row.inset(14.0, 0.0), &Chip::default().with_state(ChipState::Lost))
+            widgets.chip(row.inset(14.0, 0.0), &Chip::default().with_state(ChipState::Lost));
         }
         LegendSymbol::Bar => {
             widgets.strip(row, window, &|index| {

@@ -2,8 +2,8 @@
 //!
 //! It runs [`faultscope_protocol::paxos::multi`]. Log slots correspond to instances in the rest of the lab.
 
+mod acceptance_tracker;
 mod appearance;
-mod ledger;
 mod properties;
 mod state;
 mod strings;

@@ -9,7 +9,7 @@ use faultscope_protocol::paxos::Ballot;
 use faultscope_protocol::paxos::multi::{Command, Entry, Message, MultiPaxosNode, Note, Phase, Reply, Value};
 use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
 
-use super::ledger::Ledger;
+use super::acceptance_tracker::AcceptanceTracker;
 use super::strings::{format_entry, setting};
 use super::{Step, World, key_name};
 use crate::paxos::strings::setting as shared;
@@ -17,7 +17,11 @@ use crate::paxos::strings::setting as shared;
 /// Returns the variant's properties.
 pub(super) fn all() -> Vec<Property> {
     vec![
-        Property::new("agreement", PropertyKind::Always, TypedMonitor::boxed(Ledger::default(), agreement)),
+        Property::new(
+            "agreement",
+            PropertyKind::Always,
+            TypedMonitor::boxed(AcceptanceTracker::default(), agreement),
+        ),
         Property::new(
             "validity",
             PropertyKind::Always,
@@ -26,7 +30,7 @@ pub(super) fn all() -> Vec<Property> {
         Property::new(
             "learned-is-chosen",
             PropertyKind::Always,
-            TypedMonitor::boxed(Ledger::default(), learned_is_chosen),
+            TypedMonitor::boxed(AcceptanceTracker::default(), learned_is_chosen),
         ),
         Property::new(
             "promise-kept",
@@ -68,8 +72,8 @@ fn key_result(reply: &Reply) -> Option<KeyResult> {
     }
 }
 
-fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
-    let Some(choice) = ledger.observe(world, step) else { return Observation::NotApplicable };
+fn agreement(tracker: &mut AcceptanceTracker, world: World<'_>, step: Step<'_>) -> Observation {
+    let Some(choice) = tracker.observe(world, step) else { return Observation::NotApplicable };
     match choice.previous.filter(|&previous| previous != choice.vote.entry) {
         Some(previous) => Observation::Violated(vec![
             ("instance", choice.instance.to_string()),
@@ -85,7 +89,7 @@ fn agreement(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observati
 #[derive(Clone, Default, Hash)]
 struct ValidityState {
     commands: PersistentSet<(NodeId, u64, Command)>,
-    ledger: Ledger,
+    tracker: AcceptanceTracker,
 }
 
 /// Checks that every chosen entry is a submitted command or a no-op.
@@ -93,7 +97,7 @@ fn validity(state: &mut ValidityState, world: World<'_>, step: Step<'_>) -> Obse
     if let (Some(node), Some(op), Some(&command)) = (step.node, step.op, step.command()) {
         state.commands.insert((node, op, command));
     }
-    let Some(choice) = state.ledger.observe(world, step) else { return Observation::NotApplicable };
+    let Some(choice) = state.tracker.observe(world, step) else { return Observation::NotApplicable };
     match choice.vote.entry {
         Entry::Noop => Observation::Held,
         Entry::Command { client, op, body } if state.commands.contains(&(client, op, body)) => {
@@ -107,12 +111,12 @@ fn validity(state: &mut ValidityState, world: World<'_>, step: Step<'_>) -> Obse
 }
 
 /// Checks that nodes learn only chosen entries.
-fn learned_is_chosen(ledger: &mut Ledger, world: World<'_>, step: Step<'_>) -> Observation {
-    ledger.observe(world, step);
+fn learned_is_chosen(tracker: &mut AcceptanceTracker, world: World<'_>, step: Step<'_>) -> Observation {
+    tracker.observe(world, step);
     let mut signal = Observation::NotApplicable;
     for note in step.notes().copied() {
         let Note::Learned { slot, entry } = note else { continue };
-        if ledger.chosen(slot) != Some(entry) {
+        if tracker.chosen(slot) != Some(entry) {
             let node = step.node.map(|id| id.to_string()).unwrap_or_default();
             let evidence = [("node", node), ("instance", slot.to_string()), ("value", format_entry(&entry))];
             return Observation::Violated(evidence.to_vec());

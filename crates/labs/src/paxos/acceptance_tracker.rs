@@ -13,12 +13,12 @@ use super::{Step, World};
 
 /// The votes and chosen values of a run, by instance.
 #[derive(Clone, Default, Hash)]
-pub(super) struct Ledger(Votes<Vote, u32>);
+pub(super) struct AcceptanceTracker(Votes<Vote, u32>);
 
 /// A value chosen in the current step.
 pub(super) type Choice = votes::Choice<Vote, u32>;
 
-impl Ledger {
+impl AcceptanceTracker {
     /// Records the acceptances in `step` and returns the value that they chose, if any.
     pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Option<Choice> {
         let is_crash = step.kind == StepKind::Crash;

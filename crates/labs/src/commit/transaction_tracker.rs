@@ -22,7 +22,7 @@ use super::{Node, Step, World};
 const PRUNE_THRESHOLD: usize = 96;
 /// Number of recent transactions that are never pruned.
 const MIN_RETAINED: u64 = 48;
-/// The typical heap size of a [`Ledger`] in bytes: 72 transactions of about 340 bytes.
+/// The typical heap size of a [`TransactionTracker`] in bytes: 72 transactions of about 340 bytes.
 pub(super) const LEDGER_BYTES: u32 = 24 << 10;
 
 /// A transaction event derived from a step.
@@ -97,14 +97,14 @@ struct PendingDecisions {
 
 /// The votes and decisions observed in a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub(super) struct Ledger {
+pub(super) struct TransactionTracker {
     #[serde(rename = "cases")]
     histories: VecMap<TransactionId, TransactionHistory>,
     disks: VecMap<NodeId, PendingDecisions>,
     began: u64,
 }
 
-impl Ledger {
+impl TransactionTracker {
     /// Records a step and returns its events in order.
     pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Vec<(TransactionId, Event)> {
         let mut events = Vec::new();

@@ -57,7 +57,7 @@ pub(super) enum Event {
 
 /// The grants of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Ledger {
+pub(super) struct GrantTracker {
     active: Vec<Grant>,
     /// Time of the first request in each client's latest attempt, in microseconds.
     request_times: Vec<(Owner, u64)>,
@@ -74,7 +74,7 @@ pub(super) struct Ledger {
     holder: Option<Owner>,
 }
 
-impl Ledger {
+impl GrantTracker {
     /// Records a step and returns its events in order.
     pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Vec<Event> {
         let mut events = Vec::new();

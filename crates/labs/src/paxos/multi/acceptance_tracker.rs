@@ -9,12 +9,12 @@ use crate::paxos::votes::{self, Votes};
 
 /// The votes and chosen entries of a run, by slot.
 #[derive(Clone, Default, Hash)]
-pub(super) struct Ledger(Votes<Vote, Entry>);
+pub(super) struct AcceptanceTracker(Votes<Vote, Entry>);
 
 /// An entry chosen in the current step.
 pub(super) type Choice = votes::Choice<Vote, Entry>;
 
-impl Ledger {
+impl AcceptanceTracker {
     /// Records the acceptances in `step` and returns the entry that they chose, if any.
     pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Option<Choice> {
         let is_crash = step.kind == StepKind::Crash;
