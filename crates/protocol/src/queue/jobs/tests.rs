@@ -55,11 +55,32 @@ fn delivery_limit_counts_unprocessed_deliveries() {
     cluster.command(c(1), Command::Publish { value: 1, count: 10 });
     cluster.settle();
     for _ in 0..4 {
+        let WorkQueueNode::Broker(broker) = cluster.node(n(1)) else { panic!("n1 should be the broker") };
+        assert_eq!(broker.dropped, 0, "a limit of 3 should allow three redeliveries");
         cluster.fire(n(2), Timer::Work);
         cluster.settle();
     }
     let WorkQueueNode::Broker(broker) = cluster.node(n(1)) else { panic!("n1 should be the broker") };
     assert_eq!((broker.dropped, broker.items.len(), cluster.oracle.0.len()), (10, 0, 0));
+}
+
+/// A retried publish can enqueue one record twice, and the broker awaits an acknowledgement for each copy.
+#[test]
+fn worker_holds_each_copy_of_a_record() {
+    let mut cluster = new_cluster(Params::default());
+    cluster.crash(n(3));
+    cluster.fire(n(1), Timer::Session(n(3)));
+    cluster.command(c(1), Command::Publish { value: 1, count: 1 });
+    cluster.settle();
+    let held = |cluster: &Table| match cluster.node(n(2)) {
+        WorkQueueNode::Worker(worker) => worker.held.iter().copied().collect::<Vec<_>>(),
+        _ => panic!("n2 should be a worker"),
+    };
+    let (position, stamp, value, times) = held(&cluster)[0];
+    for place in [position, position + 1] {
+        cluster.inject_message(n(1), n(2), Message::Deliver { place, stamp, value, times });
+    }
+    assert_eq!(held(&cluster).len(), 2);
 }
 
 /// Matches the measured behaviour of NATS.
