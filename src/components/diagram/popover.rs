@@ -2,7 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use faultscope_scene::{HitTarget, Layer, Point, Rect, Scene, Shape};
+use faultscope_scene::{HitTarget, Layer, Point, Rect, Scene};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::NodeRef;
@@ -43,7 +43,7 @@ impl Popover {
         let found = subject_of(selection).and_then(|subject| Some((subject, center_of(scene, subject)?)));
         let Some((subject, at)) = found else { return };
         let size = (f64::from(card.offset_width()) / zoom, f64::from(card.offset_height()) / zoom);
-        let clearance = clearance_around(scene, subject, at);
+        let clearance = clearance_around(scene, subject);
         // Keep the same side while it fits, so that the popover does not jump.
         let previous_side =
             self.last_side.get().filter(|(previous, _)| *previous == subject).map(|(_, side)| side);
@@ -94,23 +94,20 @@ fn subject_of(selection: Selection) -> Option<HitTarget> {
     }
 }
 
-/// Returns the distance to keep from a subject's centre.
-fn clearance_around(scene: &Scene, subject: HitTarget, at: Point) -> f64 {
-    let radius = scene.marks().filter(|mark| mark.hit_target == subject).find_map(|mark| match mark.shape {
-        Shape::Circle { center, radius } | Shape::Diamond { center, radius } if center == at => Some(radius),
-        _ => None,
-    });
-    radius.unwrap_or_default()
-        + if matches!(subject, HitTarget::Node(_)) { NODE_GAP_PX } else { MESSAGE_GAP_PX }
+/// Returns the horizontal and vertical distances to keep from a subject's centre.
+fn clearance_around(scene: &Scene, subject: HitTarget) -> Point {
+    let gap = if matches!(subject, HitTarget::Node(_)) { NODE_GAP_PX } else { MESSAGE_GAP_PX };
+    let body = scene.body_of(subject).unwrap_or_default();
+    Point::new(body.width / 2.0 + gap, body.height / 2.0 + gap)
 }
 
 /// Returns the popover's top-left corner for a side, clamped to the diagram.
-fn corner(side: Side, at: Point, clearance: f64, (width, height): (f64, f64), scene: &Scene) -> Point {
+fn corner(side: Side, at: Point, clearance: Point, (width, height): (f64, f64), scene: &Scene) -> Point {
     let (x, y) = match side {
-        Side::Right => (at.x + clearance, at.y - height / 2.0),
-        Side::Left => (at.x - clearance - width, at.y - height / 2.0),
-        Side::Below => (at.x - width / 2.0, at.y + clearance),
-        Side::Above => (at.x - width / 2.0, at.y - clearance - height),
+        Side::Right => (at.x + clearance.x, at.y - height / 2.0),
+        Side::Left => (at.x - clearance.x - width, at.y - height / 2.0),
+        Side::Below => (at.x - width / 2.0, at.y + clearance.y),
+        Side::Above => (at.x - width / 2.0, at.y - clearance.y - height),
     };
     let clamp = |position: f64, length: f64, extent: f64| {
         position.clamp(EDGE_MARGIN_PX, (extent - EDGE_MARGIN_PX - length).max(EDGE_MARGIN_PX))
@@ -119,10 +116,10 @@ fn corner(side: Side, at: Point, clearance: f64, (width, height): (f64, f64), sc
 }
 
 /// Returns whether the popover fits on a side without covering its subject.
-fn fits(side: Side, at: Point, clearance: f64, size: (f64, f64), scene: &Scene) -> bool {
+fn fits(side: Side, at: Point, clearance: Point, size: (f64, f64), scene: &Scene) -> bool {
     let corner = corner(side, at, clearance, size, scene);
     let card = Rect::new(corner.x, corner.y, size.0, size.1);
-    distance(card, at) + 1.0 >= clearance
+    distance(card, at) + 1.0 >= clearance.x.min(clearance.y)
 }
 
 /// Returns the distance from a point to a rectangle, or 0 inside it.
@@ -132,7 +129,7 @@ fn distance(rect: Rect, at: Point) -> f64 {
 }
 
 /// Returns the side that covers the least of other marks or, if none fits, the least of the subject.
-fn best_side(scene: &Scene, subject: HitTarget, at: Point, clearance: f64, size: (f64, f64)) -> Side {
+fn best_side(scene: &Scene, subject: HitTarget, at: Point, clearance: Point, size: (f64, f64)) -> Side {
     let cost = |side: Side| {
         let corner = corner(side, at, clearance, size, scene);
         let card = Rect::new(corner.x, corner.y, size.0, size.1);
@@ -145,7 +142,7 @@ fn best_side(scene: &Scene, subject: HitTarget, at: Point, clearance: f64, size:
                 weight * overlap_area(card, mark.bounds())
             })
             .sum();
-        let shortfall = (clearance - distance(card, at)).max(0.0);
+        let shortfall = (clearance.x.min(clearance.y) - distance(card, at)).max(0.0);
         covered + shortfall * 10_000.0
     };
     let costs = SIDES.map(|side| (cost(side), side));
@@ -173,7 +170,7 @@ mod tests {
     }
 
     fn card_at(scene: &Scene, at: Point) -> Rect {
-        let clearance = clearance_around(scene, HitTarget::Node(1), at);
+        let clearance = clearance_around(scene, HitTarget::Node(1));
         let side = best_side(scene, HitTarget::Node(1), at, clearance, CARD);
         let corner = corner(side, at, clearance, CARD, scene);
         Rect::new(corner.x, corner.y, CARD.0, CARD.1)
@@ -208,7 +205,8 @@ mod tests {
     #[test]
     fn side_stops_fitting_near_edge() {
         let scene = node_at(Point::new(380.0, 260.0));
-        assert!(fits(Side::Right, Point::new(480.0, 260.0), 64.0, CARD, &scene));
-        assert!(!fits(Side::Right, Point::new(700.0, 260.0), 64.0, CARD, &scene));
+        let clearance = Point::new(64.0, 64.0);
+        assert!(fits(Side::Right, Point::new(480.0, 260.0), clearance, CARD, &scene));
+        assert!(!fits(Side::Right, Point::new(700.0, 260.0), clearance, CARD, &scene));
     }
 }
