@@ -322,7 +322,8 @@ mod tests {
             for lang in Lang::ALL {
                 let marks = marks(&session, &scale, lang);
                 let crash = marks.iter().find(|mark| mark.kind == MarkKind::Crash).unwrap();
-                assert!(crash.label.contains("n1") && crash.label.contains("1,000.0 ms"), "{}", crash.label);
+                let name = session.node_name(NodeId::server(1), lang);
+                assert!(crash.label.contains(&name) && crash.label.contains("1,000.0 ms"), "{}", crash.label);
                 assert_eq!(crash.x, scale.x(1_000_000));
             }
         }

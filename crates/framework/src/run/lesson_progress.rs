@@ -362,7 +362,7 @@ mod tests {
             LessonProgress::begin(&LAB, LAB.lessons[0].text).unwrap();
         assert_eq!(
             (session.step(), progress.narration(Lang::En).is_some()),
-            (0, true),
+            (session.boot_steps(), true),
             "narration should precede the transition"
         );
         assert!(transition.real_us() >= 1_000_000);

@@ -236,6 +236,7 @@ fn ui_titles(lab: &Lab, lang: Lang) -> BTreeSet<&'static str> {
     let mut names: Vec<LocalizedText> = lab.lessons.iter().map(|lesson| lesson.title).collect();
     for variant in lab.variants {
         names.push(variant.info().title);
+        names.extend(variant.commands().iter().map(|command| command.title));
         for setting in variant.settings() {
             names.push(setting.title);
             if let SettingKind::Choice { options } = setting.kind {
