@@ -194,8 +194,6 @@ fn tab_reaches_every_control_without_traps() {
             "" => Page::open("", View::DESKTOP),
             _ => open_at(LABS[0], 60, View::DESKTOP),
         };
-        // The home page's previews are links too, and they load last.
-        page.wait_for("!document.querySelector('.home') || document.querySelector('.home .lanes')");
         if let Some(key) = sheet {
             page.key(key);
             page.wait_for("document.querySelector('.sheet')");

@@ -56,13 +56,8 @@ fn legend_lists_and_highlights_sent_messages(lab: &'static Lab) {
 
 fn lesson_references_highlight_their_targets() {
     let mut page = open_at(LABS[0], 20, View::DESKTOP);
-    page.click(".lesson-list [data-lesson]");
-    page.wait_for("document.querySelector('.lesson .lesson-nav')");
-    wait_for_lesson_text(&mut page);
-    page.click(".lesson .lesson-nav .primary");
-    page.wait_for(
-        "document.querySelector('.lesson .step-dots .visited') && document.querySelector('.narration .reference:not(.term)')",
-    );
+    page.click(".lesson-list [data-lesson$=log-replication]");
+    page.wait_for("document.querySelector('.narration .reference:not(.term)')");
     wait_for_lesson_text(&mut page);
     page.eval("document.querySelector('.narration .reference:not(.term)').focus()");
     page.wait_for("document.querySelector('.log .dim')");

@@ -134,7 +134,7 @@ fn missing_or_invalid_lesson_shows_inline_error() {
         ("Promise.resolve(new Response(JSON.stringify({ 'first-election': 'no story at all' })))", "1"),
     ] {
         let mut page = open_lab_with_script(&mock_fetch(response), View::DESKTOP);
-        page.click(".lesson-list ul button");
+        page.click(".lesson-list ol button");
         let actual = text_content(&mut page, ".lesson [role=alert]");
         assert!(actual.contains(keyword), "{actual}");
         page.click(".lesson .btn");

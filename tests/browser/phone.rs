@@ -116,11 +116,11 @@ fn command_form_lists_only_eligible_nodes() {
     page.wait_for("document.querySelector('.commands > select')?.checkVisibility()");
     let recipients_js =
         "[...document.querySelectorAll('.command .at :is(option, b)')].map(it => it.textContent).join()";
-    page.wait_for(&format!("/^(c\\d,?)+$/.test({recipients_js})"));
+    page.wait_for(&format!("/^(Client c\\d,?)+$/.test({recipients_js})"));
     page.eval("document.querySelector('.commands > select').focus()");
     page.eval(
         "document.activeElement.selectedIndex = 1, document.activeElement.dispatchEvent(new Event('change'))",
     );
-    page.wait_for(&format!("/^(n\\d,?)+$/.test({recipients_js})"));
+    page.wait_for(&format!("/^(Proposer n\\d,?)+$/.test({recipients_js})"));
     page.finish();
 }

@@ -18,12 +18,13 @@ checks![
     EveryLab(runs_to_next_message_and_decision)
 ];
 
-/// Returns a mid-run step whose successor changes the diagram. Replies do not, as they occur at the same
-/// instant as their cause.
+/// Returns a mid-run step whose successor changes the diagram, by delivering a message after time has passed.
 fn step_before_visible_change(lab: &Lab) -> u64 {
-    let session = faultscope_labs::open(&spec_at_step(lab, 60)).unwrap();
-    let next = |step: u64| session.run().index().get(step as usize);
-    (40..60).find(|&step| next(step).is_some_and(|entry| entry.kind != StepKind::Reply)).unwrap()
+    let session = faultscope_labs::open(&spec_at_step(lab, 100)).unwrap();
+    let next = |step: u64| session.run().index().get(step as usize).unwrap();
+    (40..100)
+        .find(|&step| next(step).kind == StepKind::Deliver && next(step).at_us > next(step - 1).at_us)
+        .unwrap()
 }
 
 fn stepping_forward_and_back_restores_diagram(lab: &'static Lab) {

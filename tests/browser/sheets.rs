@@ -99,8 +99,8 @@ fn every_variant_can_be_chosen(lab: &'static Lab) {
                 page.click(".menu.correct-variants .menu-trigger");
                 click_by_label(&mut page, ".menu.correct-variants .choices button", title);
             } else {
-                // A variant with the same title as its lab is labelled by its ID.
-                let name = if title == lab.title.get(Lang::En) { about.id } else { title };
+                // A variant with the same title as its lab gets a generic label.
+                let name = if title == lab.title.get(Lang::En) { "Standard" } else { title };
                 click_by_label(&mut page, ".top-bar .variants button", name);
             }
         } else {

@@ -10,7 +10,7 @@ use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
 
 use super::harness::{Language, Page, Theme, View, checks, is_exhaustive, workspace_dir};
-use super::lab_page::{current_step, diagram_svg, wait_for_lab};
+use super::lab_page::{current_step, diagram_svg, wait_for_lab, wait_for_lesson_text};
 
 checks![Once(site_opens_and_plays), Once(home_opens_in_every_view), EveryLab(lab_opens_in_every_view)];
 
@@ -26,9 +26,10 @@ fn site_opens_and_plays() {
     page.wait_for_app();
     page.click(&format!("a[href^='#{0}:'][data-lab={0}]", LABS[0].id));
     wait_for_lab(&mut page, LABS[0].id);
+    wait_for_lesson_text(&mut page);
     let (step, diagram) = (current_step(&mut page), diagram_svg(&mut page));
     page.key("Space");
-    page.fast_forward_until(&format!("Number(document.querySelector('.app').dataset.step) > {step} + 10"));
+    page.fast_forward_until(&format!("Number(document.querySelector('.app').dataset.step) > {step}"));
     assert_ne!(diagram_svg(&mut page), diagram);
     page.finish();
 }
