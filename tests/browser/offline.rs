@@ -32,6 +32,12 @@ fn reload(page: &mut Page) {
     page.wait_for_app();
 }
 
+/// Waits until the pending update has counted the open tabs, which it does 1.5 s after a page starts. A tab that
+/// is reloading or closing at that moment would not be counted.
+fn wait_for_activation_check(page: &mut Page) {
+    page.eval("new Promise(resolve => setTimeout(() => resolve(true), 5000))");
+}
+
 fn home_lab_and_lesson_work_offline() {
     let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
     let folder = TempDir::with_site_copy();
@@ -126,7 +132,9 @@ fn update_applies_atomically_after_old_tabs_close() {
     // While another tab uses the old version, every tab stays on it.
     page.eval("window.other = open('./', 'other'), true");
     page.wait_for("other.document.querySelector('.home .lab-card[data-lab]')");
+    wait_for_activation_check(&mut page);
     reload(&mut page);
+    wait_for_activation_check(&mut page);
     page.eval("window.other = open('', 'other'), true");
     assert_eq!(is_updated(&mut page), (false, false), "both tabs should stay on the old version");
     page.eval("window.other.close(), true");
