@@ -147,9 +147,12 @@ fn update_applies_atomically_after_old_tabs_close() {
     assert_eq!(is_updated(&mut page), (true, true), "all files should come from the new version");
     let cache_count = page.eval("caches.keys().then(names => names.length)");
     assert_eq!(cache_count, 1, "the old cache should be deleted");
-    // Chromium reports the old service worker's termination as a crash.
+    // Chromium reports the old service worker's termination as a crash, and the switch can abort the download
+    // of a preview's chunk.
     let errors = page.close();
-    assert!(errors.iter().all(|error| error == "the page crashed"), "{errors:?}");
+    let is_aborted_chunk =
+        |error: &str| error.contains("Fetch API cannot load") && error.contains("/chunks/");
+    assert!(errors.iter().all(|error| error == "the page crashed" || is_aborted_chunk(error)), "{errors:?}");
 }
 
 fn partially_deployed_site_is_not_cached() {
