@@ -94,12 +94,11 @@
   // version.
   const registerServiceWorker = async (script) => {
     const { serviceWorker } = navigator;
+    // Listen at once: an update that the previous page requested can activate while this one is starting.
+    if (serviceWorker.controller) serviceWorker.addEventListener('controllerchange', () => location.reload(), { once: true });
     const waiting = (await serviceWorker.getRegistration())?.waiting;
     await started;
-    if (waiting && serviceWorker.controller) {
-      serviceWorker.addEventListener('controllerchange', () => location.reload(), { once: true });
-      waiting.postMessage('take over if alone');
-    }
+    if (waiting && serviceWorker.controller) waiting.postMessage('take over if alone');
     await serviceWorker.register(script, { updateViaCache: 'none' });
   };
   if (metaContent('offline') && !isEmbedded) {
