@@ -42,7 +42,10 @@ async function fetchVerified(name, digest) {
   for (const cache of ['default', 'reload']) {
     const response = await fetch(name, { cache });
     const content = await response.arrayBuffer();
-    if (response.ok && (await computeDigest(content)) === digest) {
+    // Some hosts add a script or comment to every page, so a page states the digest that it was built with.
+    const isPage = name === './' || name.endsWith('.html');
+    const isVerified = isPage ? new TextDecoder().decode(content).includes(digest) : (await computeDigest(content)) === digest;
+    if (response.ok && isVerified) {
       return new Response(content, { headers: { 'Content-Type': response.headers.get('Content-Type') ?? '' } });
     }
   }
@@ -66,6 +69,6 @@ const ACTIVATION_DELAY_MS = 1500;
 async function activateIfOnlyClient() {
   await new Promise((resolve) => setTimeout(resolve, ACTIVATION_DELAY_MS));
   const pages = await clients.matchAll({ includeUncontrolled: true, type: 'window' });
-  const appPages = pages.filter((page) => isStartUrl(page.url));
+  const appPages = pages.filter((page) => isStartUrl(page.url) || page.url.startsWith(`${START_URL}embed`));
   if (appPages.length <= 1) await skipWaiting();
 }

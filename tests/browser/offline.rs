@@ -13,6 +13,7 @@ use super::site_fixtures::TempDir;
 checks![
     Once(home_lab_and_lesson_work_offline),
     Once(update_applies_atomically_after_old_tabs_close),
+    Once(site_is_cached_although_the_host_adds_to_its_pages),
     Once(partially_deployed_site_is_not_cached)
 ];
 
@@ -79,7 +80,8 @@ fn publish_update(folder: &Path, page: &mut Page) -> String {
         "<meta name=\"description\"",
         "<meta name=\"newer\" content=\"yes\">\n<meta name=\"description\"",
     );
-    fs::write(folder.join("index.html"), &index).unwrap();
+    let stated = format!("<meta name=\"faultscope-digest\" content=\"{}\"></head>", digest(page, &index));
+    fs::write(folder.join("index.html"), index.replace("</head>", &stated)).unwrap();
     let mut manifest = fs::read_to_string(folder.join("offline.js")).unwrap();
     for (name, text) in [(format!("./{lesson}"), &text), ("./".to_owned(), &index)] {
         let digest = digest(page, text);
@@ -147,19 +149,33 @@ fn update_applies_atomically_after_old_tabs_close() {
     assert_eq!(is_updated(&mut page), (true, true), "all files should come from the new version");
     let cache_count = page.eval("caches.keys().then(names => names.length)");
     assert_eq!(cache_count, 1, "the old cache should be deleted");
-    // Chromium reports the old service worker's termination as a crash, and the switch can abort the download
-    // of a preview's chunk.
+    // Chromium reports the old service worker's termination as a crash.
     let errors = page.close();
-    let is_aborted_chunk =
-        |error: &str| error.contains("Fetch API cannot load") && error.contains("/chunks/");
-    assert!(errors.iter().all(|error| error == "the page crashed" || is_aborted_chunk(error)), "{errors:?}");
+    assert!(errors.iter().all(|error| error == "the page crashed"), "{errors:?}");
+}
+
+fn site_is_cached_although_the_host_adds_to_its_pages() {
+    let folder = TempDir::with_site_copy();
+    for name in ["index.html", "embed.html", "course.html"] {
+        let path = folder.path().join(name);
+        fs::write(&path, fs::read_to_string(&path).unwrap().replace("</body>", "<!-- added --></body>"))
+            .unwrap();
+    }
+    let site = serve(folder.path().to_owned());
+    let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);
+    wait_until_cached(&mut page);
+    page.finish();
 }
 
 fn partially_deployed_site_is_not_cached() {
+    ["lessons/raft.json", "course.html"].into_iter().for_each(check_mismatch_prevents_caching);
+}
+
+/// Makes one file disagree with its digest in the manifest.
+fn check_mismatch_prevents_caching(name: &str) {
     let folder = TempDir::with_site_copy();
     let site = serve(folder.path().to_owned());
-    // Make one file disagree with its digest in the manifest.
-    fs::write(folder.path().join("lessons/raft.json"), "another").unwrap();
+    fs::write(folder.path().join(name), "another").unwrap();
     let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);
     let final_state = page.eval(
         "navigator.serviceWorker.register('./offline.js').then(it => new Promise(ended => {

@@ -29,8 +29,13 @@ pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> Strin
             let content = fs::read(&path)?;
             version.update(name.as_bytes());
             version.update(Sha256::digest(&content));
-            let entry = [url_for(&name, &content), encode_digest(&Sha256::digest(&content))];
-            files.push(entry);
+            let digest = encode_digest(&Sha256::digest(&content));
+            files.push([url_for(&name, &content), digest.clone()]);
+            if name.ends_with(".html") {
+                // Some hosts add to every page, so the service worker looks for this tag instead of hashing.
+                let tag = format!("<meta name=\"faultscope-digest\" content=\"{digest}\">\n</head>");
+                fs::write(&path, String::from_utf8(content)?.replacen("</head>", &tag, 1))?;
+            }
         }
     }
     let version = encode_digest(&version.finalize());
