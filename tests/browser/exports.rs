@@ -185,7 +185,7 @@ fn animation_respects_reduced_motion() {
                 holder.id = 'film';
                 holder.innerHTML = {};
                 document.body.append(holder);
-                const moving = [...holder.querySelectorAll('.f')];
+                const moving = [...holder.querySelectorAll('.frames > *')].filter(it => getComputedStyle(it).getPropertyValue('--k'));
                 const running = moving.filter(it => getComputedStyle(it).animationName !== 'none').length;
                 return [moving.length, running];
             }})()",

@@ -26,7 +26,9 @@ mod shiviz;
 
 use std::io::{self, Write};
 
-pub use animation::{AnimationOptions, MAX_ANIMATION_BYTES, MAX_ANIMATION_FRAMES, TooLarge, animation};
+pub use animation::{
+    AnimationError, AnimationOptions, MAX_ANIMATION_BYTES, MAX_ANIMATION_FRAMES, animation, lesson_animation,
+};
 use faultscope_core::{NodeId, Outcome, collections};
 use faultscope_scene::{Scene, SvgOptions, Theme, svg};
 use faultscope_sim::{Payload, Property, PropertyKind, REVISION, SentMessage, SimState, Step, StepKind};

@@ -387,16 +387,19 @@ fn animation_has_expected_frames_and_size(lab: &'static Lab) {
             .expect("the animation should be within the size limit");
         assert!(text.len() <= export::MAX_ANIMATION_BYTES && text.ends_with("</svg>\n"));
         assert!(text.contains("prefers-reduced-motion:reduce"));
-        let spans: BTreeSet<&str> =
-            text.split("@keyframes k").skip(1).filter_map(|rule| rule.split('{').next()).collect();
+        let spans: BTreeSet<(&str, &str)> = text
+            .split("--k:k")
+            .skip(1)
+            .filter_map(|rule| rule.split('}').next()?.split_once(";--d:"))
+            .collect();
         assert!(spans.len() >= 20, "at least the time label should change in every frame: {spans:?}");
         for span in spans {
-            let (first, end) = span.split_once('-').expect("a keyframe name should be a frame range");
-            let (first, end): (u32, u32) = (
-                first.parse().expect("the start should be a frame index"),
-                end.parse().expect("the end should be a frame index"),
+            let (length, first): (u32, u32) = (
+                span.0.parse().expect("the length should be a number of frames"),
+                span.1.parse().expect("the start should be a frame index"),
             );
-            assert!(first < end && end <= 24 && (first, end) != (0, 24), "{span}");
+            assert!((1..24).contains(&length) && first + length <= 24, "{span:?}");
+            assert!(text.contains(&format!("@keyframes k{length}{{")), "{span:?}");
         }
         // Both end times appear, and the first frame is the one shown without animation.
         assert!(text.contains(">100 ms</text>") && text.contains(">250 ms</text>"));

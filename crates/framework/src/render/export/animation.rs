@@ -1,21 +1,24 @@
 //! Exports the diagram as a single SVG animated with CSS.
 //!
 //! Each frame shows the diagram at one virtual time, and elements shared by consecutive frames are written
-//! once. With reduced motion or without CSS support, only the first frame is shown.
+//! once. With reduced motion or without CSS animations, only the first frame is shown.
 
-use std::fmt::Write as _;
+mod writer;
 
-use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::collections::VecMap;
 use faultscope_scene::{
     ColorToken, HitTarget, Layer, Point, Scene, Style, SvgParts, TextStyle, Theme, svg_parts,
 };
 
 use super::{svg_options, with_assumption_note};
+use crate::lab::Lab;
 use crate::lab::appearance::RenderOptions;
 use crate::lab::i18n::Lang;
 use crate::lab::units::format_millis;
 use crate::render::diagram;
 use crate::render::spacetime::Window;
+use crate::run::lesson::{Lesson, LessonError, Player};
+use crate::run::playback::{Playback, PlaybackTarget};
 use crate::run::session::Session;
 use crate::strings;
 
@@ -25,6 +28,18 @@ pub const MAX_ANIMATION_FRAMES: u32 = 240;
 pub const MAX_ANIMATION_BYTES: usize = 4 * 1024 * 1024;
 /// The height of the progress bar below the diagram, in pixels.
 const PROGRESS_BAR_HEIGHT: f64 = 24.0;
+
+/// The duration of a frame at twelve frames per second, in milliseconds.
+const FRAME_MS: u32 = 83;
+/// The maximum number of frames in which one lesson step plays.
+const MAX_STEP_FRAMES: u64 = 48;
+/// The number of frames for which a caption stays after its step has played, plus one per byte and a half of its
+/// text, which is about 200 words a minute.
+const MIN_READING_FRAMES: u32 = 12;
+/// The distance between the lines of a caption, in pixels.
+const CAPTION_LINE_HEIGHT: f64 = 22.0;
+/// The space left and right of text below the diagram, in pixels.
+const TEXT_MARGIN: f64 = 16.0;
 
 /// The time window and frame rate of an animation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,7 +55,7 @@ pub struct AnimationOptions {
 impl AnimationOptions {
     /// Returns the default of eight seconds at twelve frames per second.
     pub fn new(window: Window) -> Self {
-        Self { window, frames: 96, frame_ms: 83 }
+        Self { window, frames: 96, frame_ms: FRAME_MS }
     }
 
     /// Returns a frame's virtual time. The last frame shows the end of the window.
@@ -51,47 +66,124 @@ impl AnimationOptions {
     }
 }
 
-/// The error for an animation that exceeds [`MAX_ANIMATION_BYTES`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+/// An error from exporting an animation.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", self.message(Lang::En))]
-pub struct TooLarge;
+pub enum AnimationError {
+    /// The file would exceed [`MAX_ANIMATION_BYTES`].
+    TooLarge,
+    /// The lesson cannot be played.
+    Lesson(#[from] LessonError),
+}
 
-impl TooLarge {
+impl AnimationError {
     /// Returns a localised message that suggests a remedy.
-    pub fn message(self, lang: Lang) -> String {
-        strings::ANIMATION_TOO_LARGE.fill(lang, &[("limit", &(MAX_ANIMATION_BYTES >> 20).to_string())])
+    pub fn message(&self, lang: Lang) -> String {
+        match self {
+            Self::TooLarge => strings::ANIMATION_TOO_LARGE
+                .fill(lang, &[("limit", &(MAX_ANIMATION_BYTES >> 20).to_string())]),
+            Self::Lesson(error) => error.message(lang),
+        }
     }
 }
 
 /// Renders a time window as a looping SVG animation.
 ///
 /// # Errors
-/// Returns [`TooLarge`] if the file would exceed [`MAX_ANIMATION_BYTES`].
+/// Returns [`AnimationError::TooLarge`] if the file would exceed [`MAX_ANIMATION_BYTES`].
 pub fn animation(
     session: &Session,
     timing: &AnimationOptions,
     options: &RenderOptions,
     theme: Theme,
-) -> Result<String, TooLarge> {
-    let frames = timing.frames.clamp(1, MAX_ANIMATION_FRAMES);
-    let timing = AnimationOptions { frames, ..*timing };
+) -> Result<String, AnimationError> {
+    let timing = AnimationOptions { frames: timing.frames.clamp(1, MAX_ANIMATION_FRAMES), ..*timing };
     let mut merged = MergedFrames::default();
-    let mut header: Option<SvgParts> = None;
-    for frame_index in 0..frames {
-        let scene = scene_at(session, timing.time_us(frame_index), &timing, options);
-        let mut parts = svg_parts(&scene, theme, &svg_options(options.lang));
-        merged.add_frame(frame_index, std::mem::take(&mut parts.marks));
-        if merged.bytes > MAX_ANIMATION_BYTES {
-            return Err(TooLarge);
+    for frame_index in 0..timing.frames {
+        merged.add_scene(
+            &scene_at(session, timing.time_us(frame_index), &timing, options),
+            1,
+            theme,
+            options,
+        )?;
+    }
+    merged.into_svg(timing.frame_ms)
+}
+
+/// Renders a lesson as a looping SVG animation, with each step's text below the diagram. Questions and exercises
+/// are left out.
+///
+/// # Errors
+/// Returns [`AnimationError`] if a step fails or the file would be too large.
+pub fn lesson_animation(
+    lab: &'static Lab,
+    lesson: &Lesson,
+    options: &RenderOptions,
+    theme: Theme,
+) -> Result<String, AnimationError> {
+    let font = TextStyle::sans(16.0);
+    let (mut session, mut player) = Player::new(lab, lesson)?;
+    // The longest caption determines the height of every frame.
+    let (mut captions, mut first_pass) = (Vec::new(), (session.fork(), player.clone()));
+    while first_pass.1.next(&mut first_pass.0)? {
+        captions.push(wrap(&first_pass.1.narration(options.lang), font, options.width - 2.0 * TEXT_MARGIN));
+    }
+    let caption_height = captions.iter().map(Vec::len).max().unwrap_or(0) as f64 * CAPTION_LINE_HEIGHT;
+    let mut merged = MergedFrames::default();
+    for (lines, number) in captions.iter().zip(1..) {
+        let mut add_frame = |session: &Session, frames: u32| {
+            let options = RenderOptions { now_us: session.now_us(), ..options.clone() };
+            let scene = diagram::render(session, &options);
+            let mut scene = with_assumption_note(scene, &first_pass.0, first_pass.0.now_us(), options.lang);
+            let top = scene.height;
+            scene.height += PROGRESS_BAR_HEIGHT + caption_height + TEXT_MARGIN;
+            let mut pen = scene.pen(Layer::Labels, HitTarget::None);
+            pen.line(
+                Point::new(0.0, top),
+                Point::new(options.width, top),
+                Style::stroke(ColorToken::Hair, 1.0),
+            );
+            let mut at = Point::new(TEXT_MARGIN, top + 20.0);
+            let progress = format!("{number} / {}", captions.len());
+            pen.text(at, progress, TextStyle::sans(12.0).bold(), Style::fill(ColorToken::InkSoft));
+            for line in lines {
+                at.y += CAPTION_LINE_HEIGHT;
+                pen.text(at, line.clone(), font, Style::fill(ColorToken::Ink));
+            }
+            merged.add_scene(&scene, frames, theme, &options)
+        };
+        player.next(&mut session)?;
+        let transition = player.transition(&mut session);
+        let frames = (transition.real_us() / (u64::from(FRAME_MS) * 1_000)).min(MAX_STEP_FRAMES);
+        let frame_us = transition.real_us() / frames.max(1);
+        let mut playback = Playback::default();
+        playback.set_target(PlaybackTarget::Transition(transition));
+        for _ in 0..frames {
+            playback.advance_by(&mut session, frame_us, 0);
+            add_frame(&session, 1)?;
         }
-        // Only frames that use the hatch pattern define it, so the longest header serves all frames.
-        if header.as_ref().is_none_or(|known| known.header.len() < parts.header.len()) {
-            header = Some(parts);
+        playback.finish(&mut session);
+        let text_bytes = lines.iter().map(String::len).sum::<usize>() as u32;
+        add_frame(&session, MIN_READING_FRAMES + text_bytes * 2 / 3)?;
+    }
+    merged.into_svg(FRAME_MS)
+}
+
+/// Breaks text into lines of at most `width` pixels, at spaces and between Chinese characters.
+fn wrap(text: &str, font: TextStyle, width: f64) -> Vec<String> {
+    let can_precede_break = |ch: char| ch == ' ' || ch >= '\u{2E80}';
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split_inclusive(can_precede_break) {
+        // Closing punctuation may overhang the margin, so that no line starts with it.
+        let is_punctuation = word.starts_with(['，', '。', '；', '：', '？', '！', '、', '）', '”']);
+        match lines.last_mut() {
+            Some(line) if is_punctuation || font.width_of(line) + font.width_of(word.trim_end()) <= width => {
+                line.push_str(word);
+            }
+            _ => lines.push(word.to_owned()),
         }
     }
-    let Some(header) = header else { return Err(TooLarge) };
-    let text = write_svg(&merged, &header, &timing);
-    if text.len() > MAX_ANIMATION_BYTES { Err(TooLarge) } else { Ok(text) }
+    lines
 }
 
 /// Renders the diagram at `at_us` above a time label and progress bar.
@@ -107,7 +199,7 @@ fn scene_at(session: &Session, at_us: u64, timing: &AnimationOptions, options: &
     let top = scene.height;
     scene.height += PROGRESS_BAR_HEIGHT;
     let style = Style::stroke(ColorToken::Hair, 1.0);
-    let right = options.width - 16.0;
+    let right = options.width - TEXT_MARGIN;
     let left = 112.0_f64.min(right);
     let middle = top + PROGRESS_BAR_HEIGHT / 2.0;
     let length_us = timing.window.until_us.saturating_sub(timing.window.from_us).max(1);
@@ -119,7 +211,12 @@ fn scene_at(session: &Session, at_us: u64, timing: &AnimationOptions, options: &
         .line(Point::new(0.0, top), Point::new(options.width, top), style)
         .line(Point::new(left, middle), Point::new(right, middle), Style::stroke(ColorToken::Rule, 2.0))
         .line(Point::new(left, middle), here, Style::stroke(ColorToken::Accent, 2.0))
-        .text(Point::new(16.0, top + 16.0), time, TextStyle::sans(12.0).bold(), Style::fill(ColorToken::Ink));
+        .text(
+            Point::new(TEXT_MARGIN, top + 16.0),
+            time,
+            TextStyle::sans(12.0).bold(),
+            Style::fill(ColorToken::Ink),
+        );
     scene
 }
 
@@ -140,12 +237,43 @@ struct MergedFrames {
     heads: VecMap<Layer, usize>,
     /// The elements of the latest frame, by layer.
     latest: VecMap<Layer, Vec<usize>>,
+    /// The opening tag and the background.
+    header: Option<SvgParts>,
+    /// The total duration, in frames.
+    frames: u32,
     bytes: usize,
 }
 
 impl MergedFrames {
-    /// Adds a frame, reusing the elements that appear in the same order in the previous frame.
-    fn add_frame(&mut self, frame_index: u32, marks: Vec<(Layer, String)>) {
+    /// Adds a scene that is shown for the given number of frames.
+    fn add_scene(
+        &mut self,
+        scene: &Scene,
+        frames: u32,
+        theme: Theme,
+        options: &RenderOptions,
+    ) -> Result<(), AnimationError> {
+        let mut parts = svg_parts(scene, theme, &svg_options(options.lang));
+        self.add_frame(frames, std::mem::take(&mut parts.marks));
+        // Only frames that use the hatch pattern define it, so the longest header serves all frames.
+        if self.header.as_ref().is_none_or(|known| known.header.len() < parts.header.len()) {
+            self.header = Some(parts);
+        }
+        // Stop early. The writer shortens the markup by less than this factor.
+        if self.bytes > 8 * MAX_ANIMATION_BYTES { Err(AnimationError::TooLarge) } else { Ok(()) }
+    }
+
+    fn into_svg(self, frame_ms: u32) -> Result<String, AnimationError> {
+        let svg =
+            self.header.as_ref().map(|header| writer::write(header, self.in_order(), self.frames, frame_ms));
+        svg.filter(|svg| svg.len() <= MAX_ANIMATION_BYTES).ok_or(AnimationError::TooLarge)
+    }
+
+    /// Adds marks for the given number of frames, reusing the elements that appear in the same order in the
+    /// previous frame.
+    fn add_frame(&mut self, frames: u32, marks: Vec<(Layer, String)>) {
+        let frame_index = self.frames;
+        self.frames += frames;
         let mut by_layer: VecMap<Layer, Vec<String>> = VecMap::new();
         for (layer, text) in marks {
             by_layer.entry(layer).or_default().push(text);
@@ -170,7 +298,7 @@ impl MergedFrames {
                 }
                 None => self.insert(text, layer, frame_index, below),
             };
-            self.elements[element].end = frame_index + 1;
+            self.elements[element].end = self.frames;
             below = Some(element);
             current.push(element);
         }
@@ -185,7 +313,7 @@ impl MergedFrames {
             None => self.heads.insert(layer, number),
         };
         self.bytes += text.len();
-        self.elements.push(Element { text, first: frame_index, end: frame_index + 1, next });
+        self.elements.push(Element { text, first: frame_index, end: self.frames, next });
         number
     }
 
@@ -198,82 +326,24 @@ impl MergedFrames {
     }
 }
 
-fn write_svg(merged: &MergedFrames, header: &SvgParts, timing: &AnimationOptions) -> String {
-    let mut out = header.header.clone();
-    out.push_str(&style_sheet(merged, timing));
-    out.push_str(&header.background);
-    let mut open: Option<(u32, u32)> = None;
-    for element in merged.in_order() {
-        let span = (element.first, element.end);
-        let group = (span != (0, timing.frames)).then_some(span);
-        if group != open {
-            if open.is_some() {
-                out.push_str("</g>\n");
-            }
-            if let Some((first, end)) = group {
-                // Writing to a string cannot fail.
-                let _ = writeln!(out, "<g class=\"f f{first}-{end}\"{}>", visibility_attribute(first));
-            }
-            open = group;
-        }
-        out.push_str(&element.text);
-    }
-    if open.is_some() {
-        out.push_str("</g>\n");
-    }
-    out.push_str("</svg>\n");
-    out
-}
-
-/// Hides elements that are absent from the first frame, for viewers that do not animate.
-const fn visibility_attribute(first: u32) -> &'static str {
-    if first == 0 { "" } else { " visibility=\"hidden\"" }
-}
-
-fn style_sheet(merged: &MergedFrames, timing: &AnimationOptions) -> String {
-    let spans: VecSet<(u32, u32)> = merged
-        .elements
-        .iter()
-        .map(|element| (element.first, element.end))
-        .filter(|&span| span != (0, timing.frames))
-        .collect();
-    let length_ms = u64::from(timing.frames) * u64::from(timing.frame_ms.max(1));
-    let mut css = format!(
-        "<style>\n.f{{animation:{length_ms}ms step-end infinite}}\n\
-         @media (prefers-reduced-motion:reduce){{.f{{animation:none!important}}}}\n"
-    );
-    for (first, end) in spans {
-        let fraction = |frame_index: u32| f64::from(frame_index) * 100.0 / f64::from(timing.frames);
-        let before = if first == 0 { String::new() } else { "0%{visibility:hidden}".to_owned() };
-        let after = if end == timing.frames {
-            String::new()
-        } else {
-            format!("{:.3}%{{visibility:hidden}}", fraction(end))
-        };
-        // Writing to a string cannot fail.
-        let _ = writeln!(
-            css,
-            "@keyframes k{first}-{end}{{{before}{:.3}%{{visibility:visible}}{after}}}\n\
-             .f{first}-{end}{{animation-name:k{first}-{end}}}",
-            fraction(first)
-        );
-    }
-    css.push_str("</style>\n");
-    css
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn merge(frames: &[&[&str]]) -> (Vec<(String, u32, u32)>, MergedFrames) {
         let mut merged = MergedFrames::default();
-        for (frame_index, marks) in (0..).zip(frames) {
-            merged
-                .add_frame(frame_index, marks.iter().map(|&mark| (Layer::Nodes, mark.to_owned())).collect());
+        for marks in frames {
+            merged.add_frame(1, marks.iter().map(|&mark| (Layer::Nodes, mark.to_owned())).collect());
         }
         let elements = merged.in_order().map(|it| (it.text.clone(), it.first, it.end)).collect();
         (elements, merged)
+    }
+
+    #[test]
+    fn captions_wrap_in_both_scripts() {
+        let font = TextStyle::sans(16.0);
+        assert_eq!(wrap("one two three", font, font.width_of("one two ")), ["one two ", "three"]);
+        assert_eq!(wrap("一二，三四五", font, font.width_of("一二") + 1.0), ["一二，", "三四", "五"]);
     }
 
     #[test]
