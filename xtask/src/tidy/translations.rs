@@ -79,6 +79,8 @@ fn check_lesson(path: &str, text: &str) -> Vec<Finding> {
             if block_text(first, &lines[line_number..]).trim().is_empty() {
                 report(line_number, "this `en:` is empty");
             }
+        } else if line.trim_start().starts_with("text:") || line.starts_with("title ") {
+            report(line_number, "a built-in lesson needs `en:` and `zh:` here");
         } else if let Some(first) = line.trim_start().strip_prefix("zh:") {
             let english = unmatched_english.take();
             if english.is_none() {

@@ -91,6 +91,7 @@ pub(crate) struct DiagramInputs<'a> {
     pub(crate) properties: &'a [Property],
     pub(crate) settings: &'a Settings,
     pub(crate) name: &'a dyn Fn(&Node) -> String,
+    pub(crate) custom_names: &'a [(NodeId, &'a str)],
     pub(crate) appearance: &'a dyn Fn(&Node) -> NodeAppearance,
 }
 

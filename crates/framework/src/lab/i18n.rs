@@ -65,6 +65,23 @@ impl LocalizedText {
     }
 }
 
+/// An owned string in every supported language.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct LocalizedString {
+    pub(crate) en: String,
+    pub(crate) zh: String,
+}
+
+impl LocalizedString {
+    /// Returns the string in `lang`.
+    pub fn get(&self, lang: Lang) -> &str {
+        match lang {
+            Lang::En => &self.en,
+            Lang::Zh => &self.zh,
+        }
+    }
+}
+
 /// Replaces each `{name}` in `template` with its value. Unknown placeholders are left unchanged.
 pub fn fill(template: &str, values: &[(&str, &str)]) -> String {
     let mut filled = String::with_capacity(template.len() + 16);

@@ -20,7 +20,7 @@ use crate::lab::appearance::{RenderOptions, ScreenClass};
 use crate::lab::diagram::{Diagram, DiagramInputs, MAX_SIZE, MIN_SIZE};
 use crate::lab::schema::Settings;
 use crate::lab::{Lab, Variant};
-use crate::run::session::Session;
+use crate::run::session::{NodeName, Session};
 
 /// The state of a run at one step, and the lab that draws it.
 #[derive(Clone, Copy)]
@@ -33,6 +33,8 @@ pub struct Frame<'a> {
     pub settings: &'a Settings,
     /// The world, properties and recorded history.
     pub state: &'a SimState,
+    /// The names that a lesson's author gave to nodes.
+    pub custom_names: &'a [NodeName],
 }
 
 impl<'a> From<&'a Session> for Frame<'a> {
@@ -42,6 +44,7 @@ impl<'a> From<&'a Session> for Frame<'a> {
             variant: session.variant(),
             settings: session.settings(),
             state: session.state(),
+            custom_names: session.custom_names(),
         }
     }
 }
@@ -56,24 +59,27 @@ pub fn render(session: &Session, options: &RenderOptions) -> Scene {
 
 /// Renders the diagram of `frame`, reusing the allocations of `scene`.
 pub fn render_into(mut scene: Scene, frame: Frame<'_>, options: &RenderOptions) -> Scene {
-    let Frame { lab, variant, settings, state } = frame;
+    let Frame { lab, variant, settings, state, custom_names } = frame;
     let (world, lang, zoom) = (&state.world, options.lang, zoom(options));
     let layout =
         RenderOptions { width: options.width / zoom, height: options.height / zoom, ..options.clone() };
     scene.clear();
     (scene.width, scene.height) = (layout.width, layout.height);
     scene.label = format!("{}, {}", lab.title.get(lang), variant.info().id);
+    let custom_names: Vec<_> = custom_names.iter().map(|it| (it.node, it.name.get(lang))).collect();
     let source = DiagramInputs {
         world,
         properties: &state.properties,
         settings,
         name: &|node| variant.node_name(world, node, lang),
+        custom_names: &custom_names,
         appearance: &|node| variant.appearance(world, node, lang),
     };
     let mut diagram = Diagram::new(scene, source, &layout);
     variant.draw(state, &mut diagram);
     sort_by_key(&mut diagram.placements, |placement| placement.id);
     if !options.is_dashboard {
+        diagram.add_missing_names();
         drag::apply(&mut diagram);
         draw_links(&mut diagram, world);
         let barriers = partitions::draw(&mut diagram, world);

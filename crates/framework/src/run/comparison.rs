@@ -11,8 +11,8 @@ use std::fmt::{self, Display};
 use faultscope_sim::RunSpec;
 
 use crate::lab::open_error::OpenError;
-use crate::run::link;
 use crate::run::session::Session;
+use crate::run::{lesson_link, link};
 
 /// The separator between the first run and the comparison. It never occurs in a run spec.
 const SEPARATOR: &str = "&vs=";
@@ -64,8 +64,9 @@ pub fn parse_link(link: &str) -> Result<(RunSpec, Option<ComparisonSpec>), OpenE
     Ok((link::decode_link(first)?, comparison))
 }
 
-/// Splits a link into the first run and the optional comparison.
+/// Splits a link into the first run and the optional comparison. An attached lesson is ignored.
 pub fn split(link: &str) -> (&str, Option<&str>) {
+    let (link, _) = lesson_link::split(link);
     match link.split_once(SEPARATOR) {
         Some((first, second)) => (first, Some(second)),
         None => (link, None),

@@ -7,6 +7,8 @@ use faultscope_sim::MAX_SPEC_BYTES;
 
 use crate::lab::i18n::{Lang, LocalizedText, excerpt};
 use crate::lab::open_error::OpenError;
+use crate::run::lesson::{Lesson, LessonError};
+use crate::run::lesson_link;
 use crate::strings;
 
 /// An error from importing a run.
@@ -23,6 +25,10 @@ pub enum ImportError {
     WrongFormat(DetectedFormat, String),
     /// The input is text, but not a valid run spec.
     Run(OpenError),
+    /// The input is an invalid lesson.
+    Lesson(LessonError),
+    /// The lesson in a link is truncated or corrupt.
+    DamagedLesson,
 }
 
 /// The apparent format of input that is not a run spec.
@@ -123,6 +129,8 @@ impl ImportError {
             Self::WrongFormat(detected, start) => strings::IMPORT_WRONG_FORMAT
                 .fill(lang, &[("what", detected.description().get(lang)), ("start", start)]),
             Self::Run(error) => error.message(lang),
+            Self::Lesson(error) => error.message(lang),
+            Self::DamagedLesson => strings::LESSON_LINK_DAMAGED.get(lang).to_owned(),
         }
     }
 }
@@ -175,6 +183,28 @@ pub fn spec_from_text(input: &str) -> Result<String, ImportError> {
         return Err(wrong_format(DetectedFormat::Url));
     }
     if text.is_empty() { Err(ImportError::Empty) } else { Ok(text.to_owned()) }
+}
+
+/// Returns the link that opens a lesson at its start.
+///
+/// # Errors
+/// Returns [`ImportError::Lesson`] if the lesson cannot be parsed.
+pub fn link_for_lesson(lesson: &str) -> Result<String, ImportError> {
+    Ok(lesson_link::join(&run_of(lesson)?, lesson))
+}
+
+/// Returns the link of the run to open, and the text of the attached lesson, if any.
+///
+/// # Errors
+/// Returns [`ImportError`] if the lesson is truncated, or if it must supply the run and cannot be parsed.
+pub fn resolve_link(link: &str) -> Result<(String, Option<String>), ImportError> {
+    let (run, Some(encoded)) = lesson_link::split(link) else { return Ok((link.to_owned(), None)) };
+    let lesson = lesson_link::decode(encoded).ok_or(ImportError::DamagedLesson)?;
+    Ok((if run.is_empty() { run_of(&lesson)? } else { run.to_owned() }, Some(lesson)))
+}
+
+fn run_of(lesson: &str) -> Result<String, ImportError> {
+    Ok(Lesson::parse(lesson).map_err(ImportError::Lesson)?.run.to_string())
 }
 
 /// Decodes percent escapes. Invalid escapes are kept, so that the run spec parser can report their position.
@@ -280,6 +310,26 @@ mod tests {
                 let message = error.message(lang);
                 assert!(!message.is_empty() && message.lines().count() == 1, "{message}");
             }
+        }
+    }
+
+    const LESSON: &str = "run a:b;r1;s7\nstep\n  zh: 你好\n";
+
+    #[test]
+    fn lesson_survives_the_link() {
+        let link = link_for_lesson(LESSON).unwrap();
+        let expected = Ok(("a:b;r1;s7".to_owned(), Some(LESSON.to_owned())));
+        for link in [&link, &format!("{link})."), link.strip_prefix("a:b;r1;s7&").unwrap()] {
+            assert_eq!(resolve_link(link), expected, "{link}");
+        }
+        assert_eq!(resolve_link("a:b&vs=c"), Ok(("a:b&vs=c".to_owned(), None)));
+    }
+
+    #[test]
+    fn truncated_lesson_is_an_error() {
+        let link = link_for_lesson(LESSON).unwrap();
+        for end in link.find('=').unwrap() + 1..link.len() {
+            assert_eq!(resolve_link(&link[..end]), Err(ImportError::DamagedLesson), "{}", &link[..end]);
         }
     }
 }

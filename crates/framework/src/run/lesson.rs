@@ -1,7 +1,7 @@
 //! The lesson file format, its parser and its player.
 //!
 //! One file holds one lesson in all languages. The format is line-based and nests by indentation. Blank lines
-//! and lines that start with `#` are ignored.
+//! and lines that start with `#` are ignored. Only `run` and one `step` are required.
 //!
 //! ```text
 //! lesson leader-crash
@@ -55,6 +55,9 @@
 //! ```
 //!
 //! - `run`: the run spec, with an optional leading `#`.
+//! - `name n1 Frankfurt`: the author's name for a node, in the diagram, the log and `{n1}` in text.
+//! - `en:`, `zh:` and `text:`: a text in English, in Chinese, and for any language without its own. One of them
+//!   is enough. `title`, `name` and `explanation` also take their text on the same line.
 //! - `step`: continues from the end of the previous step. Its directives execute in order: `until PREDICATE`
 //!   plays until a [predicate](crate::run::predicate) holds, which may be immediately; `do ACTION` applies an
 //!   action in run spec syntax; `assert PREDICATE` fails the lesson unless the predicate holds.
@@ -79,10 +82,12 @@
 //! `veil` for `mask`, `dark` for `hide-diagram`, `right` for `correct`, `why` for `explanation` and
 //! `pace cut` for `pace instant`.
 
+mod draft;
 mod model;
 mod parser;
 mod player;
 
+use faultscope_core::NodeId;
 use faultscope_sim::ParseErrorKind;
 
 use crate::lab::i18n::{self, Lang, unknown_name_message};
@@ -90,7 +95,8 @@ use crate::lab::open_error::OpenError;
 use crate::run::predicate::ParsePredicateError;
 use crate::strings;
 
-pub use model::{Choice, Goal, GoalStatus, Lesson, LessonStep, LocalizedString, Question};
+pub use draft::{Caption, Draft};
+pub use model::{Choice, Goal, GoalStatus, Lesson, LessonStep, Question};
 pub use player::Player;
 
 /// The maximum size of a lesson file, in bytes.
@@ -101,6 +107,11 @@ pub(crate) const MAX_UNTIL_STEPS: u64 = 200_000;
 pub(crate) const MAX_UNTIL_US: u64 = 60_000_000;
 /// Actions that repair faults and do not count against a goal's budget.
 const FREE_VERBS: [&str; 4] = ["restart", "resume", "heal", "release"];
+
+/// Returns whether text is meant as a lesson, as opposed to a run spec. `static/fault-scope.js` uses the same rule.
+pub fn is_lesson(text: &str) -> bool {
+    text.lines().any(|line| line.trim_end() == "step")
+}
 
 pub(crate) fn is_free_action(verb: &str) -> bool {
     FREE_VERBS.contains(&verb)
@@ -139,6 +150,8 @@ pub enum LessonErrorKind {
     Predicate(ParsePredicateError),
     /// An unknown property, and the properties that the variant checks.
     UnknownProperty(String, Vec<&'static str>),
+    /// A name is given to a node that the run does not have.
+    UnknownNode(NodeId),
     /// An action has a syntax error.
     Action(ParseErrorKind),
     /// An action would precede one that is already in the run spec.
@@ -194,6 +207,9 @@ impl LessonErrorKind {
             Self::Predicate(error) => error.message(lang),
             Self::UnknownProperty(word, known) => {
                 unknown_name_message(strings::UNKNOWN_PROPERTY, word, known, lang)
+            }
+            Self::UnknownNode(node) => {
+                strings::LESSON_UNKNOWN_NODE.fill(lang, &[("node", &node.to_string())])
             }
             Self::Action(kind) => i18n::describe_syntax_error_kind(kind, lang),
             Self::ActsInThePast => strings::LESSON_ACTION_ORDER.get(lang).to_owned(),

@@ -8,8 +8,8 @@ use faultscope_core::NodeId;
 use faultscope_sim::RunSpec;
 
 use crate::lab::Lab;
-use crate::lab::i18n::Lang;
-use crate::run::lesson::{Goal, GoalStatus, Lesson, LessonError, LocalizedString, Player, Question};
+use crate::lab::i18n::{Lang, LocalizedString};
+use crate::run::lesson::{Goal, GoalStatus, Lesson, LessonError, Player, Question};
 use crate::run::playback::{Pace, Transition};
 use crate::run::session::Session;
 
@@ -120,6 +120,7 @@ impl LessonProgress {
             *linked = session;
             return Ok(Self { is_in_transition: false, ..Self::new(player) });
         }
+        linked.set_custom_names(session.custom_names().to_vec());
         let has_arrived = !linked.is_loading() && linked.step() == session.step();
         if has_arrived && linked.spec_without_cursor() == session.spec_without_cursor() {
             linked.go_to(session.cursor_position(), 0);
@@ -135,6 +136,17 @@ impl LessonProgress {
         self.player.next(session)?;
         self.reset_step();
         Ok(self.player.transition(session).with_lead_in())
+    }
+
+    /// Moves to the step with this zero-based index, or to the last, and returns the transition to it.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if a step cannot be played.
+    pub fn go_to_step(&mut self, index: usize, session: &mut Session) -> Result<Transition, LessonError> {
+        while self.position() > index && self.player.back(session)? {}
+        while self.position() < index && self.player.next(session)? {}
+        self.reset_step();
+        self.replay_step(session)
     }
 
     /// Restarts the current step and returns the transition to it.

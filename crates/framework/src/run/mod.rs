@@ -5,6 +5,7 @@
 pub mod comparison;
 pub mod import;
 pub mod lesson;
+pub mod lesson_link;
 pub mod lesson_progress;
 pub mod link;
 pub mod link_recovery;

@@ -21,6 +21,7 @@ use faultscope_core::NodeId;
 use faultscope_sim::{
     MAX_PANELS, NodePosition, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
+pub use node_names::NodeName;
 pub(crate) use node_names::push_name;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 use serde_json::Value;
@@ -35,7 +36,7 @@ use crate::lab::schema::{Setting, Settings};
 use crate::lab::units::format_seconds;
 use crate::lab::{Lab, Variant};
 use crate::run::comparison::{self, ComparisonSpec};
-use crate::run::link;
+use crate::run::{lesson_link, link};
 use crate::strings;
 
 /// The furthest step to which a link's cursor may point.
@@ -78,6 +79,9 @@ pub struct Session {
     panels: Vec<String>,
     /// The link that stands in for the run while its actions would reveal the answer to an exercise.
     scenario_link: Option<String>,
+    /// The text of the user's lesson that the link carries.
+    user_lesson: Option<Arc<str>>,
+    custom_names: Vec<NodeName>,
     node_positions: Vec<NodePosition>,
     comparison: Option<ComparisonSpec>,
     loading: Option<PendingLoad>,
@@ -206,6 +210,8 @@ impl Session {
             tree: BranchTree::new(),
             panels: spec.panels.clone(),
             scenario_link: None,
+            user_lesson: None,
+            custom_names: Vec::new(),
             node_positions: spec.positions.clone(),
             comparison: None,
             loading: Some(PendingLoad {
@@ -361,18 +367,35 @@ impl Session {
         }
     }
 
-    /// Returns the link for this run and its comparison, if any. Long links are compressed.
+    /// Returns the link for this run, with its comparison and the user's lesson, if any. Long runs are compressed.
     pub fn link(&self) -> String {
         let link = link::encode_link(&self.spec());
-        match &self.comparison {
+        self.with_user_lesson(match &self.comparison {
             Some(comparison) => comparison::join(&link, comparison),
             None => link,
-        }
+        })
     }
 
     /// Returns the link to display in an address bar: the scenario's if one is set, and otherwise the run's.
     pub fn displayed_link(&self) -> String {
-        self.scenario_link.clone().unwrap_or_else(|| self.link())
+        self.scenario_link.clone().map_or_else(|| self.link(), |link| self.with_user_lesson(link))
+    }
+
+    fn with_user_lesson(&self, link: String) -> String {
+        match &self.user_lesson {
+            Some(text) => lesson_link::join(&link, text),
+            None => link,
+        }
+    }
+
+    /// Returns the text of the user's lesson that the link carries, if any.
+    pub const fn user_lesson(&self) -> Option<&Arc<str>> {
+        self.user_lesson.as_ref()
+    }
+
+    /// Sets or clears the lesson that the link carries.
+    pub fn set_user_lesson(&mut self, text: Option<Arc<str>>) {
+        self.user_lesson = text;
     }
 
     /// Sets or clears the link that [`Session::displayed_link`] returns in place of the run's.

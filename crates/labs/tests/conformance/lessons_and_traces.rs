@@ -24,6 +24,7 @@ use super::{has_workload, reference_lab, trial, variants};
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(every_lesson_passes),
     once!(lesson_player_checks_claims_and_goals),
+    per_lab!(authors_names_appear_in_text_and_diagram),
     per_lab!(correct_answers_vary_in_position),
     per_lab!(quoted_names_match_ui_titles),
     per_lab!(lesson_files_and_lists_agree),
@@ -32,6 +33,30 @@ pub(super) const CHECKS: &[Check] = &[
 ];
 
 const UNTIL_US: u64 = 3_000_000;
+
+fn authors_names_appear_in_text_and_diagram(lab: &'static Lab) {
+    let mut missing = Vec::new();
+    for (source, built_in) in lessons(lab).filter(|(source, _)| source.is_core) {
+        let parse = |name: &str| {
+            let text =
+                format!("run {}\n{name}\nstep\n  until time >= 50ms\n  text: See {{n2}}.", built_in.run);
+            Lesson::parse(&text).expect("the lesson should parse")
+        };
+        let error = Player::new(lab, &parse("name n999 Nobody")).err().expect("n999 should not exist");
+        assert_eq!(error.line, 2);
+        let (mut session, mut player) = Player::new(lab, &parse("name n2 Oslo")).expect("n2 should exist");
+        player.next(&mut session).expect("the step should play");
+        assert_eq!(player.narration(Lang::En), "See Oslo.");
+        for (width, height) in [(700.0, 380.0), (760.0, 520.0)] {
+            let options =
+                RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() };
+            if !export::diagram_svg(&session, &options, faultscope_scene::Theme::Light).contains(">Oslo") {
+                missing.push((source.id, width));
+            }
+        }
+    }
+    assert!(missing.is_empty(), "the diagram lacks the name: {missing:?}");
+}
 
 fn every_lesson_passes(lab: &'static Lab) {
     let mut problems = Vec::new();

@@ -1,7 +1,9 @@
 //! Nodes: their bodies, names, timer arcs and the marks of faults.
 
 use faultscope_core::NodeId;
-use faultscope_scene::{Anchor, ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Style, TextStyle};
+use faultscope_scene::{
+    Anchor, ColorToken, HitTarget, Icon, Layer, Mark, Pen, Point, Rect, Shape, Style, TextStyle,
+};
 use faultscope_sim::{Node, Status};
 
 use super::gauge::cylinder;
@@ -63,7 +65,54 @@ fn contains_number(remark: &str) -> bool {
     words.any(|word| !word.is_empty() && word.bytes().all(|ch| ch.is_ascii_digit()))
 }
 
-impl Diagram<'_> {
+impl<'a> Diagram<'a> {
+    /// Returns the name that a lesson's author gave to a node. It takes precedence over any name of the lab's.
+    fn custom_name(&self, id: NodeId) -> Option<&'a str> {
+        self.source.custom_names.iter().find(|(node, _)| *node == id).map(|(_, name)| *name)
+    }
+
+    /// Writes the author's name beside each node that the lab drew without a title.
+    pub(crate) fn add_missing_names(&mut self) {
+        for &(id, name) in self.source.custom_names {
+            let is_title = |mark: &Mark| {
+                mark.hit_target == HitTarget::Node(id.code())
+                    && matches!(&mark.shape, Shape::Text(text) if text.content.starts_with(name))
+            };
+            let Some(placement) = self.placement(id).filter(|_| !self.scene.marks().any(is_title)) else {
+                continue;
+            };
+            let (bounds, width) = (placement.bounds, font::TITLE.width_of(name));
+            let reach = Point::new((bounds.width + width) / 2.0 + 4.0, bounds.height / 2.0 + 10.0);
+            let sides = [
+                (0.0, 1.0),
+                (0.0, -1.0),
+                (1.0, 0.0),
+                (-1.0, 0.0),
+                (1.0, 1.0),
+                (-1.0, 1.0),
+                (1.0, -1.0),
+                (-1.0, -1.0),
+            ];
+            let label = |(x, y)| {
+                Rect::from_center(bounds.center() + Point::new(x * reach.x, y * reach.y), width, 18.0)
+            };
+            if let Some(rect) = sides.into_iter().map(label).find(|rect| self.is_free(*rect)) {
+                let mut widgets = self.name_widgets(id);
+                widgets.pen().rect(rect, 4.0, Style::fill(ColorToken::Sheet));
+                widgets.text(rect, name, font::TITLE.middle(), ColorToken::Ink);
+            }
+        }
+    }
+
+    /// Returns the title to draw within `width` pixels. The author's name keeps a role, such as "Leader", beside
+    /// it if both fit.
+    fn title(&self, node: &Node, style: &NodeStyle, width: f64) -> String {
+        let Some(custom) = self.custom_name(node.id) else { return style.name.clone() };
+        let with_role = format!("{custom} · {}", style.name);
+        let is_role = !style.name.is_empty() && (self.source.name)(node).is_empty();
+        if is_role && font::TITLE.width_of(&with_role) <= width { with_role } else { custom.to_owned() }
+    }
+
     /// Returns a node's default style, from the lab's `node_name` and `appearance`. A node without a name is
     /// named by its role. Discs are tinted by epoch, and clients have an icon.
     pub fn node_style(&self, id: NodeId, shape: NodeShape) -> NodeStyle {
@@ -119,17 +168,18 @@ impl Diagram<'_> {
     pub fn caption(&mut self, id: NodeId, mut rect: Rect, style: &NodeStyle, anchor: Anchor) {
         let Some(node) = self.source.world.node(id) else { return };
         let (status, color) = self.status(node, style);
+        let title = self.title(node, style, rect.width);
         let mut widgets = self.name_widgets(id);
         if rect.height >= 30.0 {
             let first = rect.take_top(16.0);
             widgets.text(rect.take_top(15.0), status, font::BODY.anchored(anchor), color);
             rect = first;
         } else if style.icon.is_none() {
-            return widgets.titled_line(rect, &style.name, (status, color), anchor);
+            return widgets.titled_line(rect, &title, (status, color), anchor);
         }
         match style.icon {
-            Some(_) => widgets.name(rect, id, &style.name, anchor),
-            None => _ = widgets.text(rect, &style.name, font::TITLE.anchored(anchor), ColorToken::Ink),
+            Some(_) => widgets.name(rect, id, &title, anchor),
+            None => _ = widgets.text(rect, &title, font::TITLE.anchored(anchor), ColorToken::Ink),
         }
     }
 
@@ -204,6 +254,7 @@ impl Diagram<'_> {
 
     fn boxed(&mut self, node: &Node, rect: Rect, style: &NodeStyle) -> Rect {
         let (status, color) = self.status(node, style);
+        let title = self.title(node, style, rect.width / 2.0);
         let mut widgets = self.name_widgets(node.id);
         widgets.pen().rect(rect, 6.0, body_style(node.status, style));
         if is_down(node.status) && rect.height >= 16.0 {
@@ -220,7 +271,7 @@ impl Diagram<'_> {
             content.take_top(30.0).inset(0.0, 5.0)
         };
         content.take_bottom(6.0);
-        let name_width = font::TITLE.width_of(&style.name) + font::BODY.width_of(&node.id.to_string()) + 4.0;
+        let name_width = font::TITLE.width_of(&title) + font::BODY.width_of(&node.id.to_string()) + 4.0;
         let status_width = font::BODY.width_of(status) + 4.0;
         if let Some(icon) = style.icon.filter(|_| header.width >= name_width + 22.0 && header.height >= 16.0)
         {
@@ -228,10 +279,10 @@ impl Diagram<'_> {
             header.take_left(5.0);
         }
         // The status takes precedence over the id, but not over the name.
-        if !status.is_empty() && header.width >= font::TITLE.width_of(&style.name).max(22.0) + status_width {
+        if !status.is_empty() && header.width >= font::TITLE.width_of(&title).max(22.0) + status_width {
             widgets.text(header.take_right(status_width), status, font::BODY.end(), color);
         }
-        widgets.name(header, node.id, &style.name, Anchor::Start);
+        widgets.name(header, node.id, &title, Anchor::Start);
         content
     }
 
@@ -240,6 +291,7 @@ impl Diagram<'_> {
         let (status, color) = self.status(node, style);
         let body = body_style(node.status, style);
         let plate = Style::fill(ColorToken::NodeDown);
+        let title = self.title(node, style, rect.width / 2.0);
         let mut widgets = self.name_widgets(node.id);
         // The invisible rectangle makes the whole body selectable and gives it a centre.
         widgets.pen().rect(rect, 0.0, Style::default());
@@ -273,7 +325,7 @@ impl Diagram<'_> {
             }
             (header, footer) = (walls.take_top(18.0), walls.take_bottom(16.0));
         }
-        widgets.name(header.inset(3.0, 0.0), node.id, &style.name, Anchor::Middle);
+        widgets.name(header.inset(3.0, 0.0), node.id, &title, Anchor::Middle);
         widgets.text(footer.inset(2.0, 0.0), status, font::BODY.middle(), color);
         (walls.inset(if walls.width < 110.0 { 4.0 } else { 10.0 }, 3.0), corner)
     }

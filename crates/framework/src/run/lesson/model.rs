@@ -1,40 +1,29 @@
 //! The data types of a parsed lesson.
 
+use faultscope_core::NodeId;
 use faultscope_sim::{Action, NodeAction, RunSpec, SimConfig};
 
 use super::{LessonError, LessonErrorKind, is_free_action};
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::LocalizedString;
 use crate::lab::open_error::OpenError;
 use crate::run::playback::Pace;
-
-/// An owned string in every supported language.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct LocalizedString {
-    pub(super) en: String,
-    pub(super) zh: String,
-}
-
-impl LocalizedString {
-    /// Returns the string in `lang`.
-    pub fn get(&self, lang: Lang) -> &str {
-        match lang {
-            Lang::En => &self.en,
-            Lang::Zh => &self.zh,
-        }
-    }
-}
+use crate::run::session::NodeName;
 
 /// A parsed lesson file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lesson {
-    /// The id, which matches the file name.
+    /// The id. That of a built-in lesson matches its file name.
     pub id: String,
-    /// The display name.
+    /// The display name. If the file has none, it is empty until a player substitutes the lab's title.
     pub title: LocalizedString,
     /// The run in which the lesson starts.
     pub run: RunSpec,
     /// The steps, in order.
     pub steps: Vec<LessonStep>,
+    /// The author's names for nodes.
+    pub(super) node_names: Vec<NodeName>,
+    /// The nodes that the text refers to by id, as in `{n2}`.
+    pub(super) mentioned_nodes: Vec<NodeId>,
     pub(super) run_line: usize,
 }
 

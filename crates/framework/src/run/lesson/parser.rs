@@ -4,15 +4,20 @@ use faultscope_core::NodeId;
 use faultscope_i18n::Entry;
 use faultscope_sim::{Action, ParseErrorKind};
 
-use super::model::{Choice, Directive, DirectiveKind, Goal, Lesson, LessonStep, LocalizedString, Question};
+use super::model::{Choice, Directive, DirectiveKind, Goal, Lesson, LessonStep, Question};
 use super::{LessonError, LessonErrorKind, MAX_LESSON_BYTES, MAX_UNTIL_US};
+use crate::lab::i18n::LocalizedString;
 use crate::lab::open_error::OpenError;
 use crate::lab::units::parse_duration_us;
 use crate::run::playback::Pace;
 use crate::run::predicate::Predicate;
+use crate::run::session::NodeName;
 
 /// The time limit of a goal that specifies none, in microseconds.
 const DEFAULT_GOAL_LIMIT_US: u64 = 10_000_000;
+
+/// The id of a lesson that specifies none.
+const DEFAULT_ID: &str = "lesson";
 
 /// Resolves an alias to its keyword.
 fn canonical(keyword: &str) -> &str {
@@ -72,6 +77,8 @@ fn set_once<T>(slot: &mut Option<T>, value: T, entry: &Entry<'_>) -> Result<(), 
 struct Translations {
     en: Option<String>,
     zh: Option<String>,
+    /// The text for every language that has none of its own.
+    default: Option<String>,
 }
 
 impl Translations {
@@ -80,34 +87,46 @@ impl Translations {
         let slot = match entry.keyword {
             "en:" => &mut self.en,
             "zh:" => &mut self.zh,
+            "text:" => &mut self.default,
             _ => return Ok(false),
         };
         let text = entry.text();
         if text.is_empty() {
-            return Err(entry.error(LessonErrorKind::Syntax("en: TEXT | zh: TEXT")));
+            return Err(entry.error(LessonErrorKind::Syntax("text: TEXT | en: TEXT | zh: TEXT")));
         }
         set_once(slot, text, entry)?;
         Ok(true)
     }
 
     fn finish(self, block: &Entry<'_>) -> Result<LocalizedString, LessonError> {
-        let missing = |what| block.error(LessonErrorKind::Missing(what));
+        let fallback = self.default.or_else(|| self.en.clone()).or_else(|| self.zh.clone());
+        let fallback = fallback.ok_or_else(|| block.error(LessonErrorKind::Missing("text:")))?;
         Ok(LocalizedString {
-            en: self.en.ok_or_else(|| missing("en:"))?,
-            zh: self.zh.ok_or_else(|| missing("zh:"))?,
+            en: self.en.unwrap_or_else(|| fallback.clone()),
+            zh: self.zh.unwrap_or(fallback),
         })
     }
 }
 
-fn parse_translations(block: &Entry<'_>) -> Result<LocalizedString, LessonError> {
-    block.expect_no_argument()?;
-    let mut translations = Translations::default();
+/// Parses a block's text. `inline` is the rest of its first line, which counts as `text:`.
+fn parse_translations(block: &Entry<'_>, inline: &str) -> Result<LocalizedString, LessonError> {
+    let default = (!inline.is_empty()).then(|| inline.to_owned());
+    let mut translations = Translations { default, ..Translations::default() };
     for entry in &block.children {
         if !translations.accept(entry)? {
-            return Err(entry.unknown_keyword(&["en:", "zh:"]));
+            return Err(entry.unknown_keyword(&["text:", "en:", "zh:"]));
         }
     }
     translations.finish(block)
+}
+
+fn parse_node_name(entry: &Entry<'_>, known: &[NodeName]) -> Result<NodeName, LessonError> {
+    let (id, inline) = entry.rest.split_once(' ').unwrap_or((entry.rest, ""));
+    let node = id.parse().map_err(|_| entry.error(LessonErrorKind::Syntax("name n1 TEXT")))?;
+    if known.iter().any(|other| other.node == node) {
+        return Err(entry.error(LessonErrorKind::Repeated(format!("name {id}"))));
+    }
+    Ok(NodeName { node, name: parse_translations(entry, inline.trim())?, line: entry.line })
 }
 
 impl Lesson {
@@ -121,11 +140,13 @@ impl Lesson {
         }
         let (mut id, mut title, mut run, mut steps) = (None, None, None, Vec::new());
         let mut bindings = Bindings::default();
-        let entries = faultscope_i18n::parse(text);
+        let mut node_names = Vec::new();
+        let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
         for entry in entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))? {
             match canonical(entry.keyword) {
                 "lesson" => set_once(&mut id, entry.expect_argument("lesson ID")?.to_owned(), &entry)?,
-                "title" => set_once(&mut title, parse_translations(&entry)?, &entry)?,
+                "title" => set_once(&mut title, parse_translations(&entry, entry.rest)?, &entry)?,
+                "name" => node_names.push(parse_node_name(&entry, &node_names)?),
                 "run" => {
                     let source = entry.expect_argument("run LAB:VARIANT;…")?;
                     let text = source.trim_start_matches('#').parse().map_err(OpenError::Syntax);
@@ -133,7 +154,7 @@ impl Lesson {
                     set_once(&mut run, (text, entry.line), &entry)?;
                 }
                 "step" => steps.push(parse_step(&entry, &mut bindings)?),
-                _ => return Err(entry.unknown_keyword(&["lesson", "title", "run", "step"])),
+                _ => return Err(entry.unknown_keyword(&["lesson", "title", "run", "name", "step"])),
             }
         }
         let missing = |what| LessonError::new(text.lines().count().max(1), LessonErrorKind::Missing(what));
@@ -141,14 +162,28 @@ impl Lesson {
         if steps.is_empty() {
             return Err(missing("step"));
         }
-        let (id, title) = (id.ok_or_else(|| missing("lesson"))?, title.ok_or_else(|| missing("title"))?);
-        Ok(Self { id, title, run, steps, run_line })
+        let (id, title) = (id.unwrap_or_else(|| DEFAULT_ID.to_owned()), title.unwrap_or_default());
+        let mentioned_nodes =
+            text.split('{').filter_map(|part| part.split_once('}')?.0.parse().ok()).collect();
+        Ok(Self { id, title, run, steps, node_names, mentioned_nodes, run_line })
     }
 }
 
 fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, LessonError> {
-    const KEYWORDS: &[&str] =
-        &["until", "do", "assert", "highlight", "mask", "pace", "hide-diagram", "en:", "zh:", "ask", "goal"];
+    const KEYWORDS: &[&str] = &[
+        "until",
+        "do",
+        "assert",
+        "highlight",
+        "mask",
+        "pace",
+        "hide-diagram",
+        "text:",
+        "en:",
+        "zh:",
+        "ask",
+        "goal",
+    ];
     block.expect_no_argument()?;
     let mut step = LessonStep { line: block.line, ..LessonStep::default() };
     let mut pace = None;
@@ -277,7 +312,7 @@ fn parse_question(block: &Entry<'_>) -> Result<Question, LessonError> {
         }
         match canonical(entry.keyword) {
             "correct" | "wrong" => options.push(parse_choice(entry)?),
-            _ => return Err(entry.unknown_keyword(&["en:", "zh:", "correct", "wrong"])),
+            _ => return Err(entry.unknown_keyword(&["text:", "en:", "zh:", "correct", "wrong"])),
         }
     }
     if options.len() < 2 || options.iter().filter(|option| option.is_correct).count() != 1 {
@@ -294,8 +329,8 @@ fn parse_choice(block: &Entry<'_>) -> Result<Choice, LessonError> {
             continue;
         }
         match canonical(entry.keyword) {
-            "explanation" => set_once(&mut explanation, parse_translations(entry)?, entry)?,
-            _ => return Err(entry.unknown_keyword(&["en:", "zh:", "explanation"])),
+            "explanation" => set_once(&mut explanation, parse_translations(entry, entry.rest)?, entry)?,
+            _ => return Err(entry.unknown_keyword(&["text:", "en:", "zh:", "explanation"])),
         }
     }
     let explanation = explanation.ok_or_else(|| block.error(LessonErrorKind::Missing("explanation")))?;
@@ -327,7 +362,7 @@ fn parse_goal(block: &Entry<'_>, bindings: &Bindings) -> Result<Goal, LessonErro
             }
             "allow" => goal.allowed.push(parse_allowance(entry)?),
             "solve" => goal.solution.push(parse_solution(entry, &mut local_bindings)?),
-            "explanation" => set_once(&mut goal.explanation, parse_translations(entry)?, entry)?,
+            "explanation" => set_once(&mut goal.explanation, parse_translations(entry, entry.rest)?, entry)?,
             _ => return Err(entry.unknown_keyword(&["reach", "within", "allow", "solve", "explanation"])),
         }
     }
@@ -430,6 +465,21 @@ step
     }
 
     #[test]
+    fn one_language_serves_all_readers() {
+        for (lines, english, chinese) in [
+            ("en: One", "One", "One"),
+            ("zh: 一", "一", "一"),
+            ("text: Un", "Un", "Un"),
+            ("text: Un\n  zh: 一", "Un", "一"),
+        ] {
+            let lesson = Lesson::parse(&format!("\u{feff}title Ours\r\nrun x:y\nstep\n  {lines}")).unwrap();
+            let narration = &lesson.steps[0].narration;
+            assert_eq!((narration.get(Lang::En), narration.get(Lang::Zh)), (english, chinese));
+            assert_eq!(lesson.title.get(Lang::Zh), "Ours");
+        }
+    }
+
+    #[test]
     fn aliases_parse_like_their_keywords() {
         let text = format!("{VALID_LESSON}  assert time >= 1\n  mask n1\n  hide-diagram\n  pace instant\n");
         let lesson = Lesson::parse(&text).expect("the lesson should parse");
@@ -453,7 +503,9 @@ step
         for (from, to, line, part) in [
             ("lesson sample", "lesosn sample", 2, "did you mean “lesson”?"),
             ("lesson sample", "lesson", 2, "expected lesson ID"),
-            ("  zh: 样例\n", "", 3, "“zh:” is missing"),
+            ("  en: A sample\n  zh: 样例\n", "", 3, "“text:” is missing"),
+            ("lesson sample", "name one Primary", 2, "expected name n1 TEXT"),
+            ("lesson sample", "name n1 A\nname n1 B", 3, "“name n1” appears twice"),
             ("run #x:y;r1;s4", "run x", 6, "a run spec must begin with lab:variant"),
             ("run #x:y;r1;s4\n", "", 37, "“run” is missing"),
             ("until any", "util any", 9, "did you mean “until”?"),

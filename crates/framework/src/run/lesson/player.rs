@@ -5,13 +5,11 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_sim::{ActionTime, RunSpec, ScheduledAction, SimState};
 
-use super::model::{
-    Directive, DirectiveKind, Goal, GoalStatus, Lesson, LessonStep, LocalizedString, Question,
-};
+use super::model::{Directive, DirectiveKind, Goal, GoalStatus, Lesson, LessonStep, Question};
 use super::parser::{parse_predicate, resolve_node};
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, MAX_UNTIL_US, is_free_action};
 use crate::lab::Lab;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, LocalizedString};
 use crate::run::playback::{Pace, Transition};
 use crate::run::predicate::{Predicate, PredicateMatcher};
 use crate::run::session::{CursorPosition, Session, push_name};
@@ -72,14 +70,33 @@ impl Player {
     /// # Errors
     /// Returns [`LessonError`] if the run cannot be opened or a step names an unknown property.
     pub fn new(lab: &'static Lab, lesson: &Lesson) -> Result<(Session, Self), LessonError> {
-        let session = Session::open(lab, &lesson.run).map_err(|error| lesson.run_error(error))?;
+        let mut session = Session::open(lab, &lesson.run).map_err(|error| lesson.run_error(error))?;
         for step in &lesson.steps {
             check_properties(step, &session)?;
         }
-        let start = Checkpoint::new(&session, Vec::new(), Vec::new());
+        let config = session.run().config();
+        // A server that joins later is not among the nodes that boot.
+        let exists =
+            |id: NodeId| config.servers.contains(&id) || config.nodes.iter().any(|node| node.id == id);
+        let may_join = |id: NodeId| {
+            let mut directives = lesson.steps.iter().flat_map(|step| &step.directives);
+            directives.any(|directive| directive.source == format!("join.{id}"))
+                || session.run().head().world.node(id).is_some()
+        };
+        if let Some(unknown) = lesson.node_names.iter().find(|it| !exists(it.node) && !may_join(it.node)) {
+            return Err(LessonError::new(unknown.line, LessonErrorKind::UnknownNode(unknown.node)));
+        }
+        session.set_custom_names(lesson.node_names.clone());
+        let mut lesson = lesson.clone();
+        if lesson.title == LocalizedString::default() {
+            let [en, zh] = [Lang::En, Lang::Zh].map(|lang| lab.title.get(lang).to_owned());
+            lesson.title = LocalizedString { en, zh };
+        }
+        let bindings = lesson.mentioned_nodes.iter().map(|node| (node.to_string(), *node)).collect();
+        let start = Checkpoint::new(&session, bindings, Vec::new());
         Ok((
             session,
-            Self { lesson: Arc::new(lesson.clone()), checkpoints: vec![start], solution_actions: Vec::new() },
+            Self { lesson: Arc::new(lesson), checkpoints: vec![start], solution_actions: Vec::new() },
         ))
     }
 
@@ -158,6 +175,7 @@ impl Player {
             *session = Session::open(session.lab(), &checkpoint.run)
                 .map_err(|error| self.error(LessonErrorKind::Run(error)))?;
         }
+        session.set_custom_names(self.lesson.node_names.clone());
         session.go_to(checkpoint.position, MAX_UNTIL_STEPS);
         Ok(())
     }

@@ -4,12 +4,36 @@ use faultscope_core::NodeId;
 use faultscope_sim::{MonitorStatus, Property};
 
 use super::Session;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, LocalizedString};
+
+/// An author's name for a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeName {
+    /// The node.
+    pub node: NodeId,
+    /// The name that replaces the lab's own.
+    pub name: LocalizedString,
+    /// The one-based line of the lesson file that gives the name.
+    pub(crate) line: usize,
+}
 
 impl Session {
-    /// Returns the name by which text refers to a node: "Bank A" if the name is unique, "Client c1" if other
-    /// nodes share it, and the id if the node has none.
+    /// Returns the names that a lesson's author gave to nodes.
+    pub fn custom_names(&self) -> &[NodeName] {
+        &self.custom_names
+    }
+
+    /// Replaces the author's names for nodes.
+    pub fn set_custom_names(&mut self, names: Vec<NodeName>) {
+        self.custom_names = names;
+    }
+
+    /// Returns the name by which text refers to a node: the author's if there is one, "Bank A" if the lab's name
+    /// is unique, "Client c1" if other nodes share it, and the id if the node has none.
     pub fn node_name(&self, id: NodeId, lang: Lang) -> String {
+        if let Some(custom) = self.custom_names.iter().find(|custom| custom.node == id) {
+            return custom.name.get(lang).to_owned();
+        }
         // The head has every node that ever joins, so a name does not depend on the cursor.
         let world = &self.run().head().world;
         let name_of = |node| self.variant.node_name(world, node, lang);

@@ -1,0 +1,33 @@
+//! Carries a user's lesson in a link, so that sharing it needs no server.
+//!
+//! ```text
+//! raft:basic;r1;s42&lesson=57.dGl0bGUgT3Vy...   the run on screen, then the lesson
+//! lesson=57.dGl0bGUgT3Vy...                     the lesson alone, which names its own run
+//! ```
+//!
+//! The lesson is its length in bytes, which reveals a truncated link, and its UTF-8 text as unpadded base64url.
+
+use data_encoding::BASE64URL_NOPAD;
+
+const KEY: &str = "lesson=";
+const SEPARATOR: &str = "&lesson=";
+
+/// Appends a lesson's text to the link of a run.
+pub fn join(run: &str, lesson: &str) -> String {
+    format!("{run}{SEPARATOR}{}.{}", lesson.len(), BASE64URL_NOPAD.encode(lesson.as_bytes()))
+}
+
+/// Splits a link into its run, which may be empty, and its encoded lesson.
+pub(crate) fn split(link: &str) -> (&str, Option<&str>) {
+    let parts = link.strip_prefix(KEY).map(|encoded| ("", encoded)).or_else(|| link.split_once(SEPARATOR));
+    parts.map_or((link, None), |(run, encoded)| (run, Some(encoded)))
+}
+
+/// Decodes the second part that [`split`] returns, unless it is truncated or corrupt.
+pub(crate) fn decode(encoded: &str) -> Option<String> {
+    let (length, symbols) = encoded.split_once('.')?;
+    // The length also separates the lesson from punctuation that was copied along with the link.
+    let length = length.parse::<usize>().ok().filter(|length| *length <= symbols.len())?;
+    let symbols = symbols.as_bytes().get(..BASE64URL_NOPAD.encode_len(length))?;
+    String::from_utf8(BASE64URL_NOPAD.decode(symbols).ok()?).ok()
+}
