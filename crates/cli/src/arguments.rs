@@ -40,7 +40,7 @@ pub(crate) enum Command {
     Why(WhyArgs),
     /// Show what fails when each protocol rule is disabled.
     Rules(RulesArgs),
-    /// Print a lesson and verify its claims.
+    /// Print lessons and verify their claims, also in Markdown files.
     #[command(alias = "story")]
     Lesson(LessonArgs),
     /// Grade a directory of submitted runs against a goal.
@@ -299,11 +299,31 @@ pub(crate) struct WhyArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct LessonArgs {
-    /// Lesson file, or LAB/ID for a built-in lesson.
-    pub(crate) lesson: String,
+    /// Lesson files, Markdown files with `faultscope` blocks, or LAB/ID for a built-in lesson.
+    #[arg(required = true, value_name = "LESSON")]
+    pub(crate) lessons: Vec<String>,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = LessonFormat::Text)]
+    pub(crate) format: LessonFormat,
+    /// Size of the animation's diagram in pixels (default: 760x520).
+    #[arg(long, value_name = "WIDTHxHEIGHT", value_parser = parse_size)]
+    pub(crate) size: Option<(u32, u32)>,
+    /// Colour theme for the animation.
+    #[arg(long, value_enum, default_value_t = ThemeArg::Light)]
+    pub(crate) theme: ThemeArg,
     /// Output language.
     #[arg(long, value_enum, default_value_t = LangArg::En)]
     pub(crate) lang: LangArg,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum LessonFormat {
+    /// Each step's text, time, question and goal.
+    Text,
+    /// Animated SVG with the lesson's text as captions.
+    Animation,
+    /// URL fragment that carries the lesson.
+    Link,
 }
 
 #[derive(Debug, Args)]

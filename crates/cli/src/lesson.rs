@@ -1,4 +1,4 @@
-//! The subcommand that prints a lesson and verifies its claims.
+//! The subcommand that prints or exports lessons and verifies their claims.
 
 use std::io::Write;
 use std::path::Path;
@@ -7,23 +7,89 @@ use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::i18n::{Lang, closest_match};
 use faultscope_framework::lab::tool;
 use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::render::export;
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question};
+use faultscope_framework::run::lesson_link;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::LABS;
+use faultscope_labs::{LABS, catalogue};
 
-use crate::arguments::LessonArgs;
+use crate::arguments::{LessonArgs, LessonFormat};
 use crate::error::{CliError, CliOutcome};
-use crate::run::read_file;
+use crate::markdown::{self, Embed};
+use crate::run::{read_file, render_options};
 use crate::suggestions::{format_invocation, invocation_for};
 
-/// Plays a lesson and prints each step.
+/// Checks every named lesson and Markdown file, and continues after a failed claim.
 pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let name = &args.lesson;
-    let lesson = Lesson::parse(&load_source(name)?).map_err(|error| input_error(name, &error))?;
+    if let [lab, id] = &args.lessons[..]
+        && faultscope_labs::lab(lab).is_some_and(|lab| lab.lesson(id).is_some())
+    {
+        let suggestion = format_invocation(&["lesson".to_owned(), format!("{lab}/{id}")]);
+        return Err(CliError::Input(format!("unknown lesson “{lab}”; did you mean {suggestion}?")));
+    }
+    let mut embeds = Vec::new();
+    for name in &args.lessons {
+        if markdown::is_markdown(name) {
+            embeds.extend(markdown::embeds(name, &read_file(name)?)?);
+        } else {
+            embeds.push(Embed::Lesson { name: name.clone(), source: load_source(name)? });
+        }
+    }
+    if embeds.is_empty() {
+        eprintln!("faultscope: nothing was checked: no file has a `faultscope` block");
+        return Ok(CliOutcome::Failed);
+    }
+    if args.format != LessonFormat::Text {
+        let [Embed::Lesson { name, source }] = &embeds[..] else {
+            return Err(CliError::Input("this format takes exactly one lesson".to_owned()));
+        };
+        return print_export(name, source, args, out);
+    }
+    let mut outcome = CliOutcome::Passed;
+    for (index, embed) in embeds.iter().enumerate() {
+        if index > 0 {
+            writeln!(out)?;
+        }
+        match embed {
+            Embed::Run(spec) => writeln!(out, "#{spec}")?,
+            Embed::Lesson { name, source } => {
+                if print_lesson(name, source, args.lang.into(), out)? == CliOutcome::Failed {
+                    outcome = CliOutcome::Failed;
+                }
+            }
+        }
+    }
+    Ok(outcome)
+}
+
+/// Prints a lesson's animation or link, unless one of its claims fails.
+fn print_export(
+    name: &str,
+    source: &str,
+    args: &LessonArgs,
+    out: &mut dyn Write,
+) -> Result<CliOutcome, CliError> {
+    let lesson = Lesson::parse(source).map_err(|error| input_error(name, &error))?;
+    let lab = catalogue::lab_of(&lesson.run).map_err(|error| input_error(name, &lesson.run_error(error)))?;
+    if let Err(error) = Player::verify(lab, &lesson) {
+        return report_failure(name, &error, out);
+    }
+    if args.format == LessonFormat::Link {
+        writeln!(out, "#{}", lesson_link::join(&lesson.run.to_string(), source.trim_start()))?;
+    } else {
+        let options = render_options(args.size, args.lang.into());
+        let svg = export::lesson_animation(lab, &lesson, &options, args.theme.into());
+        out.write_all(svg.map_err(|error| CliError::Input(format!("{name}: {error}")))?.as_bytes())?;
+    }
+    Ok(CliOutcome::Passed)
+}
+
+/// Plays a lesson and prints each step.
+fn print_lesson(name: &str, source: &str, lang: Lang, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let lesson = Lesson::parse(source).map_err(|error| input_error(name, &error))?;
     let (mut session, mut player) =
-        faultscope_labs::catalogue::start_lesson(&lesson).map_err(|error| input_error(name, &error))?;
-    let lang = Lang::from(args.lang);
-    writeln!(out, "{}\n#{}", lesson.title.get(lang), lesson.run)?;
+        catalogue::start_lesson(&lesson).map_err(|error| input_error(name, &error))?;
+    writeln!(out, "{}\n#{}", player.lesson().title.get(lang), lesson.run)?;
     loop {
         match player.next(&mut session) {
             Ok(true) => print_step(&player, &session, lang, out)?,

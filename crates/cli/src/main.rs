@@ -14,6 +14,7 @@ mod glossary;
 mod grade;
 mod lesson;
 mod list;
+mod markdown;
 mod progress;
 mod rules;
 mod run;

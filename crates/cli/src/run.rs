@@ -155,8 +155,8 @@ fn render_spacetime(session: &Session, until_us: u64, args: &RunArgs) -> Result<
 fn render_animation(session: &Session, until_us: u64, args: &RunArgs) -> Result<String, CliError> {
     let window = window(session, until_us, args);
     let options = AnimationOptions { frames: args.frames, ..AnimationOptions::new(window) };
-    export::animation(session, &options, &render_options(args), args.theme.into())
-        .map_err(|too_large| CliError::Input(too_large.message(args.lang.into())))
+    export::animation(session, &options, &render_options(args.size, args.lang.into()), args.theme.into())
+        .map_err(|error| CliError::Input(error.message(args.lang.into())))
 }
 
 fn print_summary(
@@ -390,18 +390,23 @@ fn render_diagram(session: &mut Session, cursor: Option<u64>, until_us: u64, arg
         Some(step) => session.seek_step(step),
         None => session.seek_time(until_us),
     }
-    let options = RenderOptions { now_us: session.now_us(), is_paused: true, ..render_options(args) };
+    let options = RenderOptions {
+        now_us: session.now_us(),
+        is_paused: true,
+        ..render_options(args.size, args.lang.into())
+    };
     export::diagram_svg(session, &options, args.theme.into())
 }
 
-fn render_options(args: &RunArgs) -> RenderOptions {
-    let (width, height) = args.size.unwrap_or(DIAGRAM_SIZE);
+/// Returns the options for a diagram of the given size in pixels, or of the default size.
+pub(crate) fn render_options(size: Option<(u32, u32)>, lang: Lang) -> RenderOptions {
+    let (width, height) = size.unwrap_or(DIAGRAM_SIZE);
     let (width, height) = (f64::from(width), f64::from(height));
     RenderOptions {
         width,
         height,
         class: ScreenClass::from_size(width, height),
-        lang: args.lang.into(),
+        lang,
         ..RenderOptions::default()
     }
 }

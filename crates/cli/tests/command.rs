@@ -416,6 +416,29 @@ fn lessons_play_in_both_languages() {
 }
 
 #[test]
+fn markdown_blocks_are_checked_with_their_line_numbers() {
+    let (lab, variant) = find_variant("right");
+    let page = |name: &str, claim: &str| {
+        let block =
+            format!("run {lab}:{variant}\nstep\n  until time >= 5ms\n  assert {claim}\n  text: Caption");
+        temp_file(name, format!("# Title\n\n```faultscope\n{block}\n```\n").as_bytes())
+    };
+    let (good, bad) = (page("good.md", "n1.status = up"), page("bad.md", "n1.status = down"));
+    assert!(stdout_of(&["story", &good]).contains("1. Caption"));
+    let output = invoke(&["lesson", &bad, &good]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(utf8(&output.stderr).contains("bad.md: line 7: "), "{}", utf8(&output.stderr));
+    assert_eq!(invoke(&["lesson", &temp_file("plain.md", b"No blocks.")]).status.code(), Some(1));
+
+    let animation = stdout_of(&["lesson", &good, "--format", "animation"]);
+    assert!(animation.contains(">Caption</text>") && animation.contains("@keyframes"));
+    assert_eq!(invoke(&["lesson", &bad, "--format", "animation"]).status.code(), Some(1));
+    let link = stdout_of(&["lesson", &good, "--format", "link"]);
+    assert!(link.contains("&lesson="), "{link}");
+    stdout_of(&["run", link.trim(), "--until", "5ms", "--format", "link"]);
+}
+
+#[test]
 fn lists_core_and_further_lessons() {
     let list = stdout_of(&["labs"]);
     for lab in labs() {

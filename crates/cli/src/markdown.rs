@@ -1,0 +1,195 @@
+//! Finds the fenced `faultscope` blocks of a Markdown file, and reads them as `static/fault-scope.js` does.
+
+use std::path::Path;
+
+use faultscope_framework::lab::tool::unknown_name_message;
+use faultscope_framework::lab::units::parse_scaled;
+use faultscope_framework::run::{import, lesson};
+use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
+
+use crate::error::CliError;
+use crate::lesson::load_source;
+use crate::run::read_file;
+
+/// The attributes of `<fault-scope>` that a block may set.
+const ATTRIBUTES: [&str; 18] = [
+    "run",
+    "lab",
+    "lesson",
+    "story",
+    "lesson-src",
+    "story-src",
+    "start",
+    "end",
+    "speed",
+    "loop",
+    "caption",
+    "title",
+    "poster",
+    "poster-dark",
+    "loading",
+    "height",
+    "lang",
+    "theme",
+];
+
+/// What a block shows.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Embed {
+    /// A run spec that opens.
+    Run(String),
+    /// A lesson's source, and the file to name in errors.
+    Lesson { name: String, source: String },
+}
+
+pub(crate) fn is_markdown(name: &str) -> bool {
+    let extension = Path::new(name).extension().and_then(|extension| extension.to_str());
+    extension.is_some_and(|extension| ["md", "mdx", "markdown"].contains(&&*extension.to_ascii_lowercase()))
+}
+
+/// Returns what the blocks of the file `name` show.
+///
+/// # Errors
+/// Returns an error with the file's line number if a run or attribute is invalid, or a lesson file is missing.
+pub(crate) fn embeds(name: &str, markdown: &str) -> Result<Vec<Embed>, CliError> {
+    let read = |(preceding_lines, text): (usize, String)| {
+        // Blank lines before a lesson make its line numbers those of the Markdown file.
+        let source = "\n".repeat(preceding_lines) + &text;
+        if lesson::is_lesson(&text) {
+            Ok(Embed::Lesson { name: name.to_owned(), source })
+        } else {
+            read_attributes(name, &source, preceding_lines)
+        }
+    };
+    blocks(markdown).into_iter().map(read).collect()
+}
+
+/// Returns the number of lines before each block's text, and that text.
+fn blocks(markdown: &str) -> Vec<(usize, String)> {
+    let (mut found, mut text) = (Vec::new(), String::new());
+    let mut open = None;
+    for (event, range) in Parser::new(markdown).into_offset_iter() {
+        match event {
+            Event::Start(Tag::CodeBlock(kind)) => {
+                open = Some((kind, markdown[..range.start].matches('\n').count()));
+            }
+            Event::Text(part) if open.is_some() => text.push_str(&part),
+            Event::End(TagEnd::CodeBlock) => {
+                let (Some((kind, line)), text) = (open.take(), std::mem::take(&mut text)) else { continue };
+                let nested = |offset: usize| {
+                    blocks(&text).into_iter().map(move |(inner, text)| (offset + inner, text))
+                };
+                match kind {
+                    CodeBlockKind::Fenced(info) if language(&info) == "faultscope" => {
+                        found.push((line + 1, text));
+                    }
+                    // MyST directives and MkDocs admonitions hold Markdown, but CommonMark reads them as code.
+                    CodeBlockKind::Fenced(info) if info.starts_with('{') && !info.starts_with("{code") => {
+                        found.extend(nested(line + 1));
+                    }
+                    CodeBlockKind::Indented => found.extend(nested(line)),
+                    CodeBlockKind::Fenced(_) => {}
+                }
+            }
+            _ => {}
+        }
+    }
+    found
+}
+
+/// Returns the language of a fence, which generators also accept as `{NAME}` and `{ .NAME }`.
+fn language(info: &str) -> &str {
+    info.split(|ch: char| ch.is_whitespace() || "{}.,".contains(ch))
+        .find(|word| !word.is_empty())
+        .unwrap_or("")
+}
+
+/// Reads a block of `ATTRIBUTE VALUE` lines, of which the first may be a bare run spec.
+fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<Embed, CliError> {
+    let error_at = |line: usize, what: String| CliError::Input(format!("{name}: line {line}: {what}"));
+    let (mut run, mut lesson_id, mut file) = (None, None, None);
+    let lines = source
+        .lines()
+        .map(str::trim)
+        .zip(1..)
+        .filter(|(text, _)| !text.is_empty() && !text.starts_with("# "));
+    for (index, (text, line)) in lines.enumerate() {
+        let (key, value) = text.split_once(' ').map_or((text, ""), |(key, value)| (key, value.trim()));
+        match key {
+            "run" | "lab" => run = Some((value, line)),
+            "lesson" | "story" => lesson_id = Some((value, line)),
+            "lesson-src" | "story-src" => file = Some((value, line)),
+            "start" | "end" if !is_time(value) => {
+                return Err(error_at(
+                    line,
+                    format!("invalid time “{value}”; expected one like 350ms or 1.5s"),
+                ));
+            }
+            "speed" if parse_scaled(value, 6).is_none_or(|speed| speed == 0) => {
+                return Err(error_at(
+                    line,
+                    format!("invalid speed “{value}”; expected a number such as 0.1"),
+                ));
+            }
+            _ if ATTRIBUTES.contains(&key) => {}
+            _ if index == 0 && value.is_empty() => run = Some((key, line)),
+            _ => return Err(error_at(line, unknown_name_message("attribute", key, &ATTRIBUTES))),
+        }
+    }
+    if let Some((file, line)) = file {
+        let path = Path::new(name).with_file_name(file).display().to_string();
+        let source = read_file(&path).map_err(|error| error_at(line, error.to_string()))?;
+        return Ok(Embed::Lesson { name: path, source });
+    }
+    let (run, line) =
+        run.ok_or_else(|| error_at(fence_line, "the block names no run or lesson".to_owned()))?;
+    let link = import::spec_from_text(run).and_then(|link| import::resolve_link(&link));
+    let (spec, attached) = link.map_err(|error| error_at(line, error.to_string()))?;
+    if let Some(source) = attached {
+        return Ok(Embed::Lesson { name: format!("{name}: the link on line {line}"), source });
+    }
+    let lab = match faultscope_labs::lab(&spec) {
+        Some(lab) => lab,
+        None => faultscope_labs::open(&spec).map_err(|error| error_at(line, error.to_string()))?.lab(),
+    };
+    let Some((id, line)) = lesson_id else { return Ok(Embed::Run(spec)) };
+    let name = format!("{}/{id}", lab.id);
+    Ok(Embed::Lesson { source: load_source(&name).map_err(|error| error_at(line, error.to_string()))?, name })
+}
+
+fn is_time(text: &str) -> bool {
+    let number = ["us", "ms", "s"].iter().find_map(|unit| text.strip_suffix(unit));
+    text == "0" || number.is_some_and(|number| parse_scaled(number, 6).is_some())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn finds_blocks_in_every_container() {
+        let markdown = "```faultscope\na\n```\n\n- item\n\n  ~~~{faultscope}\n  b\n  ~~~\n\n!!! note\n\n    \
+                        ```faultscope title=x\n    c\n    ```\n\n````{note}\n```faultscope\nd\n```\n````\n\n\
+                        ````markdown\n```faultscope\nan example\n```\n````\n";
+        let expected = [(1, "a\n"), (7, "b\n"), (13, "c\n"), (18, "d\n")];
+        assert_eq!(blocks(markdown), expected.map(|(line, text)| (line, text.to_owned())));
+    }
+
+    #[test]
+    fn invalid_attributes_name_their_line() {
+        let lab = faultscope_labs::LABS[0].id;
+        let read = |lines: &str| embeds("a.md", &format!("Text\n\n```faultscope\n{lab}\n{lines}\n```\n"));
+        assert_eq!(read("start 1.5s\nloop\ncaption A b").unwrap(), [Embed::Run(lab.to_owned())]);
+        for (line, part) in [
+            ("start soon", "invalid time"),
+            ("speed 0", "invalid speed"),
+            ("strat 1s", "“start”"),
+            ("lesson nowhere", "unknown lesson"),
+            ("lesson-src nowhere.lesson", "nowhere.lesson"),
+            ("run nowhere:x", "nowhere"),
+        ] {
+            let message = read(line).unwrap_err().to_string();
+            assert!(message.starts_with("a.md: line 5: ") && message.contains(part), "{message}");
+        }
+    }
+}
