@@ -11,11 +11,12 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::DragEvent;
 use yew::prelude::*;
 
+use crate::components::diagram::bench::BenchProps;
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::lazy::{self, ImportSource, PageContext, SharedRun, SharedRunError};
 use crate::pages::home::HomeProps;
 use crate::platform::route::{Route, UrlWriter};
-use crate::platform::{embed, panic_screen};
+use crate::platform::{embed, host, panic_screen};
 use crate::state::intent::{Intent, ThemeChoice};
 use crate::state::preferences;
 use crate::strings;
@@ -169,12 +170,13 @@ impl Component for App {
         };
         match &self.page {
             Page::Home => match lazy::home_renderer() {
-                Some(home) => home(HomeProps { lang, theme, on_intent, error_card }),
-                None => error_card,
+                // An embed whose run is invalid shows only the error.
+                Some(home) if !host::is_embedded() => home(HomeProps { lang, theme, on_intent, error_card }),
+                _ => error_card,
             },
-            Page::Bench => {
-                lazy::runs().map(|loader| loader.bench_page(lang, resolved_theme)).unwrap_or_default()
-            }
+            Page::Bench => lazy::bench_renderer()
+                .map(|bench| bench(BenchProps { lang, resolved_theme }))
+                .unwrap_or_default(),
             Page::Lab(run) => {
                 let (url_writer, on_show_run) = (self.url_writer.clone(), ctx.link().callback(Msg::ShowRun));
                 run.0.page(PageContext {
@@ -267,6 +269,9 @@ impl App {
     fn missing_chunk(&self, msg: &Msg) -> Option<Chunk> {
         let spec = match msg {
             Msg::UrlChanged => match Route::current() {
+                Route::Run(spec) if spec == BENCH_FRAGMENT => {
+                    return lazy::bench_renderer().is_none().then_some(Chunk::Bench);
+                }
                 Route::Run(spec) => embed::expand_lab_id(spec),
                 Route::Home => return lazy::home_renderer().is_none().then_some(Chunk::Home),
             },
@@ -283,6 +288,7 @@ impl App {
 /// A lazily loaded part of the application.
 enum Chunk {
     Home,
+    Bench,
     Runs,
     Lab(String),
 }
@@ -293,6 +299,7 @@ fn load_chunk(ctx: &Context<App>, chunk: Chunk, msg: Msg) {
     spawn_local(async move {
         let result = match chunk {
             Chunk::Home => lazy::load_home().await,
+            Chunk::Bench => lazy::load_bench().await,
             Chunk::Runs => lazy::load_runs().await.map(drop),
             Chunk::Lab(lab) => catalogue::load_lab(&lab).await.map(drop),
         };

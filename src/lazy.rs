@@ -1,4 +1,4 @@
-//! Lazy loading of the home page, the code that handles runs, and the worker's request handlers.
+//! Lazy loading of the home page, the code that handles runs, the benchmark page and the worker's request handlers.
 //!
 //! The program is split into chunks at functions marked `wasm_split`, and `static/chunk-loader.js` fetches them.
 //! Anything reachable without such a function lands in the initial chunk, so the root component accesses runs
@@ -17,6 +17,7 @@ use wasm_split_helpers::wasm_split;
 use web_sys::{File, FileList};
 use yew::prelude::*;
 
+use crate::components::diagram::bench::{BenchPage, BenchProps};
 use crate::components::error_card::LoadFailure;
 use crate::pages::home::{Home, HomeProps};
 use crate::platform::route::UrlWriter;
@@ -38,8 +39,6 @@ pub(crate) trait RunLoader {
     fn read_spec(&self, source: ImportSource) -> LocalBoxFuture<Result<String, SharedRunError>>;
     /// Extracts the run spec and checks that it opens unchanged.
     fn read_and_validate(&self, source: ImportSource) -> LocalBoxFuture<Result<String, ImportFailure>>;
-    /// Renders the diagram benchmark page.
-    fn bench_page(&self, lang: Lang, resolved_theme: Theme) -> Html;
 }
 
 /// The root component's interface to an open run.
@@ -129,16 +128,23 @@ impl ImportFailure {
 }
 
 type HomeRenderer = fn(HomeProps) -> Html;
+type BenchRenderer = fn(BenchProps) -> Html;
 type RequestHandler = fn(String) -> LocalBoxFuture<String>;
 
 thread_local! {
     static HOME: Cell<Option<HomeRenderer>> = const { Cell::new(None) };
+    static BENCH: Cell<Option<BenchRenderer>> = const { Cell::new(None) };
     static RUN_LOADER: Cell<Option<&'static dyn RunLoader>> = const { Cell::new(None) };
 }
 
 #[wasm_split(home, fallible)]
 fn load_home_chunk() -> Result<HomeRenderer, LoadError> {
     Ok(|props| html! { <Home ..props /> })
+}
+
+#[wasm_split(bench, fallible)]
+fn load_bench_chunk() -> Result<BenchRenderer, LoadError> {
+    Ok(|props| html! { <BenchPage ..props /> })
 }
 
 #[wasm_split(runs, fallible)]
@@ -169,6 +175,20 @@ pub(crate) async fn load_home() -> Result<(), LoadError> {
     if home_renderer().is_none() {
         HOME.set(Some(load_home_chunk().await?));
     }
+    Ok(())
+}
+
+/// Returns the benchmark page's renderer, if it has loaded.
+pub(crate) fn bench_renderer() -> Option<BenchRenderer> {
+    BENCH.get()
+}
+
+/// Loads the benchmark page's chunk.
+///
+/// # Errors
+/// Returns [`LoadError`] if the fetch fails. The call can be retried.
+pub(crate) async fn load_bench() -> Result<(), LoadError> {
+    BENCH.set(Some(load_bench_chunk().await?));
     Ok(())
 }
 

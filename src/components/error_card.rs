@@ -27,9 +27,11 @@ pub(crate) fn invalid_run_card(invalid: &InvalidRun, lang: Lang, dismiss: &Callb
         _ => None,
     };
     let [before, at, after] = excerpt(text, span);
+    let is_lesson = matches!(error, ImportError::Lesson(_) | ImportError::DamagedLesson);
+    let title = if is_lesson { strings::CANNOT_OPEN_LESSON } else { strings::CANNOT_OPEN };
     html! {
         <div class="error-card" role="alert">
-            <b>{ strings::CANNOT_OPEN.get(lang) }</b>
+            <b>{ title.get(lang) }</b>
             <p>{ error.message(lang) }</p>
             <code>{ before }<mark>{ at }</mark>{ after }</code>
             <div class="btn-group">

@@ -5,13 +5,11 @@ use std::rc::Rc;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::import::ImportError;
-use faultscope_framework::run::link;
+use faultscope_framework::run::{import, lesson, link};
 use faultscope_labs::catalogue;
-use faultscope_scene::Theme;
 use gloo::timers::future::TimeoutFuture;
 use yew::prelude::*;
 
-use crate::components::diagram::bench::BenchPage;
 use crate::components::error_card::{InvalidRun, invalid_run_card};
 use crate::lazy::{
     ImportFailure, ImportSource, LocalBoxFuture, OpenRun, PageContext, RunError, RunLoader, SharedRun,
@@ -33,12 +31,20 @@ pub(crate) struct Loader;
 
 impl RunLoader for Loader {
     fn unloaded_lab(&self, link: &str) -> Option<String> {
-        catalogue::pending_lab(link)
+        catalogue::pending_lab(&import::resolve_link(link).ok()?.0)
     }
 
     fn open(&self, link: String) -> Result<SharedRun, SharedRunError> {
+        let (link, user_lesson) = import::resolve_link(&link).map_err(import_error)?;
         match catalogue::open_lenient(&link) {
-            Ok(session) => Ok(SessionHandle::new(session).into()),
+            Ok(mut session) => {
+                session.set_user_lesson(user_lesson.map(Into::into));
+                Ok(SessionHandle::new(session).into())
+            }
+            // The lesson's own error has a line number.
+            Err(error) if let Some(Ok(lesson)) = user_lesson.as_deref().map(lesson::Lesson::parse) => {
+                Err(import_error(ImportError::Lesson(lesson.run_error(error))))
+            }
             Err(error) => {
                 // Error positions refer to the unpacked run spec.
                 let text = link::decompress(&link).ok().flatten().unwrap_or(link);
@@ -49,7 +55,9 @@ impl RunLoader for Loader {
 
     fn open_incrementally(&self, link: String) -> LocalBoxFuture<Option<SharedRun>> {
         Box::pin(async move {
+            let (link, user_lesson) = import::resolve_link(&link).ok()?;
             let mut session = catalogue::open_at_start(&link).ok()?;
+            session.set_user_lesson(user_lesson.map(Into::into));
             session.open_after_boot();
             let mut steps = FIRST_BATCH_STEPS;
             // Cold code is slow, so yield between batches to keep the page responsive.
@@ -68,10 +76,6 @@ impl RunLoader for Loader {
 
     fn read_and_validate(&self, source: ImportSource) -> LocalBoxFuture<Result<String, ImportFailure>> {
         Box::pin(files::read_and_validate(source))
-    }
-
-    fn bench_page(&self, lang: Lang, resolved_theme: Theme) -> Html {
-        html! { <BenchPage {lang} {resolved_theme} /> }
     }
 }
 

@@ -13,12 +13,15 @@ mod live_region;
 mod node_drag;
 mod panel_params;
 mod run_until;
+mod script_api;
 mod update;
 
 use std::cell::RefCell;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use comparison::ComparisonRun;
+use embedded::EmbedState;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::ScreenClass;
 use faultscope_framework::lab::i18n::Lang;
@@ -40,11 +43,11 @@ use crate::components::spacetime::SpacetimeCanvas;
 use crate::components::split_panes;
 use crate::components::timeline::Playhead;
 use crate::platform::route::UrlWriter;
-use crate::platform::{embed, panic_screen};
+use crate::platform::{host, panic_screen};
 use crate::shortcuts::Shortcut;
 use crate::state::highlight::{Highlight, ResolvedHighlight};
 use crate::state::intent::{Intent, Overlay, Selection, Tab, ThemeChoice, Tool};
-use crate::state::lesson::LessonState;
+use crate::state::lesson::{LessonState, RECORDER_PARAM};
 use crate::state::session_handle::SessionHandle;
 use crate::state::speed;
 use crate::state::speed::FrameClock;
@@ -91,6 +94,10 @@ pub(crate) enum Msg {
     LessonLoaded(&'static str, Result<String, String>),
     /// A pointer gesture on the comparison diagram.
     ComparisonPointer(GestureEvent),
+    /// The script API's chunk has loaded, or failed to.
+    ScriptApiLoaded(Option<&'static script_api::ScriptApi>),
+    /// A command from the embedding page.
+    Command(String),
     /// The user dismissed the notice.
     Dismiss,
 }
@@ -124,6 +131,14 @@ pub(crate) struct LabPage {
     frame: Option<AnimationFrame>,
     refresh_timer: Option<Timeout>,
     lesson_state: LessonState,
+    /// The text of the open lesson, unless it is built in.
+    user_lesson: Option<Arc<str>>,
+    /// Whether the recorder replaces the lab's introduction.
+    is_recording: bool,
+    /// The run being recorded, while its lesson is previewed.
+    recorded_run: Option<Box<Session>>,
+    /// The state of an embedded page.
+    embed: Option<EmbedState>,
     notice: Option<Notice>,
     live_region: LiveRegion,
     canvas: Rc<DiagramCanvas>,
@@ -166,6 +181,10 @@ impl Component for LabPage {
             frame: None,
             refresh_timer: None,
             lesson_state: LessonState::About,
+            user_lesson: None,
+            is_recording: false,
+            recorded_run: None,
+            embed: host::is_embedded().then(|| EmbedState::new(ctx)),
             notice: None,
             live_region: LiveRegion::default(),
             canvas: Rc::default(),
@@ -202,6 +221,8 @@ impl Component for LabPage {
             }
             Msg::LessonLoaded(id, text) => self.on_lesson_loaded(ctx, id, text),
             Msg::ComparisonPointer(outcome) => self.on_comparison_pointer(ctx, outcome),
+            Msg::ScriptApiLoaded(api) => self.on_script_api_loaded(ctx, api),
+            Msg::Command(command) => self.on_command(ctx, &command),
             Msg::Dismiss => self.notice.take().is_some(),
         }
     }
@@ -251,12 +272,10 @@ impl Component for LabPage {
         }
         if first_render {
             split_panes::update_aria();
-            if embed::should_autoplay() && matches!(self.lesson_state, LessonState::About) {
-                self.play(ctx);
-            }
         }
         self.playhead.invalidate();
         self.paint(ctx);
+        self.report_state(ctx);
     }
 
     fn destroy(&mut self, ctx: &Context<Self>) {
@@ -276,6 +295,7 @@ impl LabPage {
         self.stop_playback();
         self.playback.reset_end_detection();
         self.lesson_state = LessonState::About;
+        (self.user_lesson, self.recorded_run) = (None, None);
         self.live_region.reset();
         self.save_panic_context();
     }
@@ -293,6 +313,7 @@ impl LabPage {
         let (tab, overlay) = panel_params::parse(self.handle.read().panels());
         self.tab = tab.unwrap_or(self.tab);
         self.overlay = overlay.or(self.overlay);
+        self.is_recording |= self.handle.read().panels().iter().any(|panel| panel == RECORDER_PARAM);
         self.store_panels();
     }
 
@@ -300,15 +321,19 @@ impl LabPage {
         let params = panel_params::encode(self.tab, self.overlay)
             .into_iter()
             .chain(self.spacetime.url_params())
-            .chain(self.lesson_state.url_param());
+            .chain(self.lesson_state.url_param())
+            .chain(self.is_recording.then(|| RECORDER_PARAM.to_owned()));
         self.handle.write(|session| session.set_panels(params));
-        self.store_scenario_link();
+        self.store_lesson_link();
     }
 
-    /// Keeps an on-call exercise's fault out of the address bar.
-    fn store_scenario_link(&self) {
+    /// Puts the user's lesson into the link, and keeps an on-call exercise's fault out of the address bar.
+    fn store_lesson_link(&self) {
         let link = self.lesson_state.active().and_then(LessonProgress::scenario_link);
-        self.handle.write(|session| session.set_scenario_link(link));
+        self.handle.write(|session| {
+            session.set_scenario_link(link);
+            session.set_user_lesson(self.user_lesson.clone());
+        });
     }
 
     /// Returns whether a lesson shows the operator's dashboard in place of the diagram.
@@ -339,7 +364,7 @@ impl LabPage {
     fn refresh_panels(&mut self) {
         self.refresh_timer = None;
         self.lesson_state.sync(&self.handle);
-        self.store_scenario_link();
+        self.store_lesson_link();
         self.handle.mark_changed();
         self.save_panic_context();
     }
@@ -535,7 +560,13 @@ impl LabPage {
         let was_searching = self.is_searching();
         let follows_speed = was_animating && self.is_speed_chosen && self.lesson_state.active().is_some();
         let real_us = if follows_speed { speed::scale_animation_us(real_us, self.speed) } else { real_us };
+        let clip_end_us = self.upcoming_clip_end_us();
         let progress = self.handle.write(|session| self.playback.advance_by(session, real_us, rate));
+        if let Some(end_us) = clip_end_us
+            && (progress == TickOutcome::RunEnded || self.handle.read().now_us() >= end_us)
+        {
+            return self.on_clip_end(ctx, end_us);
+        }
         match progress {
             TickOutcome::NotFound => self.on_search_end(ctx, false),
             TickOutcome::ReachedTarget if was_searching => self.on_search_end(ctx, true),

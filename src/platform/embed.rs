@@ -1,7 +1,7 @@
 //! Embedded mode, which shows only the diagram, playback controls and lesson in a frame. `?embed` enables it,
 //! and `static/pre-paint.js` flags the root element before the first paint.
 //!
-//! The host page sets the language and theme, first in the URL and later by messages (`static/host.js`).
+//! The host page sets the language and theme, first in the URL and later by messages (`static/embed-frame.js`).
 //! Nothing is stored on the user's device, and the host's history is left alone.
 
 use faultscope_framework::lab::i18n::Lang;
@@ -34,9 +34,9 @@ pub(crate) fn take_requested_lesson() -> Option<String> {
     Some(lesson)
 }
 
-/// Returns whether playback should start at once because the user clicked the preview image.
-pub(crate) fn should_autoplay() -> bool {
-    root().is_some_and(|root| root.has_attribute("data-play"))
+/// Returns whether the host page has scrolled this frame out of view or hidden it.
+pub(crate) fn is_offscreen() -> bool {
+    root().is_some_and(|root| root.has_attribute("data-offscreen"))
 }
 
 /// Expands a bare lab id, ignoring case and trailing punctuation, to the spec of its first variant. Returns

@@ -1,7 +1,7 @@
 //! File downloads and run imports.
 
-use faultscope_framework::run::import;
 use faultscope_framework::run::import::ImportError;
+use faultscope_framework::run::{import, lesson};
 use faultscope_labs::catalogue;
 use gloo::timers::callback::Timeout;
 use js_sys::{Array, Uint8Array};
@@ -45,7 +45,7 @@ pub(crate) fn download_blob(name: &str, blob: &Blob) -> Result<(), JsValue> {
     Ok(())
 }
 
-/// Extracts the run spec from a file or pasted text.
+/// Extracts the run spec from a file or pasted text. A lesson file becomes a link that carries it.
 ///
 /// # Errors
 /// Returns an [`ImportError`] if the input contains none.
@@ -56,7 +56,11 @@ pub(crate) async fn read_spec(source: ImportSource) -> Result<String, ImportErro
     };
     import::check_size(file.size() as u64)?;
     let buffer = JsFuture::from(file.array_buffer()).await.map_err(|_| ImportError::NotText)?;
-    import::spec_from_bytes(&Uint8Array::new(&buffer).to_vec())
+    let bytes = Uint8Array::new(&buffer).to_vec();
+    match std::str::from_utf8(&bytes) {
+        Ok(text) if lesson::is_lesson(text) => import::link_for_lesson(text),
+        _ => import::spec_from_bytes(&bytes),
+    }
 }
 
 /// Extracts the run spec, loads its lab and checks that the run opens.

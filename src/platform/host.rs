@@ -26,6 +26,14 @@ extern "C" {
     #[wasm_bindgen(js_namespace = faultscopeHost, js_name = waitForIdle)]
     pub(crate) async fn wait_for_idle();
 
+    /// Sends the embedding page the player's state as JSON. Defined by `static/embed-frame.js`.
+    #[wasm_bindgen(js_namespace = faultscopeHost, js_name = reportState)]
+    pub(crate) fn report_state(state: &str);
+
+    /// Reports that the oldest pending command from the embedding page has run. `error` is empty on success.
+    #[wasm_bindgen(js_namespace = faultscopeHost, js_name = finishCommand)]
+    pub(crate) fn finish_command(error: &str);
+
     /// Rasterises an SVG to a PNG blob at twice its size.
     #[wasm_bindgen(js_namespace = faultscopeHost, catch, js_name = svgToPng)]
     pub(crate) async fn svg_to_png(svg: &str) -> Result<JsValue, JsValue>;

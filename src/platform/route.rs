@@ -61,11 +61,14 @@ pub(crate) fn navigate(spec: &str) {
     }
 }
 
-/// Returns the page's URL without its query and fragment.
+/// Returns the URL of the full page, without a query or fragment.
 pub(crate) fn base_url() -> String {
     let Some(location) = web_sys::window().map(|window| window.location()) else { return String::new() };
     let href = location.href().unwrap_or_default();
-    href.split(['#', '?']).next().unwrap_or_default().to_owned()
+    let page = href.split(['#', '?']).next().unwrap_or_default();
+    // Some hosts redirect to a URL without the extension.
+    let folder = page.trim_end_matches(".html").strip_suffix("/embed");
+    folder.map_or_else(|| page.to_owned(), |folder| format!("{folder}/"))
 }
 
 /// Pushes a history entry for a run. An embedded page replaces the current entry instead, since it shares the

@@ -85,6 +85,12 @@ pub(crate) enum Intent {
     Open(String),
     /// Restarts with the same settings and seed but no actions.
     StartOver,
+    /// Returns an embed to the start of its run, clip or lesson.
+    Restart,
+    /// Opens or closes the lesson recorder.
+    Record(bool),
+    /// Plays a recorded lesson, given as text, and returns to the recorder afterwards.
+    PreviewLesson(String),
     /// Sets or clears the lesson name in the document title.
     Title(Option<String>),
     /// Changes the language.
@@ -127,6 +133,8 @@ pub(crate) enum LessonIntent {
     Next,
     /// Replays the current step.
     Replay,
+    /// Plays the step with this zero-based index.
+    GoTo(usize),
     /// Skips the animation.
     Skip,
     /// Returns to the previous step, or leaves the lesson from the first one.

@@ -9,6 +9,9 @@ use faultscope_framework::run::lesson_progress::LessonProgress;
 use crate::state::intent::LessonIntent;
 use crate::state::session_handle::SessionHandle;
 
+/// The URL parameter for the open lesson recorder.
+pub(crate) const RECORDER_PARAM: &str = "record";
+
 /// The content of the lesson panel.
 #[derive(Clone, Default)]
 pub(crate) enum LessonState {

@@ -4,6 +4,7 @@ use faultscope_framework::run::lesson_progress;
 use faultscope_framework::run::session::Session;
 
 use crate::platform::{host, storage};
+use crate::state::lesson::RECORDER_PARAM;
 
 const STORAGE_KEY: &str = "faultscope.whole";
 
@@ -27,7 +28,9 @@ impl ViewMode {
         let is_untouched = session.run().actions().is_empty()
             && session.step() <= session.boot_steps()
             && session.panels().is_empty();
-        let is_lesson = lesson_progress::find_link_token(session.panels()).is_some();
+        let is_lesson = lesson_progress::find_link_token(session.panels()).is_some()
+            || session.user_lesson().is_some()
+            || session.panels().iter().any(|panel| panel == RECORDER_PARAM);
         let is_plain = (is_untouched || is_lesson) && session.comparison().is_none();
         if is_plain && !host::is_embedded() && storage::get_item(STORAGE_KEY).as_deref() != Some("yes") {
             Self::Learn

@@ -32,9 +32,9 @@ const LOADER_MODULE: &str = "./__wasm_split.js";
 const MANIFEST_PREFIX: &str = "const CHUNKS = { ";
 
 /// The UI chunks. Every other chunk is a lab.
-const UI_CHUNKS: [&str; 6] = ["home", "previews", "runs", "panels", "sheets", "worker"];
+const UI_CHUNKS: [&str; 8] = ["home", "previews", "runs", "panels", "sheets", "worker", "embed", "bench"];
 /// UI chunks that the shell preloads, depending on the URL, before the app starts.
-const PRELOADED_CHUNKS: [&str; 3] = ["home", "runs", "panels"];
+const PRELOADED_CHUNKS: [&str; 4] = ["home", "runs", "panels", "embed"];
 
 /// Uncompressed size from which code shared by only some labs gets its own file.
 const MIN_SHARED_FILE_BYTES: u64 = 20_000;
@@ -172,6 +172,7 @@ fn bundle_name(chunks: &BTreeSet<&str>, is_large: bool) -> String {
         _ if has("runs") && labs.is_empty() && !has("previews") => "runs",
         _ if has("runs") => "shared",
         _ if !labs.is_empty() || has("previews") => "more",
+        _ if has("embed") => "embed-shared",
         _ if has("panels") => "panels",
         _ => "rest",
     };

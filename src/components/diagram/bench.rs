@@ -128,7 +128,9 @@ impl Bench {
         };
         let simulated_ms = now_ms();
         let (lab, variant, settings) = (&LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, &Settings::defaults(&[]));
-        let scene = self.canvas.build_scene(Frame { lab, variant, settings, state: run.head() }, &frame);
+        let scene = self
+            .canvas
+            .build_scene(Frame { lab, variant, settings, state: run.head(), custom_names: &[] }, &frame);
         let drawn_ms = now_ms();
         self.canvas.present(scene, options);
         let painted_ms = now_ms();

@@ -8,6 +8,7 @@ use faultscope_framework::lab::units::format_scaled;
 use faultscope_framework::render::export::AnimationOptions;
 use faultscope_framework::render::spacetime::Window;
 use faultscope_framework::render::{export, spacetime};
+use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::span::Span;
 use faultscope_scene::Theme;
@@ -205,6 +206,57 @@ pub(super) fn Downloads(props: &PanelProps) -> Html {
             <ul>{ for ExportFormat::ALL.map(|export| row(export, &save, lang)) }</ul>
         </section>
     }
+}
+
+/// Properties of [`LessonDownloads`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct LessonDownloadsProps {
+    pub lesson: Lesson,
+    /// The lesson's text, if it is offered as a file.
+    pub source: Option<String>,
+    pub lang: Lang,
+}
+
+/// Download buttons for a lesson's file and its animation.
+#[component]
+pub(super) fn LessonDownloads(props: &LessonDownloadsProps) -> Html {
+    let error_text = use_state(|| None::<String>);
+    let lang = props.lang;
+    let button = |label: LocalizedText, extension: &'static str| {
+        let (props, error_text) = (props.clone(), error_text.setter());
+        let onclick =
+            Callback::from(move |_: MouseEvent| error_text.set(download_lesson(&props, extension).err()));
+        html! {
+            <button type="button" class="btn" data-lesson-export={extension} {onclick}>
+                { icon(Icon::File) }<span>{ label.get(lang) }</span>
+            </button>
+        }
+    };
+    html! {
+        <div class="lesson-downloads">
+            <div class="btn-row">
+                if props.source.is_some() { { button(strings::FILE_LESSON, "lesson") } }
+                { button(strings::FILE_LESSON_ANIMATION, "svg") }
+            </div>
+            <p class="error-text" role="alert">{ (*error_text).clone() }</p>
+        </div>
+    }
+}
+
+fn download_lesson(props: &LessonDownloadsProps, extension: &str) -> Result<(), String> {
+    let LessonDownloadsProps { lesson, source, lang } = props;
+    let (media_type, text) = match source.clone().filter(|_| extension == "lesson") {
+        Some(source) => ("text/plain", source),
+        None => {
+            let lab =
+                faultscope_labs::catalogue::lab_of(&lesson.run).map_err(|error| error.message(*lang))?;
+            let theme = preferences::resolve_theme(preferences::theme());
+            let svg = export::lesson_animation(lab, lesson, &diagram_frame(*lang), theme);
+            ("image/svg+xml", svg.map_err(|error| error.message(*lang))?)
+        }
+    };
+    files::download_text(&format!("{}-{}.{extension}", lesson.run.lab, lesson.id), media_type, &text)
+        .map_err(|_| strings::DOWNLOAD_BLOCKED.get(*lang).to_owned())
 }
 
 /// Generates and downloads an export. An `Err` may also be a warning about a file that was saved.

@@ -3,7 +3,7 @@
 
 use faultscope_framework::analysis::challenge;
 use faultscope_framework::lab::experiment::Experiment;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedString, LocalizedText};
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::lab::{Lab, LessonSource};
 use faultscope_framework::run::lesson::{GoalStatus, Question};
@@ -17,7 +17,7 @@ use super::command::Commands;
 use super::course_links::{next_lab_link, unit_link};
 use super::{LogTablePanel, PanelProps};
 use crate::components::icons::{Icon, icon};
-use crate::platform::focus;
+use crate::platform::{focus, host};
 use crate::state::intent::{Intent, LessonIntent, Overlay};
 use crate::state::lesson::LessonState;
 use crate::state::progress;
@@ -29,12 +29,24 @@ pub(crate) struct LessonProps {
     pub panel: PanelProps,
     /// The state of the open lesson, if any.
     pub lesson_state: LessonState,
+    pub origin: LessonOrigin,
+}
+
+/// Where the open lesson comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum LessonOrigin {
+    /// It is part of Faultscope.
+    BuiltIn,
+    /// A link, a file or the embedding page supplied it.
+    User,
+    /// It is the preview of a recording.
+    Recorder,
 }
 
 /// The open lesson, or the lab's introduction.
 #[component]
 pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
-    let LessonProps { panel, lesson_state } = props;
+    let LessonProps { panel, lesson_state, origin } = props;
     let (lab, lang) = (panel.handle.read().lab(), panel.lang);
     let challenges = challenge::sources(panel.handle.read().variant());
     let container = use_node_ref();
@@ -92,11 +104,20 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
     let is_animating = lesson_state.lesson().is_some_and(LessonProgress::is_in_transition);
     html! {
         <section class={classes!("lesson", is_animating.then_some("animating"))} ref={container} aria-label={strings::LESSON.get(lang)}>
-            if lesson_state.lesson().is_some() { { unit_link(lab, lang) } }
+            {
+                match origin {
+                    LessonOrigin::BuiltIn if lesson_state.lesson().is_some() => unit_link(lab, lang),
+                    LessonOrigin::BuiltIn => html! {},
+                    LessonOrigin::User => html! { <p class="user-content">{ strings::USER_CONTENT.get(lang) }</p> },
+                    LessonOrigin::Recorder => html! {
+                        <button type="button" class="leave end-preview" onclick={cx.on_click(LessonIntent::Leave)}>{ strings::END_PREVIEW.get(lang) }</button>
+                    },
+                }
+            }
             {
                 match lesson_state {
                     LessonState::About => html! {
-                        <About panel={panel.clone()}>{ start_prompt(lab, &cx) }{ challenge_buttons(challenges, &cx) }{ lesson_list(lab, &cx) }{ experiment_list(lab, &cx) }</About>
+                        <About panel={panel.clone()}>{ start_prompt(lab, &cx) }{ challenge_buttons(challenges, &cx) }{ lesson_list(lab, &cx) }{ experiment_list(lab, &cx) }{ record_button(&cx.on_intent, lang) }</About>
                     },
                     LessonState::Loading(..) => html! {
                         <>
@@ -106,6 +127,9 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
                         </>
                     },
                     LessonState::Failed(reason) => error_view(reason, &cx),
+                    LessonState::Open(lesson) if lesson.has_ended() && (host::is_embedded() || *origin == LessonOrigin::User) => {
+                        standalone_end_view(lesson, &cx)
+                    }
                     LessonState::Open(lesson) if lesson.has_ended() => html! {
                         <>{ end_view(lesson, lab, challenges, &cx) }{ lesson_list(lab, &cx) }</>
                     },
@@ -233,10 +257,36 @@ fn end_view(
     }
 }
 
+/// Renders the end of a lesson that is not being read as part of the course.
+fn standalone_end_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
+    let lang = cx.lang;
+    html! {
+        <>
+            <p class="label">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
+            <h2 tabindex="-1">{ strings::LESSON_ENDED.get(lang) }</h2>
+            <p class="narration">{ strings::STANDALONE_LESSON_ENDED_HELP.get(lang) }</p>
+            <div class="ending">
+                <button type="button" class="btn leave-lesson" onclick={cx.on_click(LessonIntent::Leave)}>{ strings::LEAVE.get(lang) }</button>
+                <button type="button" class="btn" onclick={cx.on_click(LessonIntent::GoTo(0))}>{ strings::REPLAY_LESSON.get(lang) }</button>
+            </div>
+        </>
+    }
+}
+
+/// Renders the button that opens the recorder.
+pub(super) fn record_button(on_intent: &Callback<Intent>, lang: Lang) -> Html {
+    let onclick = on_intent.reform(|_: MouseEvent| Intent::Record(true));
+    html! {
+        <div class="btn-row">
+            <button type="button" class="btn record" {onclick}>{ icon(Icon::Lesson) }<span>{ strings::RECORD_LESSON.get(lang) }</span></button>
+        </div>
+    }
+}
+
 /// Renders a multiple-choice question and, once revealed, its answers.
 fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContext) -> Html {
     let lang = cx.lang;
-    let localize = |text: &faultscope_framework::run::lesson::LocalizedString| lesson.interpolate(text, lang);
+    let localize = |text: &LocalizedString| lesson.interpolate(text, lang);
     let choose = |index: usize| {
         let cx = cx.clone();
         Callback::from(move |event: MouseEvent| {
@@ -366,7 +416,8 @@ fn step_controls(lesson: &LessonProgress, cx: &RenderContext) -> Html {
         };
         html! { <i {class} /> }
     };
-    let back = if position == 0 { strings::LEAVE } else { strings::BACK };
+    let is_back_disabled = position == 0 && host::is_embedded();
+    let back = if position == 0 && !is_back_disabled { strings::LEAVE } else { strings::BACK };
     // During an animation the same button becomes Skip, so that the layout does not shift.
     let (next, intent) = match (lesson.is_in_transition(), lesson.has_next()) {
         (true, _) => (strings::SKIP, LessonIntent::Skip),
@@ -378,7 +429,7 @@ fn step_controls(lesson: &LessonProgress, cx: &RenderContext) -> Html {
             <div class="step-dots" aria-hidden="true">{ for (0..count).map(dot) }</div>
             <button type="button" class="btn replay" onclick={cx.on_click(LessonIntent::Replay)}
                 aria-label={strings::REPLAY_STEP.get(lang)} title={strings::REPLAY_STEP.get(lang)}>{ icon(Icon::Replay) }</button>
-            <button type="button" class="btn" onclick={cx.on_click(LessonIntent::Back)}>{ back.get(lang) }</button>
+            <button type="button" class="btn" disabled={is_back_disabled} onclick={cx.on_click(LessonIntent::Back)}>{ back.get(lang) }</button>
             <button type="button" class="btn primary" onclick={cx.on_click(intent)}>{ next.get(lang) }</button>
         </div>
     }
@@ -470,7 +521,7 @@ fn error_view(reason: &str, cx: &RenderContext) -> Html {
         <>
             <p class="label">{ strings::LESSON.get(cx.lang) }</p>
             <p class="note bad" role="alert">{ reason.to_owned() }</p>
-            <button type="button" class="btn" {onclick}>{ strings::BACK.get(cx.lang) }</button>
+            <button type="button" class="btn leave-lesson" {onclick}>{ strings::BACK.get(cx.lang) }</button>
         </>
     }
 }

@@ -13,7 +13,9 @@ use crate::components::diagram::accessible_list;
 use crate::components::direct_controls::DirectControls;
 use crate::components::icons::{Icon, icon};
 use crate::components::notice::Notice;
-use crate::components::panels::{ComparisonSummary, LessonProps, PanelProps, fault_bar, legend_sheet};
+use crate::components::panels::{
+    ComparisonSummary, LessonOrigin, LessonProps, PanelProps, fault_bar, legend_sheet,
+};
 use crate::components::playback_controls::{PlaybackControlsProps, dock_row, playback_controls, time_panel};
 use crate::components::spacetime::SpaceTimeProps;
 use crate::components::split_panes::{Pane, splitter};
@@ -23,6 +25,7 @@ use crate::components::view_switch;
 use crate::platform::{focus, host};
 use crate::state::highlight::ResolvedHighlight;
 use crate::state::intent::{Intent, Overlay, Selection, Tab};
+use crate::state::lesson::LessonState;
 use crate::state::view_mode::ViewMode;
 use crate::strings;
 
@@ -352,7 +355,21 @@ impl LabPage {
     }
 
     pub(super) fn view_lesson(&self, panel: PanelProps) -> Html {
-        html! { <LazyPanel view={LazyView::Lesson(LessonProps { panel, lesson_state: self.lesson_state.clone() })} /> }
+        let view = if self.is_recording && self.lesson_state == LessonState::About {
+            LazyView::Recorder(panel)
+        } else {
+            LazyView::Lesson(self.lesson_props(panel))
+        };
+        html! { <LazyPanel {view} /> }
+    }
+
+    fn lesson_props(&self, panel: PanelProps) -> LessonProps {
+        let origin = match (&self.recorded_run, &self.user_lesson) {
+            (Some(_), _) => LessonOrigin::Recorder,
+            (None, Some(_)) => LessonOrigin::User,
+            (None, None) => LessonOrigin::BuiltIn,
+        };
+        LessonProps { panel, lesson_state: self.lesson_state.clone(), origin }
     }
 
     fn view_tab_panel(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
@@ -374,6 +391,9 @@ impl LabPage {
         match self.overlay {
             None => Html::default(),
             Some(Overlay::Actions) if self.screen_class != ScreenClass::Phone => Html::default(),
+            Some(Overlay::Share) => {
+                html! { <LazyPanel view={LazyView::Share(self.lesson_props(self.panel_props(lang, on_intent)))} /> }
+            }
             Some(overlay) => {
                 html! { <LazyPanel view={LazyView::Sheet(overlay, self.panel_props(lang, on_intent))} /> }
             }

@@ -11,9 +11,9 @@ use yew::prelude::*;
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::{
     BranchSheet, CompareSheet, ComparisonSummary, ConsolePanel, EventLog, ExperimentSheet, FaultSheet,
-    Inspector, LegendSheet, LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, Rules,
-    RunUntilSheet, SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet,
-    Verdicts, cost_table, selection_popover, selection_sheet,
+    Inspector, LegendSheet, LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, Recorder,
+    Rules, RunUntilSheet, SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel,
+    VariantsSheet, Verdicts, cost_table, selection_popover, selection_sheet,
 };
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::split_panes;
@@ -38,7 +38,11 @@ pub(super) enum LazyView {
     Costs(SessionHandle, ComparisonSummary, PanelProps),
     /// The space-time diagram.
     SpaceTime(SpaceTimeProps),
-    /// An overlay.
+    /// The lesson recorder.
+    Recorder(PanelProps),
+    /// The share sheet.
+    Share(LessonProps),
+    /// Any other overlay.
     Sheet(Overlay, PanelProps),
 }
 
@@ -61,12 +65,14 @@ fn load_sheets_chunk() -> Result<Renderer, LoadError> {
 
 impl LazyView {
     fn is_sheet(&self) -> bool {
-        matches!(self, Self::Sheet(..))
+        matches!(self, Self::Sheet(..) | Self::Share(_) | Self::Recorder(_))
     }
 
     fn lang_and_callback(&self) -> (Lang, &Callback<Intent>) {
         match self {
             Self::Lesson(LessonProps { panel, .. })
+            | Self::Share(LessonProps { panel, .. })
+            | Self::Recorder(panel)
             | Self::Sidebar(panel)
             | Self::Tab(_, panel)
             | Self::Console(panel)
@@ -178,12 +184,20 @@ fn render_panel(view: LazyView) -> Html {
             cost_table(&panel.handle.read(), &comparison.read(), &summary, panel.lang, &panel.on_intent)
         }
         LazyView::SpaceTime(props) => html! { <SpaceTime ..props /> },
-        LazyView::Tab(Tab::Lesson | Tab::Timeline, _) | LazyView::Sheet(..) => Html::default(),
+        LazyView::Tab(Tab::Lesson | Tab::Timeline, _)
+        | LazyView::Sheet(..)
+        | LazyView::Share(_)
+        | LazyView::Recorder(_) => Html::default(),
     }
 }
 
 fn render_sheet(view: LazyView) -> Html {
-    let LazyView::Sheet(overlay, panel) = view else { return Html::default() };
+    let (overlay, panel) = match view {
+        LazyView::Sheet(overlay, panel) => (overlay, panel),
+        LazyView::Share(props) => return html! { <ShareSheet ..props /> },
+        LazyView::Recorder(panel) => return html! { <Recorder ..panel /> },
+        _ => return Html::default(),
+    };
     match overlay {
         Overlay::Settings => html! { <SettingsSheet ..panel /> },
         Overlay::Faults => html! { <FaultSheet ..panel /> },
@@ -194,7 +208,7 @@ fn render_sheet(view: LazyView) -> Html {
         Overlay::RunUntil => html! { <RunUntilSheet ..panel /> },
         Overlay::Shortcuts => html! { <ShortcutsSheet ..panel /> },
         Overlay::Legend => html! { <LegendSheet ..panel /> },
-        Overlay::Share => html! { <ShareSheet ..panel /> },
+        Overlay::Share => Html::default(),
         Overlay::Variants => html! { <VariantsSheet ..panel /> },
         Overlay::Actions => selection_sheet(&panel),
     }

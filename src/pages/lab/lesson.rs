@@ -1,24 +1,30 @@
 //! Fetches lessons, plays them in the displayed run and resumes them from URLs.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use faultscope_framework::analysis::challenge;
 use faultscope_framework::lab::LessonSource;
+use faultscope_framework::lab::i18n::unknown_name_message;
 use faultscope_framework::run::lesson::LessonError;
 use faultscope_framework::run::lesson_progress;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::Transition;
 use faultscope_framework::run::session::{Session, SessionEvent};
+use faultscope_sim::RunSpec;
 use wasm_bindgen_futures::spawn_local;
 use yew::Context;
 
 use super::{LabPage, Msg};
 use crate::platform::{embed, host, route};
-use crate::state::intent::{LessonIntent, Overlay, Selection};
+use crate::state::intent::{LessonIntent, Overlay, Selection, Tab};
 use crate::state::lesson::LessonState;
 use crate::state::view_mode::ViewMode;
 use crate::state::{progress, speed};
 use crate::strings;
+
+/// Stands in for a user's lesson while it loads.
+static USER_LESSON: LessonSource = LessonSource { id: "", title: strings::LESSON, is_core: false, text: "" };
 
 impl LabPage {
     /// Opens or navigates a lesson.
@@ -35,9 +41,15 @@ impl LabPage {
             }
             LessonIntent::Next => self.navigate_lesson(ctx, LessonProgress::next),
             LessonIntent::Replay => self.navigate_lesson(ctx, LessonProgress::replay_step),
+            LessonIntent::GoTo(index) => {
+                self.navigate_lesson(ctx, |lesson, session| lesson.go_to_step(index, session));
+            }
             LessonIntent::Solve => self.navigate_lesson(ctx, LessonProgress::solve),
             LessonIntent::Back if self.lesson_state.lesson().is_some_and(|lesson| lesson.position() == 0) => {
-                self.leave_lesson();
+                // An embed has no list of lessons from which to reopen this one.
+                if !host::is_embedded() {
+                    self.leave_lesson();
+                }
             }
             LessonIntent::Back => self.navigate_lesson(ctx, LessonProgress::back),
             LessonIntent::Leave => self.leave_lesson(),
@@ -65,9 +77,17 @@ impl LabPage {
         session.lab().lesson(id).or_else(|| walkthroughs.find(|source| source.id == id))
     }
 
-    /// Opens the lesson named in the run spec or in the embed URL.
+    /// Opens the lesson that the link carries or names.
     pub(super) fn open_requested_lesson(&mut self, ctx: &Context<Self>) {
         let panels = self.handle.read().panels().to_vec();
+        let user_lesson = self.handle.read().user_lesson().cloned();
+        if let Some(text) = user_lesson {
+            return self.load_user_lesson(
+                ctx,
+                text,
+                lesson_progress::requested_lesson(&panels).map(|(_, step)| step),
+            );
+        }
         if let Some((id, step)) = lesson_progress::requested_lesson(&panels)
             && let Some(source) = self.find_lesson(id)
         {
@@ -78,14 +98,43 @@ impl LabPage {
             self.notice =
                 Some(SessionEvent::FieldsDropped(vec![param.clone()]).message(ctx.props().lang).into());
         }
-        if let Some(source) = embed::take_requested_lesson().and_then(|id| self.find_lesson(&id)) {
-            self.load_lesson(ctx, source, None);
+        let Some(id) = embed::take_requested_lesson() else { return };
+        let (lang, run) = (ctx.props().lang, self.handle.read().spec_without_cursor());
+        let Some(source) = self.find_lesson(&id) else {
+            let known: Vec<&str> = self.handle.read().lab().lessons.iter().map(|source| source.id).collect();
+            self.lesson_state =
+                LessonState::Failed(unknown_name_message(strings::UNKNOWN_LESSON, &id, &known, lang));
+            return;
+        };
+        if host::is_embedded() && run != RunSpec::new(&run.lab, &run.variant) {
+            self.notice = Some(strings::LESSON_HAS_OWN_RUN.fill(lang, &[("run", &run.to_string())]).into());
         }
+        self.load_lesson(ctx, source, None);
+    }
+
+    /// Opens a lesson that is not built in, at its start or at the one-based `step`.
+    pub(super) fn load_user_lesson(&mut self, ctx: &Context<Self>, text: Arc<str>, step: Option<usize>) {
+        self.lesson_state = LessonState::Loading(&USER_LESSON, step);
+        ctx.link().send_message(Msg::LessonLoaded(USER_LESSON.id, Ok(text.to_string())));
+        self.user_lesson = Some(text);
+    }
+
+    /// Opens or closes the recorder, which takes the place of the lesson panel.
+    pub(super) fn set_recording(&mut self, ctx: &Context<Self>, is_recording: bool) {
+        if self.lesson_state != LessonState::About {
+            self.leave_lesson();
+        }
+        (self.is_recording, self.overlay, self.tab) = (is_recording, None, Tab::Lesson);
+        if is_recording && (self.view_mode == ViewMode::Play || self.comparison.borrow().is_some()) {
+            self.set_view_mode(ctx, ViewMode::Learn);
+        }
+        self.sync_panels_to_url(ctx);
+        self.refresh_panels();
     }
 
     /// Loads a lesson's source, which may be generated, compiled in or fetched from the site.
     fn load_lesson(&mut self, ctx: &Context<Self>, source: &'static LessonSource, step: Option<usize>) {
-        self.lesson_state = LessonState::Loading(source, step);
+        (self.lesson_state, self.user_lesson) = (LessonState::Loading(source, step), None);
         if self.view_mode == ViewMode::Play {
             self.view_mode = ViewMode::Learn;
         }
@@ -133,7 +182,14 @@ impl LabPage {
                 })
             }
             (Ok(text), None) => LessonProgress::begin(lab, text).map(|(session, lesson, animation)| {
-                self.show_run(ctx, session);
+                let kept = (self.user_lesson.take(), self.recorded_run.take());
+                if kept.0.is_some() {
+                    // The current history entry carries the lesson, so going back to it would start it again.
+                    self.replace_run(session);
+                } else {
+                    self.show_run(ctx, session);
+                }
+                (self.user_lesson, self.recorded_run) = kept;
                 self.lesson_state = LessonState::Open(Rc::new(lesson));
                 self.play_animation(ctx, animation);
             }),
@@ -149,11 +205,15 @@ impl LabPage {
     /// Displays another run and pushes a history entry for it.
     pub(super) fn show_run(&mut self, ctx: &Context<Self>, session: Session) {
         ctx.props().url_writer.flush(&self.handle.read());
+        self.replace_run(session);
+        route::push(&self.handle.read());
+    }
+
+    fn replace_run(&mut self, session: Session) {
         self.handle.write(|current| *current = session);
         self.reset_view_state();
         self.comparison = std::cell::RefCell::default();
         self.store_panels();
-        route::push(&self.handle.read());
     }
 
     fn navigate_lesson(
@@ -173,11 +233,14 @@ impl LabPage {
 
     /// Ends the lesson and, if it is one of the lab's own and no task was skipped, records it as completed.
     fn end_lesson(&mut self) {
+        if self.recorded_run.is_some() {
+            return self.leave_lesson();
+        }
         if let Some(lesson) = self.lesson_state.lesson_mut() {
             lesson.end();
             let lab = self.handle.read().lab();
             let belongs_to_lab = lab.lessons.iter().any(|source| source.id == lesson.lesson().id);
-            if belongs_to_lab && lesson.is_solved() {
+            if belongs_to_lab && self.user_lesson.is_none() && lesson.is_solved() {
                 progress::mark_completed(lab.id, &lesson.lesson().id);
             }
             self.spotlight.clear();
@@ -203,7 +266,10 @@ impl LabPage {
     }
 
     fn leave_lesson(&mut self) {
-        self.lesson_state = LessonState::About;
+        if let Some(recorded) = self.recorded_run.take() {
+            return self.replace_run(*recorded);
+        }
+        (self.lesson_state, self.user_lesson) = (LessonState::About, None);
         self.spotlight.clear();
         self.handle.write(Session::play_initial_span);
     }

@@ -13,7 +13,7 @@ use yew::html::Scope;
 
 use super::{LabPage, Msg};
 use crate::components::diagram::{DiagramCanvas, test_api};
-use crate::platform::host;
+use crate::platform::{embed, host};
 use crate::shortcuts;
 
 /// The phone breakpoint. All breakpoints must match the style sheet.
@@ -152,7 +152,8 @@ pub(super) fn prefers_reduced_motion() -> bool {
     media_matches(REDUCED_MOTION_QUERY)
 }
 
-/// Returns whether the browser tab is hidden.
+/// Returns whether the browser tab is hidden, or the embed is out of view.
 pub(super) fn is_hidden() -> bool {
     web_sys::window().and_then(|window| window.document()).is_some_and(|document| document.hidden())
+        || embed::is_offscreen()
 }

@@ -66,7 +66,10 @@ impl LabPage {
             Intent::TogglePlay if self.playback.is_playing() => return self.pause(ctx),
             Intent::TogglePlay => match self.lesson_state.play_intent() {
                 Some(request) => return self.handle_lesson_intent(ctx, request),
-                None => self.play(ctx),
+                None => {
+                    self.rewind_ended_clip();
+                    self.play(ctx);
+                }
             },
             Intent::Pause => return self.pause(ctx),
             Intent::StepForward => {
@@ -132,6 +135,12 @@ impl LabPage {
                 self.handle.write(|session| session.seek_step(session.boot_steps()));
                 return self.on_cursor_moved(ctx, None);
             }
+            Intent::Restart => return self.restart_embed(ctx),
+            Intent::Record(is_recording) => self.set_recording(ctx, is_recording),
+            Intent::PreviewLesson(text) => {
+                self.recorded_run = Some(Box::new(self.handle.read().fork()));
+                self.load_user_lesson(ctx, text.into(), None);
+            }
             Intent::Title(_) => {
                 ctx.props().on_intent.emit(intent);
                 return false;
@@ -179,7 +188,7 @@ impl LabPage {
         true
     }
 
-    fn set_view_mode(&mut self, ctx: &Context<Self>, view_mode: ViewMode) {
+    pub(super) fn set_view_mode(&mut self, ctx: &Context<Self>, view_mode: ViewMode) {
         view_mode.persist();
         if self.view_mode != ViewMode::Presentation {
             self.view_before_presentation = self.view_mode;

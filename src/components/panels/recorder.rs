@@ -1,0 +1,189 @@
+//! The lesson recorder: the author plays a run and adds captions, and gets a lesson without writing its syntax.
+//!
+//! Each lab has one draft, which is stored on the device after every change.
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::units::format_time;
+use faultscope_framework::run::lesson::{Caption, Draft, Lesson};
+use faultscope_framework::run::lesson_link;
+use faultscope_framework::run::session::Session;
+use web_sys::{Element, HtmlInputElement, HtmlTextAreaElement};
+use yew::prelude::*;
+
+use super::PanelProps;
+use super::copy_field::CopyField;
+use super::downloads::LessonDownloads;
+use super::share::fenced_block;
+use crate::components::icons::{Icon, icon};
+use crate::platform::{focus, route, storage};
+use crate::state::intent::Intent;
+use crate::strings;
+
+const STORAGE_KEY: &str = "faultscope.drafts";
+/// The maximum number of nodes that have a field for their name.
+const MAX_NAMED_NODES: usize = 16;
+
+/// Returns the stored drafts and their labs' ids.
+fn stored_drafts() -> Vec<(String, Draft)> {
+    storage::get_item(STORAGE_KEY).and_then(|json| serde_json::from_str(&json).ok()).unwrap_or_default()
+}
+
+/// Edits the draft of one lab.
+#[derive(Clone)]
+struct Editor {
+    lab: &'static str,
+    /// The draft before the latest deletion, until the next edit.
+    before_deletion: UseStateHandle<Option<Draft>>,
+}
+
+impl Editor {
+    fn draft(&self) -> Draft {
+        stored_drafts()
+            .into_iter()
+            .find(|(lab, _)| lab == self.lab)
+            .map(|(_, draft)| draft)
+            .unwrap_or_default()
+    }
+
+    /// Changes and stores the draft, and re-renders the recorder.
+    fn edit(&self, change: &mut dyn FnMut(&mut Draft)) {
+        let (mut draft, mut drafts) = (self.draft(), stored_drafts());
+        let before = draft.clone();
+        change(&mut draft);
+        self.before_deletion.set((draft.captions.len() < before.captions.len()).then_some(before));
+        drafts.retain(|(lab, _)| lab != self.lab);
+        drafts.push((self.lab.to_owned(), draft));
+        // Strings and integers always serialise.
+        storage::set_item(STORAGE_KEY, serde_json::to_string(&drafts).unwrap_or_default());
+    }
+
+    fn on_click(&self, change: impl Fn(&mut Draft) + 'static) -> Callback<MouseEvent> {
+        let editor = self.clone();
+        Callback::from(move |_| editor.edit(&mut |draft| change(draft)))
+    }
+
+    fn on_input(&self, change: impl Fn(&mut Draft, &str) + 'static) -> Callback<InputEvent> {
+        let editor = self.clone();
+        Callback::from(move |event: InputEvent| {
+            let line = event.target_dyn_into::<HtmlInputElement>().map(|input| input.value());
+            let value =
+                line.or_else(|| event.target_dyn_into::<HtmlTextAreaElement>().map(|area| area.value()));
+            editor.edit(&mut |draft| change(draft, value.as_deref().unwrap_or_default()));
+        })
+    }
+}
+
+/// The recorder, which takes the place of the lesson panel.
+#[component]
+pub(crate) fn Recorder(props: &PanelProps) -> Html {
+    let (session, lang) = (props.handle.read(), props.lang);
+    let editor = Editor { lab: session.lab().id, before_deletion: use_state(|| None) };
+    let draft = editor.draft();
+    let (container, added) = (use_node_ref(), use_mut_ref(|| None::<usize>));
+    {
+        let (container, added) = (container.clone(), added.clone());
+        use_effect_with(draft.captions.len(), move |_| {
+            if let Some(container) = container.cast::<Element>() {
+                let selector = added.take().map(|index| format!("li:nth-child({}) textarea", index + 1));
+                focus::set_within(&container, selector.as_deref().unwrap_or("h2"));
+            }
+        });
+    }
+    let add_caption = {
+        let (handle, on_intent) = (props.handle.clone(), props.on_intent.clone());
+        editor.on_click(move |draft| {
+            added.replace(Some(draft.add_caption(&handle.read())));
+            on_intent.emit(Intent::Pause);
+        })
+    };
+    let emit = |intent: Intent| props.on_intent.reform(move |_: MouseEvent| intent.clone());
+    let text = draft.lesson_text();
+    html! {
+        <section class="lesson recorder" ref={container} aria-label={strings::RECORD_LESSON.get(lang)}>
+            <div class="recorder-header">
+                <h2 tabindex="-1">{ strings::RECORD_LESSON.get(lang) }</h2>
+                <button type="button" class="leave" onclick={emit(Intent::Record(false))}>{ strings::CLOSE.get(lang) }</button>
+            </div>
+            <p class="note">{ if draft.captions.is_empty() { strings::RECORDER_HELP } else { strings::DRAFT_SAVED }.get(lang) }</p>
+            if let Some(run) = draft.diverging_run(&session) {
+                <p class="note diverging">
+                    { strings::RUN_DIFFERS.get(lang) }{ " " }
+                    <button type="button" class="leave" onclick={emit(Intent::Open(run.to_owned()))}>{ strings::OPEN_RECORDED_RUN.get(lang) }</button>
+                </p>
+            }
+            <ol class="captions">
+                { for draft.captions.iter().enumerate().map(|(index, caption)| caption_row(index, caption, &editor, props)) }
+            </ol>
+            if let Some(before) = (*editor.before_deletion).clone() {
+                <button type="button" class="leave undo-deletion" onclick={editor.on_click(move |draft| *draft = before.clone())}>{ strings::UNDO_DELETION.get(lang) }</button>
+            }
+            { title_and_names(&draft, &session, &editor, lang) }
+            if let Some(text) = &text { { exports(text, lang) } }
+            if !draft.captions.is_empty() {
+                <button type="button" class="leave discard" onclick={editor.on_click(|draft| *draft = Draft::default())}>{ strings::DISCARD_DRAFT.get(lang) }</button>
+            }
+            <div class="recorder-actions">
+                <button type="button" class="btn primary add-caption" onclick={add_caption}>{ icon(Icon::Plus) }<span>{ strings::ADD_CAPTION.get(lang) }</span></button>
+                <button type="button" class="btn preview-lesson" disabled={text.is_none()} onclick={emit(Intent::PreviewLesson(text.clone().unwrap_or_default()))}>
+                    { icon(Icon::Play) }<span>{ strings::PREVIEW.get(lang) }</span>
+                </button>
+            </div>
+        </section>
+    }
+}
+
+fn caption_row(index: usize, caption: &Caption, editor: &Editor, props: &PanelProps) -> Html {
+    let (lang, at_us) = (props.lang, caption.at_us);
+    let label = strings::CAPTION_AT
+        .fill(lang, &[("number", &(index + 1).to_string()), ("time", &format_time(at_us))]);
+    let oninput = editor.on_input(move |draft, value| {
+        draft.captions.get_mut(index).into_iter().for_each(|caption| value.clone_into(&mut caption.text));
+    });
+    html! {
+        <li>
+            <button type="button" class="leave" onclick={props.on_intent.reform(move |_: MouseEvent| Intent::SeekTime(at_us))}>{ label.clone() }</button>
+            <button type="button" class="close" onclick={editor.on_click(move |draft| draft.remove_caption(index))}
+                aria-label={strings::DELETE_CAPTION.get(lang)} title={strings::DELETE_CAPTION.get(lang)}>{ icon(Icon::Close) }</button>
+            <textarea class="field" rows="2" value={caption.text.clone()} {oninput} aria-label={label} placeholder={strings::CAPTION_PLACEHOLDER.get(lang)} />
+        </li>
+    }
+}
+
+fn title_and_names(draft: &Draft, session: &Session, editor: &Editor, lang: Lang) -> Html {
+    let field = |label: String, value: String, placeholder: String, oninput: Callback<InputEvent>| {
+        html! { <label><span>{ label }</span><input class="field" type="text" {value} {placeholder} {oninput} /></label> }
+    };
+    let name = |node: &faultscope_sim::Node| {
+        let id = node.id.to_string();
+        let value = draft.names.iter().find(|(known, _)| *known == id).map(|(_, name)| name.clone());
+        let key = id.clone();
+        let oninput = editor.on_input(move |draft, value| {
+            draft.names.retain(|(known, _)| *known != key);
+            draft.names.push((key.clone(), value.to_owned()));
+        });
+        field(id, value.unwrap_or_default(), session.node_name(node.id, lang), oninput)
+    };
+    let on_title = editor.on_input(|draft, value| value.clone_into(&mut draft.title));
+    html! {
+        <details class="more names">
+            <summary>{ strings::TITLE_AND_NAMES.get(lang) }</summary>
+            { field(strings::LESSON_TITLE.get(lang).to_owned(), draft.title.clone(), session.lab().title.get(lang).to_owned(), on_title) }
+            { for session.world().nodes().take(MAX_NAMED_NODES).map(name) }
+        </details>
+    }
+}
+
+fn exports(text: &str, lang: Lang) -> Html {
+    let lesson = match Lesson::parse(text) {
+        Ok(lesson) => lesson,
+        Err(error) => return html! { <p class="error-text" role="alert">{ error.message(lang) }</p> },
+    };
+    let link = route::base_url() + &route::fragment(&lesson_link::join(&lesson.run.to_string(), text));
+    html! {
+        <>
+            <CopyField id="lesson-block" title={strings::MARKDOWN_BLOCK} help={strings::MARKDOWN_BLOCK_HELP} text={fenced_block(text)} {lang} />
+            <CopyField id="lesson-link" title={strings::LINK} help={strings::LESSON_LINK_HELP} text={link} {lang} />
+            <LessonDownloads {lesson} source={text.to_owned()} {lang} />
+        </>
+    }
+}
