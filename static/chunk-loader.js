@@ -44,6 +44,7 @@ const fetchChunkFile = async (path, digest) => {
     // Browsers report network and integrity errors alike; a fetch without the digest distinguishes them.
     const response = await fetch(url, { cache: 'reload' }).catch(() => undefined);
     globalThis.faultscopeLoadFailure = response ? 'version-mismatch' : 'network';
+    if (response) globalThis.dispatchEvent(new Event('faultscope-stale'));
     throw reason;
   }
 };

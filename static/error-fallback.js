@@ -30,6 +30,8 @@ document.addEventListener('click', async (event) => {
       location.replace(new URL('faultscope.html', document.baseURI).href + location.search + location.hash);
       return;
     }
+    // A cached page may not match the files of a newer deployment.
+    dispatchEvent(new Event('faultscope-stale'));
     const messages = missingFeature() ? [`this browser has no ${missingFeature()}`, `浏览器不支持 ${missingFeature()}`] : [reason, reason];
     statusElement().dataset.failed = '';
     statusElement().textContent = `Faultscope cannot start: ${messages[0]} · Faultscope 无法启动：${messages[1]}`;

@@ -1,45 +1,72 @@
-// <fault-scope> embeds a Faultscope run in any page. It shows a poster, which a click replaces with an iframe of the
-// same size, so the layout does not shift. The iframe follows the page's theme and language, and handles keys only
-// while focused. The mouse wheel always scrolls the host page.
+// Defines <fault-scope>, which embeds a run or lesson in any page, and turns fenced `faultscope` blocks into such
+// elements. docs/authors.md describes the attributes, methods and events.
 //
-//   run="raft:basic;r1;s42"   run spec or link
-//   lab="raft"                lab to open instead of a run
-//   lesson="first-election"   lesson to open (alias: `story`)
-//   lang, theme               override the page's language and theme
-//   poster="picture.svg"      poster image
-//   height="480"              height in pixels (default: derived from the width)
-//   src="https://…/"          base URL of Faultscope (default: this script's directory)
-//   sandbox="allow-scripts"   iframe sandbox; without `allow-same-origin`, loads the single-file build
-//   single="faultscope.html"  file name of the single-file build
-//   load="view"               loads the run when it scrolls into view
+// The element shows a title card, which a click replaces with an iframe of the same size, so the layout does not
+// shift. `static/embed-frame.js` is the other end of its messages. A frame that is out of view stops at once, and is
+// unloaded after a while to free its memory; it resumes where it was.
 
 (() => {
-  const BASE_URL = new URL('./', document.currentScript?.src ?? document.baseURI).href;
+  if (customElements.get('fault-scope')) return;
+
+  // A module has no `currentScript`.
+  const SCRIPT = document.currentScript?.src.includes('fault-scope') ? document.currentScript
+    : document.querySelector('script[src*="fault-scope."]') ?? document.currentScript;
+  // The build inserts each lab's title in English and Chinese.
+  const LAB_TITLES = {};
   const STRINGS = {
-    en: { play: 'Play this run', title: 'Faultscope', all: 'A run of a distributed system' },
-    'zh-CN': { play: '播放这次运行', title: 'Faultscope', all: '一次分布式系统的运行' },
+    en: {
+      play: 'Play', run: 'Interactive simulation', lesson: 'Interactive lesson', retry: 'Try again',
+      missing: (url) => `Cannot load ${url}. Check that the file is deployed, and that the host allows its scripts.`,
+      empty: 'This embed names no run or lesson. Set “run”, “lab” or “lesson-src”.',
+      attribute: (line, name) => `line ${line}: unknown attribute “${name}”. A lesson needs at least one “step”.`,
+    },
+    'zh-CN': {
+      play: '播放', run: '交互式模拟', lesson: '交互式课程', retry: '重试',
+      missing: (url) => `无法加载 ${url}。请确认文件已部署，且站点允许运行其中的脚本。`,
+      empty: '未指定运行或课程。请设置“run”“lab”或“lesson-src”。',
+      attribute: (line, name) => `第 ${line} 行：未知属性“${name}”。课程至少要有一个“step”。`,
+    },
   };
+  // The attributes that a fenced block may also set. `crates/cli/src/markdown.rs` has the same list.
+  const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'story', 'lesson-src', 'story-src', 'start', 'end', 'speed', 'loop',
+    'caption', 'title', 'poster', 'poster-dark', 'loading', 'height', 'lang', 'theme'];
+  const SOURCE_CHILD = 'pre, script[type="text/faultscope"]';
+  const UNLOAD_DELAY_MS = 3000;
+  // The time that a loaded frame has to announce itself. Its message may arrive after the load event.
+  const HELLO_TIMEOUT_MS = 1500;
   const STYLE = `
-    :host { display: block; position: relative; contain: layout; }
-    :host([hidden]) { display: none; }
-    button { all: unset; display: block; position: relative; cursor: pointer; overflow: hidden; }
+    :host { display: block; margin: 1em 0; contain: layout; }
+    :host([hidden]), ::slotted(pre) { display: none !important; }
     /* Height follows width, with extra space for a lesson, and is the same before and after loading. */
-    button, iframe { box-sizing: border-box; display: block; width: 100%; aspect-ratio: 4 / 3; min-height: 500px; max-height: 640px; }
-    :host(:is([lesson], [story])) :is(button, iframe) { min-height: 640px; }
-    :host([height]) :is(button, iframe) { aspect-ratio: auto; height: var(--height); min-height: 0; max-height: none; }
+    .viewport { position: relative; width: 100%; aspect-ratio: 4 / 3; min-height: 500px; max-height: 640px; outline: 0; break-inside: avoid; }
+    .viewport.lesson { min-height: 640px; }
+    .viewport.sized { aspect-ratio: auto; height: var(--height); min-height: 0; max-height: none; }
+    button { all: unset; cursor: pointer; }
     /* The transition reports any change of text colour. */
-    button, iframe { transition: color 1ms; border: 1px solid color-mix(in srgb, currentColor 24%, transparent); border-radius: 4px; }
+    .viewport > * { box-sizing: border-box; position: absolute; inset: 0; width: 100%; height: 100%; transition: color 1ms;
+      border: 1px solid color-mix(in srgb, currentColor 24%, transparent); border-radius: 4px; }
+    .card { display: flex; flex-direction: column; align-items: center; justify-content: center; gap: 12px; overflow: hidden;
+      text-align: center; overflow-wrap: anywhere; background: color-mix(in srgb, currentColor 3%, transparent); }
+    .card > :is(b, span) { padding: 0 24px; }
+    b { font-size: 1.5em; line-height: 1.25; }
     button:focus-visible { outline: 3px solid currentColor; outline-offset: 2px; }
-    img { display: block; width: 100%; height: 100%; object-fit: contain; }
-    .play-icon { position: absolute; left: 50%; top: 50%; width: 64px; height: 64px; margin: -32px 0 0 -32px; border-radius: 50%;
-      background: #1b1d20; box-shadow: 0 0 0 2px #fffefb; }
-    .play-icon path { fill: #fffefb; }
-    button:hover .play-icon { background: #000; }`;
+    .card button { padding: 8px 16px; border: 1px solid; border-radius: 4px; }
+    img { position: absolute; inset: 0; width: 100%; height: 100%; object-fit: contain; }
+    .card:has(img) > :is(b, span) { display: none; }
+    svg { position: relative; width: 64px; height: 64px; margin: 8px; border-radius: 50%; background: #1b1d20; fill: #fffefb; box-shadow: 0 0 0 2px #fffefb; }
+    button:hover svg { background: #000; }
+    .caption { display: block; margin-top: 8px; font-size: .9em; text-align: center; }
+    @media print { .card { color: #000; background: none; } svg { display: none; } }`;
+
+  const create = (name, properties, ...children) => {
+    const element = Object.assign(document.createElement(name), properties);
+    element.append(...children);
+    return element;
+  };
 
   // Measures a colour's lightness (0 to 1) and whether it is mostly opaque. Painting it handles every CSS colour
   // syntax.
-  const canvas = Object.assign(document.createElement('canvas'), { width: 1, height: 1 });
-  const context = canvas.getContext('2d', { willReadFrequently: true });
+  const context = create('canvas', { width: 1, height: 1 }).getContext('2d', { willReadFrequently: true });
   const measureColor = (color) => {
     context.clearRect(0, 0, 1, 1);
     context.fillStyle = color;
@@ -48,106 +75,425 @@
     return { light: (0.2126 * red + 0.7152 * green + 0.0722 * blue) / 255, covers: alpha > 127 };
   };
 
+  // Removes the indentation that all lines share, and the line break after an opening tag.
+  const dedent = (text) => {
+    const indent = Math.min(...[...text.matchAll(/^[ \t]*(?=\S)/gm)].map(([spaces]) => spaces.length));
+    return text.replace(/^\r?\n/, '').split('\n').map((line) => line.slice(indent)).join('\n');
+  };
+
+  // Encodes a lesson as `crates/framework/src/run/lesson_link.rs` describes.
+  const lessonLink = (text) => {
+    const bytes = new TextEncoder().encode(text);
+    const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+    return `lesson=${bytes.length}.${base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')}`;
+  };
+
+  // Returns the commands that bring a new frame to `state`. A lesson step that was still playing starts again.
+  const resumeCommands = ({ run, step, timeUs, paused, ended, speed, lesson }) => [
+    speed !== null && `speed ${speed}`,
+    lesson && `lesson-step ${lesson.step}`,
+    ...(lesson?.isAnimating ? [paused && 'pause'] : [
+      lesson && 'skip',
+      Number.isInteger(lesson?.choice) && `choose ${lesson.choice}`,
+      lesson && ended && 'next',
+      `restore ${run} ${step} ${timeUs}`,
+      !paused && 'play',
+    ]),
+  ].filter(Boolean);
+
   class FaultScope extends HTMLElement {
-    static observedAttributes = ['run', 'lab', 'lesson', 'story', 'src', 'poster', 'lang', 'theme', 'height', 'sandbox', 'single'];
-    #frame = null;
-    #sentPreferences = '';
-    #abortController = new AbortController();
+    static observedAttributes = [...BLOCK_ATTRIBUTES, 'source', 'src', 'sandbox', 'single', 'load'];
+    // The URL of the site's directory, unless an element has `src`.
+    static baseUrl = SCRIPT?.src ? new URL('./', SCRIPT.src).href : './';
+
+    #viewport = create('div', { className: 'viewport', tabIndex: -1 });
+    #caption = create('slot', { className: 'caption' });
+    #connection = new AbortController();
+    // The attributes, those of the source, and the source itself if it is a lesson.
+    #options = {};
+    // The current attempt to run: its frame, a promise that it is ready, and the commands that await a reply.
+    #player = null;
+    // The latest state, which outlives an unloaded frame.
+    #state = null;
+    // A picture of the unloaded frame, for printing.
+    #snapshotUrl = null;
+    #isIntersecting = false;
+    #unloadTimer;
+    #nextCommandId = 0;
+
+    constructor() {
+      super();
+      const root = this.attachShadow({ mode: 'open' });
+      const sheet = new CSSStyleSheet();
+      sheet.replaceSync(STYLE);
+      root.adoptedStyleSheets = [sheet]; // The page's CSP may forbid style elements.
+      root.append(this.#viewport, this.#caption);
+    }
+
+    // No method may have the name of an attribute: React and Vue would overwrite it with the attribute's value.
+    play() { return this.#command('play'); }
+    pause() { return this.#command('pause'); }
+    act(action) { return this.#command(`act ${action}`); }
+    next() { return this.#command('next'); }
+    previous() { return this.#command('previous'); }
+    reset() { return this.#command('reset'); }
+    async seek({ step, time, lessonStep } = {}) {
+      if (step !== undefined) return this.#command(`step ${step}`);
+      if (lessonStep !== undefined) return this.#command(`lesson-step ${lessonStep}`);
+      if (time === undefined) throw new TypeError('seek needs a step, a time or a lessonStep');
+      return this.#command(`time ${typeof time === 'number' ? `${time.toFixed(6)}s` : time}`);
+    }
+
+    get ready() { return this.#state !== null; }
+    get paused() { return this.#state?.paused ?? true; }
+    get ended() { return this.#state?.ended ?? false; }
+    get currentTime() { return (this.#state?.timeUs ?? 0) / 1e6; }
+    get currentStep() { return this.#state?.step ?? 0; }
+    get currentRun() { return this.#state?.run ?? null; }
+    get lessonStep() { return this.#state?.lesson?.step ?? null; }
+    get verdicts() { return this.#state?.verdicts ?? []; }
+    get source() { return this.getAttribute('source'); }
+    set source(text) { this.setAttribute('source', text ?? ''); }
 
     connectedCallback() {
-      if (!this.shadowRoot) {
-        const root = this.attachShadow({ mode: 'open', delegatesFocus: true });
-        const sheet = new CSSStyleSheet();
-        sheet.replaceSync(STYLE);
-        root.adoptedStyleSheets = [sheet]; // The page's CSP may forbid style elements.
-      }
-      this.#abortController = new AbortController();
-      this.#updateHeight();
-      this.#showPoster();
-      this.#watchPage();
-      addEventListener('message', (event) => this.#onMessage(event), { signal: this.#abortController.signal });
+      this.#connection = new AbortController();
+      const { signal } = this.#connection;
+      const intersections = new IntersectionObserver((entries) => {
+        this.#isIntersecting = entries.at(-1).isIntersecting;
+        this.#syncVisibility();
+      });
+      intersections.observe(this);
+      // The parser may not have reached the children yet.
+      const children = new MutationObserver(() => this.#configure());
+      children.observe(this, { childList: true, characterData: true, subtree: true });
+      signal.addEventListener('abort', () => [intersections, children].forEach((observer) => observer.disconnect()));
+      addEventListener('message', (event) => this.#onMessage(event), { signal });
+      this.#watchPage(signal);
+      this.#configure();
     }
 
     disconnectedCallback() {
-      this.#abortController.abort();
-      this.#frame = null;
-      this.shadowRoot.replaceChildren();
+      this.#connection.abort();
+      this.#isIntersecting = false;
+      this.#showCard(new Error('the element was removed'));
     }
 
-    attributeChangedCallback(name, oldValue, newValue) {
-      if (!this.shadowRoot || !this.isConnected || oldValue === newValue) return;
-      if (name === 'height') this.#updateHeight();
-      else if (name === 'theme' || name === 'lang') this.#syncPreferences();
-      else if (this.#frame) this.load();
-      else this.#showPoster();
+    attributeChangedCallback() {
+      if (this.isConnected) this.#configure();
     }
 
-    // Loads the run. The host page may call this; clicking the poster calls it and starts playback.
-    load({ focus = false, play = false } = {}) {
-      const frame = document.createElement('iframe');
-      const params = new URLSearchParams({ theme: this.#theme(), lang: this.#language() });
-      const lesson = this.getAttribute('lesson') || this.getAttribute('story');
-      if (lesson) params.set('lesson', lesson);
-      if (play) params.set('play', '');
-      const sandbox = this.getAttribute('sandbox');
-      if (sandbox !== null) frame.setAttribute('sandbox', sandbox);
-      frame.allow = 'clipboard-write';
-      frame.title = this.#label();
-      frame.src = `${this.#pageUrl()}?embed&${params}#${this.#runSpec()}`;
-      // Transfer focus from the poster, unless the user moved it during loading.
-      const keepFocus = () => this.shadowRoot.activeElement === frame && frame.contentWindow.focus();
-      if (focus) frame.addEventListener('load', keepFocus, { once: true });
-      this.#sentPreferences = `${this.#theme()} ${this.#language()}`;
-      this.#frame = frame;
-      this.shadowRoot.replaceChildren(frame);
-      if (focus) frame.focus();
+    // Reads the attributes and the source, and starts over if they name something else.
+    #configure() {
+      const identity = ({ caption, title, poster, loading, load, height, lang, theme, 'poster-dark': _, ...rest }) => JSON.stringify(rest);
+      const before = this.#options;
+      const options = this.#options = this.#readOptions();
+      const height = Number.parseInt(options.height, 10);
+      this.#viewport.style.setProperty('--height', `${height}px`);
+      this.#viewport.classList.toggle('sized', height > 0);
+      this.#viewport.classList.toggle('lesson', this.#isLesson());
+      this.#caption.textContent = options.caption ?? '';
+      const hasCaption = (node) => !node.matches?.(SOURCE_CHILD) && node.nodeType !== Node.COMMENT_NODE && node.textContent.trim();
+      // White space between the tags would suppress the slot's fallback content.
+      this.#caption.name = [...this.childNodes].some(hasCaption) ? '' : 'unused';
+      this.#caption.style.display = this.#caption.name && !options.caption ? 'none' : '';
+      const wasLoaded = this.#player !== null;
+      if (identity(before) !== identity(options)) {
+        [this.#state, this.#snapshotUrl] = [null, null];
+        this.#showCard(new Error('the embed was replaced'));
+        if (wasLoaded) this.#load();
+      } else if (!wasLoaded) {
+        this.#showCard();
+      }
+      this.#syncPreferences();
+      this.#syncVisibility();
     }
 
-    #showPoster() {
-      const button = document.createElement('button');
-      button.type = 'button';
-      button.setAttribute('aria-label', `${this.#strings().play}: ${this.#label()}`);
-      const image = document.createElement('img');
-      image.alt = '';
-      this.#setBackground(image);
-      image.src = this.#posterUrl();
-      // Fall back to the lab's default poster, and hide the image if that also fails.
-      image.addEventListener('error', () => {
-        if (image.src === this.#defaultPosterUrl()) image.hidden = true;
-        else image.src = this.#defaultPosterUrl();
+    #readOptions() {
+      const names = FaultScope.observedAttributes.filter((name) => this.hasAttribute(name));
+      const options = Object.fromEntries(names.map((name) => [name, this.getAttribute(name)]));
+      const source = dedent(options.source ?? this.querySelector(SOURCE_CHILD)?.textContent ?? '');
+      if (/^step\s*$/m.test(source)) return { ...options, lessonText: source };
+      const lines = source.split('\n').map((line) => line.trim());
+      const first = lines.findIndex((line) => line && !line.startsWith('# '));
+      lines.forEach((line, index) => {
+        const [, name, value] = /^(\S*)\s*(.*)/.exec(line);
+        if (!line || line.startsWith('# ')) return;
+        if (BLOCK_ATTRIBUTES.includes(name)) options[name] = value;
+        else if (index === first && !value) options.run = name;
+        else options.invalidLine ??= [index + 1, name];
       });
+      return options;
+    }
+
+    #isLesson() {
+      const { lessonText, lesson, story, run } = this.#options;
+      return Boolean(lessonText || lesson || story || this.#lessonUrl() || run?.includes('lesson='));
+    }
+
+    #lessonUrl() {
+      return this.#options['lesson-src'] || this.#options['story-src'];
+    }
+
+    #isSet(name) {
+      return name in this.#options && this.#options[name] !== 'false';
+    }
+
+    // Removes any frame, failing its pending commands with `reason`, and shows `content` instead.
+    #replace(content, reason) {
+      const player = this.#player;
+      this.#player = null;
+      clearTimeout(this.#unloadTimer);
+      this.#unloadTimer = undefined;
+      for (const { reject } of player ? [player, ...player.commands.values()] : []) reject(reason);
+      if (player?.blobUrl) URL.revokeObjectURL(player.blobUrl);
+      this.#viewport.replaceChildren(content);
+    }
+
+    #showCard(reason) {
+      const { invalidLine } = this.#options;
+      if (invalidLine) return this.#showError(this.#strings().attribute(...invalidLine));
       const icon = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
-      icon.setAttribute('class', 'play-icon');
       icon.setAttribute('viewBox', '0 0 64 64');
-      const path = document.createElementNS(icon.namespaceURI, 'path');
-      path.setAttribute('d', 'M25 19l22 13-22 13z');
-      icon.append(path);
-      button.append(image, icon);
-      button.addEventListener('click', () => this.load({ focus: true, play: true }));
-      this.shadowRoot.replaceChildren(button);
-      if (this.getAttribute('load') === 'view') this.#loadInView();
+      icon.appendChild(document.createElementNS(icon.namespaceURI, 'path')).setAttribute('d', 'M25 19l22 13-22 13z');
+      const card = create('button', { type: 'button', className: 'card' }, create('b'), create('span'), icon);
+      card.addEventListener('click', () => this.#load({ isClicked: true }));
+      this.#replace(card, reason);
+      this.#updateCard();
     }
 
-    #loadInView() {
-      const observer = new IntersectionObserver((entries) => {
-        if (!entries.some((entry) => entry.isIntersecting)) return;
-        observer.disconnect();
-        if (!this.#frame && this.isConnected) this.load();
-      });
-      observer.observe(this);
-      this.#abortController.signal.addEventListener('abort', () => observer.disconnect());
+    #updateCard() {
+      const card = this.#viewport.querySelector('button.card');
+      if (!card) return;
+      const [strings, theme, title, lab] = [this.#strings(), this.#theme(), this.#title(), this.#labTitle()];
+      card.dataset.theme = theme;
+      card.setAttribute('aria-label', `${strings.play}: ${title}`);
+      card.querySelector('b').textContent = title;
+      card.querySelector('span').textContent = [title !== lab && lab, this.#isLesson() ? strings.lesson : strings.run].filter(Boolean).join(' · ');
+      const poster = this.#snapshotUrl || (theme === 'dark' && this.#options['poster-dark']) || this.#options.poster;
+      if (card.dataset.poster === (poster ?? '')) return;
+      card.dataset.poster = poster ?? '';
+      card.querySelector('img')?.remove();
+      if (!poster) return;
+      const image = create('img', { alt: '', src: poster });
+      // Without the picture, the title shows.
+      image.addEventListener('error', () => image.remove());
+      card.prepend(image);
     }
 
-    // Watches for theme changes. However a page switches themes, its text colour changes.
-    #watchPage() {
-      // Check again on the next frame: a change reverted within one frame fires no transition event.
-      const sync = () => {
-        this.#syncPreferences();
-        requestAnimationFrame(() => this.#syncPreferences());
+    #showError(message) {
+      const retry = create('button', { type: 'button' }, this.#strings().retry);
+      retry.addEventListener('click', () => this.#load({ isClicked: true }));
+      const text = create('span', { role: 'alert' }, message);
+      this.#replace(create('div', { className: 'card' }, text, this.#options.invalidLine ? '' : retry), new Error(message));
+      this.#reportError(message);
+    }
+
+    #reportError(message) {
+      console.warn(`fault-scope: ${message}`);
+      // Like a media element's, this event does not bubble; it would look like an uncaught exception.
+      this.dispatchEvent(new CustomEvent('error', { detail: { message } }));
+    }
+
+    // Starts the player unless it is running, and returns a promise that it is ready.
+    #load({ isClicked = false } = {}) {
+      if (this.#player) return this.#player.ready;
+      const player = this.#player = { commands: new Map() };
+      player.ready = new Promise((resolve, reject) => Object.assign(player, { resolve, reject }));
+      // The error is also shown in place, so callers need not handle it.
+      player.ready.catch(() => {});
+      this.#link().then(
+        (link) => this.#player === player && this.#openFrame(player, link, isClicked),
+        (error) => this.#player === player && this.#showError(error.message),
+      );
+      return player.ready;
+    }
+
+    // Returns the frame's URL fragment.
+    async #link() {
+      const { lessonText, run, lab, invalidLine } = this.#options;
+      if (invalidLine) throw new Error(this.#strings().attribute(...invalidLine));
+      if (lessonText) return lessonLink(lessonText);
+      if (this.#lessonUrl()) return lessonLink(await this.#fetchText(this.#lessonUrl(), (text) => !/^\s*</.test(text)));
+      const link = (run || lab || '').trim();
+      if (!link) throw new Error(this.#strings().empty);
+      return link.slice(link.indexOf('#') + 1);
+    }
+
+    // Fetches a file. Development servers answer with their home page if it is missing, hence `isValid`.
+    async #fetchText(path, isValid, reportedUrl = new URL(path, document.baseURI)) {
+      const text = await fetch(path).then((response) => (response.ok ? response.text() : ''), () => '');
+      if (!text || !isValid(text)) throw new Error(this.#strings().missing(reportedUrl));
+      return text;
+    }
+
+    #openFrame(player, link, isClicked) {
+      const options = this.#options;
+      const params = new URLSearchParams({ managed: '', theme: this.#theme(), lang: this.#language() });
+      for (const name of ['start', 'end', 'speed']) if (options[name]) params.set(name, options[name]);
+      if (options.lesson || options.story) params.set('lesson', options.lesson || options.story);
+      if (this.#isSet('loop')) params.set('loop', '');
+      const loopsAtOnce = this.#isSet('loop') && !matchMedia('(prefers-reduced-motion: reduce)').matches;
+      if (this.#state) for (const command of resumeCommands(this.#state)) params.append('resume', command);
+      else if (isClicked || loopsAtOnce) params.set('play', '');
+
+      const pageUrl = this.#pageUrl();
+      const frame = player.frame = create('iframe', { name: `faultscope?${params}`, title: this.#title(), allow: 'clipboard-write' });
+      if ('sandbox' in options) frame.setAttribute('sandbox', options.sandbox);
+      frame.src = `${pageUrl}#${link}`;
+      const isSilent = () => this.#player === player && !player.hasGreeted;
+      // A CDN may serve pages as plain text. The single-file build then runs from a blob, which needs no other file.
+      const recover = async () => {
+        if (player.blobUrl) throw new Error(this.#strings().missing(pageUrl));
+        const page = await this.#fetchText(new URL('faultscope.html', pageUrl), (text) => text.includes('id="program"'), pageUrl);
+        if (!isSilent()) return;
+        player.blobUrl = URL.createObjectURL(new Blob([page], { type: 'text/html' }));
+        frame.src = `${player.blobUrl}#${link}`;
       };
-      const { signal } = this.#abortController;
+      frame.addEventListener('load', () => {
+        // Transfer focus from the card, unless the user moved it during loading.
+        if (isClicked && this.shadowRoot.activeElement === frame) frame.contentWindow.focus();
+        setTimeout(() => isSilent() && recover().catch((error) => isSilent() && this.#showError(error.message)), HELLO_TIMEOUT_MS);
+      });
+      const hadFocus = isClicked && (this.shadowRoot.activeElement || document.activeElement === document.body);
+      this.#viewport.replaceChildren(frame);
+      if (hadFocus) frame.focus();
+    }
+
+    // Returns the URL to load. A frame with an opaque origin cannot load modules without CORS headers.
+    #pageUrl() {
+      const { src, sandbox, single } = this.#options;
+      if (single?.startsWith('blob:')) return single;
+      const baseUrl = new URL(src || FaultScope.baseUrl, document.baseURI);
+      if (!/(\/|\.html)$/.test(baseUrl.pathname)) baseUrl.pathname += '/';
+      const hasOrigin = self.origin !== 'null' && (sandbox === undefined || /\ballow-same-origin\b/.test(sandbox));
+      const isSingleFile = !hasOrigin || baseUrl.protocol === 'file:' || single !== undefined;
+      return new URL(isSingleFile ? single || 'faultscope.html' : 'embed.html', baseUrl).href;
+    }
+
+    #post(faultscope, fields) {
+      const player = this.#player;
+      if (player?.hasGreeted) player.frame.contentWindow?.postMessage({ faultscope, ...fields }, player.origin === 'null' ? '*' : player.origin);
+    }
+
+    async #command(command) {
+      if (!this.isConnected) throw new Error('the element is not in a document');
+      // A frame that is in use stays loaded.
+      clearTimeout(this.#unloadTimer);
+      this.#unloadTimer = undefined;
+      const ready = this.#load();
+      const player = this.#player;
+      await ready;
+      if (this.#player !== player) throw new Error('the embed was replaced');
+      const id = this.#nextCommandId++;
+      await new Promise((resolve, reject) => {
+        player.commands.set(id, { resolve, reject });
+        this.#post('command', { id, command });
+      });
+    }
+
+    #onMessage({ source, origin, data }) {
+      const player = this.#player;
+      if (!player?.frame || source !== player.frame.contentWindow) return;
+      if (origin !== 'null' && origin !== new URL(player.frame.src).origin) return;
+      const command = player.commands.get(data?.id);
+      switch (data?.faultscope) {
+        case 'hello':
+          Object.assign(player, { hasGreeted: true, origin, isVisible: undefined });
+          break;
+        case 'state':
+          this.#onState(player, data.state);
+          break;
+        case 'done':
+          player.commands.delete(data.id);
+          if (data.error) command?.reject(new Error(data.error));
+          else command?.resolve();
+          break;
+        case 'error':
+          player.reject(new Error(data.message));
+          this.#reportError(String(data.message));
+          break;
+        case 'picture':
+          if (this.#isVisible() || !this.#unloadTimer) break;
+          this.#snapshotUrl = `data:image/svg+xml,${encodeURIComponent(data.svg)}`;
+          this.#showCard(new Error('the embed was unloaded'));
+          break;
+        case 'release':
+          this.#releaseFocus(data.key);
+          break;
+      }
+      this.#syncVisibility();
+    }
+
+    #onState(player, state) {
+      const before = this.#state;
+      this.#state = state;
+      if (!player.isReady) Object.assign(player, { isReady: true, preferences: undefined });
+      this.#syncPreferences();
+      player.resolve();
+      const emit = (type, detail) => this.dispatchEvent(new CustomEvent(type, { detail, bubbles: true, composed: true }));
+      const { lesson } = state;
+      if (!before) emit('ready');
+      if (state.paused !== (before?.paused ?? true)) emit(state.paused ? 'pause' : 'play');
+      if (state.timeUs !== before?.timeUs || state.step !== before?.step) emit('timeupdate');
+      if (lesson && lesson.step !== before?.lesson?.step) {
+        for (const type of ['lessonstep', 'storystep']) emit(type, { step: lesson.step, count: lesson.count, text: lesson.text });
+      }
+      for (const verdict of state.verdicts.filter(({ violated }) => violated)) {
+        if (!before?.verdicts.some((old) => old.property === verdict.property && old.violated)) emit('violation', verdict);
+      }
+      if (lesson?.isGoalReached && !before?.lesson?.isGoalReached) emit('goal');
+      if (state.ended && !before?.ended) emit('ended');
+    }
+
+    // Moves the focus out of the frame and repeats a paging key, which slide shows listen for on the document.
+    #releaseFocus(key) {
+      if (this.shadowRoot.activeElement !== this.#player.frame) return;
+      this.#viewport.focus({ preventScroll: true });
+      const keyCode = { PageUp: 33, PageDown: 34 }[key];
+      if (!keyCode) return;
+      const event = new KeyboardEvent('keydown', { key, code: key, keyCode, which: keyCode, bubbles: true, cancelable: true });
+      if (this.dispatchEvent(event)) scrollBy(0, (key === 'PageUp' ? -0.9 : 0.9) * innerHeight);
+    }
+
+    // A slide show may hide a slide without moving it out of the viewport.
+    #isVisible() {
+      return this.#isIntersecting && (this.checkVisibility?.({ opacityProperty: true, visibilityProperty: true }) ?? true);
+    }
+
+    #syncVisibility() {
+      const [player, isVisible] = [this.#player, this.#isVisible()];
+      const { loading = SCRIPT?.dataset.loading, load } = this.#options;
+      if (!player) {
+        const isWanted = this.#snapshotUrl || loading === 'lazy' || load === 'view';
+        if (isVisible && isWanted && this.#viewport.querySelector('button.card')) this.#load();
+        return;
+      }
+      if (player.hasGreeted && player.isVisible !== isVisible) {
+        player.isVisible = isVisible;
+        this.#post('visible', { isVisible });
+      }
+      if (isVisible) {
+        clearTimeout(this.#unloadTimer);
+        this.#unloadTimer = undefined;
+      } else if (player.isReady && player.commands.size === 0) {
+        this.#unloadTimer ??= setTimeout(() => this.#post('picture'), UNLOAD_DELAY_MS);
+      }
+    }
+
+    // Watches for changes of theme, language and visibility. However a page switches themes, its text colour changes.
+    #watchPage(signal) {
+      // Check again on the next frame: a change reverted within one frame fires no transition event.
+      const check = () => {
+        this.#syncPreferences();
+        this.#syncVisibility();
+      };
+      const sync = () => {
+        check();
+        requestAnimationFrame(check);
+      };
       const observer = new MutationObserver(sync);
-      for (const element of [document.documentElement, document.body]) observer.observe(element, { attributes: true });
+      for (let node = this.parentElement; node; node = node.parentElement) observer.observe(node, { attributes: true });
+      observer.observe(document.documentElement, { attributes: true });
       observer.observe(document.head, { attributes: true, childList: true, subtree: true });
       signal.addEventListener('abort', () => observer.disconnect());
       matchMedia('(prefers-color-scheme: dark)').addEventListener('change', sync, { signal });
@@ -158,60 +504,17 @@
     }
 
     #syncPreferences() {
-      const [theme, lang] = [this.#theme(), this.#language()];
-      if (!this.#frame) {
-        const image = this.shadowRoot.querySelector('img');
-        if (image) this.#setBackground(image);
-        if (image && image.src !== this.#posterUrl()) image.src = this.#posterUrl();
-        return;
-      }
-      if (this.#sentPreferences === `${theme} ${lang}`) return;
-      this.#sentPreferences = `${theme} ${lang}`;
-      for (const preference of [theme, lang]) this.#frame.contentWindow?.postMessage({ faultscope: 'wish', wish: preference }, '*');
-    }
-
-    #onMessage({ source, origin, data }) {
-      if (!this.#frame || source !== this.#frame.contentWindow) return;
-      if (origin !== 'null' && origin !== new URL(this.#pageUrl()).origin) return;
-      if (data?.faultscope === 'started') {
-        this.#sentPreferences = '';
-        this.#syncPreferences();
-      }
-    }
-
-    // Returns the URL to load. An iframe with an opaque origin cannot load modules without CORS headers.
-    #pageUrl() {
-      const baseUrl = new URL(this.getAttribute('src') || BASE_URL, document.baseURI);
-      const sandbox = this.getAttribute('sandbox');
-      const hasOrigin = self.origin !== 'null' && (sandbox === null || /\ballow-same-origin\b/.test(sandbox));
-      const isSingleFile = !hasOrigin || baseUrl.protocol === 'file:' || this.hasAttribute('single');
-      return isSingleFile ? new URL(this.getAttribute('single') || 'faultscope.html', baseUrl).href : baseUrl.href;
-    }
-
-    #runSpec() {
-      const run = (this.getAttribute('run') || this.getAttribute('lab') || '').trim();
-      return run.slice(run.indexOf('#') + 1);
-    }
-
-    #posterUrl() {
-      const poster = this.getAttribute('poster');
-      return poster ? new URL(poster, document.baseURI).href : this.#defaultPosterUrl();
-    }
-
-    // Fills the area around the poster with the diagram's background colour.
-    #setBackground(image) {
-      image.style.background = this.#theme() === 'dark' ? '#0f1114' : '#fffefb';
-    }
-
-    // Returns the URL of the lab's poster for the current theme.
-    #defaultPosterUrl() {
-      const lab = this.getAttribute('lab') || this.#runSpec().split(':')[0];
-      const baseUrl = new URL(this.getAttribute('src') || BASE_URL, document.baseURI);
-      return new URL(`posters/${encodeURIComponent(lab)}${this.#theme() === 'dark' ? '.dark' : ''}.svg`, baseUrl).href;
+      const player = this.#player;
+      this.#updateCard();
+      if (!player?.hasGreeted) return;
+      const values = [this.#theme(), this.#language()];
+      if (player.preferences === String(values)) return;
+      player.preferences = String(values);
+      for (const value of values) this.#post('preference', { value });
     }
 
     #theme() {
-      const requested = this.getAttribute('theme');
+      const requested = this.#options.theme;
       if (requested === 'light' || requested === 'dark') return requested;
       const textLightness = measureColor(getComputedStyle(this).color).light;
       for (let node = this; node; node = node.parentElement ?? node.getRootNode().host) {
@@ -225,7 +528,7 @@
     }
 
     #language() {
-      const requested = this.closest('[lang]')?.lang || navigator.language;
+      const requested = this.#options.lang || this.closest('[lang]')?.lang || navigator.language;
       return /^zh(?![a-z])/i.test(requested) ? 'zh-CN' : 'en';
     }
 
@@ -233,15 +536,69 @@
       return STRINGS[this.#language()];
     }
 
-    #label() {
-      return this.getAttribute('aria-label') || this.getAttribute('title') || `${this.#strings().title}: ${this.#strings().all}`;
+    #labTitle() {
+      const { lessonText, run, lab } = this.#options;
+      const spec = lessonText?.match(/^run\s+(\S+)/m)?.[1] ?? (run || lab || '');
+      const id = spec.slice(spec.indexOf('#') + 1).split(':')[0].trim();
+      return Object.hasOwn(LAB_TITLES, id) ? LAB_TITLES[id][this.#language() === 'en' ? 0 : 1] : undefined;
     }
 
-    #updateHeight() {
-      const height = Number.parseInt(this.getAttribute('height') ?? '', 10);
-      this.style.setProperty('--height', height > 0 ? `${height}px` : '480px');
+    #title() {
+      const [, inline, block = ''] = this.#options.lessonText?.match(/^title\b(.*)((?:\r?\n .*)*)/m) ?? [];
+      const text = (key) => block.match(new RegExp(`^ +${key}: *(.*)`, 'm'))?.[1];
+      const lessonTitle = text(this.#language().slice(0, 2)) || inline?.trim() || text('text') || text('(?:en|zh)');
+      return this.getAttribute('aria-label') || this.#options.title || lessonTitle || this.#labTitle() || 'Faultscope';
     }
   }
 
-  if (!customElements.get('fault-scope')) customElements.define('fault-scope', FaultScope);
+  customElements.define('fault-scope', FaultScope);
+
+  // Fenced blocks. A framework may own the block, so it is hidden rather than removed.
+  const BLOCKS = '.language-faultscope, .highlight-faultscope, pre.faultscope, code.faultscope, [data-language=faultscope], pre[lang=faultscope]';
+  const embeds = new Map();
+
+  const blockText = (block) => {
+    const code = (block.querySelector('code') ?? block.querySelector('.code pre') ?? block.querySelector('pre') ?? block).cloneNode(true);
+    for (const number of code.querySelectorAll('.linenos')) number.remove();
+    // Some highlighters make each line an element, without a line break in the text.
+    const lines = [...code.querySelectorAll('.token-line, .ec-line')];
+    if (lines.length) return lines.map((line) => line.textContent.replaceAll('\n', '')).join('\n');
+    for (const lineBreak of code.querySelectorAll('br')) lineBreak.replaceWith('\n');
+    return code.textContent;
+  };
+
+  const upgradeBlocks = () => {
+    // Docusaurus and VitePress report an error if the page changes before they hydrate it. Hydrating changes the
+    // document, which calls this function again.
+    const isHydrating = document.documentElement.dataset.hasHydrated === 'false'
+      || (globalThis.__VP_SITE_DATA__ && !document.getElementById('app')?.__vue_app__);
+    if (isHydrating || document.readyState === 'loading') return;
+    const outermost = [...document.querySelectorAll(BLOCKS)].filter((block) => !block.parentElement.closest(`${BLOCKS}, fault-scope`));
+    const blocks = new Set(outermost.map((block) => block.closest('pre') ?? block));
+    for (const [block, embed] of embeds) {
+      if (blocks.has(block)) continue;
+      embed.remove();
+      embeds.delete(block);
+      block.style.removeProperty('display');
+    }
+    for (const block of blocks) {
+      if (!embeds.has(block)) embeds.set(block, document.createElement('fault-scope'));
+      const [embed, text] = [embeds.get(block), blockText(block)];
+      if (embed.source !== text) embed.source = text;
+      block.style.setProperty('display', 'none', 'important');
+      if (!embed.isConnected) block.after(embed);
+    }
+  };
+
+  let upgradeTimer;
+  const scheduleUpgrade = () => {
+    upgradeTimer ??= setTimeout(() => {
+      upgradeTimer = undefined;
+      upgradeBlocks();
+    });
+  };
+  const changes = { childList: true, characterData: true, subtree: true, attributeFilter: ['data-has-hydrated'] };
+  new MutationObserver(scheduleUpgrade).observe(document.documentElement, changes);
+  document.addEventListener('readystatechange', scheduleUpgrade);
+  scheduleUpgrade();
 })();

@@ -1,4 +1,4 @@
-// Host services for the app: the worker, files, image export and messaging with an embedding page. Hides the
+// Host services for the app: the worker, files, image export and offline use. Hides the
 // differences between a static site, the single-file build and a sandboxed iframe.
 
 {
@@ -78,17 +78,6 @@
   });
   const notifyStarted = () => dispatchEvent(new Event('faultscope-started'));
   globalThis.faultscopeHost = { spawnWorker, fetchText, svgToPng, waitForIdle, waitForShell, notifyStarted };
-
-  // Notify the embedding page once the app has started.
-  if (isEmbedded && parent !== window) {
-    started.then(() => parent.postMessage({ faultscope: 'started' }, '*'));
-    // Accept theme and language updates from the parent only.
-    addEventListener('message', ({ source, data }) => {
-      if (source === parent && data?.faultscope === 'wish') {
-        dispatchEvent(new CustomEvent('faultscope-preference', { detail: String(data.wish) }));
-      }
-    });
-  }
 
   // Enables offline use. A waiting update activates once this page has loaded, unless another page still uses the old
   // version.

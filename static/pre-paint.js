@@ -2,8 +2,10 @@
 
 {
   const root = document.documentElement;
-  const params = new URLSearchParams(location.search);
-  const isEmbedded = params.has('embed');
+  // `<fault-scope>` passes its options in the frame's name, which survives redirects that drop the query.
+  const hasNamedOptions = parent !== window && window.name.startsWith('faultscope?');
+  const params = new URLSearchParams(hasNamedOptions ? window.name.slice('faultscope'.length) : location.search);
+  const isEmbedded = hasNamedOptions || params.has('embed') || root.dataset.embed !== undefined;
   const readStorage = (key) => {
     try {
       return localStorage.getItem(`faultscope.${key}`);
@@ -17,8 +19,8 @@
   root.lang = /^zh(?![a-z])/i.test(language) ? 'zh-CN' : 'en';
   const theme = preference('theme', 'theme');
   if (theme === 'light' || theme === 'dark') root.dataset.theme = theme;
-  if (isEmbedded) root.dataset.embed = '';
-  if (isEmbedded && params.has('play')) root.dataset.play = '';
+  if (isEmbedded) root.dataset.embed = params;
+  if (parent !== window) root.dataset.framed = '';
   const lesson = params.get('lesson') || params.get('story'); // `story` is an alias.
   if (lesson) root.dataset.lesson = lesson;
   root.dataset.start = location.hash.length > 1 ? 'run' : 'home';

@@ -14,6 +14,7 @@
 
   // Prefetch this URL's chunks while the main module downloads. `static/chunk-loader.js` consumes the responses.
   const neededChunks = location.hash.length > 1 ? ['runs', lab] : ['home'];
+  if (dataset.embed !== undefined) neededChunks.push('embed');
   globalThis.faultscopePrefetched = new Map();
   for (const link of document.querySelectorAll('link[rel=chunk]')) {
     if (!link.dataset.for.split(' ').some((chunk) => neededChunks.includes(chunk))) continue;

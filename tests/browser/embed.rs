@@ -1,4 +1,4 @@
-//! Embedding runs in third-party pages, using the examples in `examples/embed/`.
+//! Embedding runs in third-party pages, using `examples/plain` and small pages with one trait of a host each.
 
 use std::fs;
 
@@ -9,10 +9,11 @@ use super::site_fixtures::{self, TempDir};
 
 checks![
     Once(story_attribute_is_alias_of_lesson),
-    Once(poster_defers_loading_until_clicked),
+    Once(title_card_defers_loading_until_clicked),
     Once(embedded_lesson_opens_immediately),
     Once(wheel_over_embed_scrolls_host_page),
     Once(host_keeps_shortcuts_until_embed_is_focused),
+    Once(escape_and_paging_keys_return_to_the_host),
     Once(late_loading_does_not_steal_focus),
     Once(theme_and_language_follow_host_page),
     Once(sandboxed_iframe_plays),
@@ -23,10 +24,22 @@ checks![
     Once(share_snippet_keeps_height_in_narrow_column)
 ];
 
+/// A page with keyboard shortcuts, whose themes are class names and change with a transition.
+const BOOK: &str = "<style>body { width: 750px; transition: color 0.2s } .navy body { color: #bcbdd0; background: #161923 }</style>
+    <button id=theme-light onclick=\"document.documentElement.className = ''\">Light</button>
+    <button id=theme-navy onclick=\"document.documentElement.className = 'navy'\">Navy</button>
+    <h1 class=menu-title>Agreement</h1><p id=search-wrapper class='searchbar hidden'></p>
+    <fault-scope run='raft:basic;r1;s42'></fault-scope>
+    <script>document.addEventListener('keydown', ({ key, keyCode }) => {
+        if (key === 'ArrowRight' || keyCode === 34) location.hash = 'logs';
+        if (key === 'ArrowLeft') location.hash = 'elections';
+        if (key === 's') document.getElementById('search-wrapper').className = 'searchbar';
+    })</script>";
+
 /// The examples and the site, served from one origin without CORS headers.
-struct EmbedFixture {
-    folder: TempDir,
-    site: Server,
+pub(crate) struct EmbedFixture {
+    pub(crate) folder: TempDir,
+    pub(crate) site: Server,
 }
 
 /// Returns the current step of the run embedded in `element`.
@@ -40,23 +53,34 @@ fn wait_for_embedded_step(page: &mut Page, element: &str, step: u64) {
 }
 
 impl EmbedFixture {
-    fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let folder = TempDir::new();
-        site_fixtures::copy_dir(&workspace_dir().join("examples/embed"), folder.path());
+        for name in ["plain", "scrolling"] {
+            site_fixtures::copy_dir(&workspace_dir().join("examples").join(name), &folder.path().join(name));
+        }
         site_fixtures::copy_dir(&dist_dir(), &folder.path().join("faultscope"));
         let site = serve(folder.path().to_owned());
         Self { folder, site }
     }
 
-    fn open(&self, page: &str, view: View) -> Page {
+    /// Opens a light-themed page that loads the script and contains `html`.
+    pub(crate) fn open_html(&self, html: &str, view: View) -> Page {
+        let head = "<!doctype html><html lang=en><meta charset=utf-8><meta name=color-scheme content=light>
+            <link rel=icon href=data:,><script src='faultscope/fault-scope.js'></script>";
+        fs::write(self.folder.path().join("host.html"), format!("{head}{html}")).unwrap();
+        self.open("host.html", view)
+    }
+
+    pub(crate) fn open(&self, page: &str, view: View) -> Page {
         let mut page = Page::open_url(&self.site.origin(), &format!("{}{page}", self.site.url()), view);
         page.wait_for(
-            "customElements.get('fault-scope') && document.querySelector('fault-scope').shadowRoot",
+            "customElements.get('fault-scope') && document.querySelector('fault-scope')?.shadowRoot",
         );
-        // Define accessors for an element's iframe, its document and its centre.
+        // Define accessors for an element's iframe, its document, its title card and its centre.
         page.eval(
             "window.frameOf = selector => document.querySelector(selector).shadowRoot.querySelector('iframe');
              window.inside = selector => frameOf(selector)?.contentDocument;
+             window.cardOf = selector => document.querySelector(selector).shadowRoot.querySelector('.card');
              window.placeOf = selector => {
                  const element = document.querySelector(selector);
                  element.scrollIntoView({ block: 'center', behavior: 'instant' });
@@ -68,15 +92,15 @@ impl EmbedFixture {
     }
 }
 
-/// Clicks an element's poster image and waits for its iframe.
-fn click_poster(page: &mut Page, selector: &str) {
+/// Clicks an element's title card and waits for its iframe.
+pub(crate) fn click_card(page: &mut Page, selector: &str) {
     let center = page.eval(&format!("placeOf('{selector}')"));
     page.click_at(center[0].as_f64().unwrap(), center[1].as_f64().unwrap());
     page.wait_for(&format!("frameOf('{selector}')"));
 }
 
 /// Waits for the embedded run to start playing, then pauses it.
-fn pause_after_autoplay(page: &mut Page, selector: &str) {
+pub(crate) fn pause_after_autoplay(page: &mut Page, selector: &str) {
     wait_for_run(page, selector);
     let playing = format!("inside('{selector}').querySelector('.app').dataset.playing");
     page.wait_for(&format!("{playing} === 'true'"));
@@ -85,7 +109,7 @@ fn pause_after_autoplay(page: &mut Page, selector: &str) {
 }
 
 /// Waits until the embedded run is rendered.
-fn wait_for_run(page: &mut Page, selector: &str) {
+pub(crate) fn wait_for_run(page: &mut Page, selector: &str) {
     page.wait_for(&format!(
         "inside('{selector}')?.querySelector('.app')?.dataset.lab && frameOf('{selector}').contentWindow.faultscope_scene_svg?.().length > 500"
     ));
@@ -95,17 +119,19 @@ fn count_requests(page: &mut Page, needle: &str) -> usize {
     page.requests().iter().filter(|url| url.contains(needle)).count()
 }
 
-fn poster_defers_loading_until_clicked() {
+fn title_card_defers_loading_until_clicked() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
-    page.wait_for("[...document.querySelectorAll('fault-scope')].every(it => it.shadowRoot.querySelector('img').naturalWidth > 0)");
-    assert_eq!((count_requests(&mut page, ".wasm"), count_requests(&mut page, "posters/raft.svg")), (0, 1));
+    page.settle();
+    assert_eq!((count_requests(&mut page, ".wasm"), count_requests(&mut page, ".svg")), (0, 0));
+    let cards = page.eval("['#first', '#own'].map(it => cardOf(it).querySelector('b').textContent)");
+    assert_eq!(cards, json!(["Five servers elect a leader", "Our outage"]));
     let name = page.eval(
         "document.querySelector('#first').shadowRoot.querySelector('button').getAttribute('aria-label')",
     );
-    assert_eq!(name, "Play this run: Five servers elect a leader");
+    assert_eq!(name, "Play: Five servers elect a leader");
 
-    click_poster(&mut page, "#first");
+    click_card(&mut page, "#first");
     pause_after_autoplay(&mut page, "#first");
     assert_eq!(count_requests(&mut page, "_bg.wasm"), 1);
     let shown = page.eval("['.diagram-canvas', '.playback-buttons .play', '.lesson-pane', '.top-bar', '.sidebar', 'a.full-page-link'].map(it => Boolean(inside('#first').querySelector(it)))");
@@ -136,7 +162,7 @@ fn poster_defers_loading_until_clicked() {
 fn embedded_lesson_opens_immediately() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
-    click_poster(&mut page, "#lesson");
+    click_card(&mut page, "#lesson");
     wait_for_run(&mut page, "#lesson");
     page.wait_for("inside('#lesson').querySelector('.lesson .lesson-nav .primary')");
     let before = page.eval("history.length");
@@ -150,7 +176,7 @@ fn embedded_lesson_opens_immediately() {
 fn wheel_over_embed_scrolls_host_page() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
-    click_poster(&mut page, "#first");
+    click_card(&mut page, "#first");
     pause_after_autoplay(&mut page, "#first");
     page.settle();
     let center = page.eval("placeOf('#first')");
@@ -163,13 +189,13 @@ fn wheel_over_embed_scrolls_host_page() {
 
 fn host_keeps_shortcuts_until_embed_is_focused() {
     let fixture = EmbedFixture::new();
-    let mut page = fixture.open("mdbook/book/elections.html", View::DESKTOP);
+    let mut page = fixture.open_html(BOOK, View::DESKTOP);
     page.key("ArrowRight");
     page.wait_for("location.hash === '#logs'");
     page.key("ArrowLeft");
     page.wait_for("location.hash === '#elections'");
 
-    click_poster(&mut page, "fault-scope");
+    click_card(&mut page, "fault-scope");
     pause_after_autoplay(&mut page, "fault-scope");
     page.wait_for("document.activeElement.matches('fault-scope')");
     let next = embedded_step(&mut page, "fault-scope") + 1;
@@ -186,7 +212,7 @@ fn host_keeps_shortcuts_until_embed_is_focused() {
     page.wait_for("document.getElementById('search-wrapper').className === 'searchbar'");
     assert_eq!(embedded_step(&mut page, "fault-scope"), next, "keys should go to the book again");
 
-    // mdBook switches themes through class names that the element does not know.
+    // The page switches themes through class names that the element does not know.
     page.click("#theme-navy");
     page.wait_for("inside('fault-scope').documentElement.dataset.theme === 'dark'");
     page.click("#theme-light");
@@ -194,10 +220,27 @@ fn host_keeps_shortcuts_until_embed_is_focused() {
     page.finish();
 }
 
+fn escape_and_paging_keys_return_to_the_host() {
+    let fixture = EmbedFixture::new();
+    let mut page = fixture.open_html(BOOK, View::DESKTOP);
+    click_card(&mut page, "fault-scope");
+    pause_after_autoplay(&mut page, "fault-scope");
+    page.wait_for("inside('fault-scope').hasFocus()");
+    page.key("PageDown");
+    page.wait_for("location.hash === '#logs'");
+    page.eval("frameOf('fault-scope').focus(), true");
+    page.wait_for("inside('fault-scope').hasFocus()");
+    page.key("Escape");
+    page.wait_for("!inside('fault-scope').hasFocus()");
+    page.key("ArrowLeft");
+    page.wait_for("location.hash === '#elections'");
+    page.finish();
+}
+
 fn late_loading_does_not_steal_focus() {
     let fixture = EmbedFixture::new();
-    let mut page = fixture.open("mdbook/book/elections.html", View::DESKTOP);
-    click_poster(&mut page, "fault-scope");
+    let mut page = fixture.open_html(BOOK, View::DESKTOP);
+    click_card(&mut page, "fault-scope");
     page.click(".menu-title");
     pause_after_autoplay(&mut page, "fault-scope");
     page.wait_for("inside('fault-scope').readyState === 'complete'");
@@ -228,13 +271,17 @@ fn late_loading_does_not_steal_focus() {
 fn theme_and_language_follow_host_page() {
     let fixture = EmbedFixture::new();
     // The host page's theme takes precedence over the system preference.
-    let mut page = fixture.open("docusaurus/index.html", View { theme: Theme::Dark, ..View::DESKTOP });
-    let poster = "document.querySelector('fault-scope').shadowRoot.querySelector('img').src.split('/').pop()";
+    let html = "<style>[data-theme=dark] { color: #e3e3e3; background: #1b1b1d }</style>
+        <button id=colours onclick=\"document.documentElement.dataset.theme = document.documentElement.dataset.theme === 'dark' ? '' : 'dark'\">Theme</button>
+        <button id=language onclick=\"document.documentElement.lang = 'zh-Hans'\">Language</button>
+        <fault-scope run='raft:basic;r1;s42' poster=faultscope/posters/raft.svg poster-dark=faultscope/posters/raft.dark.svg></fault-scope>";
+    let mut page = fixture.open_html(html, View { theme: Theme::Dark, ..View::DESKTOP });
+    let poster = "cardOf('fault-scope').querySelector('img').src.split('/').pop()";
     assert_eq!(page.eval(poster), "raft.svg");
     page.click("#colours");
     page.wait_for(&format!("{poster} === 'raft.dark.svg'"));
 
-    click_poster(&mut page, "fault-scope");
+    click_card(&mut page, "fault-scope");
     pause_after_autoplay(&mut page, "fault-scope");
     page.wait_for("inside('fault-scope').documentElement.dataset.theme === 'dark'");
     let svg = "frameOf('fault-scope').contentWindow.faultscope_scene_svg()";
@@ -262,7 +309,7 @@ fn sandboxed_iframe_plays() {
         .eval("placeOf('#sandboxed'), document.querySelector('#sandboxed').clientHeight")
         .as_u64()
         .unwrap();
-    click_poster(&mut page, "#sandboxed");
+    click_card(&mut page, "#sandboxed");
     let frame_url = "faultscope.html";
     page.wait_for_frame(
         frame_url,
@@ -347,15 +394,6 @@ fn lazy_element_loads_when_scrolled_into_view() {
     page.finish();
 }
 
-/// Opens a light-themed host page that contains `html`.
-fn open_host_page(fixture: &EmbedFixture, html: &str) -> Page {
-    let head =
-        "<!doctype html><html lang=en><meta name=color-scheme content=light><link rel=icon href=data:,>
-        <script src='faultscope/fault-scope.js'></script>";
-    fs::write(fixture.folder.path().join("colours.html"), format!("{head}{html}")).unwrap();
-    fixture.open("colours.html", View::DESKTOP)
-}
-
 fn theme_is_detected_from_any_css_color_syntax() {
     let fixture = EmbedFixture::new();
     let light = [
@@ -378,13 +416,13 @@ fn theme_is_detected_from_any_css_color_syntax() {
         light.iter().map(element).collect::<String>(),
         dark.iter().map(element).collect::<String>()
     );
-    let mut page = open_host_page(&fixture, &html);
-    let posters = page.eval(
-        "[...document.querySelectorAll('fault-scope')].map(it => it.shadowRoot.querySelector('img').src.split('/').pop())",
+    let mut page = fixture.open_html(&html, View::DESKTOP);
+    let themes = page.eval(
+        "[...document.querySelectorAll('fault-scope')].map(it => it.shadowRoot.querySelector('.card').dataset.theme)",
     );
     for (index, color) in light.iter().chain(&dark).enumerate() {
-        let expected = if index < light.len() { "raft.dark.svg" } else { "raft.svg" };
-        assert_eq!(posters[index], expected, "{color}");
+        let expected = if index < light.len() { "dark" } else { "light" };
+        assert_eq!(themes[index], expected, "{color}");
     }
     page.finish();
 }
@@ -397,7 +435,7 @@ fn embed_follows_every_theme_switch_mechanism() {
          [data-mode=dark] body, body[data-md-color-scheme=slate], body:has(:checked) {dark}</style><style id=own></style>
          <body><input type=checkbox id=dark_mode><main><fault-scope lab=raft></fault-scope></main>"
     );
-    let mut page = open_host_page(&fixture, &html);
+    let mut page = fixture.open_html(&html, View::DESKTOP);
     page.eval(&format!("window.dark = `{dark}`, window.root = document.documentElement, true"));
     let toggles = [
         ("root.className = 'dark'", "root.className = ''"),
@@ -422,9 +460,8 @@ fn embed_follows_every_theme_switch_mechanism() {
         ),
         ("dark_mode.checked = true", "dark_mode.checked = false"),
     ];
-    let poster = "document.querySelector('fault-scope').shadowRoot.querySelector('img').src";
-    let frame = "inside('fault-scope').documentElement.dataset.theme";
-    for shown in [format!("{poster}.endsWith('raft.dark.svg')"), format!("({frame} === 'dark')")] {
+    for element in ["cardOf('fault-scope')", "inside('fault-scope').documentElement"] {
+        let shown = format!("({element}.dataset.theme === 'dark')");
         for (on, off) in toggles {
             assert_eq!(page.eval(&shown), false, "before {on}");
             page.eval(&format!("{on}, true"));
@@ -432,8 +469,8 @@ fn embed_follows_every_theme_switch_mechanism() {
             page.eval(&format!("{off}, true"));
             page.wait_for(&format!("!{shown}"));
         }
-        // The second iteration tests the loaded run instead of its poster.
-        page.eval("document.querySelector('fault-scope').load(), true");
+        // The second iteration tests the loaded run instead of its title card.
+        page.eval("document.querySelector('fault-scope').pause(), true");
         wait_for_run(&mut page, "fault-scope");
     }
     page.finish();
@@ -453,15 +490,16 @@ fn share_snippet_keeps_height_in_narrow_column() {
     );
     fs::write(fixture.folder.path().join("narrow.html"), html).unwrap();
     let mut page = fixture.open("narrow.html", View::DESKTOP);
-    page.wait_for("document.querySelector('fault-scope').shadowRoot.querySelector('img').naturalWidth > 0");
-    let poster = "document.querySelector('fault-scope').shadowRoot.querySelector('img').src.split('/').pop()";
-    assert_eq!(page.eval(poster), "raft.dark.svg", "the poster should match the host's theme");
+    page.wait_for("cardOf('fault-scope').dataset.theme === 'dark'");
     let below = page.eval("document.querySelector('#below').getBoundingClientRect().top");
-    click_poster(&mut page, "fault-scope");
+    click_card(&mut page, "fault-scope");
     pause_after_autoplay(&mut page, "fault-scope");
     assert_eq!(page.eval("document.querySelector('#below').getBoundingClientRect().top"), below);
     let diagram_height = page.eval("inside('fault-scope').querySelector('.diagram-canvas').clientHeight");
     assert!(diagram_height.as_u64().unwrap() >= 240, "the diagram is only {diagram_height} px high");
+    let are_shown =
+        "['.strip', '.restart'].every(it => inside('fault-scope').querySelector(it).checkVisibility())";
+    assert_eq!(page.eval(are_shown), true, "the timeline and the restart button should be shown");
     page.finish();
 }
 
@@ -470,7 +508,7 @@ fn story_attribute_is_alias_of_lesson() {
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
     page.eval("document.querySelector('#lesson').removeAttribute('lesson'), true");
     page.eval("document.querySelector('#lesson').setAttribute('story', 'first-election'), true");
-    click_poster(&mut page, "#lesson");
+    click_card(&mut page, "#lesson");
     wait_for_run(&mut page, "#lesson");
     page.wait_for("inside('#lesson').querySelector('.lesson-nav')");
     page.finish();

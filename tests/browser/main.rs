@@ -14,6 +14,7 @@ mod compare;
 mod controls;
 mod diagram;
 mod embed;
+mod embed_api;
 mod experiments;
 mod explain;
 mod exports;
@@ -46,6 +47,7 @@ mod smoke;
 mod spacetime;
 mod speed;
 mod time_travel;
+mod user_lessons;
 
 fn main() -> std::process::ExitCode {
     // Modules with long tests come first, so that all threads finish at about the same time.
@@ -59,6 +61,8 @@ fn main() -> std::process::ExitCode {
         controls::CHECKS,
         diagram::CHECKS,
         embed::CHECKS,
+        embed_api::CHECKS,
+        user_lessons::CHECKS,
         experiments::CHECKS,
         explain::CHECKS,
         faults::CHECKS,

@@ -6,11 +6,13 @@
 //!   mixing versions. File names stay fixed because the worker loads the app's script and shares its compiled
 //!   WebAssembly. Only `index.html` needs revalidation, which static hosts do by default.
 //! - Generates the course, glossary and tutorials pages, and adds the search index.
+//! - Writes the page that embeds load.
 //! - Adds the Content Security Policy and the service worker's manifest.
 
 mod course;
 pub(crate) mod csp;
 pub(crate) mod css;
+mod embed;
 mod glossary;
 pub(crate) mod html;
 pub(crate) mod offline;
@@ -60,6 +62,7 @@ pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, catalog: Opt
     }
     if let Some(Catalog { labs, search_index, .. }) = catalog {
         page = shell::with_labs(&page, labs)?;
+        embed::add_lab_titles(site, labs)?;
         fs::write(site.join(SEARCH_INDEX_FILE), search_index)?;
     }
     if mode == BuildMode::Release {
@@ -81,10 +84,11 @@ pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, catalog: Opt
         BuildMode::Release => csp::Deployment::StaticHost,
         BuildMode::Development => csp::Deployment::Development,
     };
-    page = csp::with_policy(&page, deployment);
-    let index = site.join("index.html");
-    fs::write(&index, &page)?;
-    offline::write_manifest(site, |name, content| asset_url(&page, name, content))
+    let embed_page = version_asset_urls(site, embed::write_scripts(site, &page)?)?;
+    fs::write(site.join(embed::FILE_NAME), csp::with_policy(&embed_page, deployment))?;
+    fs::write(site.join("index.html"), csp::with_policy(&page, deployment))?;
+    let pages = page + &embed_page;
+    offline::write_manifest(site, |name, content| asset_url(&pages, name, content))
 }
 
 /// Applies [`script::minify`] to inline scripts, except the start-up module.

@@ -1,0 +1,113 @@
+// The frame's side of an embed: applies its options, runs commands from the parent page and reports to it. The
+// parent's side is `static/fault-scope.js`, and the commands are in `src/pages/lab/script_api.rs`.
+//
+// To the parent: `hello`, `state`, `done` (a command has run), `picture`, `error` and `release` (give up the focus).
+// From the parent: `command`, `picture`, `preference` and `visible`.
+
+if (document.documentElement.dataset.embed !== undefined) {
+  const root = document.documentElement;
+  const options = new URLSearchParams(root.dataset.embed);
+  const post = (faultscope, fields) => parent !== window && parent.postMessage({ faultscope, ...fields }, '*');
+  let state;
+  let isReady = false;
+
+  // The app runs commands in order, and reports each one's outcome.
+  const pending = [];
+  const run = (command) => new Promise((resolve, reject) => {
+    pending.push((error) => (error ? reject(new Error(error)) : resolve()));
+    dispatchEvent(new CustomEvent('faultscope-command', { detail: command }));
+  });
+  faultscopeHost.finishCommand = (error) => pending.shift()?.(error);
+
+  const microseconds = (time) => {
+    const [, number, unit] = /^([\d.]+)(us|ms|s)$/.exec(time === '0' ? '0s' : time) ?? [];
+    if (!Number.isFinite(Number(number))) throw new Error(`invalid time “${time}”; expected one like 350ms or 1.5s`);
+    return Math.round(number * { us: 1, ms: 1e3, s: 1e6 }[unit]);
+  };
+
+  const applyOptions = async () => {
+    const [start, end] = ['start', 'end'].map((name) => (options.has(name) ? microseconds(options.get(name)) : undefined));
+    if (end <= (start ?? state.timeUs)) throw new Error('the clip’s end must be after its start');
+    if (options.has('speed')) {
+      const speed = Number(options.get('speed'));
+      if (!(speed > 0)) throw new Error(`invalid speed “${options.get('speed')}”; expected a number such as 0.1`);
+      await run(`speed ${Math.round(100 * Math.log10(speed))}`);
+    }
+    if (!state.lesson) {
+      if (start !== undefined) await run(`start ${start}`);
+      if (end !== undefined) await run(`end ${end}`);
+      if (options.has('loop')) await run('loop 1');
+    }
+    // The commands that return to where the reader was before the frame was unloaded.
+    for (const command of options.getAll('resume')) await run(command);
+    if (options.has('play') && !state.lesson) await run('play');
+  };
+
+  const showError = (message) => {
+    const card = Object.assign(document.createElement('div'), { className: 'error-card', role: 'alert' });
+    card.append(Object.assign(document.createElement('p'), { textContent: message }));
+    document.body.append(card);
+  };
+
+  faultscopeHost.reportState = (json) => {
+    const isFirst = !state;
+    state = JSON.parse(json);
+    if (isReady) post('state', { state });
+    if (!isFirst) return;
+    applyOptions().then(() => {
+      isReady = true;
+      post('state', { state });
+    }, (error) => showError(error.message));
+  };
+
+  // Every error is shown in the frame, so the parent learns of them by watching the document.
+  let reportedError;
+  const reportError = () => {
+    const message = document.querySelector('.error-card p, .lesson > [role=alert], #loading[data-failed]')?.textContent;
+    if (message && message !== reportedError) post('error', { message });
+    reportedError = message;
+  };
+  new MutationObserver(reportError).observe(root, { childList: true, subtree: true });
+
+  const setVisible = (isVisible) => {
+    root.toggleAttribute('data-offscreen', !isVisible);
+    document.dispatchEvent(new Event('visibilitychange'));
+  };
+  // A plain iframe has no element to tell it when it leaves the viewport.
+  if (!options.has('managed')) new IntersectionObserver((entries) => setVisible(entries.at(-1).isIntersecting)).observe(root);
+
+  addEventListener('message', ({ source, data }) => {
+    if (source !== parent || parent === window) return;
+    if (data?.faultscope === 'visible') setVisible(data.isVisible);
+    if (data?.faultscope === 'picture') post('picture', { svg: globalThis.faultscope_scene_svg() });
+    if (data?.faultscope === 'preference') dispatchEvent(new CustomEvent('faultscope-preference', { detail: String(data.value) }));
+    if (data?.faultscope === 'command' && isReady) {
+      const command = async () => run(String(data.command).replace(/^time (.*)/, (_, time) => `time ${microseconds(time)}`));
+      command().then(() => post('done', { id: data.id }), (error) => post('done', { id: data.id, error: error.message }));
+    }
+  });
+
+  // Hand keys that the player has no use for back to the host, so that a presenter's remote keeps working.
+  addEventListener('keydown', (event) => {
+    const lesson = state?.lesson;
+    const isUnused = {
+      Escape: !document.querySelector('.sheet, .diagram[data-tool]'),
+      PageDown: !lesson || state.ended,
+      PageUp: !lesson || state.ended || lesson.step === 1,
+    }[event.key];
+    if (isUnused !== true || !options.has('managed')) return;
+    if (event.key !== 'Escape') {
+      event.preventDefault();
+      event.stopImmediatePropagation();
+    }
+    post('release', { key: event.key });
+  }, true);
+
+  // After a new deployment, the browser's cached copy of this page names files that are gone. Reloading the host
+  // page does not revalidate a frame that a script creates later, so the frame reloads itself, once.
+  addEventListener('faultscope-stale', () => {
+    if (performance.getEntriesByType('navigation')[0]?.type !== 'reload') location.reload();
+  });
+
+  post('hello');
+}
