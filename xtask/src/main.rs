@@ -11,6 +11,7 @@ mod labs;
 mod licenses;
 mod lighthouse;
 mod npm;
+mod package;
 mod postprocess;
 mod screenshots;
 mod serve;
@@ -39,6 +40,12 @@ enum Task {
         /// Print the location of the single-file page
         #[arg(long)]
         single_file: bool,
+    },
+    /// Write a site archive, an npm tarball and a Python wheel to target/packages/
+    Package {
+        /// Pack the existing dist/ instead of building it
+        #[arg(long)]
+        no_build: bool,
     },
     /// Run lints and tests
     Test(test::Options),
@@ -71,6 +78,7 @@ fn main() -> ExitCode {
     let result = match Task::parse() {
         Task::Serve(options) => serve::run(&options),
         Task::Dist { single_file } => dist::run(single_file),
+        Task::Package { no_build } => package::run(no_build),
         Task::Test(options) => test::run(&options),
         Task::Sizes => sizes::run(),
         Task::Screenshots { only } => screenshots::run(only.as_deref()),

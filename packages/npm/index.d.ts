@@ -1,0 +1,112 @@
+/** Options of {@link defineFaultScope}. */
+export interface DefineOptions {
+  /**
+   * The URL of the folder written by `faultscope copy`. A relative URL is resolved against the current page.
+   *
+   * Defaults to the `site` folder next to this module. Bundlers do not copy that folder, so bundled code must set it.
+   */
+  baseUrl?: string | URL;
+}
+
+/** Defines `<fault-scope>` and starts upgrading fenced `faultscope` blocks. Does nothing outside a browser. */
+export function defineFaultScope(options?: DefineOptions): Promise<void>;
+
+/** The state of one property of the run. */
+export interface Verdict {
+  /** The property's id, such as `election-safety`. */
+  property: string;
+  /** Safety, liveness or reachability. */
+  mode: 'always' | 'eventually' | 'sometimes';
+  /** The verdict as in the JSON output of the command line, such as `held`. */
+  verdict: string;
+  violated: boolean;
+  /** A description of the violation, if there is one. */
+  finding: string | null;
+}
+
+/** A position: a simulation step, a time in seconds or with a unit (`'350ms'`), or a one-based lesson step. */
+export type SeekTarget = { step: number } | { time: number | string } | { lessonStep: number };
+
+/** The `detail` of a `lessonstep` event. */
+export interface LessonStepDetail {
+  /** The one-based number of the step. */
+  step: number;
+  /** The number of steps in the lesson. */
+  count: number;
+  text: string;
+}
+
+/** The events that `<fault-scope>` dispatches. All except `error` bubble. */
+export interface FaultScopeEventMap {
+  ready: CustomEvent<unknown>;
+  play: CustomEvent<unknown>;
+  pause: CustomEvent<unknown>;
+  timeupdate: CustomEvent<unknown>;
+  lessonstep: CustomEvent<LessonStepDetail>;
+  /** An alias of `lessonstep`. */
+  storystep: CustomEvent<LessonStepDetail>;
+  violation: CustomEvent<Verdict>;
+  goal: CustomEvent<unknown>;
+  ended: CustomEvent<unknown>;
+  error: CustomEvent<{ message: string }>;
+}
+
+/** Event listener methods that know the events of `<fault-scope>`. */
+interface FaultScopeEventTarget {
+  addEventListener<Type extends keyof FaultScopeEventMap>(
+    type: Type,
+    listener: (this: FaultScopeElement, event: FaultScopeEventMap[Type]) => unknown,
+    options?: boolean | AddEventListenerOptions,
+  ): void;
+  removeEventListener<Type extends keyof FaultScopeEventMap>(
+    type: Type,
+    listener: (this: FaultScopeElement, event: FaultScopeEventMap[Type]) => unknown,
+    options?: boolean | EventListenerOptions,
+  ): void;
+}
+
+/** The state and methods of `<fault-scope>`. Each method loads the embed if necessary, and rejects with an `Error`. */
+export interface FaultScopePlayer {
+  /** The text of a fenced block: a lesson, or a run spec followed by `ATTRIBUTE VALUE` lines. */
+  source: string | null;
+
+  /** Whether the embed has loaded. */
+  readonly ready: boolean;
+  readonly paused: boolean;
+  /** Whether the clip or lesson has reached its end. */
+  readonly ended: boolean;
+  /** The simulated time in seconds. */
+  readonly currentTime: number;
+  /** The simulation step. */
+  readonly currentStep: number;
+  /** The run spec, including the actions applied so far. */
+  readonly currentRun: string | null;
+  /** The one-based lesson step, or `null` without a lesson. */
+  readonly lessonStep: number | null;
+  readonly verdicts: readonly Verdict[];
+
+  play(): Promise<void>;
+  pause(): Promise<void>;
+  seek(target: SeekTarget): Promise<void>;
+  /** Applies an action, such as `crash.n2`. */
+  act(action: string): Promise<void>;
+  /** Goes to the next step. */
+  next(): Promise<void>;
+  /** Goes to the previous step. */
+  previous(): Promise<void>;
+  /** Returns to the start. */
+  reset(): Promise<void>;
+}
+
+/**
+ * The `<fault-scope>` element.
+ *
+ * An interface cannot extend `HTMLElement` here, because that gives `error` a different event type.
+ */
+export type FaultScopeElement = FaultScopePlayer & FaultScopeEventTarget & HTMLElement;
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'fault-scope': FaultScopeElement;
+  }
+}
