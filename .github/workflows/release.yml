@@ -1,4 +1,4 @@
-# Drafts a release with CLI binaries when a version tag is pushed.
+# Drafts a release with the CLI binaries and the packages when a version tag is pushed.
 name: Release
 
 on:
@@ -35,22 +35,34 @@ jobs:
           tar -czf "$name.tar.gz" "$name"
       - uses: actions/upload-artifact@v4
         with:
-          name: cli-${{ matrix.os }}
+          name: release-cli-${{ matrix.os }}
           path: faultscope-*.tar.gz
 
+  packages:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - run: cargo xtask package
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release-packages
+          path: target/packages
+
   draft:
-    needs: [test, build]
+    needs: [test, build, packages]
     runs-on: ubuntu-latest
     permissions:
       contents: write
     steps:
       - uses: actions/download-artifact@v4
         with:
-          pattern: cli-*
+          pattern: release-*
           merge-multiple: true
       - env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
-          sha256sum faultscope-*.tar.gz > SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --draft --generate-notes faultscope-*.tar.gz SHA256SUMS
+          sha256sum faultscope-* > SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --draft --generate-notes faultscope-* SHA256SUMS
