@@ -18,7 +18,10 @@ jobs:
       - uses: ./.github/actions/setup
       - uses: taiki-e/install-action@v2
         with:
-          tool: trunk@0.21.14,cargo-deny@0.19.0
+          tool: trunk@0.21.14,cargo-deny@0.19.0,mdbook@0.5.2
+      # The runner image has Node, Python, Firefox and geckodriver.
+      - name: Install WebKit
+        run: sudo apt-get install -y --no-install-recommends webkit2gtk-driver xvfb xauth dbus-x11
       - name: Install actionlint
         run: GOBIN="$HOME/.cargo/bin" go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.7
       - run: cargo xtask test --exhaustive

@@ -136,6 +136,10 @@ impl Cli {
             .map(Self)
     }
 
+    pub(crate) fn path(&self) -> &Path {
+        &self.0
+    }
+
     /// Runs the CLI and returns its output.
     pub(crate) fn run(&self, args: &[&str]) -> Result<String> {
         console::read_stdout(Command::new(&self.0).args(args))

@@ -2,7 +2,7 @@
 //! network.
 //!
 //! Accessibility, Best Practices and SEO must score 100. Performance depends on the machine, so it is
-//! measured several times and only printed. This is the only task that needs Node and npm.
+//! measured several times and only printed. This task needs Node and npm.
 
 use std::collections::BTreeMap;
 use std::io;

@@ -3,6 +3,7 @@
 //! The site is built and tested in parallel with the native steps, because both have long single-threaded
 //! phases. Each step's output is written to `target/test-logs/STEP.log` as it is produced.
 
+mod integration;
 mod report;
 mod runner;
 mod steps;
@@ -11,6 +12,7 @@ use std::thread;
 
 use anyhow::{Result, anyhow, ensure};
 use clap::{Args, ValueEnum};
+use faultscope_devserver::find_program;
 use report::Outcome;
 use runner::{Runner, Tier};
 use steps::Step;
@@ -25,7 +27,7 @@ pub(crate) struct Options {
     /// Run only native checks, with fewer seeds
     #[arg(long, conflicts_with = "exhaustive")]
     quick: bool,
-    /// Add fuzzing and every lab in every browser test (needs Trunk, cargo-deny and actionlint)
+    /// Add fuzzing, every lab in every browser test, and the steps that need other tools (see CONTRIBUTING.md)
     #[arg(long)]
     exhaustive: bool,
     /// Run only these steps
@@ -42,6 +44,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         _ => Tier::Full,
     };
     let steps = select_steps(tier, &options.steps);
+    check_external_tools(&steps, |tool| find_program(tool).is_some())?;
     for step in &steps {
         step.install_prerequisites()?;
     }
@@ -64,6 +67,20 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 fn select_steps(tier: Tier, named: &[Step]) -> Vec<Step> {
     let is_selected = |step: &Step| if named.is_empty() { step.tier() <= tier } else { named.contains(step) };
     Step::value_variants().iter().copied().filter(is_selected).collect()
+}
+
+/// Fails with one error that lists every missing tool.
+fn check_external_tools(steps: &[Step], is_installed: impl Fn(&str) -> bool) -> Result<()> {
+    let mut report = String::new();
+    for step in steps {
+        let missing: Vec<&str> =
+            step.external_tools().iter().copied().filter(|tool| !is_installed(tool)).collect();
+        if !missing.is_empty() {
+            report += &format!("\n  {} needs {}", step.name(), missing.join(", "));
+        }
+    }
+    ensure!(report.is_empty(), "some tools are not in PATH; CONTRIBUTING.md says where to get them{report}");
+    Ok(())
 }
 
 fn run_in_order(steps: &[Step], tier: Tier) -> Result<Vec<Outcome>> {
@@ -109,6 +126,14 @@ mod tests {
         assert!(full.contains(&Step::Browser) && full.contains(&Step::Sizes) && !full.contains(&Step::Trunk));
         assert_eq!(select_steps(Tier::Exhaustive, &[]), Step::value_variants());
         assert_eq!(select_steps(Tier::Quick, &[Step::Deny, Step::Format]), [Step::Format, Step::Deny]);
+    }
+
+    #[test]
+    fn only_exhaustive_steps_need_external_tools() {
+        assert!(check_external_tools(&select_steps(Tier::Full, &[]), |_| false).is_ok());
+        let is_installed = |tool: &str| !["python3", "mdbook", "trunk"].contains(&tool);
+        let error = check_external_tools(Step::value_variants(), is_installed).unwrap_err().to_string();
+        assert!(error.ends_with("\n  hosts needs python3, mdbook\n  trunk needs trunk"), "{error}");
     }
 
     #[test]

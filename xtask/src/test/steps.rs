@@ -7,8 +7,8 @@ use std::{env, thread};
 
 use anyhow::{Context, Result, ensure};
 use clap::ValueEnum;
-use faultscope_devserver::find_program;
 
+use super::integration;
 use super::runner::{Runner, Tier};
 use crate::console::Stopwatch;
 use crate::tools::{WASM_TARGET, ensure_wasm_target, wasm_tool_cargo};
@@ -42,6 +42,10 @@ pub(super) enum Step {
     Browser,
     /// Check the transfer budgets of dist/
     Sizes,
+    /// Install the packages of dist/ into five site generators and play their embeds (exhaustive)
+    Hosts,
+    /// Open dist/ in Firefox and WebKit and compare fingerprints with the CLI (exhaustive)
+    Engines,
     /// Open the pages of `trunk build` and `trunk serve` (exhaustive)
     Trunk,
     /// Check dependency licences and sources with cargo-deny (exhaustive)
@@ -65,22 +69,33 @@ impl Step {
             Self::LintWasm | Self::Docs | Self::WasmTool | Self::Dist | Self::Browser | Self::Sizes => {
                 Tier::Full
             }
-            Self::Trunk | Self::Deny | Self::Advisories | Self::Actionlint => Tier::Exhaustive,
+            Self::Hosts | Self::Engines | Self::Trunk | Self::Deny | Self::Advisories | Self::Actionlint => {
+                Tier::Exhaustive
+            }
         }
     }
 
     /// Returns whether this step writes or reads `dist/`.
     pub(super) fn uses_site(self) -> bool {
-        matches!(self, Self::Dist | Self::Browser | Self::Sizes)
+        matches!(self, Self::Dist | Self::Browser | Self::Sizes | Self::Hosts | Self::Engines)
     }
 
-    /// Installs the WebAssembly target if this step needs it, and fails if an external tool is missing.
+    /// Returns the programs that the user must install for this step.
+    pub(super) fn external_tools(self) -> &'static [&'static str] {
+        match self {
+            Self::Hosts => &["node", "npm", "python3", "mdbook"],
+            Self::Engines => &["node", "npm", "firefox", "geckodriver", "WebKitWebDriver", "xvfb-run"],
+            Self::Trunk => &["trunk"],
+            Self::Deny | Self::Advisories => &["cargo-deny"],
+            Self::Actionlint => &["actionlint"],
+            _ => &[],
+        }
+    }
+
+    /// Installs the WebAssembly target if this step needs it.
     pub(super) fn install_prerequisites(self) -> Result<()> {
         match self {
-            Self::LintWasm | Self::Dist => ensure_wasm_target(),
-            Self::Trunk => external_tool("trunk").and_then(|_| ensure_wasm_target()),
-            Self::Deny | Self::Advisories => external_tool("cargo-deny").map(drop),
-            Self::Actionlint => external_tool("actionlint").map(drop),
+            Self::LintWasm | Self::Dist | Self::Trunk => ensure_wasm_target(),
             _ => Ok(()),
         }
     }
@@ -121,8 +136,10 @@ impl Step {
                     .env("FAULTSCOPE_MERMAID", npm::MERMAID.ensure_installed()?)
                     .env("FAULTSCOPE_AXE", npm::AXE.ensure_installed()?),
             ),
+            Self::Hosts => integration::test_hosts(runner),
+            Self::Engines => integration::test_engines(runner),
             Self::Trunk => test_trunk(runner),
-            Self::Deny => runner.run(external_tool("cargo-deny")?.args([
+            Self::Deny => runner.run(external_tool("cargo-deny").args([
                 "--workspace",
                 "check",
                 "bans",
@@ -130,9 +147,9 @@ impl Step {
                 "sources",
             ])),
             Self::Advisories => {
-                runner.run(external_tool("cargo-deny")?.args(["--workspace", "check", "advisories"]))
+                runner.run(external_tool("cargo-deny").args(["--workspace", "check", "advisories"]))
             }
-            Self::Actionlint => runner.run(&mut external_tool("actionlint")?),
+            Self::Actionlint => runner.run(&mut external_tool("actionlint")),
         }
     }
 }
@@ -157,23 +174,21 @@ fn native_test_command() -> Result<Command> {
     Ok(command)
 }
 
-/// Returns a command for a tool that the user must install.
-fn external_tool(name: &str) -> Result<Command> {
-    let path = find_program(name)
-        .with_context(|| format!("the exhaustive checks need `{name}`: install it and add it to PATH"))?;
-    let mut command = Command::new(path);
+/// Returns a command for one of [`Step::external_tools`].
+fn external_tool(name: &str) -> Command {
+    let mut command = Command::new(name);
     command.current_dir(workspace::root());
-    Ok(command)
+    command
 }
 
 fn test_trunk(runner: &Runner) -> Result<()> {
     let mut smoke_test = browser_test_command()?;
     smoke_test.args(["--", "--exact", "smoke::site_opens_and_plays"]);
-    runner.run(external_tool("trunk")?.arg("build"))?;
+    runner.run(external_tool("trunk").arg("build"))?;
     runner.run_tests(smoke_test.env("FAULTSCOPE_DIST", workspace::root().join("target/trunk")))?;
 
     let port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port();
-    let mut serve = external_tool("trunk")?;
+    let mut serve = external_tool("trunk");
     runner.configure(serve.args(["serve", "--port", &port.to_string()]))?;
     let mut server = serve.spawn()?;
     // Name a folder without a site, so that the test can pass only against the server.

@@ -1,0 +1,91 @@
+// Smoke tests of the built site in Firefox and WebKit. Run them with `cargo xtask test dist engines`.
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { after, test } from 'node:test';
+
+import { Builder, By, until } from 'selenium-webdriver';
+
+import { TIMEOUT_MS, freePort, run, withServer } from './processes.mjs';
+
+const { FAULTSCOPE_CLI, FAULTSCOPE_URL } = process.env;
+
+const ENGINES = {
+  Firefox: {
+    driver: 'geckodriver',
+    capabilities: { browserName: 'firefox', 'moz:firefoxOptions': { args: ['-headless'] } },
+  },
+  WebKit: { driver: 'WebKitWebDriver', capabilities: { browserName: 'MiniBrowser' } },
+};
+
+const LESSON = `title Our outage
+run raft:basic;r1;s42;servers=3;clients=0
+
+step
+  until any.role = leader as L
+  text: The servers elect a primary.
+
+step
+  do crash.$L
+  until note "became leader"
+  text: The primary crashes.
+`;
+
+/** Serves a page that embeds the lesson, on another origin than the site. */
+const host = createServer((_request, response) => {
+  response.setHeader('Content-Type', 'text/html');
+  response.end(`<!doctype html><pre class="faultscope">${LESSON}</pre><script src="${FAULTSCOPE_URL}fault-scope.js"></script>`);
+});
+await once(host.listen(0, '127.0.0.1'), 'listening');
+after(() => host.close());
+
+/** One run of each lab under random faults, as simulated by the native CLI. */
+const nativeRuns = JSON.parse(run([FAULTSCOPE_CLI, 'labs', '--json'])).map(({ id, variants }) => {
+  const spec = `${id}:${variants[0].id};r1;s7`;
+  return JSON.parse(run([FAULTSCOPE_CLI, 'run', spec, '--faults', 'random', '--until', '3s', '--json']));
+});
+
+async function openLab(browser) {
+  await browser.get('about:blank');
+  await browser.get(`${FAULTSCOPE_URL}#raft:basic;r1;s42`);
+  await browser.wait(until.elementLocated(By.css('.app[data-lab=raft]')), TIMEOUT_MS);
+}
+
+async function compareFingerprints(browser) {
+  await openLab(browser);
+  assert.ok(nativeRuns.length > 0);
+  for (const { run, steps, fingerprint } of nativeRuns) {
+    const response = await browser.executeScript((request) => faultscope_request(request), { fingerprint: { run, steps } });
+    assert.equal(response, `${steps} ${fingerprint}`, run);
+  }
+}
+
+async function playFencedLesson(browser) {
+  await browser.get(`http://127.0.0.1:${host.address().port}/`);
+  const embed = await browser.wait(until.elementLocated(By.css('fault-scope')), TIMEOUT_MS);
+  await browser.executeScript((embed) => embed.play(), embed);
+  await browser.wait(() => browser.executeScript((embed) => embed.currentStep > 3, embed), TIMEOUT_MS);
+  await browser.executeScript((embed) => embed.seek({ lessonStep: 2 }), embed);
+  assert.equal(await browser.executeScript((embed) => embed.lessonStep, embed), 2);
+  await browser.switchTo().frame(await browser.executeScript((embed) => embed.shadowRoot.querySelector('iframe'), embed));
+  await browser.wait(until.elementTextContains(browser.findElement(By.css('body')), 'The primary crashes.'), TIMEOUT_MS);
+}
+
+for (const [name, { driver, capabilities }] of Object.entries(ENGINES)) {
+  test(name, async (t) => {
+    const port = await freePort();
+    const url = `http://127.0.0.1:${port}`;
+    await withServer([driver, `--port=${port}`], {}, `${url}/status`, async () => {
+      const browser = await new Builder().usingServer(url).withCapabilities(capabilities).build();
+      try {
+        t.diagnostic(`${name} ${(await browser.getCapabilities()).getBrowserVersion()}`);
+        await browser.manage().setTimeouts({ script: TIMEOUT_MS });
+        await t.test('fingerprints match those of the CLI', () => compareFingerprints(browser));
+        await t.test('a fenced lesson plays', () => playFencedLesson(browser));
+      } finally {
+        await browser.quit();
+      }
+    });
+  });
+}

@@ -1,0 +1,221 @@
+// Installs the packages into copies of the projects in `examples/`, as the guide for authors describes, and plays their
+// embeds in Chromium. Run these tests with `cargo xtask test dist hosts`.
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+
+import { chromium } from 'playwright-core';
+
+import { TIMEOUT_MS, freePort, run, withServer } from './processes.mjs';
+
+const { CHROME, FAULTSCOPE_EXAMPLES, FAULTSCOPE_NPM_TARBALL, FAULTSCOPE_SITE_ARCHIVE, FAULTSCOPE_WHEEL } = process.env;
+// The folder OUTPUT is served at SITE_URL, under a sub-path.
+const { FAULTSCOPE_OUTPUT: OUTPUT, FAULTSCOPE_URL: SITE_URL } = process.env;
+const BASE_PATH = new URL(SITE_URL).pathname;
+
+const PYTHON = '.venv/bin/python';
+const NPM_INSTALL = ['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', FAULTSCOPE_NPM_TARBALL];
+const pipInstall = (...args) => [
+  ['python3', '-m', 'venv', '.venv'],
+  [PYTHON, '-m', 'pip', 'install', '--no-compile', FAULTSCOPE_WHEEL, ...args],
+];
+
+// `links` lead from the home page to nested pages. `serve` starts the development server, which serves at `servePath`.
+const GENERATORS = {
+  mkdocs: {
+    install: pipInstall('-r', 'requirements.txt'),
+    build: [PYTHON, '-m', 'mkdocs', 'build', '--strict', '--site-dir', OUTPUT],
+    serve: (port) => [PYTHON, '-m', 'mkdocs', 'serve', '--dev-addr', `127.0.0.1:${port}`],
+    hasClientSideNavigation: true,
+    checksPaths: true,
+  },
+  sphinx: {
+    install: pipInstall('-r', 'requirements.txt'),
+    // `dirhtml` puts a page one level deeper than its source file, so unresolved paths would fail.
+    build: [PYTHON, '-m', 'sphinx', '--builder', 'dirhtml', '--fail-on-warning', '.', OUTPUT],
+    links: ['how elections work', 'how failover works'],
+    checksPaths: true,
+  },
+  mdbook: {
+    install: [['python3', '-m', 'zipfile', '--extract', FAULTSCOPE_SITE_ARCHIVE, 'src']],
+    build: ['mdbook', 'build', '--dest-dir', OUTPUT],
+    serve: (port) => ['mdbook', 'serve', '--hostname', '127.0.0.1', '--port', port],
+    servePath: '/',
+  },
+  vitepress: {
+    install: [NPM_INSTALL, ['npx', 'faultscope', 'copy', 'docs/public/faultscope']],
+    build: ['npx', 'vitepress', 'build', 'docs', '--outDir', OUTPUT],
+    serve: (port) => ['npx', 'vitepress', 'dev', 'docs', '--host', '127.0.0.1', '--port', port],
+    hasClientSideNavigation: true,
+  },
+  docusaurus: {
+    install: [NPM_INSTALL, ['npx', 'faultscope', 'copy', 'static/faultscope']],
+    build: ['npx', 'docusaurus', 'build', '--out-dir', OUTPUT],
+    serve: (port) => ['npx', 'docusaurus', 'start', '--no-open', '--host', '127.0.0.1', '--port', port],
+    hasClientSideNavigation: true,
+  },
+};
+
+// Text that each embed of a nested page shows while it plays. The last embed has no lesson.
+const LESSON_TEXTS = [/(Frankfurt|Dublin|Paris) is the primary of our config store/, /wins the first election/, null];
+
+const browser = await chromium.launch({ executablePath: CHROME });
+after(() => browser.close());
+
+/** Empties OUTPUT, and returns a new folder outside the repository that is removed after the test. */
+function prepareFolders(t) {
+  rmSync(OUTPUT, { recursive: true, force: true });
+  mkdirSync(OUTPUT);
+  const folder = mkdtempSync(join(tmpdir(), 'faultscope-host-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+/** Opens `url` and calls `use` with the page. Fails on any uncaught exception or console error. */
+async function withPage(url, use) {
+  const page = await browser.newPage();
+  page.setDefaultTimeout(TIMEOUT_MS);
+  const errors = [];
+  page.on('pageerror', (error) => errors.push(error.message));
+  page.on('console', (message) => {
+    const source = message.location().url;
+    if (message.type() === 'error' && !source.endsWith('/favicon.ico')) errors.push(`${source}: ${message.text()}`);
+  });
+  try {
+    await page.goto(url, { waitUntil: 'networkidle' });
+    await use(page);
+  } finally {
+    await page.close();
+    // These errors explain a failure better than the timeout that follows from them.
+    assert.deepEqual(errors, []);
+  }
+}
+
+/** Starts an embed and waits until its run advances and it shows `lessonText`. */
+async function play(embed, lessonText) {
+  await embed.scrollIntoViewIfNeeded();
+  await embed.evaluate((element) => element.play());
+  if (lessonText) await embed.frameLocator('iframe').getByText(lessonText).first().waitFor();
+  const element = await embed.elementHandle();
+  await embed.page().waitForFunction((element) => element.currentStep > 3, element);
+  await embed.evaluate((element) => element.pause());
+}
+
+/** Plays the embeds of a nested page, and checks that each block has been replaced exactly once. */
+async function playAll(page) {
+  const embeds = page.locator('fault-scope');
+  await embeds.nth(LESSON_TEXTS.length - 1).waitFor();
+  for (const [index, text] of LESSON_TEXTS.entries()) await play(embeds.nth(index), text);
+  assert.equal(await embeds.count(), LESSON_TEXTS.length);
+  assert.equal(await page.locator('pre:visible').count(), 0);
+}
+
+/** Reaches each nested page through a link and then by reloading, which hydrates server-rendered markup. */
+async function checkSite(url, { links = ['how elections work'], hasClientSideNavigation = false }) {
+  for (const name of links) {
+    await withPage(url, async (page) => {
+      const link = page.getByRole('link', { name });
+      await link.waitFor();
+      await page.evaluate(() => (window.isFirstDocument = true));
+      await link.click();
+      await playAll(page);
+      assert.equal(await page.evaluate(() => 'isFirstDocument' in window), hasClientSideNavigation);
+      await page.reload({ waitUntil: 'networkidle' });
+      await playAll(page);
+    });
+  }
+}
+
+for (const [name, generator] of Object.entries(GENERATORS)) {
+  test(name, async (t) => {
+    const cwd = prepareFolders(t);
+    const options = { cwd, env: { ...process.env, SITE_URL } };
+    cpSync(join(FAULTSCOPE_EXAMPLES, name), cwd, { recursive: true });
+    for (const command of generator.install) run(command, options);
+    const build = () => {
+      const { status, stdout, stderr } = spawnSync(generator.build[0], generator.build.slice(1), options);
+      return { status, log: `${stdout}${stderr}` };
+    };
+
+    await t.test('production build', async () => {
+      const { status, log } = build();
+      assert.equal(status, 0, log);
+      assert.doesNotMatch(log, /language.*faultscope/i);
+      await checkSite(SITE_URL, generator);
+    });
+
+    if (generator.serve) {
+      await t.test('development server', async () => {
+        const port = await freePort();
+        const url = `http://127.0.0.1:${port}${generator.servePath ?? BASE_PATH}`;
+        await withServer(generator.serve(port), options, url, () => checkSite(url, generator));
+      });
+    }
+
+    if (generator.checksPaths) {
+      await t.test('a missing lesson file fails a strict build', () => {
+        run(['find', '.', '-name', 'failover.lesson', '-delete'], options);
+        const { status, log } = build();
+        assert.notEqual(status, 0, log);
+        assert.match(log, /guide\/raft\/failover\.lesson/);
+      });
+    }
+  });
+}
+
+/** Checks that a `copy` command can update its own copy, but does not overwrite other files. */
+function checkCopy(command, cwd) {
+  run([...command, 'copy', 'public/faultscope'], { cwd });
+  run([...command, 'copy', 'public/faultscope'], { cwd });
+  assert.ok(existsSync(join(cwd, 'public/faultscope/fault-scope.js')));
+  writeFileSync(join(cwd, 'public/index.html'), 'mine');
+  assert.throws(() => run([...command, 'copy', 'public'], { cwd }), /public contains other files/);
+  assert.equal(readFileSync(join(cwd, 'public/index.html'), 'utf8'), 'mine');
+}
+
+test('npm package', async (t) => {
+  const cwd = prepareFolders(t);
+  writeFileSync(join(cwd, 'package.json'), '{}');
+  run(NPM_INSTALL, { cwd });
+
+  await t.test('copy', () => checkCopy(['npx', 'faultscope'], cwd));
+
+  await t.test('types', () => {
+    cpSync(new URL('types.mts', import.meta.url), join(cwd, 'types.mts'));
+    const tsc = fileURLToPath(new URL('node_modules/.bin/tsc', import.meta.url));
+    run([tsc, '--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2022', 'types.mts'], { cwd, stdio: 'inherit' });
+  });
+
+  await t.test('the module does nothing on a server', () => {
+    run(['node', '--eval', "import('faultscope').then((module) => module.defineFaultScope())"], { cwd });
+  });
+
+  await t.test('the module finds the site', async () => {
+    cpSync(join(cwd, 'node_modules/faultscope'), join(OUTPUT, 'package'), { recursive: true });
+    writeFileSync(
+      join(OUTPUT, 'index.html'),
+      `<!doctype html><fault-scope lab="raft" loading="lazy"></fault-scope>
+      <script type="module">import { defineFaultScope } from './package/index.js'; defineFaultScope();</script>`,
+    );
+    await withPage(SITE_URL, (page) => play(page.locator('fault-scope:defined')));
+  });
+});
+
+test('Python package', async (t) => {
+  const cwd = prepareFolders(t);
+  for (const command of pipInstall()) run(command, { cwd });
+
+  await t.test('copy', () => checkCopy([PYTHON, '-m', 'faultscope'], cwd));
+
+  await t.test('notebook output plays without the site', async () => {
+    const lesson = 'title A\nrun raft:basic;r1;s42\nstep\n  until any.role = leader\n  text: Not </script> markup.';
+    const code = 'import sys, faultscope; print(faultscope.Embed(sys.argv[1])._repr_html_())';
+    writeFileSync(join(OUTPUT, 'index.html'), `<!doctype html>${run([PYTHON, '-c', code, lesson], { cwd })}`);
+    await withPage(SITE_URL, (page) => play(page.locator('fault-scope'), 'Not </script> markup.'));
+  });
+});

@@ -1,0 +1,52 @@
+// Subprocesses for the integration tests.
+
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+
+/** The time limit for any wait in a browser. */
+export const TIMEOUT_MS = 60_000;
+/** Development servers compile on start-up, which takes minutes on a busy machine. */
+const START_TIMEOUT_MS = 300_000;
+
+/** Runs a command and returns its standard output. Throws an error with its standard error if it fails. */
+export function run([program, ...args], options) {
+  return execFileSync(program, args, { encoding: 'utf8', stdio: 'pipe', maxBuffer: Infinity, ...options });
+}
+
+export async function freePort() {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address();
+  await once(server.close(), 'close');
+  return port;
+}
+
+/** Starts a server, calls `use` once it responds at `url`, and then stops it together with its children. */
+export async function withServer([program, ...args], options, url, use) {
+  const server = spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit'], detached: true, ...options });
+  await once(server, 'spawn');
+  const exited = once(server, 'exit');
+  const isRunning = () => server.exitCode === null && server.signalCode === null;
+  // A detached process does not receive the signals that stop this one.
+  const interrupt = () => {
+    process.kill(-server.pid);
+    process.exit(130);
+  };
+  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
+  try {
+    const signal = AbortSignal.timeout(START_TIMEOUT_MS);
+    const responds = () => fetch(url, { signal, headers: { accept: 'text/html' } }).then(({ ok }) => ok, () => false);
+    while (!(await responds())) {
+      if (!isRunning()) throw new Error(`${program} exited before responding at ${url}`);
+      if (signal.aborted) throw new Error(`${program} did not respond at ${url}`);
+      await delay(250);
+    }
+    await use();
+  } finally {
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+    if (isRunning()) process.kill(-server.pid);
+    await exited;
+  }
+}

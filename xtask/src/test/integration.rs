@@ -1,0 +1,63 @@
+//! Runs the Node tests in `tests/integration`, which use real site generators and browser engines.
+
+use std::path::PathBuf;
+use std::process::Command;
+
+use anyhow::Result;
+use faultscope_devserver::{Config, Server};
+use fs_err as fs;
+
+use super::runner::Runner;
+use crate::labs::Cli;
+use crate::{chromium, package, workspace};
+
+/// The sub-path that the projects in `examples/` are configured for.
+const BASE_PATH: &str = "/handbook/";
+
+/// Installs the packages into copies of the example projects, and plays their embeds in Chromium.
+pub(super) fn test_hosts(runner: &Runner) -> Result<()> {
+    let packages = package::write_all()?;
+    let folder = install(runner)?;
+    let output = folder.join("site");
+    let server = Server::start(&output, Config { base_path: BASE_PATH, ..Config::default() })?;
+    runner.run(
+        Command::new("node")
+            .arg(folder.join("hosts.test.mjs"))
+            .env("CHROME", chromium::ensure_installed()?)
+            .env("FAULTSCOPE_EXAMPLES", workspace::root().join("examples"))
+            .env("FAULTSCOPE_SITE_ARCHIVE", packages.site)
+            .env("FAULTSCOPE_NPM_TARBALL", packages.npm)
+            .env("FAULTSCOPE_WHEEL", packages.wheel)
+            .env("FAULTSCOPE_OUTPUT", output)
+            .env("FAULTSCOPE_URL", server.url()),
+    )
+}
+
+/// Opens `dist/` in Firefox and WebKit, and compares its fingerprints with those of the CLI.
+pub(super) fn test_engines(runner: &Runner) -> Result<()> {
+    let cli = Cli::build()?;
+    let folder = install(runner)?;
+    let server = Server::start(workspace::dist(), Config { base_path: BASE_PATH, ..Config::default() })?;
+    runner.run(
+        // WebKitGTK has no headless mode.
+        Command::new("xvfb-run")
+            .args(["--auto-servernum", "--server-args=-screen 0 1400x1000x24", "node"])
+            .arg(folder.join("engines.test.mjs"))
+            .env("FAULTSCOPE_CLI", cli.path())
+            .env("FAULTSCOPE_URL", server.url()),
+    )
+}
+
+/// Copies the tests to `target/`, so that `node_modules` stays out of the source tree, and installs their
+/// dependencies. Returns the copy's directory.
+fn install(runner: &Runner) -> Result<PathBuf> {
+    let sources = workspace::root().join("tests").join("integration");
+    let folder = workspace::root().join("target").join("integration");
+    fs::create_dir_all(&folder)?;
+    for name in workspace::list_files(&sources)? {
+        fs::copy(sources.join(&name), folder.join(&name))?;
+    }
+    let options = ["--ignore-scripts", "--no-audit", "--no-fund"];
+    runner.run(Command::new("npm").arg("install").args(options).current_dir(&folder))?;
+    Ok(folder)
+}
