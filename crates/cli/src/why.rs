@@ -135,7 +135,6 @@ fn cause_json(search: &CauseSearch, cause: &Cause, lang: Lang) -> Value {
     let part = |part: &faultscope_framework::analysis::explain::Factor| json!({"step": part.step, "at_us": part.at_us, "kind": change_kind_name(&part.change)});
     json!({
         "words": search.describe_cause(cause, lang),
-        "later_us": cause.delayed_until_us,
         "parts": cause.factors.iter().map(part).collect::<Vec<_>>(),
         "without": search.counterfactual(cause).map(|spec| format!("#{spec}")),
     })

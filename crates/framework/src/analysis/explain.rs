@@ -1,8 +1,9 @@
 //! Counterfactual explanations of violated or unmet properties.
 //!
 //! A cause is identified by an edit to the run spec: removing an action, dropping or delivering a message,
-//! keeping a write, resetting a setting or adding a rule. The edited run is replayed to the same time, and
-//! only edits that avoid the violation are reported. If no single edit does, a minimal set forms one cause.
+//! keeping a write, resetting a setting or adding a rule. The edited run is replayed a little past the
+//! violation, and only edits that avoid it are reported: one that merely delays it is not a cause. If no single
+//! edit avoids it, a minimal set forms one cause.
 //!
 //! [`CauseSearch::run`] performs a batch of replays and returns. Outcomes are cached and each call restarts
 //! the search from that cache, so it needs no threads or clocks and works alike in the CLI, tests and a web
@@ -20,11 +21,12 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort_by_key};
 use faultscope_sim::{Action, Run, RunSpec, ScheduledAction};
 
+use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::shrink::{TestOutcome, ddmin, repairs};
 use crate::analysis::verdict::{self, PropertyVerdict};
 use crate::lab::builder::validate_actions;
-use crate::lab::schema::Setting;
-use crate::lab::{Correctness, liveness_timeout_us};
+use crate::lab::schema::{Setting, SettingKind};
+use crate::lab::{Correctness, Variant, liveness_timeout_us};
 use crate::run::session::Session;
 
 /// The maximum number of causes reported.
@@ -41,15 +43,15 @@ const MAX_MESSAGES: (usize, usize) = (32, 8);
 /// The maximum size of a compound cause.
 const MAX_SET_SIZE: usize = 5;
 /// The time simulated past the original violation to detect that an edit only delays it, in microseconds.
-const DELAY_WINDOW_US: u64 = 500_000;
+pub const DELAY_WINDOW_US: u64 = 500_000;
+/// The number of steps over which two variants must agree to count as the same protocol.
+const COMPARED_STEPS: u64 = 2_000;
 
 /// A necessary condition for a violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cause {
     /// One factor, or a minimal set of factors that must all be removed to avoid the violation.
     pub factors: Vec<Factor>,
-    /// The time of the violation without this cause, in microseconds, if it is only delayed.
-    pub delayed_until_us: Option<u64>,
 }
 
 /// One factor of a cause.
@@ -78,11 +80,17 @@ pub struct Explanation {
 /// The effect of an edit on the violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Outcome {
-    /// The violation occurs by the same time, or the replay is inconclusive.
+    /// The violation occurs no later than [`DELAY_WINDOW_US`] after the original, or the replay is inconclusive.
     StillViolated,
-    /// The violation is delayed until this time, in microseconds.
-    Delayed(u64),
     Prevented,
+}
+
+/// A correct variant whose fault model covers the run.
+#[derive(Clone, Copy)]
+struct Cure {
+    variant: &'static str,
+    /// Whether it is the naive variant's own protocol with other settings, and so has the rule that is missing.
+    has_rule: bool,
 }
 
 /// The current batch has no replays left.
@@ -99,6 +107,8 @@ pub struct CauseSearch {
     spec: RunSpec,
     /// The time up to which edited runs are replayed, in microseconds.
     until_us: u64,
+    /// The correct variants that may cure the violation, closest first.
+    cures: Vec<Cure>,
     outcome_cache: Vec<(RunSpec, Outcome)>,
     /// The replays left in the current batch.
     replays_left: u32,
@@ -120,6 +130,7 @@ impl CauseSearch {
         Some(Self {
             id: property.id,
             verdict,
+            cures: find_cures(session, &spec, until_us),
             spec,
             until_us,
             session: session.clone(),
@@ -163,8 +174,8 @@ impl CauseSearch {
     }
 
     fn conclude(&mut self, mut causes: Vec<Cause>, hit_replay_limit: bool) {
-        // Delays and client commands are weak explanations, so keep them only if there are few others.
-        sort_by_key(&mut causes, |cause| (cause.delayed_until_us.is_some(), cause.is_command()));
+        // Client commands are weak explanations, so keep them only if there are few others.
+        sort_by_key(&mut causes, Cause::is_command);
         let informative = count_informative(&causes).max(TARGET_CAUSES);
         causes.truncate(informative);
         sort_by_key(&mut causes, |cause| (cause.is_command(), cause.is_rule(), cause.step()));
@@ -174,11 +185,10 @@ impl CauseSearch {
     /// Collects causes, most informative first.
     fn search(&mut self, causes: &mut Vec<Cause>) -> Result<(), OutOfBudget> {
         causes.extend(self.missing_rule()?);
-        // Reserve one slot for the message that triggered the violation.
-        let actions = self.action_causes(MAX_CAUSES - 1 - causes.len())?;
-        if count_informative(&actions) == 0 {
-            causes.extend(self.setting_causes(MAX_CAUSES - 1 - causes.len() - actions.len())?);
-        }
+        // Reserve one slot for a setting, and one for the message that triggered the violation.
+        let actions = self.action_causes(MAX_CAUSES - 2 - causes.len())?;
+        let max_settings = MAX_CAUSES - 1 - causes.len() - actions.len();
+        causes.extend(self.setting_causes(max_settings, count_informative(&actions) > 0)?);
         causes.extend(actions);
         if matches!(self.verdict, PropertyVerdict::Violated { .. }) {
             let target = TARGET_CAUSES.saturating_sub(count_informative(causes)).max(1);
@@ -190,22 +200,11 @@ impl CauseSearch {
     /// Finds a correct variant that satisfies the property in the same run, which points to the naive
     /// variant's missing rule.
     fn missing_rule(&mut self) -> Result<Option<Cause>, OutOfBudget> {
-        if self.session.variant().info().correctness == Correctness::Correct {
-            return Ok(None);
-        }
-        let mut correct_variants: Vec<(usize, &'static str)> = Vec::new();
-        for variant in self.session.lab().variants {
-            if variant.info().correctness == Correctness::Correct {
-                correct_variants
-                    .push((schema_distance(self.session.schema(), &variant.settings()), variant.info().id));
-            }
-        }
-        sort_by_key(&mut correct_variants, |(distance, _)| *distance);
-        for (_, variant) in correct_variants {
+        for Cure { variant, .. } in self.cures.clone() {
             let change = Change::SwitchVariant(variant);
             if self.test_changes(std::slice::from_ref(&change))? == Outcome::Prevented {
                 let (step, at_us) = self.violation_point();
-                return Ok(Some(self.cause(vec![Factor { step, at_us, change }])));
+                return Ok(Some(Cause { factors: vec![Factor { step, at_us, change }] }));
             }
         }
         Ok(None)
@@ -222,19 +221,17 @@ impl CauseSearch {
                 actions[..index].iter().rev().find(|fault| repairs(&scheduled.action, &fault.action));
             let is_covered = repaired.is_some_and(|fault| found.iter().any(|cause| cause.involves(fault)));
             if !is_covered
-                && self.test_changes(&[Change::RemoveAction(scheduled.clone())])? != Outcome::StillViolated
+                && self.test_changes(&[Change::RemoveAction(scheduled.clone())])? == Outcome::Prevented
             {
                 let factor = self.refine_action(scheduled)?;
-                found.push(self.cause(vec![factor]));
+                found.push(Cause { factors: vec![factor] });
             }
         }
         if found.is_empty() {
             found.extend(self.smallest_set(actions.into_iter().map(Change::RemoveAction).collect())?);
         }
         // Prefer faults to other actions, and later actions to earlier ones.
-        sort_by_key(&mut found, |cause| {
-            (cause.delayed_until_us.is_some(), !cause.is_fault(), u64::MAX - cause.step())
-        });
+        sort_by_key(&mut found, |cause| (!cause.is_fault(), u64::MAX - cause.step()));
         found.truncate(max);
         Ok(found)
     }
@@ -254,13 +251,31 @@ impl CauseSearch {
     }
 
     /// Finds causes among the non-default settings.
-    fn setting_causes(&mut self, max: usize) -> Result<Vec<Cause>, OutOfBudget> {
+    ///
+    /// Resetting almost any number shifts the run in time, so that its faults miss their moment. If `has_faults`,
+    /// a number is therefore tried only if it violates an assumption.
+    fn setting_causes(&mut self, max: usize, has_faults: bool) -> Result<Vec<Cause>, OutOfBudget> {
+        let violations = assumptions::violations(&self.session, self.until_us);
+        let violates_assumption = |key: &str| {
+            violations.iter().any(|violation| {
+                matches!(violation, AssumptionViolation::Setting(_, deciding)
+                    if deciding.iter().any(|setting| setting.split('=').next() == Some(key)))
+            })
+        };
+        let is_choice = |key: &str| {
+            self.session.schema().iter().any(|setting| {
+                setting.key == key
+                    && matches!(setting.kind, SettingKind::Choice { .. } | SettingKind::Rules { .. })
+            })
+        };
+        let keys = self.spec.settings.iter().map(|(key, _)| key.clone());
+        let keys: Vec<String> =
+            keys.filter(|key| !has_faults || is_choice(key) || violates_assumption(key)).collect();
         let mut found = Vec::new();
-        let keys: Vec<String> = self.spec.settings.iter().map(|(key, _)| key.clone()).collect();
         for key in keys {
             let change = Change::ResetSetting(key);
             if found.len() < max && self.test_changes(std::slice::from_ref(&change))? == Outcome::Prevented {
-                found.push(self.cause(vec![Factor { step: 1, at_us: 0, change }]));
+                found.push(Cause { factors: vec![Factor { step: 1, at_us: 0, change }] });
             }
         }
         Ok(found)
@@ -270,28 +285,23 @@ impl CauseSearch {
     /// per receiver.
     fn message_causes(&mut self, max: usize) -> Result<Vec<Cause>, OutOfBudget> {
         let (step, _) = self.violation_point();
-        let mut found: Vec<(Outcome, NodeId, Factor)> = Vec::new();
+        let mut found: Vec<(NodeId, Factor)> = Vec::new();
         let mut tried: VecMap<NodeId, usize> = VecMap::new();
         let past = causal_history::messages(self.session.run(), step, &self.evidence_nodes());
         for (node, factor) in past {
-            let is_enough =
-                found.iter().filter(|(outcome, ..)| *outcome == Outcome::Prevented).count() >= max;
-            if is_enough || tried.values().sum::<usize>() == MAX_MESSAGES.0 {
+            if found.len() >= max || tried.values().sum::<usize>() == MAX_MESSAGES.0 {
                 break;
             }
             let attempts = tried.entry(node).or_default();
-            if *attempts == MAX_MESSAGES.1 || found.iter().any(|(_, known, _)| *known == node) {
+            if *attempts == MAX_MESSAGES.1 || found.iter().any(|(known, _)| *known == node) {
                 continue;
             }
             *attempts += 1;
-            match self.test_changes(std::slice::from_ref(&factor.change))? {
-                Outcome::StillViolated => {}
-                outcome => found.push((outcome, node, factor)),
+            if self.test_changes(std::slice::from_ref(&factor.change))? == Outcome::Prevented {
+                found.push((node, factor));
             }
         }
-        sort_by_key(&mut found, |(outcome, ..)| outcome.delayed_until_us());
-        found.truncate(max);
-        Ok(found.into_iter().map(|(.., factor)| self.cause(vec![factor])).collect())
+        Ok(found.into_iter().map(|(_, factor)| Cause { factors: vec![factor] }).collect())
     }
 
     /// Returns the nodes mentioned in the evidence.
@@ -308,7 +318,7 @@ impl CauseSearch {
         let mut is_out_of_budget = false;
         let (mut set, is_minimal) = ddmin(changes, |subset| match self.test_changes(subset) {
             Ok(Outcome::StillViolated) => TestOutcome::Passes,
-            Ok(_) => TestOutcome::Fails,
+            Ok(Outcome::Prevented) => TestOutcome::Fails,
             Err(OutOfBudget) => {
                 is_out_of_budget = true;
                 TestOutcome::OutOfBudget
@@ -324,7 +334,7 @@ impl CauseSearch {
         for mask in 1..(1_u32 << set.len()) - 1 {
             let subset = set.iter().enumerate().filter(|(index, _)| mask & (1 << index) != 0);
             let subset: Vec<Change> = subset.map(|(_, change)| change.clone()).collect();
-            if self.test_changes(&subset)? != Outcome::StillViolated {
+            if self.test_changes(&subset)? == Outcome::Prevented {
                 set = subset;
                 break;
             }
@@ -336,7 +346,7 @@ impl CauseSearch {
             let (step, at_us) = self.step_of(scheduled);
             Factor { step, at_us, change }
         };
-        Ok(Some(self.cause(set.into_iter().map(factor).collect())))
+        Ok(Some(Cause { factors: set.into_iter().map(factor).collect() }))
     }
 
     /// Returns the violation's step and time, or the end of the run for an unmet property.
@@ -372,18 +382,11 @@ impl CauseSearch {
         Ok(outcome)
     }
 
-    fn cause(&self, factors: Vec<Factor>) -> Cause {
-        let mut cause = Cause { factors, delayed_until_us: None };
-        let outcome = self.counterfactual(&cause).and_then(|spec| self.cached_outcome(&spec));
-        cause.delayed_until_us = outcome.and_then(Outcome::delayed_until_us);
-        cause
-    }
-
     fn cached_outcome(&self, spec: &RunSpec) -> Option<Outcome> {
         self.outcome_cache.iter().find(|(tried, _)| tried == spec).map(|(_, outcome)| *outcome)
     }
 
-    /// Replays an edited run. Returns `None` if it is invalid, inconclusive or still fails by the same time.
+    /// Replays an edited run. Returns `None` if it is invalid, inconclusive or still fails.
     fn replay(&self, spec: &RunSpec) -> Option<Outcome> {
         let is_same_config = (&spec.variant, &spec.settings) == (&self.spec.variant, &self.spec.settings);
         let start =
@@ -409,29 +412,51 @@ impl CauseSearch {
         if matches!(self.verdict, PropertyVerdict::Unmet { .. }) {
             return verdict.is_satisfied().then_some(Outcome::Prevented);
         }
-        if matches!(verdict, PropertyVerdict::Violated { .. } | PropertyVerdict::GaveUp { .. }) {
-            return None;
-        }
-        match verdict_at(self.until_us.saturating_add(DELAY_WINDOW_US))? {
-            PropertyVerdict::Violated { at_us, .. } => Some(Outcome::Delayed(at_us)),
-            PropertyVerdict::GaveUp { .. } => None,
-            _ => Some(Outcome::Prevented),
-        }
+        let may_fail =
+            |verdict| matches!(verdict, PropertyVerdict::Violated { .. } | PropertyVerdict::GaveUp { .. });
+        let is_prevented =
+            !may_fail(verdict) && !may_fail(verdict_at(self.until_us.saturating_add(DELAY_WINDOW_US))?);
+        is_prevented.then_some(Outcome::Prevented)
     }
 }
 
-/// Counts the causes that are neither client commands nor mere delays.
+/// Counts the causes that are not client commands.
 fn count_informative(causes: &[Cause]) -> usize {
-    causes.iter().filter(|cause| cause.delayed_until_us.is_none() && !cause.is_command()).count()
+    causes.iter().filter(|cause| !cause.is_command()).count()
 }
 
-impl Outcome {
-    const fn delayed_until_us(self) -> Option<u64> {
-        match self {
-            Self::Delayed(at_us) => Some(at_us),
-            _ => None,
+/// Returns the correct variants that tolerate the faults of a naive variant's run: first those that have its missing
+/// rule, and then those with the most similar settings.
+fn find_cures(session: &Session, spec: &RunSpec, until_us: u64) -> Vec<Cure> {
+    let is_correct = |variant: &dyn Variant| variant.info().correctness == Correctness::Correct;
+    if is_correct(session.variant()) {
+        return Vec::new();
+    }
+    let open = |spec: &RunSpec| Session::at_start(session.lab(), spec).ok();
+    let fingerprint =
+        |session: &Session| session.run().state_at(until_us, COMPARED_STEPS).world.fingerprint();
+    let own_fingerprint = open(spec).as_ref().map(fingerprint);
+    // A variant's presets are its defaults, which a run spec omits.
+    let value =
+        |setting: &Setting| Some((setting.key.to_owned(), session.settings().get(setting.key)?.to_string()));
+    let settings: Vec<(String, String)> = session.schema().iter().filter_map(value).collect();
+    let mut cures = Vec::new();
+    for &candidate in session.lab().variants.iter().filter(|variant| is_correct(**variant)) {
+        let variant = candidate.info().id;
+        let switched = apply_changes(session.lab(), spec, &[Change::SwitchVariant(variant)]);
+        let Some(switched) = switched.as_ref().and_then(open) else { continue };
+        let exceeds_fault_model = assumptions::violations(&switched, until_us).iter().any(|violation| {
+            matches!(violation, AssumptionViolation::Fault(_) | AssumptionViolation::TooManyDown { .. })
+        });
+        if !exceeds_fault_model {
+            let imitation =
+                RunSpec { variant: variant.to_owned(), settings: settings.clone(), ..spec.clone() };
+            let has_rule = open(&imitation).as_ref().map(fingerprint) == own_fingerprint;
+            cures.push((schema_distance(session.schema(), switched.schema()), Cure { variant, has_rule }));
         }
     }
+    sort_by_key(&mut cures, |(distance, cure)| (!cure.has_rule, *distance));
+    cures.into_iter().map(|(_, cure)| cure).collect()
 }
 
 impl Cause {
@@ -469,10 +494,15 @@ impl Cause {
     }
 }
 
-/// Counts the settings that only one of two schemas has, as a distance between variants.
+/// Counts the settings that two schemas do not share with the same default, as a distance between variants.
 fn schema_distance(one: &[Setting], other: &[Setting]) -> usize {
     let only = |subset: &[Setting], others: &[Setting]| {
-        subset.iter().filter(|setting| others.iter().all(|known| known.key != setting.key)).count()
+        let is_shared = |setting: &Setting| {
+            others
+                .iter()
+                .any(|known| known.key == setting.key && known.default_value() == setting.default_value())
+        };
+        subset.iter().filter(|setting| !is_shared(setting)).count()
     };
     only(one, other) + only(other, one)
 }

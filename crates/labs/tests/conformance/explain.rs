@@ -1,7 +1,9 @@
 //! Verifies *Why?* explanations: removing any reported cause and replaying the run from its spec prevents the
 //! violation.
 
-use faultscope_framework::analysis::explain::{Cause, CauseSearch, MAX_CAUSES, MAX_REPLAYS};
+use faultscope_framework::analysis::explain::{
+    Cause, CauseSearch, Change, DELAY_WINDOW_US, MAX_CAUSES, MAX_REPLAYS,
+};
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
 use faultscope_framework::lab::i18n::Lang;
@@ -10,10 +12,61 @@ use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 
-use super::harness::{Check, per_lab};
+use super::harness::{Check, once, per_lab};
 use super::{qualified_name, variants};
 
-pub(super) const CHECKS: &[Check] = &[per_lab!(reported_causes_are_necessary_and_minimal)];
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(reported_causes_are_necessary_and_minimal),
+    once!(event_that_only_shifts_the_violation_is_no_cause),
+    once!(deciding_setting_is_named_beside_the_fault),
+    once!(cure_has_the_rule_and_tolerates_the_faults),
+];
+
+/// Returns the edit and English description of every factor in the explanation of a run.
+fn factors(spec: &str, id: &str) -> Vec<(Change, String)> {
+    let mut search = CauseSearch::new(&play_spec(spec), id).expect("the property should be violated");
+    let causes = search.run(MAX_REPLAYS).expect("the search should finish").causes.clone();
+    let describe = |cause: &Cause| {
+        assert_cause_is_minimal(&search, cause);
+        let text = search.describe_cause(cause, Lang::En);
+        cause.factors.iter().map(|factor| (factor.change.clone(), text.clone())).collect::<Vec<_>>()
+    };
+    causes.iter().flat_map(describe).collect()
+}
+
+/// Without a consumer's join at 10 ms, the same write is lost 0.5 ms later.
+fn event_that_only_shifts_the_violation_is_no_cause() {
+    let factors = factors("queue:acks-1;r1;s11;@900000cut.n2_n4_c1_c2.n1_n3", "committed-kept");
+    assert!(factors.iter().any(|(change, _)| matches!(change, Change::RemoveAction(_))), "{factors:#?}");
+    assert!(!factors.iter().any(|(_, text)| text.contains("Join")), "{factors:#?}");
+}
+
+fn deciding_setting_is_named_beside_the_fault() {
+    let spec = "lock:ttl-fenced;r1;s13;fsync=everysec;@225021crash.n2.1;@958288restart.n2";
+    let factors = factors(spec, "tokens-rise");
+    assert!(
+        factors.iter().any(|(change, _)| *change == Change::ResetSetting("fsync".into())),
+        "{factors:#?}"
+    );
+    assert!(factors.iter().any(|(_, text)| text.starts_with("n2 crashes")), "{factors:#?}");
+}
+
+fn cure_has_the_rule_and_tolerates_the_faults() {
+    let cure = |spec, id| {
+        factors(spec, id).into_iter().find_map(|(change, text)| match change {
+            Change::SwitchVariant(variant) => Some((variant, text.contains("has the rule"))),
+            _ => None,
+        })
+    };
+    // The orchestrated saga survives this run too, and has the same settings, but it has no outbox.
+    assert_eq!(
+        cure("saga:dual-write;r1;s1;@500000cut.n3;@700000heal", "order-ends"),
+        Some(("choreographed", true))
+    );
+    // The ring assumes that no node crashes, and no correct variant draws random numbers.
+    let restart = cure("election:unique-max;r1;s7;@400000crash.n2;@400001restart.n2", "one-leader-an-epoch");
+    assert!(restart.is_some_and(|(variant, has_rule)| variant != "ring" && !has_rule), "{restart:?}");
+}
 
 fn reported_causes_are_necessary_and_minimal(lab: &'static Lab) {
     for variant in variants(lab) {
@@ -83,9 +136,11 @@ fn assert_cause_is_minimal(search: &CauseSearch, cause: &Cause) {
     }
 }
 
-/// Replays a run spec and returns the property's verdict at the time of the original violation.
+/// Replays a run spec and returns the property's verdict a while after the original violation, so that a delayed
+/// violation counts too.
 fn replay_verdict(spec: &RunSpec, search: &CauseSearch) -> PropertyVerdict {
-    let until_us = search.verdict().step_and_time().map_or(search.session().end_us(), |(_, at_us)| at_us);
+    let violation = search.verdict().step_and_time();
+    let until_us = violation.map_or(search.session().end_us(), |(_, at_us)| at_us + DELAY_WINDOW_US);
     let mut session =
         faultscope_labs::open(&spec.to_string()).unwrap_or_else(|error| panic!("#{spec}: {error:?}"));
     session.play_ahead(until_us, 500_000);

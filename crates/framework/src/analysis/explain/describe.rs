@@ -46,14 +46,7 @@ impl CauseSearch {
             _ => strings::EXPLAIN_ALTERNATIVES
                 .fill(lang, &[("all", &description.join(strings::CLAUSE_SEPARATOR.get(lang)))]),
         };
-        let Some(later_us) = cause.delayed_until_us else { return to_sentence(&description, lang) };
-        let text = if cause.factors.len() == 1 {
-            strings::EXPLAIN_ONLY_DELAYS
-        } else {
-            strings::EXPLAIN_ALL_ONLY_DELAY
-        };
-        let later = text.fill(lang, &[("cause", &description), ("time", &format_millis(later_us))]);
-        to_sentence(&later, lang)
+        to_sentence(&description, lang)
     }
 
     fn describe_factor(&self, factor: &Factor, lang: Lang) -> String {
@@ -139,7 +132,9 @@ impl CauseSearch {
             Correctness::Naive { flaw, .. } => flaw.get(lang),
             Correctness::Correct => "",
         };
-        strings::EXPLAIN_MISSING_RULE.fill(lang, &[("flaw", flaw), ("title", title)])
+        let has_rule = self.cures.iter().any(|cure| cure.variant == variant && cure.has_rule);
+        let text = if has_rule { strings::EXPLAIN_MISSING_RULE } else { strings::EXPLAIN_OTHER_DESIGN };
+        text.fill(lang, &[("flaw", flaw), ("title", title)])
     }
 }
 
