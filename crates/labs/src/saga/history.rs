@@ -20,6 +20,8 @@ pub(super) struct OrderRecord {
     /// The services that have applied or reserved their step, even if they have since undone it.
     pub(super) applied: VecSet<NodeId>,
     pub(super) rejected: VecSet<NodeId>,
+    /// The service that received its compensation before its step, after that step timed out.
+    pub(super) compensated_early: Option<NodeId>,
     /// A balance that was read while the order was open and applied at that service.
     pub(super) read: Option<(NodeId, i32)>,
     /// Whether the order has been brought into focus because of a violation.
@@ -52,6 +54,7 @@ impl OrderHistory {
                 progress_us: at_us,
                 applied,
                 rejected,
+                compensated_early: None,
                 read: None,
                 has_violated: false,
             });
@@ -70,6 +73,11 @@ impl OrderHistory {
         let Some(record) = self.record_mut(order, at_us) else { return };
         let is_forward =
             matches!(message, Message::Execute { .. } | Message::Try { .. } | Message::StepDone { .. });
+        let has_timeout = world.params().is_some_and(|params| params.step_timeout_us.is_some());
+        let has_seen_step = record.applied.contains(&id) || record.rejected.contains(&id);
+        if has_timeout && matches!(message, Message::Compensate { .. }) && !has_seen_step {
+            record.compensated_early = Some(id);
+        }
         let has_progressed = match service.state(order) {
             Some(State::Held | State::Done) => record.applied.insert(id),
             Some(State::Undone) if is_forward && !record.applied.contains(&id) => record.rejected.insert(id),
@@ -79,8 +87,9 @@ impl OrderHistory {
             record.progress_us = at_us;
         }
         let has_leaked = service.holds.contains(&order) && !state::is_open(world, order);
+        let is_late = record.compensated_early == Some(id) && record.applied.contains(&id);
         if !record.has_violated
-            && (has_leaked || ledger(service, order).any(|(_, is_duplicate)| is_duplicate))
+            && (has_leaked || is_late || ledger(service, order).any(|(_, is_duplicate)| is_duplicate))
         {
             record.has_violated = true;
             self.focus = Some(order);

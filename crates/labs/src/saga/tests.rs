@@ -135,3 +135,28 @@ fn order_with_nothing_to_compensate_ends_after_orchestrator_crash() {
         assert_eq!(violations_in(&text), BTreeSet::new(), "{text}");
     }
 }
+
+/// The crash comes just after the airline was asked, and the payment service misses the resumed order.
+#[test]
+fn step_that_times_out_after_recovery_rolls_back_every_requested_step() {
+    let text = "saga:orchestrated;r1;s1;clients=1;orders=0;step_timeout_us=80000;latency_us=10000-10000;\
+                disk_us=1000-1000;@20000do.c1.book;@70000crash.n1;@80000crash.n2;@90000restart.n1;@400000restart.n2";
+    assert_eq!(violations_in(text), BTreeSet::new());
+}
+
+/// The timeout is about one round trip, so that it races with responses as well as with faults.
+#[test]
+fn step_timeouts_keep_every_property() {
+    let variant = LAB.variants[0];
+    for seed in oracle_seeds(6) {
+        let settings = faultscope_framework::lab::builder::parse_settings(
+            &variant.settings(),
+            [("step_timeout_us", "28000")],
+        )
+        .expect("the setting should parse");
+        let trial =
+            Trial { lab: &LAB, variant, settings, seed, faults: Faults::Random(seed), until_us: 8_000_000 };
+        let report = trial.evaluate();
+        assert_eq!(report.violations().next(), None, "{}", report.run);
+    }
+}

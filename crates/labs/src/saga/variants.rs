@@ -10,8 +10,8 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
-    Settings, disabled_rules_setting, engine_settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand,
+    Setting, Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{
     Assumptions, ClusterSpec, CommandConstraint, Correctness, MIN_SETTLE_TIME_US, SettingConstraint, Variant,
@@ -149,6 +149,9 @@ impl LabModel for SagaModel {
         if self.style == Style::Tcc {
             settings.push(setting::TRY_TIMEOUT_US.micros(defaults.try_timeout_us));
         }
+        if self.style == Style::Orchestrated {
+            settings.push(setting::STEP_TIMEOUT_US.micros(0).within(0..=MAX_DURATION_US));
+        }
         settings.push(disabled_rules_setting(Rule::SWITCHABLE));
         settings.extend(engine_settings((5_000, 15_000), (1_000, 3_000)));
         settings
@@ -168,6 +171,12 @@ impl LabModel for SagaModel {
             try_timeout_us: match self.style {
                 Style::Tcc => settings.number(setting::TRY_TIMEOUT_US),
                 _ => defaults.try_timeout_us,
+            },
+            step_timeout_us: match self.style {
+                Style::Orchestrated => {
+                    Some(settings.number(setting::STEP_TIMEOUT_US)).filter(|&timeout_us| timeout_us > 0)
+                }
+                _ => None,
             },
         };
         let factory = TypedFactory {

@@ -146,6 +146,8 @@ pub enum Timer {
     Retry(Order),
     /// Not all services have reserved in time.
     TryTimeout(Order),
+    /// An orchestrated step has not completed in time.
+    StepTimeout(Order),
 }
 
 impl faultscope_core::Timer for Timer {
@@ -153,6 +155,7 @@ impl faultscope_core::Timer for Timer {
         match self {
             Self::Retry(_) => "retry",
             Self::TryTimeout(_) => "try timeout",
+            Self::StepTimeout(_) => "step timeout",
         }
     }
 }

@@ -60,11 +60,13 @@ rules! {
         Outbox = "outbox",
         EmptyCancel = "empty-cancel",
         LateTry = "late-try",
+        LateStep = "late-step",
     }
     descriptive {
         Transaction = "transaction",
         Refusal = "refusal",
         Compensation = "compensation",
+        StepTimeout = "step-timeout",
         Try = "try",
         TryTimeout = "try-timeout",
         Confirm = "confirm",
@@ -107,6 +109,8 @@ pub struct Params {
     pub retry_us: u64,
     /// Time allowed for all services to reserve in TCC.
     pub try_timeout_us: u64,
+    /// Time allowed for each orchestrated step, including its retries, or `None` for no limit.
+    pub step_timeout_us: Option<u64>,
 }
 
 impl Default for Params {
@@ -120,6 +124,7 @@ impl Default for Params {
             rooms: 2,
             retry_us: 100_000,
             try_timeout_us: 100_000,
+            step_timeout_us: None,
         }
     }
 }

@@ -32,6 +32,12 @@ pub enum Note {
     LateTry { order: Order },
     /// A compensation or cancellation failed.
     Failed { order: Order },
+    /// The order service began a rollback because the step at `service` timed out.
+    StepTimedOut { order: Order, service: NodeId },
+    /// A service was asked to compensate a step that it has not executed.
+    EmptyCompensation { order: Order },
+    /// A service received a step that it had already rejected or compensated.
+    LateStep { order: Order },
 }
 
 impl faultscope_core::Note for Note {
@@ -54,6 +60,9 @@ impl faultscope_core::Note for Note {
             Self::EmptyCancel { .. } => "empty cancel",
             Self::LateTry { .. } => "late try",
             Self::Failed { .. } => "failed",
+            Self::StepTimedOut { .. } => "step timed out",
+            Self::EmptyCompensation { .. } => "empty compensation",
+            Self::LateStep { .. } => "late step",
         }
     }
 
@@ -76,10 +85,18 @@ impl faultscope_core::Note for Note {
             Self::EmptyCancel { .. } => &["empty-cancel"],
             Self::LateTry { .. } => &["late-try"],
             Self::Failed { .. } => &["retry-compensation"],
+            Self::StepTimedOut { .. } => &["step-timeout", "log-decision"],
+            Self::EmptyCompensation { .. } | Self::LateStep { .. } => &["late-step"],
         }
     }
 
     fn is_decision(&self) -> bool {
-        matches!(self, Self::TurnedBack { .. } | Self::AllReserved { .. } | Self::Ended { .. })
+        matches!(
+            self,
+            Self::TurnedBack { .. }
+                | Self::StepTimedOut { .. }
+                | Self::AllReserved { .. }
+                | Self::Ended { .. }
+        )
     }
 }

@@ -44,7 +44,7 @@ impl OrderService {
                 // The first step was rejected just before the crash, so there is nothing to compensate.
                 self.finish(order, false, fx);
             } else {
-                self.send_requests(order, fx);
+                self.start_action(order, fx);
             }
         }
     }
@@ -54,6 +54,7 @@ impl OrderService {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Retry(order)) => self.retry(order, fx),
             Input::Timer(Timer::TryTimeout(order)) => self.begin_rollback(order, None, fx),
+            Input::Timer(Timer::StepTimeout(order)) => self.on_step_timeout(order, fx),
             Input::Command { op, .. } => fx.reply(op, Reply::WrongRole),
         }
     }
@@ -102,11 +103,22 @@ impl OrderService {
         self.open.insert(order, Progress { action, pending });
         self.persist(fx.params().is_enabled(Rule::LogOrder), fx);
         fx.note(Note::Began { order });
-        self.send_requests(order, fx);
+        self.start_action(order, fx);
     }
 
     fn persist(&self, force: bool, fx: &mut Fx<'_>) {
         fx.persist(Some(Saga::Orders(self.clone())), force);
+    }
+
+    /// Requests the current action, and restarts the step timeout if it has one.
+    fn start_action(&self, order: Order, fx: &mut Fx<'_>) {
+        self.send_requests(order, fx);
+        match (fx.params().step_timeout_us, self.open.get(&order)) {
+            (Some(timeout_us), Some(Progress { action: StepAction::Execute, .. })) => {
+                fx.set_timer(Timer::StepTimeout(order), timeout_us);
+            }
+            _ => cancel_step_timeout(order, fx),
+        }
     }
 
     /// Sends the current action to the next service, or to all pending services if it is parallel.
@@ -150,9 +162,11 @@ impl OrderService {
         progress.pending.remove(index);
         match action {
             _ if !progress.pending.is_empty() => {
-                self.persist(false, fx);
+                // A step that times out is compensated with those before it, so the log must never be behind the
+                // step that was last requested.
+                self.persist(action == StepAction::Execute && fx.params().step_timeout_us.is_some(), fx);
                 if !action.is_parallel() {
-                    self.send_requests(order, fx);
+                    self.start_action(order, fx);
                 }
             }
             StepAction::Execute | StepAction::Confirm | StepAction::Compensate | StepAction::Cancel => {
@@ -172,6 +186,16 @@ impl OrderService {
                 }
             }
         }
+    }
+
+    /// Starts a rollback that includes the pending step, because that step may still take effect.
+    fn on_step_timeout(&mut self, order: Order, fx: &mut Fx<'_>) {
+        let Some(Progress { action: StepAction::Execute, pending }) = self.open.get_mut(&order) else {
+            return;
+        };
+        let Some(&service) = pending.first() else { return };
+        pending.remove(0);
+        self.decide(order, StepAction::Compensate, Note::StepTimedOut { order, service }, fx);
     }
 
     /// Starts a rollback: compensations in reverse order, or cancellations in parallel.
@@ -199,12 +223,13 @@ impl OrderService {
         if is_finished {
             return self.finish(order, false, fx);
         }
-        self.send_requests(order, fx);
+        self.start_action(order, fx);
     }
 
     fn finish(&mut self, order: Order, is_done: bool, fx: &mut Fx<'_>) {
         self.open.remove(&order);
         fx.cancel_timer(Timer::Retry(order));
+        cancel_step_timeout(order, fx);
         // With an outbox, the client already has the outcome and may have placed later orders.
         if self.last_outcomes.get(&order.client).is_some_and(|&(number, _)| number >= order.number) {
             self.persist(true, fx);
@@ -218,5 +243,11 @@ impl OrderService {
         self.last_outcomes.insert(order.client, (order.number, is_done));
         self.persist(true, fx);
         fx.send(order.client, Message::Ended { order, is_done });
+    }
+}
+
+fn cancel_step_timeout(order: Order, fx: &mut Fx<'_>) {
+    if fx.params().step_timeout_us.is_some() {
+        fx.cancel_timer(Timer::StepTimeout(order));
     }
 }

@@ -100,7 +100,7 @@ impl Service {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Retry(order)) => self.publish(order, fx),
-            Input::Timer(Timer::TryTimeout(_)) => {}
+            Input::Timer(Timer::TryTimeout(_) | Timer::StepTimeout(_)) => {}
             Input::Command { op, body } => self.on_command(op, body, fx),
         }
     }
@@ -150,7 +150,7 @@ impl Service {
 
     /// Persists any change, including the outbox, then emits `note`.
     fn persist_and_note(&self, note: Note, fx: &mut Fx<'_>) {
-        if !matches!(note, Note::Repeated { .. } | Note::LateTry { .. }) {
+        if !matches!(note, Note::Repeated { .. } | Note::LateTry { .. } | Note::LateStep { .. }) {
             fx.persist_forced(Some(Saga::Service(self.clone())));
         }
         fx.note(note);
@@ -269,6 +269,16 @@ impl Service {
                 (Some(StepResult::Done), Note::EmptyCancel { order })
             }
             (StepAction::Try, Some(State::Undone)) => (Some(StepResult::Refused), Note::LateTry { order }),
+            // Only a step timeout lets a compensation precede its step.
+            (StepAction::Compensate, None) if params.step_timeout_us.is_some() => {
+                if params.is_enabled(Rule::LateStep) {
+                    self.records.insert(order, false);
+                }
+                (Some(StepResult::Done), Note::EmptyCompensation { order })
+            }
+            (StepAction::Execute, Some(State::Undone)) if params.step_timeout_us.is_some() => {
+                (Some(StepResult::Refused), Note::LateStep { order })
+            }
             (StepAction::Execute, Some(State::Undone)) => {
                 (Some(StepResult::Refused), Note::Repeated { order, act: action })
             }

@@ -128,11 +128,18 @@ fn lines(
     if let Some(record) = focus {
         let order = record.order;
         let (step_state, is_open) = (service.state(order), state::is_open(world, order));
+        let is_compensated_early = record.compensated_early == Some(node.id);
+        if is_compensated_early {
+            lines.push((strings::NOTHING_TO_UNDO, Chip::new(dollars(0), BACKWARD)));
+        }
         for (amount, is_duplicate) in ledger(service, order) {
             let tint = if amount == params.amount(order, node.id) { FORWARD } else { BACKWARD };
             let chip = Chip::new(signed_dollars(amount), tint);
             lines.push(match (service.is_seller, amount < 0) {
                 _ if is_duplicate => (strings::DUPLICATE, chip.with_state(ChipState::Lost)),
+                _ if is_compensated_early && tint == FORWARD => {
+                    (strings::TOO_LATE, chip.with_state(ChipState::Lost))
+                }
                 (false, true) => (strings::CHARGED, chip),
                 (false, false) => (strings::REFUNDED, chip),
                 (true, false) => (strings::BOOKED, chip),

@@ -47,6 +47,7 @@ pub(super) fn draw(
         });
         let was_applied = focus.is_some_and(|record| record.applied.contains(&id)) && step_state.is_some();
         let is_rejected = focus.is_some_and(|record| record.rejected.contains(&id));
+        let is_compensated_early = focus.is_some_and(|record| record.compensated_early == Some(id));
         let requested = progress.filter(|progress| match progress.action.is_parallel() {
             true => progress.pending.contains(&id),
             false => progress.pending.first() == Some(&id),
@@ -55,6 +56,7 @@ pub(super) fn draw(
         let (upper, lower, amount) = (cell(id, 0), cell(id, 1), params.amount(order, id));
 
         let forward = match requested {
+            _ if was_applied && is_compensated_early => ChipState::Lost,
             _ if was_applied => ChipState::Stored,
             _ if is_rejected => ChipState::Lost,
             Some(StepAction::Execute | StepAction::Try) => ChipState::Pending,
@@ -92,20 +94,26 @@ pub(super) fn draw(
             let color = if forward == ChipState::Absent { ColorToken::Link } else { FORWARD.stroke() };
             widgets.arrow(cell(previous, 0).at(1.0, 0.5), upper.at(0.0, 0.5), color);
         }
-        // The last step needs no compensation, because nothing can fail after it.
-        let has_compensation = if is_backward { was_applied } else { index + 1 < steps.len() };
+        // Unless it can time out, the last step needs no compensation, because nothing can fail after it.
+        let can_time_out = params.step_timeout_us.is_some();
+        let has_compensation = match is_backward {
+            true => was_applied || is_compensated_early || can_time_out && requested.is_some(),
+            false => index + 1 < steps.len() || can_time_out,
+        };
         if has_compensation {
             let backward = match requested {
-                _ if was_applied && step_state == Some(State::Undone) => ChipState::Stored,
+                _ if is_compensated_early || was_applied && step_state == Some(State::Undone) => {
+                    ChipState::Stored
+                }
                 Some(StepAction::Compensate) => ChipState::Pending,
                 _ => ChipState::Absent,
             };
             let [long, short] = labels(id, -amount, false, lang);
             draw_step(&mut widgets, lower, [&long, &short], Chip::new("", BACKWARD).with_state(backward));
         }
-        if let Some(&previous) = previous.filter(|_| is_backward && (was_applied || is_rejected)) {
+        if let Some(&previous) = previous.filter(|_| is_backward && (has_compensation || is_rejected)) {
             let mut from = lower.at(0.0, 0.5);
-            if is_rejected {
+            if !has_compensation {
                 let corner = Point::new(lower.x + 0.85 * lower.width, from.y);
                 let turn = [Point::new(corner.x, upper.bottom()), corner, from];
                 widgets.pen().polyline(&turn, false, Style::stroke(BACKWARD.stroke(), 1.5).rounded());
