@@ -86,6 +86,8 @@ struct Violation {
     strings: &'static PropertyStrings,
     /// Whether an *eventually* property went unmet.
     is_liveness: bool,
+    /// Whether the run has no further steps by the time that the property counts as unmet.
+    is_idle: bool,
     step: u64,
     at_us: u64,
     /// The description of the violation in each language.
@@ -105,6 +107,7 @@ impl Violation {
                 Some(Self {
                     strings: lab.property(property.id)?,
                     is_liveness: false,
+                    is_idle: false,
                     step,
                     at_us,
                     descriptions,
@@ -119,15 +122,24 @@ impl Violation {
         let id = claimed().find(|property| evaluate_property(&session, property).is_violated())?.id;
         let strings = lab.property(id)?;
         let descriptions = Lang::ALL.map(|lang| strings.sentence.get(lang).into());
-        Some(Self { strings, is_liveness: true, step: session.step(), at_us: session.now_us(), descriptions })
+        Some(Self {
+            strings,
+            is_liveness: true,
+            is_idle: session.world().is_quiescent(),
+            step: session.step(),
+            at_us: session.now_us(),
+            descriptions,
+        })
     }
 
-    /// Formats a predicate for the violation. For liveness, `separator` separates the deadline from the
-    /// property test.
-    fn predicate(&self, separator: &str) -> String {
-        match (self.is_liveness, self.strings.id, self.at_us) {
-            (true, id, at_us) => format!("time >= {at_us}us{separator} due {id}"),
-            (false, id, _) => format!("broken {id}"),
+    /// Formats a predicate for the violation.
+    fn predicate(&self) -> String {
+        let id = self.strings.id;
+        match (self.is_liveness, self.is_idle) {
+            (false, _) => format!("broken {id}"),
+            // Predicates are evaluated after steps, and an idle run has none at the deadline.
+            (true, true) => format!("idle and due {id}"),
+            (true, false) => format!("time >= {}us and due {id}", self.at_us),
         }
     }
 
@@ -142,8 +154,11 @@ impl Violation {
                 ],
             )
         };
-        // A quiescent run has no step at the deadline, so wait for the time and then claim the property.
-        let predicate = self.predicate("\n  claim");
+        // The run may be idle before its last action, so wait for the deadline itself.
+        let predicate = match self.is_liveness {
+            true => format!("time >= {}us\n  assert due {}", self.at_us, self.strings.id),
+            false => self.predicate(),
+        };
         write!(text, "run {run}\nstep\n  until {predicate}\n  pace slow\n{}", per_language("  ", narration))
     }
 
@@ -157,7 +172,7 @@ impl Violation {
         };
         let within_us = self.at_us.saturating_add(TAIL_US).min(MAX_UNTIL_US).next_multiple_of(1_000_000);
         write!(text, "run {run}\nstep\n  until time >= 1\n{}", per_language("  ", narration))?;
-        write!(text, "  goal\n    reach {}\n    within {within_us}\n", self.predicate(" and"))?;
+        write!(text, "  goal\n    reach {}\n    within {within_us}\n", self.predicate())?;
         let mut verbs: Vec<&str> = actions.iter().map(|scheduled| scheduled.action.verb()).collect();
         verbs.retain(|verb| !is_free_action(verb));
         for (index, verb) in verbs.iter().enumerate().filter(|(index, verb)| !verbs[..*index].contains(verb))
@@ -189,5 +204,15 @@ mod tests {
         assert_eq!(sources(naive).len(), 1, "a variant that fails unaided should have only the replay");
         let lesson = Lesson::parse(&lesson_text(&LAB, naive, &REPLAY_LESSON).unwrap()).unwrap();
         Player::verify(&LAB, &lesson).unwrap();
+    }
+
+    #[test]
+    fn liveness_goal_is_reachable_in_a_run_that_falls_idle() {
+        let run: RunSpec = "ball:once;r1;s1;@1cut.n1;@500000heal".parse().unwrap();
+        let violation = Violation::find(&LAB, &run, 0).unwrap();
+        assert!(violation.is_liveness && violation.is_idle);
+        let mut text = "lesson idle\ntitle\n  en: Idle\n  zh: 空闲\n".to_owned();
+        violation.write_challenge(run, &mut text).unwrap();
+        Player::verify(&LAB, &Lesson::parse(&text).unwrap()).unwrap();
     }
 }

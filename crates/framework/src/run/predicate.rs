@@ -9,6 +9,7 @@
 //! any.log.len >= 2              a path of keys, zero-based indices, `last` and `len`
 //! count role = leader >= 2      the number of servers whose field matches
 //! time >= 500ms                 virtual time in us, ms, s or bare microseconds
+//! idle                          nothing more happens without an action
 //! note "became leader" at n3    this step emits the note (`at WHO` is always optional)
 //! message RequestVote from n1 to n3   this step sends the message
 //! arrives RequestVote to n3     this step delivers the message
@@ -76,6 +77,7 @@ struct Condition {
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum ConditionKind {
     Time(u64),
+    Idle,
     Field { selector: NodeSelector, field: FieldTest },
     Count { field: FieldTest, op: CompareOp, number: u64 },
     Note { name: String, at: NodeSelector },
@@ -124,8 +126,8 @@ enum PropertyTest {
     Seen,
 }
 
-const CONDITION_SYNTAX: &str = "WHO.FIELD = VALUE | count FIELD = VALUE >= N | time >= 500ms | note NAME | message TYPE | \
-                     arrives TYPE | lost TYPE | event KIND | reply OUTCOME | broken PROPERTY | met PROPERTY | \
+const CONDITION_SYNTAX: &str = "WHO.FIELD = VALUE | count FIELD = VALUE >= N | time >= 500ms | idle | note NAME | \
+                     message TYPE | arrives TYPE | lost TYPE | event KIND | reply OUTCOME | broken PROPERTY | met PROPERTY | \
                      due PROPERTY | seen PROPERTY";
 
 const STEP_KINDS: [StepKind; 12] = [
@@ -217,9 +219,10 @@ impl Predicate {
             | ConditionKind::Event { at, .. }
             | ConditionKind::Reply { at, .. } => [Some(*at), None],
             ConditionKind::Message { from, to, .. } => [Some(*from), Some(*to)],
-            ConditionKind::Time(_) | ConditionKind::Count { .. } | ConditionKind::Property { .. } => {
-                [None, None]
-            }
+            ConditionKind::Time(_)
+            | ConditionKind::Idle
+            | ConditionKind::Count { .. }
+            | ConditionKind::Property { .. } => [None, None],
         });
         selectors.flatten().filter_map(|selector| match selector {
             NodeSelector::Node(id) => Some(id),
@@ -308,6 +311,7 @@ impl EvalContext<'_> {
     fn evaluate(&self, condition: &ConditionKind) -> (bool, Option<NodeId>) {
         match condition {
             ConditionKind::Time(at_us) => (self.sim_state.world.now_us() >= *at_us, None),
+            ConditionKind::Idle => (self.world().is_quiescent(), None),
             ConditionKind::Field { selector, field } => self.field(*selector, field),
             ConditionKind::Count { field, op, number } => {
                 let count =
@@ -518,6 +522,7 @@ fn parse_condition(tokens: &[Token]) -> Result<Condition, ParsePredicateError> {
 fn parse_condition_kind(first: &Token, rest: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
     match first.text.as_str() {
         "time" => parse_time(rest),
+        "idle" if rest.is_empty() => Ok(ConditionKind::Idle),
         "count" => parse_count(rest),
         "note" => {
             let (name, rest) = expect_token(rest, "note NAME")?;
