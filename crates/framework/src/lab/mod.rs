@@ -541,6 +541,9 @@ pub trait Variant: Sync {
     /// change only through the node's own steps.
     fn state(&self, node: &Node) -> Map<String, Value>;
 
+    /// Returns a part of [`Variant::state`] that includes the field `key`, if the node has it.
+    fn partial_state(&self, node: &Node, key: &str) -> Map<String, Value>;
+
     /// Returns a short label for a message, such as `AppendEntries T2`. `verbose` allows the unabbreviated
     /// name.
     fn describe_message(&self, body: &Payload, verbose: bool) -> String;

@@ -117,6 +117,14 @@ pub trait LabModel: Sync {
         None
     }
 
+    /// Returns a part of [`LabModel::STATE`] that includes the field `key`, if the node has it.
+    ///
+    /// Predicates call this after each of the node's steps. Override it if some fields are costly to build.
+    fn partial_state(&self, node: TypedNode<'_, Self::Machine>, key: &str) -> Map<String, Value> {
+        let _ = key;
+        (Self::STATE)(node)
+    }
+
     /// Creates the meter of the damage that a run does.
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
         None
@@ -271,6 +279,10 @@ impl<M: LabModel> Variant for VariantRow<M> {
 
     fn state(&self, node: &Node) -> Map<String, Value> {
         (M::STATE)(node.into())
+    }
+
+    fn partial_state(&self, node: &Node, key: &str) -> Map<String, Value> {
+        self.model.partial_state(node.into(), key)
     }
 
     fn describe_message(&self, body: &Payload, verbose: bool) -> String {

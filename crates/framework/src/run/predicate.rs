@@ -370,7 +370,8 @@ impl EvalContext<'_> {
         if let Some((.., result)) = self.cache.borrow().iter().find(is_match) {
             return *result;
         }
-        let value = value_at(&self.variant.state(node), &field.path);
+        let state = field.path.first().map(|key| self.variant.partial_state(node, key));
+        let value = state.and_then(|state| value_at(&state, &field.path));
         let result = value.is_some_and(|value| field.matches(&value));
         self.cache.borrow_mut().push((self.condition_index, node.id, result));
         result

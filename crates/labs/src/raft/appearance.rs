@@ -39,10 +39,31 @@ pub(super) fn terms(world: World<'_>) -> impl Iterator<Item = u64> {
 // State for traces and the inspector.
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    state_with(node, log_json)
+}
+
+/// Returns a part of [`state`] that includes `key`. Formatting the log takes time in proportion to the run's length.
+pub(super) fn partial_state(node: Node<'_>, key: &str) -> Map<String, Value> {
+    let value = match (node.machine().and_then(Raft::as_server), key) {
+        (_, "log") => return state(node),
+        (Some(server), "role") => json!(server.role),
+        (Some(server), "term") => json!(durable_state(node, server).term),
+        _ => {
+            let mut state = state_with(node, |_| Value::Null);
+            state.remove("log");
+            return state;
+        }
+    };
+    Map::from_iter([(key.to_owned(), value)])
+}
+
+fn state_with(node: Node<'_>, log_json: fn(&Log) -> Value) -> Map<String, Value> {
     let value = match node.machine() {
-        Some(Raft::Server(server)) => server_state(node, server),
+        Some(Raft::Server(server)) => server_state(node, server, log_json),
         Some(Raft::Client(client)) => client_state(client),
-        None => node.durable().map_or_else(|| json!({}), |stable| disk_state(stable, node.id.is_client())),
+        None => node
+            .durable()
+            .map_or_else(|| json!({}), |stable| disk_state(stable, node.id.is_client(), log_json)),
     };
     merge_fields([value])
 }
@@ -53,7 +74,7 @@ fn log_json(log: &Log) -> Value {
 
 /// Returns a server's state. While a forced write is pending, persistent fields come from disk and the new
 /// values are listed separately, because they are unacknowledged and a crash could undo them.
-fn server_state(node: Node<'_>, server: &Server) -> Value {
+fn server_state(node: Node<'_>, server: &Server, log_json: fn(&Log) -> Value) -> Value {
     let DurableState { term, voted_for, log } = durable_state(node, server);
     let commit_bound = durable_commit_bound(server, &log);
     let clamp_to_durable =
@@ -184,7 +205,7 @@ fn client_state(client: &Client) -> Value {
     })
 }
 
-fn disk_state(stable: &Stable, is_client: bool) -> Value {
+fn disk_state(stable: &Stable, is_client: bool, log_json: fn(&Log) -> Value) -> Value {
     if is_client {
         json!({ "serial": stable.last_serial })
     } else {

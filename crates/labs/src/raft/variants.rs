@@ -16,6 +16,7 @@ use faultscope_framework::lab::schema::{
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::raft::{Command, MembershipMode, Message, Params, Raft, ReadMode, Rule};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
+use serde_json::{Map, Value};
 
 use super::history::RaftHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
@@ -412,6 +413,10 @@ impl LabModel for RaftModel {
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         stall_reason::diagnose(world)
+    }
+
+    fn partial_state(&self, node: Node<'_>, key: &str) -> Map<String, Value> {
+        appearance::partial_state(node, key)
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {

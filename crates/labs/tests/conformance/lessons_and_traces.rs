@@ -28,6 +28,7 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(quoted_names_match_ui_titles),
     per_lab!(lesson_files_and_lists_agree),
     per_lab!(event_export_is_complete_and_causal),
+    per_lab!(partial_state_agrees_with_state),
     per_lab!(state_and_history_exports_are_consistent),
 ];
 
@@ -334,6 +335,23 @@ fn event_export_is_complete_and_causal(lab: &'static Lab) {
         }
         assert!(delivered > 10, "{text}");
     }
+}
+
+/// Predicates read fields through `partial_state`, and traces show `state`.
+fn partial_state_agrees_with_state(lab: &'static Lab) {
+    const SAMPLE_INTERVAL: u64 = 97;
+    let variant = lab.variants[0];
+    let session = play(&trial(lab, variant, 8, UNTIL_US).spec());
+    session.run().replay(1, session.len(), |state, step| {
+        for node in state.world.nodes().filter(|_| step.number % SAMPLE_INTERVAL == 0) {
+            let whole = variant.state(node);
+            for key in whole.keys().map(String::as_str).chain(["role", "log", "no-such-field"]) {
+                let part = variant.partial_state(node, key);
+                let is_subset = part.iter().all(|(key, value)| whole.get(key) == Some(value));
+                assert!(is_subset && part.get(key) == whole.get(key), "{key} of {}: {part:?}", node.id);
+            }
+        }
+    });
 }
 
 fn state_and_history_exports_are_consistent(lab: &'static Lab) {
