@@ -45,7 +45,7 @@ pub(crate) enum Command {
     Lesson(LessonArgs),
     /// Grade a directory of submitted runs against a goal.
     Grade(GradeArgs),
-    /// Benchmark simulation throughput and seek latency.
+    /// Benchmark throughput, seek latency and the cost of long runs.
     Bench(BenchArgs),
     /// Reproduce a paper's figure or a formula over many runs.
     Experiment(ExperimentArgs),
@@ -327,12 +327,15 @@ pub(crate) struct GradeArgs {
 #[derive(Debug, Args)]
 pub(crate) struct BenchArgs {
     /// Benchmarks to run (default: all).
-    #[arg(value_name = "BENCHMARK", value_parser = ["speed", "large", "seek"])]
+    #[arg(value_name = "BENCHMARK", value_parser = ["speed", "large", "seek", "scaling"])]
     pub(crate) benchmarks: Vec<String>,
-    /// Run length for the seek benchmark, in steps.
-    #[arg(long, value_name = "N", default_value_t = 1_000_000)]
+    /// Run length in steps (default: 1,000,000 for seek and 400,000 for scaling).
+    #[arg(long, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=50_000_000))]
-    pub(crate) steps: u64,
+    pub(crate) steps: Option<u64>,
+    /// Restrict the scaling benchmark to one lab.
+    #[arg(long, value_name = "LAB")]
+    pub(crate) lab: Option<String>,
     /// Number of seeks to measure.
     #[arg(long, value_name = "N", default_value_t = 1_000)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
@@ -340,6 +343,13 @@ pub(crate) struct BenchArgs {
     /// Output JSON.
     #[arg(long)]
     pub(crate) json: bool,
+}
+
+impl BenchArgs {
+    /// Returns whether the benchmark with this name is to be run.
+    pub(crate) fn selects(&self, name: &str) -> bool {
+        self.benchmarks.is_empty() || self.benchmarks.iter().any(|benchmark| benchmark == name)
+    }
 }
 
 #[derive(Debug, Args)]

@@ -1,4 +1,4 @@
-//! `faultscope bench`: measures simulation throughput and seek latency.
+//! `faultscope bench`: measures simulation throughput, seek latency and the cost of long runs.
 //!
 //! Times are CPU time, so other processes do not affect them. Memory use is measured by the allocator in
 //! builds with `--features count-bytes`.
@@ -11,9 +11,11 @@ use std::io::Write;
 use std::time::Duration;
 
 use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_framework::render::export::format_fingerprint;
 use faultscope_labs::bench::{WORKLOADS, Workload, datagrams, gossip, seek_positions};
-use faultscope_sim::Run;
+use faultscope_labs::{LABS, catalogue};
+use faultscope_sim::{Run, RunSpec};
 use serde_json::{Value, json};
 
 use crate::arguments::BenchArgs;
@@ -29,13 +31,22 @@ const LARGE_CLUSTER_NODES: u16 = 1_000;
 const LARGE_CLUSTER_DURATION_US: u64 = 60_000_000;
 /// The number of steps per timed batch in the large-cluster run.
 const BATCH_STEPS: u64 = 1_000;
+/// The default length of a run in the seek benchmark, in steps.
+const SEEK_STEPS: u64 = 1_000_000;
+/// The default length of a run in the scaling benchmark, in steps.
+const SCALING_STEPS: u64 = 400_000;
+/// The highest acceptable cost per step of a whole run, as a percentage of that of its first tenth.
+const MAX_GROWTH_PERCENT: u64 = 150;
+/// The highest acceptable cost per step, as a percentage of that of the first lab's default variant.
+const MAX_RELATIVE_COST_PERCENT: u64 = 300;
+/// The highest acceptable memory use of one run.
+const MAX_RUN_BYTES: u64 = 64 << 20;
 
 /// Runs the selected benchmarks and prints the results.
 pub(crate) fn execute(args: &BenchArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let mut rows = Vec::new();
-    let is_selected =
-        |name: &str| args.benchmarks.is_empty() || args.benchmarks.iter().any(|benchmark| benchmark == name);
-    if is_selected("speed") {
+    let lab = args.lab.as_deref().map(|id| catalogue::lab_of(&RunSpec::new(id, ""))).transpose()?;
+    if args.selects("speed") {
         for workload in WORKLOADS {
             for with_properties in [false, true] {
                 rows.push(bench_workload(workload, with_properties)?);
@@ -44,13 +55,16 @@ pub(crate) fn execute(args: &BenchArgs, out: &mut dyn Write) -> Result<CliOutcom
         let description = "five nodes, 16 bytes to each other node each 50 ms, latency U[1,10] ms";
         rows.push(bench_throughput("datagrams", description, || Ok(datagrams()))?);
     }
-    if is_selected("large") {
+    if args.selects("large") {
         rows.push(bench_large_cluster());
     }
-    if is_selected("seek") {
+    if args.selects("seek") {
         for workload in WORKLOADS {
-            rows.push(bench_seek(workload, args.steps, args.positions)?);
+            rows.push(bench_seek(workload, args.steps.unwrap_or(SEEK_STEPS), args.positions)?);
         }
+    }
+    if args.selects("scaling") {
+        rows.extend(bench_scaling(lab, args.steps.unwrap_or(SCALING_STEPS))?);
     }
     if args.json {
         writeln!(out, "{}", Value::Array(rows))?;
@@ -177,6 +191,80 @@ fn bench_seek(workload: &Workload, steps: u64, count: u64) -> Result<Value, CliE
     }))
 }
 
+/// Measures every correct variant of `only`, or of all labs, and ends with a row that names those off target.
+fn bench_scaling(only: Option<&Lab>, steps: u64) -> Result<Vec<Value>, CliError> {
+    let mut specs = Vec::new();
+    for lab in LABS.iter().filter(|lab| only.is_none_or(|only| only.id == lab.id)) {
+        let infos = lab.variants.iter().map(|variant| variant.info());
+        let correct = infos.filter(|info| info.correctness == Correctness::Correct);
+        specs.extend(correct.map(|info| RunSpec::new(lab.id, info.id)));
+    }
+    let reference = LongRun::measure(&RunSpec::new(LABS[0].id, LABS[0].variants[0].info().id), steps)?;
+    let bar = progress::bar(specs.len() as u64, "scaling");
+    let (mut rows, mut off_target) = (Vec::new(), Vec::new());
+    for spec in &specs {
+        let (name, run) = (format!("{}:{}", spec.lab, spec.variant), LongRun::measure(spec, steps)?);
+        let missed = run.missed_targets(steps, reference.step_ns);
+        rows.push(json!({
+            "bench": format!("scaling, {name}"),
+            "steps": run.steps,
+            "first_tenth_step_ns": run.first_tenth_step_ns,
+            "step_ns": run.step_ns,
+            "snapshot_bytes_reckoned": run.snapshot_bytes,
+            "kept_bytes": run.kept_bytes,
+            "missed_targets": missed,
+        }));
+        off_target.extend((!missed.is_empty()).then_some(name));
+        bar.inc(1);
+    }
+    bar.finish_and_clear();
+    rows.push(json!({
+        "bench": "scaling",
+        "reference_step_ns": reference.step_ns,
+        "variants": specs.len(),
+        "off_target": off_target,
+    }));
+    Ok(rows)
+}
+
+/// The cost of one long run, including its monitors and the diagram's history.
+struct LongRun {
+    steps: u64,
+    first_tenth_step_ns: u64,
+    step_ns: u64,
+    snapshot_bytes: usize,
+    kept_bytes: Option<u64>,
+}
+
+impl LongRun {
+    fn measure(spec: &RunSpec, steps: u64) -> Result<Self, CliError> {
+        let before = bytes_in_use();
+        let mut run = faultscope_labs::open_spec(spec)?.run().fork(0);
+        let (early_steps, early_time) = timed(|| run.play_until(u64::MAX, steps / 10));
+        let (_, late_time) = timed(|| run.play_until(u64::MAX, steps - early_steps));
+        let step_ns = |time: Duration, steps: u64| (time.as_nanos() / u128::from(steps.max(1))) as u64;
+        Ok(Self {
+            steps: run.len(),
+            first_tenth_step_ns: step_ns(early_time, early_steps),
+            step_ns: step_ns(early_time + late_time, run.len()),
+            snapshot_bytes: run.snapshot_usage().1,
+            kept_bytes: bytes_in_use().zip(before).map(|(now, before)| now.saturating_sub(before)),
+        })
+    }
+
+    /// Names the targets that the run misses. Memory counts only if it was measured.
+    fn missed_targets(&self, expected_steps: u64, reference_step_ns: u64) -> Vec<&'static str> {
+        let targets = [
+            // A finite workload may end early, but growth needs steps beyond the first tenth.
+            ("length", self.steps <= expected_steps / 10),
+            ("growth", self.step_ns * 100 > self.first_tenth_step_ns * MAX_GROWTH_PERCENT),
+            ("cost", self.step_ns * 100 > reference_step_ns * MAX_RELATIVE_COST_PERCENT),
+            ("memory", self.kept_bytes.is_some_and(|bytes| bytes > MAX_RUN_BYTES)),
+        ];
+        targets.into_iter().filter_map(|(name, is_missed)| is_missed.then_some(name)).collect()
+    }
+}
+
 fn write_row(row: &Value, out: &mut dyn Write) -> Result<(), CliError> {
     let Some(fields) = row.as_object() else { return Ok(()) };
     writeln!(out, "{}", fields["bench"].as_str().unwrap_or_default())?;
@@ -184,6 +272,8 @@ fn write_row(row: &Value, out: &mut dyn Write) -> Result<(), CliError> {
         let value = match value {
             Value::Null => "not measured; build with --features count-bytes".to_owned(),
             Value::String(text) => text.clone(),
+            Value::Array(names) if names.is_empty() => "none".to_owned(),
+            Value::Array(names) => names.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(", "),
             number => number.as_u64().map_or_else(|| number.to_string(), format_thousands),
         };
         writeln!(out, "  {name:24} {value}")?;
@@ -236,4 +326,25 @@ fn bytes_in_use() -> Option<u64> {
 #[cfg(not(feature = "count-bytes"))]
 fn bytes_in_use() -> Option<u64> {
     None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_scaling_target_can_be_missed() {
+        let run = |steps, step_ns, kept_bytes| LongRun {
+            steps,
+            first_tenth_step_ns: 200,
+            step_ns,
+            snapshot_bytes: 0,
+            kept_bytes,
+        };
+        assert!(run(10, 300, Some(MAX_RUN_BYTES)).missed_targets(10, 100).is_empty());
+        assert_eq!(
+            run(1, 301, Some(MAX_RUN_BYTES + 1)).missed_targets(10, 100),
+            ["length", "growth", "cost", "memory"]
+        );
+    }
 }

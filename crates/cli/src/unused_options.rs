@@ -78,8 +78,12 @@ fn explore_rules(args: &ExploreArgs) -> Vec<Rule> {
 }
 
 fn bench_rules(args: &BenchArgs) -> Vec<Rule> {
-    let seeks = args.benchmarks.is_empty() || args.benchmarks.iter().any(|benchmark| benchmark == "seek");
-    vec![(&["steps", "positions"], seeks, "without the seek benchmark".to_owned())]
+    let (seeks, scales) = (args.selects("seek"), args.selects("scaling"));
+    vec![
+        (&["steps"], seeks || scales, "without the seek benchmark or the scaling benchmark".to_owned()),
+        (&["positions"], seeks, "without the seek benchmark".to_owned()),
+        (&["lab"], scales, "without the scaling benchmark".to_owned()),
+    ]
 }
 
 fn experiment_rules(args: &ExperimentArgs) -> Vec<Rule> {
