@@ -7,7 +7,7 @@ use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::impact::ImpactMeter;
+use faultscope_framework::lab::impact::{ImpactMeter, LostWrites};
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
@@ -16,13 +16,13 @@ use faultscope_framework::lab::schema::{
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::failover::{
-    Command, Failover, FailoverTrigger, Message, Params, Rule, SITE, SITES, WITNESS,
+    Command, Failover, FailoverTrigger, Message, Params, Reply, Rule, SITE, SITES, WITNESS,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::history::History;
 use super::strings::{self, command, command_name, setting, variant};
-use super::{Node, World, appearance, controls, diagram, properties, state};
+use super::{Node, Step, World, appearance, controls, diagram, properties, state};
 
 /// The model of the failover protocol.
 pub(super) struct FailoverModel;
@@ -171,7 +171,17 @@ impl LabModel for FailoverModel {
     }
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
-        Some(Box::new(super::impact::Meter::default()))
+        Some(Box::new(LostWrites::new(
+            |step| match Step::from(step).reply()? {
+                Reply::Written { write } => Some(*write),
+                _ => None,
+            },
+            |world| {
+                let world = World::from(world);
+                let log = state::log_of(world.node(state::latest_view(world)?.active)?)?;
+                Some(log.iter().filter_map(|(_, record)| record.write).collect())
+            },
+        )))
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {

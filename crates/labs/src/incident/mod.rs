@@ -10,7 +10,6 @@ mod controls;
 mod diagram;
 mod experiments;
 mod history;
-mod impact;
 mod properties;
 mod state;
 mod strings;

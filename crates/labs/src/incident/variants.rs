@@ -8,7 +8,7 @@ use faultscope_framework::lab::console::Console;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::impact::ImpactMeter;
+use faultscope_framework::lab::impact::{FailedRequests, ImpactMeter};
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
@@ -20,7 +20,7 @@ use faultscope_framework::lab::{
 };
 use faultscope_protocol::incident::{
     BALANCER, BALANCER_ID, CONSOLE, Command, HOST, HostFault, IncidentNode, MACHINE_COUNT, MONITOR,
-    MONITOR_ID, Message, OperatorAction, Params, Rule, Service, hosts, machine_of,
+    MONITOR_ID, Message, Note, OperatorAction, Params, Rule, Service, hosts, machine_of,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
@@ -213,7 +213,11 @@ impl LabModel for IncidentModel {
     }
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
-        Some(Box::new(super::impact::Meter::default()))
+        Some(Box::new(FailedRequests::new(|note| match note.get()? {
+            Note::Sold { .. } => Some(true),
+            Note::Failed { .. } => Some(false),
+            _ => None,
+        })))
     }
 
     fn command_constraints(&self) -> &'static [CommandConstraint] {
