@@ -45,6 +45,12 @@ fn balancer_appearance(balancer: &Balancer, lang: Lang) -> NodeAppearance {
     if !balancer.is_active {
         return NodeAppearance { remark: strings::STANDBY.get(lang).to_owned(), ..NodeAppearance::default() };
     }
+    if balancer.breaker.is_open {
+        return NodeAppearance {
+            edge: Edge::Thick,
+            ..counted(strings::BREAKER_OPEN, 0, Severity::Danger, lang)
+        };
+    }
     let (up, total) = (state::available_count(balancer), balancer.backends.len() as u64);
     let remark = strings::AVAILABLE.fill(lang, &[("up", &up.to_string()), ("all", &total.to_string())]);
     let severity = match up {

@@ -11,7 +11,8 @@ use faultscope_framework::lab::diagram::{
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::balance::{
-    BALANCER, Backend, Balance, Balancer, Checks, Job, Message, Params, REGISTRY, SERVER, Status,
+    BALANCER, BREAKER_THRESHOLD_PERCENT, Backend, Balance, Balancer, Breaker, Checks, Job, Message, Params,
+    REGISTRY, SERVER, Status,
 };
 use faultscope_scene::{ColorToken, Icon, Rect, Style};
 use faultscope_sim::Status as NodeStatus;
@@ -29,6 +30,8 @@ const MAX_DETAILED_SERVERS: (usize, usize) = (4, 8);
 const MAX_DOTS: usize = 40;
 /// The largest number of messages in flight that are labelled.
 const MAX_LABELED_MESSAGES: usize = 6;
+/// The height of the circuit breaker's caption and bar, in pixels.
+const BREAKER_HEIGHT: f64 = 24.0;
 
 pub(super) fn draw(world: World<'_>, history: &BalanceHistory, diagram: &mut Diagram<'_>) {
     let Some(params) = world.params() else { return diagram.peers() };
@@ -39,7 +42,8 @@ pub(super) fn draw(world: World<'_>, history: &BalanceHistory, diagram: &mut Dia
     let servers: Vec<Node<'_>> = with_role(SERVER).collect();
     let proxies: Vec<Node<'_>> = with_role(BALANCER).chain(with_role(REGISTRY)).collect();
     let is_flow = area.width >= MIN_FLOW_WIDTH;
-    let table_height = 54.0 + 26.0 * servers.len().min(MAX_DETAILED_SERVERS.1) as f64;
+    let breaker_height = if params.breaker.is_some() { BREAKER_HEIGHT } else { 0.0 };
+    let table_height = 54.0 + 26.0 * servers.len().min(MAX_DETAILED_SERVERS.1) as f64 + breaker_height;
     let (clients, server_area, mut proxy_area);
     if is_flow {
         let columns = [Tier::new(1, 112.0, 999.0), Tier::new(1, 250.0, 999.0), Tier::new(1, 300.0, 999.0)];
@@ -155,8 +159,17 @@ fn draw_proxy(node: Node<'_>, params: &Params, diagram: &mut Diagram<'_>, rect: 
         };
         params.registry().into_iter().for_each(|registry| diagram.link(node.id, registry));
     }
-    let inside = diagram.node(node.id, rect, &style);
+    let mut inside = diagram.node(node.id, rect, &style);
     let mut widgets = diagram.widgets(node.id);
+    if let Some(Balance::Balancer(balancer)) = node.machine()
+        && params.breaker.is_some()
+        && inside.height >= BREAKER_HEIGHT
+    {
+        draw_breaker(balancer.breaker, &mut widgets, inside.take_top(BREAKER_HEIGHT), lang);
+        if inside.height < 13.0 * balancer.backends.len() as f64 {
+            return;
+        }
+    }
     match node.machine() {
         Some(Balance::Balancer(balancer)) if inside.height >= 13.0 * balancer.backends.len() as f64 => {
             draw_table(balancer, params, &mut widgets, inside, lang);
@@ -171,6 +184,23 @@ fn draw_proxy(node: Node<'_>, params: &Params, diagram: &mut Diagram<'_>, rect: 
         }
         _ => {}
     }
+}
+
+/// Draws the circuit breaker's state above a bar of its failure ratio, which is marked at the threshold.
+fn draw_breaker(breaker: Breaker, widgets: &mut Widgets<'_>, mut rect: Rect, lang: Lang) {
+    let (failures, samples) = (breaker.failures(), breaker.samples);
+    let (state, tint, color) = match breaker.is_open {
+        true => (strings::BREAKER_OPEN, Tint::Danger, ColorToken::Danger),
+        false => (strings::BREAKER_CLOSED, Tint::Warn, ColorToken::InkSoft),
+    };
+    let counts =
+        [("state", state.get(lang)), ("failures", &failures.to_string()), ("samples", &samples.to_string())];
+    let captions = [&strings::BREAKER_COUNTS.fill(lang, &counts), state.get(lang)];
+    widgets.first_fitting(rect.take_top(14.0), &captions, font::CAPTION.bold(), color);
+    let bar = rect.inset(0.0, 3.0);
+    widgets.bar(bar, f64::from(failures) / f64::from(samples.max(1)), 0.0, tint);
+    let threshold = f64::from(BREAKER_THRESHOLD_PERCENT) / 100.0;
+    widgets.pen().line(rect.at(threshold, 0.1), rect.at(threshold, 0.9), Style::stroke(ColorToken::Ink, 1.0));
 }
 
 /// Draws the balancer's belief about each server: its outstanding requests and its health.
@@ -245,7 +275,7 @@ fn draw_health(backend: &Backend, params: &Params, widgets: &mut Widgets<'_>, re
     widgets.tally(rect, &(0..limit).map(vote).collect::<Vec<_>>(), limit as usize);
 }
 
-/// Joins each active balancer to a server by a stream, or by a dotted line if the server is out of rotation.
+/// Joins each active balancer to a server by a stream, or by a dotted line if it sends the server nothing.
 fn draw_streams(proxies: &[Node<'_>], server: NodeId, history: &BalanceHistory, diagram: &mut Diagram<'_>) {
     // A route to a dragged node may run along the edge of the view, where a wide stream would be clipped.
     let max_width = if diagram.options.dragged.is_empty() { 30.0 } else { 5.0 };
@@ -254,11 +284,12 @@ fn draw_streams(proxies: &[Node<'_>], server: NodeId, history: &BalanceHistory, 
         let Some(Balance::Balancer(balancer @ Balancer { is_active: true, .. })) = node.machine() else {
             continue;
         };
-        let style =
-            match balancer.backends.iter().any(|backend| backend.id == server && backend.is_available()) {
-                true => Style::stroke(FIRST_ATTEMPT.fill(), width),
-                false => Style::stroke(ColorToken::Quiet, 1.0).dashed(2.0, 4.0),
-            };
+        let is_available =
+            balancer.backends.iter().any(|backend| backend.id == server && backend.is_available());
+        let style = match is_available && !balancer.breaker.is_open {
+            true => Style::stroke(FIRST_ATTEMPT.fill(), width),
+            false => Style::stroke(ColorToken::Quiet, 1.0).dashed(2.0, 4.0),
+        };
         diagram.styled_link(node.id, server, style);
     }
 }
@@ -296,7 +327,9 @@ fn draw_server(
     let mut inside = diagram.node(node.id, rect, &style);
     let mut widgets = diagram.widgets(node.id);
     let (Some(Balance::Server(server)), Some(params)) = (node.machine(), node.params()) else {
-        if state::backend(world, node.id).is_some_and(Backend::is_available) {
+        let is_forwarding =
+            state::active_balancer(world).is_some_and(|(_, balancer)| !balancer.breaker.is_open);
+        if is_forwarding && state::backend(world, node.id).is_some_and(Backend::is_available) {
             widgets.paragraph(
                 inside,
                 strings::STILL_IN_ROTATION.get(lang),

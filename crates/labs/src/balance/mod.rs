@@ -8,7 +8,6 @@ mod appearance;
 mod diagram;
 mod experiments;
 mod history;
-mod impact;
 mod properties;
 mod state;
 mod strings;

@@ -78,7 +78,11 @@ pub(super) fn settle_us(settings: &Settings) -> u64 {
     // The time to drain full queues with only a sixth of the servers' capacity to spare.
     let drain_us = 6 * settings.number(setting::QUEUE) * settings.number(setting::SERVICE_US)
         / settings.number(setting::WORKERS);
-    (detection_deadline_us(settings) + readmission_us + timeouts_us + drain_us)
+    let breaker_us = match settings.choice(setting::BREAKER) {
+        setting::Breaker::None => 0,
+        _ => settings.number(setting::BREAKER_OPEN_US),
+    };
+    (detection_deadline_us(settings) + readmission_us + timeouts_us + drain_us + breaker_us)
         .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
 }
 

@@ -13,6 +13,10 @@ use super::{Node, World, strings};
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let value = match node.machine() {
+        Some(Balance::Balancer(balancer)) if node.params().is_some_and(|params| params.breaker.is_some()) => {
+            let breaker = if balancer.breaker.is_open { "open" } else { "closed" };
+            merge_fields([balancer_state(balancer), json!({ "breaker": breaker })]).into()
+        }
         Some(Balance::Balancer(balancer)) => balancer_state(balancer),
         Some(Balance::Server(server)) => server_state(server),
         Some(Balance::Registry(registry)) => json!({ "servers": registry.servers }),

@@ -7,7 +7,7 @@ use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::impact::ImpactMeter;
+use faultscope_framework::lab::impact::{FailedRequests, ImpactMeter};
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
@@ -18,7 +18,8 @@ use faultscope_framework::lab::{
     Assumptions, ClusterSpec, CommandConstraint, Correctness, SettingConstraint, Variant,
 };
 use faultscope_protocol::balance::{
-    Algorithm, BALANCER, Balance, Checks, Command, Message, Params, REGISTRY, Rule, SERVER,
+    self, Algorithm, BALANCER, Balance, BreakerPosition, Checks, Command, Message, Note, Params, REGISTRY,
+    Rule, SERVER,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
@@ -113,6 +114,13 @@ const COMMAND_CONSTRAINTS: &[CommandConstraint] = &[
         description: strings::FEW_SLOW_REQUESTS,
         holds: |settings, uses| {
             (uses.iter().filter(|kind| **kind == "slow").count() as u64) < settings.number(setting::WORKERS)
+        },
+    },
+    CommandConstraint {
+        command: command_name::GET,
+        description: strings::NO_SLOW_REQUEST_WITH_BREAKER,
+        holds: |settings, uses| {
+            settings.choice(setting::BREAKER) == setting::Breaker::None || !uses.contains(&"slow")
         },
     },
 ];
@@ -257,6 +265,8 @@ impl LabModel for BalanceModel {
             setting::SLOW_START_US.micros(defaults.slow_start_us).within(0..=MAX_DURATION_US),
             setting::RETRIES.number(0..=5, u64::from(defaults.retries)),
             setting::RETRY_ON.choice(),
+            setting::BREAKER.choice(),
+            setting::BREAKER_OPEN_US.micros(defaults.breaker_open_us),
             setting::SERVER_TIMEOUT_US.micros(defaults.server_timeout_us),
             setting::CONNECT_TIMEOUT_US.micros(defaults.connect_us).within(0..=MAX_DURATION_US),
             setting::CLIENT_TIMEOUT_US.micros(defaults.client_timeout_us),
@@ -307,7 +317,10 @@ impl LabModel for BalanceModel {
     }
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
-        Some(Box::new(super::impact::Meter::default()))
+        Some(Box::new(FailedRequests::new(|note| match note.get()? {
+            Note::Ended { status, .. } => Some(*status == balance::Status::Ok),
+            _ => None,
+        })))
     }
 
     fn command_constraints(&self) -> &'static [CommandConstraint] {
@@ -315,6 +328,10 @@ impl LabModel for BalanceModel {
     }
 
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
+        if key == setting::BREAKER_OPEN_US.key && settings.choice(setting::BREAKER) == setting::Breaker::None
+        {
+            return Some(setting::BREAKER.key);
+        }
         let needs_registry = key == setting::LEASE_US.key || key == setting::FETCH_US.key;
         (needs_registry && settings.choice(setting::CHECKS) != setting::Checks::Registry)
             .then_some(setting::CHECKS.key)
@@ -419,6 +436,12 @@ fn params(settings: &Settings) -> Params {
         connect_us: settings.number(setting::CONNECT_TIMEOUT_US),
         retries: settings.number(setting::RETRIES) as u32,
         retries_accepted: settings.choice(setting::RETRY_ON) != setting::RetryOn::ConnFailure,
+        breaker: match settings.choice(setting::BREAKER) {
+            setting::Breaker::None => None,
+            setting::Breaker::OutsideRetries => Some(BreakerPosition::OutsideRetries),
+            setting::Breaker::InsideRetries => Some(BreakerPosition::InsideRetries),
+        },
+        breaker_open_us: settings.number(setting::BREAKER_OPEN_US),
         client_timeout_us: settings.number(setting::CLIENT_TIMEOUT_US),
         workers: settings.number(setting::WORKERS) as u32,
         queue: settings.number(setting::QUEUE) as u32,

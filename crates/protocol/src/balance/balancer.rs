@@ -1,9 +1,10 @@
-//! The balancer: server selection, health checking, retries and address takeover.
+//! The balancer: server selection, health checking, retries, circuit breaking and address takeover.
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
+use super::breaker::{Breaker, BreakerPosition};
 use super::message::{Message, Reply, Status, Timer};
 use super::note::Note;
 use super::selection::{Backend, FULL_WARMTH, pick};
@@ -52,6 +53,8 @@ pub struct Balancer {
     pub reads: u32,
     /// The number of the latest registry fetch.
     pub fetch: u64,
+    /// The circuit breaker. It stays closed unless [`Params::breaker`] is set.
+    pub breaker: Breaker,
 }
 
 impl Balancer {
@@ -81,6 +84,7 @@ impl Balancer {
             consecutive_picks: 0,
             reads: 0,
             fetch: 0,
+            breaker: Breaker::default(),
         };
         balancer.advertise_or_stand_by(fx);
         balancer
@@ -100,6 +104,10 @@ impl Balancer {
                 self.update_backend(id, fx, |backend| backend.is_ejected = false);
             }
             Input::Timer(Timer::Warm(id)) => self.advance_slow_start(id, fx),
+            Input::Timer(Timer::Breaker) => {
+                self.breaker = Breaker::default();
+                fx.note(Note::BreakerClosed);
+            }
             Input::Timer(Timer::Fetch) => self.send_fetch(fx),
             Input::Timer(Timer::Advertise) => self.advertise_or_stand_by(fx),
             Input::Timer(Timer::Takeover) if fx.params().is_enabled(Rule::Takeover) => {
@@ -150,9 +158,15 @@ impl Balancer {
 
     // Request forwarding.
 
-    /// Forwards a request to a server, or rejects it if none is available.
+    /// Forwards a request to a server, or rejects it if none is available or the circuit breaker is open.
     fn dispatch(&mut self, mut call: PendingRequest, fx: &mut Fx<'_>) {
         let params = fx.params();
+        let is_guarded = call.servers.is_empty() || params.breaker == Some(BreakerPosition::InsideRetries);
+        if self.breaker.is_open && is_guarded {
+            fx.note(Note::BreakerRejected { client: call.client, number: call.number });
+            return fx
+                .send(call.client, Message::Response { number: call.number, status: Status::Unavailable });
+        }
         let is_eligible = |backend: &Backend| backend.is_available() || !params.is_enabled(Rule::SkipDown);
         // A retry prefers a server that has not been tried.
         let is_untried = |backend: &Backend| is_eligible(backend) && !call.servers.contains(&backend.id);
@@ -167,8 +181,7 @@ impl Balancer {
             pick(params.algorithm, &mut self.backends, usize::from(self.last_picked), is_eligible, choose);
         let Some((index, reads)) = picked else {
             fx.note(Note::TurnedAway { client: call.client, number: call.number });
-            return fx
-                .send(call.client, Message::Response { number: call.number, status: Status::Unavailable });
+            return self.respond(&call, Status::Unavailable, fx);
         };
         self.consecutive_picks =
             if usize::from(self.last_picked) == index { self.consecutive_picks + 1 } else { 1 };
@@ -203,7 +216,23 @@ impl Balancer {
         let Some(call) = self.remove_pending(number, true) else { return };
         let succeeded = status == Status::Ok || !fx.params().ejects_for_errors;
         self.record_request_outcome(call.servers.last().copied(), succeeded, fx);
+        self.record_for_breaker(BreakerPosition::InsideRetries, status, fx);
+        self.respond(&call, status, fx);
+    }
+
+    /// Sends the final outcome of a request that the circuit breaker let through.
+    fn respond(&mut self, call: &PendingRequest, status: Status, fx: &mut Fx<'_>) {
+        self.record_for_breaker(BreakerPosition::OutsideRetries, status, fx);
         fx.send(call.client, Message::Response { number: call.number, status });
+    }
+
+    /// Records an outcome if the circuit breaker is at `position`. A server's own error is not a network error.
+    fn record_for_breaker(&mut self, position: BreakerPosition, status: Status, fx: &mut Fx<'_>) {
+        let has_failed = matches!(status, Status::Unavailable | Status::Timeout);
+        if fx.params().breaker == Some(position) && self.breaker.record(has_failed) {
+            fx.note(Note::BreakerOpened { failures: self.breaker.failures(), samples: self.breaker.samples });
+            fx.set_timer(Timer::Breaker, fx.params().breaker_open_us);
+        }
     }
 
     /// Removes an outstanding request and, if `decrement_load` is set, decrements its server's load counter.
@@ -224,19 +253,20 @@ impl Balancer {
         let decrement_load = status != Status::Timeout || fx.params().is_enabled(Rule::CountOut);
         let Some(call) = self.remove_pending(number, decrement_load) else { return };
         self.record_request_outcome(call.servers.last().copied(), false, fx);
+        self.record_for_breaker(BreakerPosition::InsideRetries, status, fx);
         let server =
             call.servers.last().copied().filter(|_| call.is_accepted && !fx.params().retries_accepted);
         if let Some(server) = server {
             fx.note(Note::Taken { client: call.client, number: call.number, server });
         }
         if server.is_some() || call.servers.len() > fx.params().retries as usize {
-            return fx.send(call.client, Message::Response { number: call.number, status });
+            return self.respond(&call, status, fx);
         }
         let retries = self.calls.values().filter(|call| call.servers.len() > 1).count();
         let budget = MIN_CONCURRENT_RETRIES.max(self.calls.len() / REQUESTS_PER_RETRY);
         if retries >= budget && fx.params().is_enabled(Rule::RetryBudget) {
             fx.note(Note::OverBudget { client: call.client, number: call.number });
-            return fx.send(call.client, Message::Response { number: call.number, status });
+            return self.respond(&call, status, fx);
         }
         self.dispatch(call, fx);
     }

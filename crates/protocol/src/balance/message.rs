@@ -127,6 +127,8 @@ pub enum Timer {
     Advertise,
     /// The standby times out waiting for an advertisement.
     Takeover,
+    /// The open circuit breaker closes.
+    Breaker,
 }
 
 impl faultscope_core::Timer for Timer {
@@ -147,6 +149,7 @@ impl faultscope_core::Timer for Timer {
             Self::Fetch => "fetch",
             Self::Advertise => "advertisement",
             Self::Takeover => "takeover",
+            Self::Breaker => "circuit breaker",
         }
     }
 }

@@ -3,6 +3,7 @@
 //! An [`Algorithm`] selects the server. [`Checks`] determine how unhealthy servers are excluded: by periodic
 //! probes (active), by counting failed requests (passive), or by polling a service registry in which each
 //! server holds a lease. A request that times out is retried on another server, subject to a retry budget.
+//! An optional circuit [`Breaker`] rejects all requests for a while once too many fail.
 //! With two balancers, one holds the virtual address and the standby takes it over when advertisements stop.
 //!
 //! No balancer can hide a crash completely: a dead server receives its share of requests until it is marked
@@ -13,6 +14,7 @@
 //! 2001.
 
 mod balancer;
+mod breaker;
 mod client;
 mod message;
 mod note;
@@ -23,6 +25,7 @@ mod server;
 mod tests;
 
 pub use balancer::{Balancer, PendingRequest};
+pub use breaker::{BREAKER_THRESHOLD_PERCENT, Breaker, BreakerPosition};
 pub use client::{Client, RequestOrigin};
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use message::{Command, Message, Reply, Status, Timer};
@@ -63,6 +66,7 @@ rules! {
         Lease = "lease",
         Ended = "answered",
         Taken = "connection-failure",
+        Breaker = "circuit-breaker",
     }
 }
 
@@ -141,6 +145,10 @@ pub struct Params {
     /// Whether requests that a server accepted are retried, in addition to connection failures.
     #[serde(rename = "retries_taken")]
     pub retries_accepted: bool,
+    /// The position of the circuit breaker, if there is one.
+    pub breaker: Option<BreakerPosition>,
+    /// The time for which the circuit breaker stays open.
+    pub breaker_open_us: u64,
     /// The client's timeout for the balancer's response.
     pub client_timeout_us: u64,
     /// The number of requests that a server processes concurrently.
@@ -183,6 +191,8 @@ impl Default for Params {
             connect_us: 0,
             retries: 1,
             retries_accepted: true,
+            breaker: None,
+            breaker_open_us: 2_000_000,
             client_timeout_us: 1_000_000,
             workers: 4,
             queue: 20,

@@ -38,6 +38,12 @@ pub enum Note {
     Ended { number: u64, status: Status },
     /// A request was not retried because the server had accepted it.
     Taken { client: NodeId, number: u64, server: NodeId },
+    /// The circuit breaker opened after `failures` of its last `samples` outcomes were failures.
+    BreakerOpened { failures: u32, samples: u32 },
+    /// The open circuit breaker rejected a request or a retry.
+    BreakerRejected { client: NodeId, number: u64 },
+    /// The circuit breaker closed.
+    BreakerClosed,
 }
 
 impl faultscope_core::Note for Note {
@@ -57,6 +63,9 @@ impl faultscope_core::Note for Note {
             Self::LeaseOver { .. } => "lease over",
             Self::Ended { .. } => "ended",
             Self::Taken { .. } => "taken",
+            Self::BreakerOpened { .. } => "breaker opened",
+            Self::BreakerRejected { .. } => "breaker rejected",
+            Self::BreakerClosed => "breaker closed",
         }
     }
 
@@ -80,6 +89,9 @@ impl faultscope_core::Note for Note {
             Self::LeaseOver { .. } => &["lease", "self-preservation"],
             Self::Ended { .. } => &["answered"],
             Self::Taken { .. } => &["connection-failure"],
+            Self::BreakerOpened { .. } | Self::BreakerRejected { .. } | Self::BreakerClosed => {
+                &["circuit-breaker"]
+            }
         }
     }
 
@@ -91,6 +103,8 @@ impl faultscope_core::Note for Note {
                 | Self::MarkedUp { .. }
                 | Self::Ejected { .. }
                 | Self::TookOver
+                | Self::BreakerOpened { .. }
+                | Self::BreakerClosed
         )
     }
 }
