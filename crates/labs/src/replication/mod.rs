@@ -7,7 +7,6 @@ mod appearance;
 mod diagram;
 mod experiments;
 mod history;
-mod impact;
 mod properties;
 mod state;
 mod strings;

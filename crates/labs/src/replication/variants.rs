@@ -7,7 +7,7 @@ use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::impact::ImpactMeter;
+use faultscope_framework::lab::impact::{ImpactMeter, LostWrites};
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
@@ -16,13 +16,13 @@ use faultscope_framework::lab::schema::{
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::replication::{
-    Command, ConfirmLevel, MANAGER, Message, Params, Replication, ReplicationMode, Rule, SERVER,
+    Command, ConfirmLevel, MANAGER, Message, Params, Replication, ReplicationMode, Reply, Rule, SERVER,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
 use super::history::ReplicationHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, diagram, properties, state};
+use super::{Node, Step, World, appearance, diagram, properties, state};
 
 pub(super) struct ReplicationModel;
 
@@ -138,6 +138,7 @@ const COMMANDS: &[CommandSchema] = &[
     command::WRITE.targeting(CommandTarget::Client, &[]),
     command::READ.targeting(CommandTarget::Client, READ_ARGUMENTS),
     command::CANCEL.targeting(CommandTarget::Client, &[]),
+    command::RETRY.targeting(CommandTarget::Client, &[]),
     command::HANDOVER.targeting(CommandTarget::Role(MANAGER), &[]),
 ];
 
@@ -147,6 +148,7 @@ fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
         command_name::WRITE => Command::Write,
         command_name::READ => Command::Read { at: parsed.node(0) },
         command_name::CANCEL => Command::Cancel,
+        command_name::RETRY => Command::Retry,
         _ => Command::Handover,
     })
 }
@@ -243,7 +245,16 @@ impl LabModel for ReplicationModel {
     }
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
-        Some(Box::new(super::impact::Meter::default()))
+        Some(Box::new(LostWrites::new(
+            |step| match Step::from(step).reply()? {
+                Reply::Written { write } => Some(*write),
+                _ => None,
+            },
+            |world| {
+                let log = state::primary(world.into()).and_then(state::stored_log)?;
+                Some(log.iter().filter_map(|(_, record)| record.write).collect())
+            },
+        )))
     }
 
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {

@@ -83,12 +83,18 @@ impl Client {
         if self.call.is_some() {
             return;
         }
+        while let Some(&(op, Command::Retry)) = self.queue.front().filter(|_| self.cancelled.is_none()) {
+            self.queue.pop_front();
+            fx.reply(op, Reply::NothingToRetry);
+        }
         let Some((op, command)) = self.queue.pop_front() else { return };
         let primary = self.primary.or_else(|| fx.params().servers().next());
         let Some(primary) = primary else { return };
-        (self.last_read, self.cancelled) = (None, None);
+        self.last_read = None;
+        let cancelled = self.cancelled.take();
         self.call = Some(match command {
             Command::Read { at } => Operation { op, write: None, server: at },
+            Command::Retry => Operation { op, write: cancelled, server: primary },
             _ => {
                 self.serial += 1;
                 // Persist the serial before sending it, so that it is never reused.

@@ -181,6 +181,8 @@ pub enum Command {
     Cancel,
     /// Makes the manager switch from a healthy primary to a standby.
     Handover,
+    /// Issues the write that the client has just cancelled again, with the same ID.
+    Retry,
 }
 
 impl faultscope_core::Command for Command {
@@ -214,6 +216,8 @@ pub enum Reply {
     Begun,
     /// The node does not support this command.
     WrongRole,
+    /// The client's previous operation was not a cancelled write.
+    NothingToRetry,
 }
 
 impl faultscope_core::Reply for Reply {
@@ -221,7 +225,7 @@ impl faultscope_core::Reply for Reply {
         match self {
             Self::Written { .. } | Self::Found { .. } | Self::Begun => Outcome::Ok,
             Self::DoneHere { .. } => Outcome::Info,
-            Self::WrongRole => Outcome::Fail,
+            Self::WrongRole | Self::NothingToRetry => Outcome::Fail,
         }
     }
 }

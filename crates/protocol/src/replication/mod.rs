@@ -45,6 +45,7 @@ rules! {
         Newest = "newest",
         PullAgain = "pull-again",
         ClientRetry = "client-retry",
+        RetryWaits = "retry-waits",
     }
     descriptive {
         ConfirmLevel = "confirm",

@@ -85,6 +85,11 @@ pub enum Note {
         /// The server that the retry was sent to.
         server: NodeId,
     },
+    /// A primary acknowledged a retried write because it already had it, without consulting any standby.
+    AlreadyStored {
+        /// The write's ID.
+        write: Write,
+    },
 }
 
 impl faultscope_core::Note for Note {
@@ -105,6 +110,7 @@ impl faultscope_core::Note for Note {
             Self::Promoted { .. } => "promoted",
             Self::SteppedDown { .. } => "stepped down",
             Self::ClientRetried { .. } => "client retried",
+            Self::AlreadyStored { .. } => "already stored",
         }
     }
 
@@ -122,10 +128,11 @@ impl faultscope_core::Note for Note {
             Self::Chose { .. } => &["newest"],
             Self::Promoted { .. } => &["own-epoch"],
             Self::ClientRetried { .. } => &["client-retry"],
+            Self::AlreadyStored { .. } => &["retry-waits"],
         }
     }
 
     fn is_decision(&self) -> bool {
-        matches!(self, Self::Acknowledged { .. } | Self::Promoted { .. })
+        matches!(self, Self::Acknowledged { .. } | Self::AlreadyStored { .. } | Self::Promoted { .. })
     }
 }

@@ -173,12 +173,19 @@ impl Server {
     }
 
     fn on_write(&mut self, client: NodeId, write: Write, fx: &mut Fx<'_>) {
-        if self.leading.is_none() {
+        let Some(leading) = &self.leading else {
             return fx.send(client, Message::Follow { epoch: self.epoch, primary: self.primary });
-        }
+        };
+        // While the first attempt waits, it holds the row lock, so a retry cannot overtake it.
+        let is_waiting = leading.waiting.iter().any(|(_, row)| row.write == write);
         let row = match self.rows.get(&client).copied() {
             // A delayed duplicate of an earlier write.
             Some(row) if row.write > write => return,
+            // A retry that changes nothing has no record of its own to wait for.
+            Some(row) if row.write == write && !is_waiting && !fx.params().is_enabled(Rule::RetryWaits) => {
+                fx.note(Note::AlreadyStored { write });
+                return fx.send(client, Message::Written { write, is_local: false });
+            }
             // A retry of the latest write.
             Some(row) if row.write == write => row,
             _ => {
