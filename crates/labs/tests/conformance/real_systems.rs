@@ -1,21 +1,26 @@
 //! Runs whose outcome is known from a real system or a public bug report, and settings that were once slow.
 
-use faultscope_core::Outcome;
+use faultscope_core::{NodeId, Outcome};
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::run::session::Session;
-use faultscope_sim::{Step, StepKind};
+use faultscope_sim::{Payload, Step, StepKind};
+use serde_json::Value;
 
 use super::harness::{Check, once};
 
 pub(super) const CHECKS: &[Check] = &[
     once!(timestamped_write_needs_only_w_replicas),
     once!(only_server_is_never_ejected),
+    once!(breaker_inside_retries_shuts_out_the_healthy_server),
+    once!(compensation_overtakes_a_timed_out_step),
+    once!(retry_that_finds_its_row_is_not_replicated),
     once!(product_defaults_are_accepted),
     once!(cancel_without_try_needs_its_rule),
     once!(stale_standby_is_promoted_only_if_asked_alone),
     once!(members_rejoin_only_if_they_probe_the_dead),
     once!(slow_disk_makes_checkpoints_expire),
     once!(sibling_reads_do_not_exhaust_the_linearizability_checker),
+    once!(unforced_writes_do_not_queue_without_bound),
 ];
 
 fn play(spec: &str, seconds: u64) -> Session {
@@ -39,6 +44,11 @@ fn violates(session: &Session, id: &str) -> bool {
     verdict::evaluate_property(session, property.expect("the property should exist")).is_violated()
 }
 
+/// Returns a field of a node's final state.
+fn field(session: &Session, node: NodeId, key: &str) -> Value {
+    session.variant().state(session.world().node(node).expect("the node should exist"))[key].clone()
+}
+
 /// A Cassandra write at consistency level ONE needs one replica, whatever the level of reads.
 fn timestamped_write_needs_only_w_replicas() {
     let spec =
@@ -58,6 +68,64 @@ fn only_server_is_never_ejected() {
              eject_on=no-answer;max_fails=1;servers={servers};@1000000do.c1.get.slow"
         );
         assert_eq!(count_notes(&play(&spec, 5), "ejected") > 0, is_ejected, "{spec}");
+    }
+}
+
+/// Measured with Traefik 3.7.1, with one of two servers dead and a breaker that stays open for 60 s. Outside the
+/// retries it answered 600 of 600 requests. Inside them it answered 35 and then only 503, and with no earlier
+/// traffic one failure opened it.
+fn breaker_inside_retries_shuts_out_the_healthy_server() {
+    let run = |position: &str, crash_us: u64| {
+        let spec = format!(
+            "balance:no-checks;r1;s1;servers=2;clients=1;requests=0;connect_timeout_us=20000;breaker={position};\
+             breaker_open_us=60000000;@{crash_us}crash.n3;@1000do.c1.rate.20;@29990000do.c1.rate.0"
+        );
+        let session = play(&spec, 31);
+        let count =
+            |key| field(&session, NodeId::client(1), key).as_u64().expect("a count should be an integer");
+        assert_eq!(count("failed"), u64::from(count_notes(&session, "breaker rejected")), "{spec}");
+        (count("ok"), count("failed"))
+    };
+    assert_eq!(run("outside-retries", 1_000_000), (600, 0));
+    // The exact count depends on the traffic before the crash and on the breaker's window.
+    let (answered, rejected) = run("inside-retries", 1_000_000);
+    assert!((30..=40).contains(&answered) && answered + rejected == 600, "{answered} and {rejected}");
+    assert_eq!(run("inside-retries", 500), (1, 599));
+}
+
+/// Measured with Temporal 1.31.0: when a charge that takes 5 s timed out, the refund ran first and the charge then
+/// completed.
+fn compensation_overtakes_a_timed_out_step() {
+    for (without, late_note, balance) in [("without=late-step;", "executed", 600), ("", "late step", 900)] {
+        let spec = format!(
+            "saga:orchestrated;r1;s1;clients=1;orders=0;retry_us=2000000;step_timeout_us=1000000;\
+             latency_us=10000-10000;disk_us=1000-1000;{without}@20000do.c1.book;@33000hold.n1-n2.1;\
+             @5033000release.n1-n2.1"
+        );
+        let session = play(&spec, 10);
+        let mut notes = Vec::new();
+        session.run().replay(1, session.step(), |_, step| notes.extend(step.notes.iter().map(Payload::name)));
+        assert_eq!(notes, ["began", "step timed out", "empty compensation", "ended", late_note], "{spec}");
+        assert_eq!(field(&session, NodeId::server(2), "balance"), balance, "{spec}");
+        assert_eq!(violates(&session, "money-conserved"), balance != 900, "{spec}");
+    }
+}
+
+/// Measured with PostgreSQL 18.6 and an absent synchronous standby: a cancelled insert succeeded at once when retried
+/// with `ON CONFLICT DO NOTHING`, with the row on one machine. With `DO UPDATE` it waited again.
+fn retry_that_finds_its_row_is_not_replicated() {
+    for (without, is_acknowledged) in [("without=retry-waits;", true), ("", false)] {
+        let spec = format!(
+            "replication:sync;r1;s1;standbys=1;clients=1;operations=0;{without}@100000crash.n2;@200000do.c1.write;\
+             @1150000do.c1.cancel;@1500000do.c1.retry"
+        );
+        let session = play(&spec, 3);
+        assert_eq!(count_notes(&session, "done here only"), 1, "{spec}");
+        assert_eq!(field(&session, NodeId::client(1), "last") == "a1", is_acknowledged, "{spec}");
+        assert_eq!(field(&session, NodeId::server(1), "end"), 1, "the retry should not append: {spec}");
+        let failover = play(&format!("{spec};@3000000crash.n1;@3001000restart.n2"), 6);
+        assert_eq!(field(&failover, NodeId::server(2), "role"), "primary", "{spec}");
+        assert_eq!(violates(&failover, "acknowledged-survive"), is_acknowledged, "{spec}");
     }
 }
 
@@ -109,4 +177,14 @@ fn slow_disk_makes_checkpoints_expire() {
 fn sibling_reads_do_not_exhaust_the_linearizability_checker() {
     let session = play("quorum:abd;r1;s1;versions=vector", 10);
     assert!(session.properties().iter().all(|property| !property.is_limit_exceeded()));
+}
+
+/// Multi-Paxos learners never force a write, and learn faster than their disks write back.
+fn unforced_writes_do_not_queue_without_bound() {
+    let longest_queue = |seconds| {
+        let session = play("paxos:multi;r1;s1", seconds);
+        session.world().nodes().map(|node| node.pending_writes().len()).max().unwrap_or(0)
+    };
+    let (early, late) = (longest_queue(20), longest_queue(60));
+    assert!(early > 100 && late <= early + 1, "{early} pending writes grew to {late}");
 }
