@@ -44,7 +44,8 @@ impl Publisher {
         for &(stamp, value) in &self.unconfirmed[from..] {
             fx.send(broker_id(fx), Message::Publish { stamp, value });
         }
-        if !self.unconfirmed.is_empty() && fx.params().is_enabled(Rule::Confirm) {
+        // Restarting the timer for each new message would postpone the retry of an older one indefinitely.
+        if from == 0 && !self.unconfirmed.is_empty() && fx.params().is_enabled(Rule::Confirm) {
             fx.set_timer(Timer::Request, fx.params().request_us);
         }
     }
