@@ -238,10 +238,9 @@ impl Monitor {
             let failed = self.targets.iter().map(|(id, record)| (*id, u64::from(record.delta.1)));
             return argmax(failed);
         }
-        let is_silent =
-            |id: &NodeId| self.targets.get(id).is_some_and(|record| record.value == SampleStatus::Silent);
-        // Without the shop there are no traces.
-        if is_silent(&SHOP) { Some(SHOP) } else { blame(&self.traces, fx.params().locate) }
+        // The traces come from the shop, so they are out of date unless it is scraped and responds.
+        let shop = self.targets.get(&SHOP).filter(|record| record.is_listed)?;
+        if shop.value == SampleStatus::Silent { Some(SHOP) } else { blame(&self.traces, fx.params().locate) }
     }
 }
 
