@@ -58,6 +58,10 @@ pub struct Latency {
 
 /// The cap on tail samples, in range widths. At most about one sample in a million would exceed it.
 const MAX_TAIL_WIDTHS: u64 = 1_000;
+/// The multiple of the mean latency that an outlier exceeds. About one heavy-tailed sample in a thousand does.
+const OUTLIER_FACTOR: u64 = 32;
+/// The latency that an outlier also exceeds, in microseconds.
+const MIN_OUTLIER_US: u64 = 1_000_000;
 
 impl Latency {
     /// Creates a latency that is uniform over `range_us`.
@@ -72,6 +76,11 @@ impl Latency {
             LatencyDistribution::Uniform => self.range_us.end,
             _ => self.range_us.start.saturating_add(width_us.saturating_mul(MAX_TAIL_WIDTHS)),
         }
+    }
+
+    /// Returns whether a sample is so far into the tail that it stalls a protocol as a fault would.
+    pub(crate) fn is_outlier(&self, sample_us: u64) -> bool {
+        sample_us > MIN_OUTLIER_US && sample_us > self.range_us.end.saturating_mul(OUTLIER_FACTOR)
     }
 
     pub(crate) fn sample(&self, random: KeyedRandom) -> u64 {
@@ -182,7 +191,7 @@ pub struct InFlightMessage {
     pub held: bool,
     /// Whether the message has arrived and is queued at a paused node.
     pub waiting: bool,
-    /// Whether an action, rather than the run's config alone, determined its latency.
+    /// Whether an action, rather than the run's config alone, determined its latency, or the latency is an outlier.
     pub(crate) is_delayed: bool,
     /// Distinguishes the message's current queue event from stale ones, including those of earlier messages
     /// in the same slot.

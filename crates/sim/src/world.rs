@@ -424,7 +424,8 @@ impl World {
     /// Returns the virtual time of the last intervention in microseconds, or 0 if there was none.
     ///
     /// Every action except a command counts, as does the completion of a message or write that an action
-    /// delayed. While one of those is outstanding, this is the current time.
+    /// delayed, or of a message whose latency is an extreme outlier. While one of those is outstanding, this is
+    /// the current time.
     pub fn last_intervention_us(&self) -> u64 {
         let is_late =
             |message: &InFlightMessage| message.is_delayed && message.outcome == DeliveryOutcome::Arrive;
@@ -992,7 +993,8 @@ impl EffectContext<'_> {
                 && KeyedRandom::new(seed, purpose, stream_id, ordinal).chance_ppm(probability_ppm)
         };
         let latency = overrides.and_then(|overrides| overrides.latency.as_ref()).unwrap_or(&network.latency);
-        let mut arrives_us = now_us + latency.sample(stream.at(ordinal));
+        let latency_us = latency.sample(stream.at(ordinal));
+        let mut arrives_us = now_us + latency_us;
         let is_lost = chance("loss", overrides.and_then(|overrides| overrides.loss_ppm), network.loss_ppm);
         let is_duplicated = chance(
             "duplicate",
@@ -1029,7 +1031,7 @@ impl EffectContext<'_> {
             outcome,
             held: false,
             waiting: false,
-            is_delayed: *latency != self.config.network.latency,
+            is_delayed: *latency != self.config.network.latency || latency.is_outlier(latency_us),
             generation: 0,
         };
         if is_duplicated {
