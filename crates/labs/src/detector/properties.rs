@@ -220,7 +220,9 @@ fn accuracy(tracker: &mut AccuracyState, world: World<'_>, step: Step<'_>) -> Ob
             tracker.since_us
         };
     }
-    if tracker.has_false_suspicion || step.at_us < tracker.since_us + tracker.needed_us {
+    // If every member hangs, nobody is suspected and no later step could show it.
+    let all_hang = || world.servers().all(|node| node.machine().is_some_and(|member| member.hangs));
+    if tracker.has_false_suspicion || step.at_us < tracker.since_us + tracker.needed_us && !all_hang() {
         return Observation::Pending;
     }
     Observation::Held

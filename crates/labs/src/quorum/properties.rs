@@ -29,6 +29,7 @@ pub(super) fn for_guarantee(guarantee: Guarantee, settings: &Settings) -> Vec<Pr
         timeout_us: convergence_timeout_us(settings),
         since_us: VecMap::new(),
         agreed: VecMap::new(),
+        is_pending: false,
     };
     let mut all = vec![
         Property::eventually_on_request("converges", TypedMonitor::boxed(divergence, converges)),
@@ -204,6 +205,8 @@ struct Divergence {
     since_us: VecMap<u8, u64>,
     /// A digest of the latest value on which each key's replicas agreed while a hint was outstanding.
     agreed: VecMap<u8, u64>,
+    /// Whether the last observation was an obligation.
+    is_pending: bool,
 }
 
 /// Checks that each key's replicas eventually agree. Triggers while they have diverged for too long, or
@@ -241,11 +244,18 @@ fn converges(monitor: &mut Divergence, world: World<'_>, step: Step<'_>) -> Obse
             && world.nodes().all(|node| node.pending_writes().len() == 0)
     };
     let is_late = |since_us: &u64| step.at_us.saturating_sub(*since_us) > monitor.timeout_us;
-    match monitor.since_us.values().any(is_late) || !monitor.since_us.is_empty() && is_idle() {
+    let observation = match monitor.since_us.values().any(is_late) {
         true => Observation::Pending,
+        // A write that has only just left a hint is not overdue, however long ago the last fault was.
+        false if !monitor.since_us.is_empty() && is_idle() => match monitor.is_pending {
+            true => Observation::Pending,
+            false => Observation::Progress,
+        },
         false if has_converged => Observation::Held,
-        false => Observation::NotApplicable,
-    }
+        false => return Observation::NotApplicable,
+    };
+    monitor.is_pending = observation != Observation::Held;
+    observation
 }
 
 /// Detects when a read returns concurrent versions.
