@@ -93,9 +93,11 @@ const RING_CONSTRAINTS: &[SettingConstraint] = &[
 const SERVICE_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::FREQUENT_PINGS,
+        // A client takes a ping to be a whole interval old when it is answered, and the next answer is another
+        // interval away.
         holds: |settings| {
             settings.number(setting::SESSION_TIMEOUT_US)
-                > settings.number(setting::PING_US) + 2 * settings.round_trip_us()
+                > 2 * settings.number(setting::PING_US) + 2 * settings.round_trip_us()
         },
     },
     SettingConstraint {

@@ -102,12 +102,13 @@ const FAST_SERVICE: SettingConstraint = SettingConstraint {
         service.election_timeout_us.0 > service.heartbeat_us + settings.round_trip_us()
     },
 };
-/// Clients poll for the lock, and with a constant latency their attempts can fall into a fixed order.
+/// A release notifies all waiting clients at once, and the first to create the znode wins. With a constant latency,
+/// ties always go to the same clients. The upper bound of a range is exclusive.
 const VARYING_LATENCY: SettingConstraint = SettingConstraint {
     description: strings::VARYING_LATENCY,
     holds: |settings| {
         settings.number(setting::CLIENTS) == 1
-            || settings.range(engine::LATENCY_US).0 < settings.range(engine::LATENCY_US).1
+            || settings.range(engine::LATENCY_US).0 + 1 < settings.range(engine::LATENCY_US).1
     },
 };
 
