@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::NemesisOptions;
+use faultscope_framework::analysis::check::{Faults, NemesisOptions};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::parse_duration_us;
 use faultscope_framework::render::export::MAX_ANIMATION_FRAMES;
@@ -104,10 +104,10 @@ pub(crate) struct RunSelection {
     pub(crate) set: Vec<String>,
 }
 
-/// The arguments that configure random faults.
+/// The arguments that configure random faults. Any of them restricts faults to random times.
 #[derive(Debug, Args)]
 pub(crate) struct NemesisArgs {
-    /// Mean faults per second, 0.001 to 1000 (default: about 5).
+    /// Mean faults per second, 0.001 to 1000 (default: varies with the seed).
     #[arg(long, value_name = "PER_SECOND", value_parser = parse_rate)]
     pub(crate) fault_rate: Option<u32>,
     /// Maximum number of faults per run.
@@ -119,14 +119,17 @@ pub(crate) struct NemesisArgs {
 }
 
 impl NemesisArgs {
-    /// Builds the nemesis options for a seed.
-    pub(crate) fn with_seed(&self, seed: u64) -> NemesisOptions {
-        NemesisOptions {
+    /// Returns the random faults of a seed.
+    pub(crate) fn faults(&self, seed: u64) -> Faults {
+        if self.fault_rate.is_none() && self.fault_budget.is_none() && !self.no_heal {
+            return Faults::Mixed(seed);
+        }
+        Faults::Custom(NemesisOptions {
             seed,
             rate_per_thousand_s: self.fault_rate,
             budget: self.fault_budget.unwrap_or(u32::MAX),
             heals: !self.no_heal,
-        }
+        })
     }
 }
 

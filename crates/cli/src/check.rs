@@ -106,14 +106,14 @@ pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcom
         settings: session.settings().clone(),
         seed,
         faults: match args.faults {
-            FaultsArg::Random => Faults::Custom(args.nemesis.with_seed(seed)),
+            FaultsArg::Random => args.nemesis.faults(seed),
             FaultsArg::None => Faults::None,
         },
         until_us: args.until,
     };
     let fixed_keys: Vec<&str> = spec.settings.iter().map(|(key, _)| key.as_str()).collect();
     let trial = |seed| match args.swarm {
-        true => base_trial(seed).swarm(&fixed_keys).with_settling_time(),
+        true => base_trial(seed).swarm(&fixed_keys),
         false => base_trial(seed).with_settling_time(),
     };
     let totals = run_trials(args, &trial)?;
@@ -133,8 +133,10 @@ fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Resul
         if args.swarm && !trial.violated_assumptions()?.is_empty() {
             totals.excluded_runs += 1;
         } else {
-            // Faults that never heal leave liveness open however long the run is.
-            let (trial, result) = if args.nemesis.no_heal {
+            let (trial, result) = if args.swarm {
+                trial.evaluate_swarm()
+            } else if args.nemesis.no_heal {
+                // Faults that never heal leave liveness open however long the run is.
                 let result = trial.evaluate();
                 (trial, result)
             } else {

@@ -5,7 +5,7 @@ use std::fs;
 use std::io::{self, Read, Write};
 use std::path::Path;
 
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::Trial;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::{Lang, excerpt};
@@ -196,7 +196,7 @@ fn build_spec(args: &RunArgs) -> Result<RunSpec, CliError> {
             variant: session.variant(),
             settings: session.settings().clone(),
             seed: spec.seed,
-            faults: Faults::Custom(args.nemesis.with_seed(args.nemesis_seed.unwrap_or(spec.seed))),
+            faults: args.nemesis.faults(args.nemesis_seed.unwrap_or(spec.seed)),
             until_us: args.until.unwrap_or(DEFAULT_UNTIL_US),
         };
         spec.actions.extend(trial.actions());

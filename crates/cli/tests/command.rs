@@ -318,7 +318,7 @@ fn nemesis_options_change_fault_count() {
         let found: Value = serde_json::from_str(&stdout_of(&[&args[..], extra].concat())).expect("JSON");
         found["fault_actions"].as_u64().expect("a count")
     };
-    let baseline = count(&[]);
+    let baseline = count(&["--fault-budget", "1000"]);
     assert_eq!(count(&["--fault-budget", "0"]), 0);
     let few = count(&["--fault-budget", "2"]);
     assert!(few > 0 && few < baseline, "{few} of {baseline}");

@@ -95,10 +95,21 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
     all
 }
 
-/// Returns whether `settings` satisfy all of the variant's setting constraints.
-pub(super) fn satisfies_constraints(variant: &dyn Variant, settings: &Settings) -> bool {
+/// Returns whether `settings`, and the `config` built from them, are within the variant's assumptions.
+pub(super) fn satisfies_constraints(variant: &dyn Variant, settings: &Settings, config: &SimConfig) -> bool {
     let worst = with_worst_case_latency(settings);
     variant.setting_constraints().iter().all(|constraint| (constraint.holds)(&worst))
+        && faults_from_settings(config).all(|kind| variant.info().assumptions.faults.contains(&kind))
+}
+
+/// Returns whether the commands among `actions` satisfy all of the variant's command constraints.
+pub(super) fn satisfies_command_constraints<'a>(
+    variant: &dyn Variant,
+    settings: &Settings,
+    actions: &(impl Iterator<Item = &'a Action> + Clone),
+) -> bool {
+    let mut constraints = variant.command_constraints().iter();
+    constraints.all(|constraint| check_commands(settings, constraint, actions.clone()).is_none())
 }
 
 /// Returns the violation of a constraint, if any. The deciding settings are those that satisfy it when reset to

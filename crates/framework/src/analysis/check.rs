@@ -8,6 +8,7 @@ use faultscope_core::Outcome;
 use faultscope_sim::{Nemesis, Payload, Property, Run, RunSpec, ScheduledAction, StepKind};
 
 use crate::analysis::assumptions::{self, AssumptionViolation};
+use crate::analysis::targeted_faults::{self, Strategy};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::lab::builder::{build_config, nemesis};
 use crate::lab::open_error::OpenError;
@@ -18,18 +19,28 @@ use crate::run::session::Session;
 /// The step limit of a trial, so that a variant that sends endlessly cannot stall a check.
 pub const MAX_TRIAL_STEPS: u64 = 5_000_000;
 
-/// The number of times that an undecided trial is lengthened by half.
-const MAX_EXTENSIONS: u32 = 4;
+/// The most by which an undecided trial is lengthened, as a multiple of its duration.
+const MAX_EXTENSION_FACTOR: u64 = 5;
+/// The number of steps between two evaluations of an undecided trial.
+const EXTENSION_STEPS: u64 = 64;
+
+/// The strategies of [`Faults::Mixed`], where `None` is the nemesis. They are indexed by seed rather than drawn, so
+/// that even a short range of seeds has each in equal measure.
+const STRATEGIES: [Option<Strategy>; 4] =
+    [None, Some(Strategy::AfterEvent), Some(Strategy::Isolated), Some(Strategy::AfterTakeover)];
 
 /// The faults injected into a trial.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Faults {
     /// No faults.
     None,
-    /// Random faults within the variant's assumptions, using this seed and the default options.
+    /// Faults at random times within the variant's assumptions, using this seed and the default options.
     Random(u64),
-    /// Random faults within the variant's assumptions, using these options.
+    /// Faults at random times within the variant's assumptions, using these options.
     Custom(NemesisOptions),
+    /// Random faults within the variant's assumptions, including the lab's own. Consecutive seeds take turns
+    /// between [`Faults::Random`], a few long faults, faults just after an event, and faults at a new leader.
+    Mixed(u64),
     /// Exactly these actions, in time order.
     Scheduled(Vec<ScheduledAction>),
 }
@@ -123,6 +134,7 @@ impl Trial {
             Faults::None => Vec::new(),
             Faults::Random(seed) => self.generate_faults(NemesisOptions::with_seed(seed)),
             Faults::Custom(options) => self.generate_faults(options),
+            Faults::Mixed(seed) => self.generate_mixed_faults(seed),
             Faults::Scheduled(ref actions) => actions.clone(),
         }
     }
@@ -142,21 +154,28 @@ impl Trial {
 
     /// Runs the trial, and runs it for longer while a claimed liveness property is pending but not overdue, as
     /// during a long migration or under permanent message loss. Returns the trial that gave the result.
-    pub fn evaluate_until_decided(mut self) -> (Self, TrialResult) {
+    pub fn evaluate_until_decided(self) -> (Self, TrialResult) {
+        let execution = Execution::new(&self);
+        self.finish(execution)
+    }
+
+    /// Continues `execution` as [`Trial::evaluate_until_decided`] does.
+    pub(super) fn finish(mut self, mut execution: Execution) -> (Self, TrialResult) {
         let is_pending = |result: &PropertyResult| {
             result.is_claimed
                 && matches!(result.verdict, PropertyVerdict::Inconclusive(_))
                 && result.verdict.is_undecided()
         };
-        let mut result = self.evaluate();
-        for _ in 0..MAX_EXTENSIONS {
-            if result.hit_step_limit || !result.properties.iter().any(is_pending) {
-                break;
-            }
-            self.faults = Faults::Scheduled(result.run.actions);
-            self.until_us = self.until_us.saturating_add(self.until_us / 2);
-            result = self.evaluate();
+        execution.play(self.until_us, u64::MAX);
+        let max_us = self.until_us.saturating_mul(MAX_EXTENSION_FACTOR);
+        while self.evaluate_properties(&execution.run).iter().any(is_pending)
+            && execution.play(max_us, EXTENSION_STEPS)
+        {
+            // A trial ends at a time, so it must include every step of its last instant.
+            self.until_us = execution.run.head().world.now_us();
+            execution.play(self.until_us, u64::MAX);
         }
+        let result = self.result(execution);
         (self, result)
     }
 
@@ -168,6 +187,17 @@ impl Trial {
             None => default,
         };
         Nemesis { max_faults: options.budget, heals: options.heals, ..rated }.actions(&config)
+    }
+
+    fn generate_mixed_faults(&self, seed: u64) -> Vec<ScheduledAction> {
+        let config = build_config(self.variant, &self.settings, self.seed, false);
+        let nemesis = nemesis(self.variant, &self.settings, &config, seed, self.until_us);
+        match STRATEGIES[(seed % STRATEGIES.len() as u64) as usize] {
+            Some(strategy) => {
+                targeted_faults::generate(strategy, (self.variant, &self.settings), &config, &nemesis)
+            }
+            None => nemesis.actions(&config),
+        }
     }
 
     /// Returns the trial's run spec.
@@ -194,20 +224,15 @@ impl Trial {
 
     /// Runs the trial and evaluates every property.
     pub fn evaluate(&self) -> TrialResult {
-        let spec = self.spec();
-        let config = Arc::new(build_config(self.variant, &self.settings, self.seed, false));
-        let mut run = Run::new(config, spec.actions.clone());
-        let mut replies = [0; 3];
-        let steps = run.play_with_observer(self.until_us, MAX_TRIAL_STEPS, |_, step| {
-            if let (StepKind::Reply, Some(outcome)) =
-                (step.kind, step.body.as_ref().and_then(Payload::outcome))
-            {
-                replies[outcome_index(outcome)] += 1;
-            }
-        });
+        let mut execution = Execution::new(self);
+        execution.play(self.until_us, u64::MAX);
+        self.result(execution)
+    }
+
+    fn result(&self, Execution { spec, run, replies }: Execution) -> TrialResult {
         TrialResult {
-            steps,
-            hit_step_limit: steps == MAX_TRIAL_STEPS,
+            steps: run.len(),
+            hit_step_limit: run.len() == MAX_TRIAL_STEPS,
             fingerprint: run.head().world.fingerprint(),
             actions: spec.actions.len() as u64,
             replies,
@@ -216,7 +241,7 @@ impl Trial {
         }
     }
 
-    fn evaluate_properties(&self, run: &Run) -> Vec<PropertyResult> {
+    pub(super) fn evaluate_properties(&self, run: &Run) -> Vec<PropertyResult> {
         run.head().properties.iter().map(|property| self.evaluate_property(run, property)).collect()
     }
 
@@ -226,6 +251,35 @@ impl Trial {
         let end_us = run.head().world.now_us();
         let context = (self.variant, &self.settings);
         PropertyResult::new(context, property, run.head(), end_us, !run.has_pending_action())
+    }
+}
+
+/// A trial in progress.
+pub(super) struct Execution {
+    spec: RunSpec,
+    pub(super) run: Run,
+    /// See [`TrialResult::replies`].
+    replies: [u64; 3],
+}
+
+impl Execution {
+    pub(super) fn new(trial: &Trial) -> Self {
+        let spec = trial.spec();
+        let config = Arc::new(build_config(trial.variant, &trial.settings, trial.seed, false));
+        Self { run: Run::new(config, spec.actions.clone()), spec, replies: [0; 3] }
+    }
+
+    /// Executes at most `max_steps` steps up to `until_us` and [`MAX_TRIAL_STEPS`]. Returns whether there were any.
+    pub(super) fn play(&mut self, until_us: u64, max_steps: u64) -> bool {
+        let max_steps = max_steps.min(MAX_TRIAL_STEPS - self.run.len());
+        let played = self.run.play_with_observer(until_us, max_steps, |_, step| {
+            if let (StepKind::Reply, Some(outcome)) =
+                (step.kind, step.body.as_ref().and_then(Payload::outcome))
+            {
+                self.replies[outcome_index(outcome)] += 1;
+            }
+        });
+        played > 0
     }
 }
 

@@ -4,152 +4,250 @@
 //! Leaving features out matters as much as adding them: later traffic often repairs a stuck protocol, so some
 //! bugs show only with one client, a load that ends or a single fault.
 
-use std::ops::Range;
-
 use faultscope_core::NodeId;
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Nemesis, ScheduledAction, SimConfig, sort_by_time};
+use faultscope_sim::{
+    Action, ActionTime, ActiveFault, Links, Nemesis, ScheduledAction, SimConfig, sort_by_time, stable_hash,
+};
 
 use crate::analysis::assumptions::satisfies_constraints;
-use crate::analysis::check::{Faults, Trial};
+use crate::analysis::check::{Execution, Faults, Trial, TrialResult};
+use crate::analysis::draws::Draws;
+use crate::analysis::targeted_faults::{self, Strategy};
+use crate::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
+use crate::lab::MIN_SETTLE_TIME_US;
 use crate::lab::builder::{build_config, nemesis, parse_settings, validate_actions};
+use crate::lab::request_liveness::oldest_request;
 use crate::lab::schema::{
-    ArgumentKind, CommandSchema, CommandTarget, Setting, SettingKind, SettingValue, Settings, Unit,
+    ArgumentKind, CommandSchema, CommandTarget, Setting, SettingKind, SettingValue, Settings, Unit, engine,
 };
 
 /// The mean number of settings that a trial changes.
 const MEAN_CHANGES: u64 = 3;
 /// The largest count that is drawn unless the default is larger, which keeps clusters and loads small.
 const MAX_COUNT: u64 = 9;
+/// The smallest upper limit of a count that sets the length of a load.
+const MIN_LOAD_LIMIT: u64 = 1_000_000;
+/// The exclusive upper bound on the length of a finite load, in commands.
+const MAX_FINITE_LOAD: u64 = 128;
 /// The largest probability that is drawn, in parts per million.
 const MAX_PPM: u64 = 200_000;
 /// The maximum number of commands in a trial.
 const MAX_COMMANDS: u64 = 3;
-
-struct Generator {
-    seed: u64,
-    draws: u64,
-}
+/// The longest time by which a command closely follows another action, in microseconds.
+const MAX_RACE_US: u64 = 16_000;
+/// The number of steps without faults after which a trial that owes nothing ends.
+const QUIET_STEPS: u64 = 4_096;
+/// The equally likely ways to generate faults, where `None` is the nemesis.
+const STRATEGIES: [Option<Strategy>; 8] = [
+    None,
+    None,
+    None,
+    Some(Strategy::AfterEvent),
+    Some(Strategy::AfterEvent),
+    Some(Strategy::AfterEvent),
+    Some(Strategy::Isolated),
+    Some(Strategy::AfterTakeover),
+];
 
 impl Trial {
     /// Returns a swarm trial for this trial's seed and duration. Settings that differ from their defaults, and
     /// those in `fixed_keys`, are kept.
     #[must_use]
     pub fn swarm(self, fixed_keys: &[&str]) -> Self {
-        let mut generator = Generator { seed: self.seed, draws: 0 };
-        let mut settings = generator.settings(&self.variant.settings(), &self.settings, fixed_keys);
+        // Variants of a lab have the same settings, so a common stream would try the same values on each.
+        let seed = stable_hash(&(self.seed, self.variant.info().id));
+        let draws = &mut Draws::new(seed, "swarm");
+        let mut draw = || {
+            let settings = draw_settings(draws, &self.variant.settings(), &self.settings, fixed_keys);
+            (build_config(self.variant, &settings, self.seed, false), settings)
+        };
+        let (mut config, mut settings) = draw();
         // A trial outside the assumptions cannot find a bug, so it gets one more draw.
-        if !satisfies_constraints(self.variant, &settings) {
-            settings = generator.settings(&self.variant.settings(), &self.settings, fixed_keys);
+        if !satisfies_constraints(self.variant, &settings, &config) {
+            (config, settings) = draw();
         }
-        let config = build_config(self.variant, &settings, self.seed, false);
-        let all_faults = nemesis(self.variant, &settings, &config, self.seed, self.until_us);
-        let kinds = all_faults.kinds.iter().copied().filter(|_| generator.in_range(0..2) == 0).collect();
-        let max_faults = generator.choose(&[0, 1, 1, 2, 4, 8, u32::MAX, u32::MAX]).unwrap_or_default();
+        let all_faults = nemesis(self.variant, &settings, &config, seed, self.until_us);
+        let kinds = all_faults.kinds.iter().copied().filter(|_| draws.one_in(2)).collect();
+        let max_faults = draws.choose(&[0, 1, 1, 2, 4, 8, u32::MAX, u32::MAX]).unwrap_or_default();
         // A short window meets the start of the run, where a finite load is still in progress.
-        let end_us = all_faults.window_us.end >> generator.in_range(0..4);
-        let mut actions = Nemesis { kinds, max_faults, window_us: 0..end_us, ..all_faults }.actions(&config);
-        for _ in 0..generator.in_range(0..MAX_COMMANDS + 1) {
-            let schema = generator.choose(self.variant.commands());
-            let Some(action) = schema.and_then(|schema| generator.command(&schema, &config)) else {
-                continue;
-            };
+        let end_us = all_faults.window_us.end >> draws.in_range(0..4);
+        let nemesis = Nemesis { kinds, max_faults, window_us: 0..end_us, ..all_faults };
+        let mut actions = match draws.choose(&STRATEGIES).flatten() {
+            Some(strategy) => {
+                let window_us = draws.in_range(0..end_us / 2)..end_us;
+                let nemesis = Nemesis { window_us, ..nemesis };
+                targeted_faults::generate(strategy, (self.variant, &settings), &config, &nemesis)
+            }
+            None => nemesis.actions(&config),
+        };
+        for _ in 0..draws.in_range(0..MAX_COMMANDS + 1) {
             // Half of the commands closely follow another action, where races are most likely.
-            let after = generator.in_range(0..2 * actions.len() as u64 + 1) as usize;
-            let window_us =
-                actions.get(after).map_or(1..end_us, |other| other.time.at_us + 1..other.time.at_us + 10_000);
-            let scheduled = ScheduledAction {
-                time: ActionTime { at_us: generator.in_range(window_us), after_steps: 0 },
-                action,
+            let earlier = draws.choose(&actions).filter(|_| draws.one_in(2));
+            let at_us = match &earlier {
+                Some(earlier) => earlier.time.at_us + draws.in_range(1..MAX_RACE_US),
+                None => draws.in_range(1..end_us),
             };
-            if validate_actions(&config, std::slice::from_ref(&scheduled)).is_ok() {
-                actions.push(scheduled);
+            let preferred = earlier.and_then(|earlier| earlier.action.node());
+            let command = draws.choose(self.variant.commands());
+            let action = command.and_then(|command| draw_command(draws, &command, &config, preferred));
+            let scheduled =
+                action.map(|action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action });
+            if validate_actions(&config, scheduled.as_slice()).is_ok() {
+                actions.extend(scheduled);
             }
         }
         sort_by_time(&mut actions);
         Self { settings, faults: Faults::Scheduled(actions), ..self }
     }
+
+    /// Runs a swarm trial until its claims are decided, and returns the trial that gave the result.
+    ///
+    /// Liveness cannot fail under permanent message loss. If a trial with `loss_ppm` violates nothing but stays
+    /// undecided, it is repeated with a loss that ends.
+    pub fn evaluate_swarm(self) -> (Self, TrialResult) {
+        let (trial, result) = self.clone().evaluate_until_settled();
+        let lossy = PropertyVerdict::Inconclusive(InconclusiveReason::FaultActive(ActiveFault::Lossy));
+        let is_lossy = |result: &PropertyResult| result.is_claimed && result.verdict == lossy;
+        if result.violations().next().is_none() && result.properties.iter().any(is_lossy) {
+            self.with_temporary_loss().evaluate_until_settled()
+        } else {
+            (trial, result)
+        }
+    }
+
+    /// Runs the trial with settling time, but ends it early once it has run without faults for
+    /// [`MIN_SETTLE_TIME_US`] and [`QUIET_STEPS`] and owes nothing. Some settings allow minutes for settling.
+    fn evaluate_until_settled(self) -> (Self, TrialResult) {
+        let min_us = self.until_us;
+        let mut trial = self.with_settling_time();
+        let mut execution = Execution::new(&trial);
+        let last_action_us = execution.run.actions().last().map_or(0, |scheduled| scheduled.time.at_us);
+        execution.play(min_us.max(last_action_us.saturating_add(MIN_SETTLE_TIME_US)), u64::MAX);
+        let is_owed = |result: &PropertyResult| result.is_violated() || result.verdict.is_undecided();
+        let mut checked_us = execution.run.head().world.now_us();
+        while execution.play(trial.until_us, QUIET_STEPS) {
+            let world = &execution.run.head().world;
+            let is_stalled = oldest_request(world).is_some_and(|(_, called_us)| called_us <= checked_us);
+            checked_us = world.now_us();
+            if !is_stalled && !trial.evaluate_properties(&execution.run).iter().any(is_owed) {
+                trial.until_us = checked_us;
+                break;
+            }
+        }
+        trial.finish(execution)
+    }
+
+    /// Replaces the setting `loss_ppm` with actions that lose as many messages until the trial's end or last action.
+    fn with_temporary_loss(mut self) -> Self {
+        let loss = |at_us, probability_ppm| ScheduledAction {
+            time: ActionTime { at_us, after_steps: 0 },
+            action: Action::Loss { links: Links::All, probability_ppm },
+        };
+        let mut actions = self.actions();
+        let end_us = actions.last().map_or(0, |scheduled| scheduled.time.at_us + 1).max(self.until_us);
+        actions.insert(0, loss(0, self.settings.number(engine::LOSS_PPM) as u32));
+        actions.push(loss(end_us, 0));
+        self.settings.set(engine::LOSS_PPM.key, SettingValue::Number(0));
+        Self { faults: Faults::Scheduled(actions), ..self }
+    }
 }
 
-impl Generator {
-    fn in_range(&mut self, range: Range<u64>) -> u64 {
-        self.draws += 1;
-        KeyedRandom::new(self.seed, "swarm", 0, self.draws).in_range(&range)
-    }
-
-    fn choose<T: Copy>(&mut self, items: &[T]) -> Option<T> {
-        items.get(self.in_range(0..items.len() as u64) as usize).copied()
-    }
-
-    /// Changes a few settings, skipping any change that the variant would reject.
-    fn settings(&mut self, schema: &[Setting], base: &Settings, fixed_keys: &[&str]) -> Settings {
-        let is_fixed = |setting: &&Setting| {
-            fixed_keys.contains(&setting.key) || base.get(setting.key) != Some(setting.default_value())
+/// Changes a few settings, skipping any change that the variant would reject.
+fn draw_settings(draws: &mut Draws, schema: &[Setting], base: &Settings, fixed_keys: &[&str]) -> Settings {
+    let is_fixed = |setting: &&Setting| {
+        fixed_keys.contains(&setting.key) || base.get(setting.key) != Some(setting.default_value())
+    };
+    let fixed = schema.iter().filter(is_fixed);
+    let mut overrides: Vec<(&str, String)> =
+        fixed.filter_map(|setting| Some((setting.key, base.get(setting.key)?.to_string()))).collect();
+    let mut settings = base.clone();
+    let is_minimal = draws.one_in(4);
+    for setting in schema.iter().filter(|setting| !is_fixed(setting)) {
+        let value = match draw_small_count(draws, setting, is_minimal) {
+            Some(count) => Some(count.to_string()),
+            None if draws.in_range(0..schema.len() as u64) < MEAN_CHANGES => draw_value(draws, setting),
+            None => None,
         };
-        let fixed = schema.iter().filter(is_fixed);
-        let mut overrides: Vec<(&str, String)> =
-            fixed.filter_map(|setting| Some((setting.key, base.get(setting.key)?.to_string()))).collect();
-        let mut settings = base.clone();
-        for setting in schema.iter().filter(|setting| !is_fixed(setting)) {
-            let is_changed = self.in_range(0..schema.len() as u64) < MEAN_CHANGES;
-            let Some(value) = self.value(setting).filter(|_| is_changed) else { continue };
-            overrides.push((setting.key, value));
-            match parse_settings(schema, overrides.iter().map(|(key, value)| (*key, value.as_str()))) {
-                Ok(valid) => settings = valid,
-                Err(_) => _ = overrides.pop(),
-            }
+        let Some(value) = value else { continue };
+        overrides.push((setting.key, value));
+        match parse_settings(schema, overrides.iter().map(|(key, value)| (*key, value.as_str()))) {
+            Ok(valid) => settings = valid,
+            Err(_) => _ = overrides.pop(),
         }
-        settings
     }
+    settings
+}
 
-    /// Draws a value in run spec syntax. Durations range from an eighth to eight times the default.
-    fn value(&mut self, setting: &Setting) -> Option<String> {
-        let eighths = self.choose(&[1, 2, 4, 6, 12, 16, 32, 64])?;
-        let scaled = |us: u64| us.saturating_mul(eighths) / 8;
-        Some(match (setting.kind, setting.default_value()) {
-            (SettingKind::Number { min, max, .. }, SettingValue::Number(default)) => {
-                let value = match setting.unit {
-                    Unit::Micros => scaled(default.max(1_000)),
-                    Unit::Ppm => self.in_range(0..MAX_PPM),
-                    Unit::Count if default > MAX_COUNT && eighths > 2 => scaled(default).min(2 * default),
-                    Unit::Count => self.in_range(min..max.min(MAX_COUNT).max(min) + 1),
-                };
-                value.clamp(min, max).to_string()
-            }
-            (SettingKind::Range { min, max, .. }, SettingValue::Range(low, high)) => {
-                let high = if self.in_range(0..4) == 0 { low } else { high };
-                format!("{}-{}", scaled(low).clamp(min, max), scaled(high).clamp(min, max))
-            }
-            (SettingKind::Choice { options }, _) => self.choose(options)?.0.to_owned(),
-            _ => return None,
-        })
-    }
+/// With probability 1/2, draws a finite length for a load or, if `is_minimal`, reduces a small count to one.
+/// Independent draws would hardly ever give one server and one client together.
+fn draw_small_count(draws: &mut Draws, setting: &Setting, is_minimal: bool) -> Option<u64> {
+    let (SettingKind::Number { min, max, .. }, SettingValue::Number(default), Unit::Count) =
+        (setting.kind, setting.default_value(), setting.unit)
+    else {
+        return None;
+    };
+    let count = match default {
+        2..=MAX_COUNT if is_minimal => 1,
+        MAX_FINITE_LOAD.. if max >= MIN_LOAD_LIMIT => draws.log_uniform(1..MAX_FINITE_LOAD),
+        _ => return None,
+    };
+    draws.one_in(2).then_some(count.max(min))
+}
 
-    /// Draws a command with valid arguments for a node that accepts it.
-    fn command(&mut self, schema: &CommandSchema, config: &SimConfig) -> Option<Action> {
-        let nodes = |is_client: bool, role: Option<u8>| -> Vec<NodeId> {
-            let specs = config.nodes.iter().filter(|spec| spec.id.is_client() == is_client);
-            specs.filter(|spec| role.is_none_or(|role| spec.role == role)).map(|spec| spec.id).collect()
-        };
-        let node = self.choose(&match schema.target {
-            CommandTarget::Client => nodes(!config.clients.is_empty(), None),
-            CommandTarget::Server => nodes(false, None),
-            CommandTarget::ClientRole(role) => nodes(true, Some(role)),
-            CommandTarget::Role(role) => nodes(false, Some(role)),
-            CommandTarget::JoiningServer => Vec::new(),
-        })?;
-        let mut tokens = vec![schema.name.to_owned()];
-        for argument in schema.arguments {
-            tokens.push(match argument.kind {
-                ArgumentKind::Number { min, max, default } => self
-                    .in_range(min..max.min(default.saturating_mul(2).max(MAX_COUNT)).max(min) + 1)
-                    .to_string(),
-                ArgumentKind::Choice(options) => self.choose(options)?.to_owned(),
-                ArgumentKind::Server => self.choose(&nodes(false, None))?.to_string(),
-                ArgumentKind::Role(role) => self.choose(&nodes(false, Some(role)))?.to_string(),
-            });
+/// Draws a value in run spec syntax. Durations range from an eighth to eight times the default.
+fn draw_value(draws: &mut Draws, setting: &Setting) -> Option<String> {
+    let eighths = draws.choose(&[1, 2, 4, 6, 12, 16, 32, 64])?;
+    let scaled = |us: u64| us.saturating_mul(eighths) / 8;
+    Some(match (setting.kind, setting.default_value()) {
+        (SettingKind::Number { min, max, .. }, SettingValue::Number(default)) => {
+            let value = match setting.unit {
+                Unit::Micros => scaled(default.max(1_000)),
+                Unit::Ppm => draws.in_range(0..MAX_PPM),
+                Unit::Count if default > MAX_COUNT && eighths > 2 => scaled(default).min(2 * default),
+                Unit::Count => draws.in_range(min..max.min(MAX_COUNT).max(min) + 1),
+            };
+            value.clamp(min, max).to_string()
         }
-        Some(Action::Command { node, tokens })
+        (SettingKind::Range { min, max, .. }, SettingValue::Range(low, high)) => {
+            let high = if draws.one_in(4) { low } else { high };
+            format!("{}-{}", scaled(low).clamp(min, max), scaled(high).clamp(min, max))
+        }
+        (SettingKind::Choice { options }, _) => draws.choose(options)?.0.to_owned(),
+        _ => return None,
+    })
+}
+
+/// Draws a command with valid arguments for a node that accepts it, which is `preferred` if possible.
+fn draw_command(
+    draws: &mut Draws,
+    schema: &CommandSchema,
+    config: &SimConfig,
+    preferred: Option<NodeId>,
+) -> Option<Action> {
+    let nodes = |is_client: bool, role: Option<u8>| -> Vec<NodeId> {
+        let specs = config.nodes.iter().filter(|spec| spec.id.is_client() == is_client);
+        specs.filter(|spec| role.is_none_or(|role| spec.role == role)).map(|spec| spec.id).collect()
+    };
+    let targets = match schema.target {
+        CommandTarget::Client => nodes(!config.clients.is_empty(), None),
+        CommandTarget::Server => nodes(false, None),
+        CommandTarget::ClientRole(role) => nodes(true, Some(role)),
+        CommandTarget::Role(role) => nodes(false, Some(role)),
+        CommandTarget::JoiningServer => Vec::new(),
+    };
+    let node = preferred.filter(|node| targets.contains(node)).or_else(|| draws.choose(&targets))?;
+    let mut tokens = vec![schema.name.to_owned()];
+    for argument in schema.arguments {
+        tokens.push(match argument.kind {
+            ArgumentKind::Number { min, max, default } => draws
+                .in_range(min..max.min(default.saturating_mul(2).max(MAX_COUNT)).max(min) + 1)
+                .to_string(),
+            ArgumentKind::Choice(options) => draws.choose(options)?.to_owned(),
+            ArgumentKind::Server => draws.choose(&nodes(false, None))?.to_string(),
+            ArgumentKind::Role(role) => draws.choose(&nodes(false, Some(role)))?.to_string(),
+        });
     }
+    Some(Action::Command { node, tokens })
 }
 
 #[cfg(test)]

@@ -415,6 +415,27 @@ pub struct CommandConstraint {
     pub holds: fn(&Settings, &[&str]) -> bool,
 }
 
+/// A fault that a lab models as a command, such as a hung process. Random faults include it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LabFault {
+    /// The command, written as in a link without its node: `answer.never`.
+    pub command: String,
+    /// The command that ends the fault, or `None` if it is left to the protocol.
+    pub repair: Option<&'static str>,
+}
+
+impl LabFault {
+    /// Creates a fault that lasts until the command `repair`.
+    pub fn temporary(command: &str, repair: &'static str) -> Self {
+        Self { command: command.to_owned(), repair: Some(repair) }
+    }
+
+    /// Creates a fault that no command repairs.
+    pub fn unrepaired(command: impl Into<String>) -> Self {
+        Self { command: command.into(), repair: None }
+    }
+}
+
 /// A node's share of a quantity that only moves between nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ConservedQuantity {
@@ -511,6 +532,10 @@ pub trait Variant: Sync {
 
     /// Returns the constraints assumed of the commands. Violations are reported alongside a run's verdicts.
     fn command_constraints(&self) -> &'static [CommandConstraint];
+
+    /// Returns the lab's own faults that can hit a running node in its current state. They must not depend on
+    /// whether the variant is correct. The web build, which does not inject them, returns none.
+    fn lab_faults(&self, node: &Node, settings: &Settings) -> Vec<LabFault>;
 
     /// Returns the key of the setting whose value leaves the setting `key` without effect, if there is one.
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str>;

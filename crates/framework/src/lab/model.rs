@@ -16,8 +16,8 @@ use crate::lab::impact::ImpactMeter;
 use crate::lab::request_liveness::StallReason;
 use crate::lab::schema::{CommandSchema, Setting, Settings, preset};
 use crate::lab::{
-    ClusterSpec, CommandConstraint, ConservedQuantity, Correctness, MIN_SETTLE_TIME_US, SettingConstraint,
-    Variant, VariantInfo,
+    ClusterSpec, CommandConstraint, ConservedQuantity, Correctness, LabFault, MIN_SETTLE_TIME_US,
+    SettingConstraint, Variant, VariantInfo,
 };
 
 /// A cluster whose nodes all run the protocol `P`.
@@ -109,6 +109,12 @@ pub trait LabModel: Sync {
     /// Returns the constraints that correct variants assume of the commands.
     fn command_constraints(&self) -> &'static [CommandConstraint] {
         &[]
+    }
+
+    /// Returns the lab's own faults that can hit a running node in its current state.
+    fn lab_faults(&self, node: TypedNode<'_, Self::Machine>, settings: &Settings) -> Vec<LabFault> {
+        let _ = (node, settings);
+        Vec::new()
     }
 
     /// Returns the key of the setting whose value leaves the setting `key` without effect, if there is one.
@@ -255,6 +261,10 @@ impl<M: LabModel> Variant for VariantRow<M> {
             Correctness::Correct => self.model.command_constraints(),
             Correctness::Naive { .. } => &[],
         }
+    }
+
+    fn lab_faults(&self, node: &Node, settings: &Settings) -> Vec<LabFault> {
+        if cfg!(target_arch = "wasm32") { Vec::new() } else { self.model.lab_faults(node.into(), settings) }
     }
 
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {

@@ -12,10 +12,10 @@ use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedClust
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand,
-    Setting, Settings, disabled_rules_setting, engine_settings,
+    Setting, Settings, disabled_rules_setting, engine, engine_settings,
 };
 use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, CommandConstraint, Correctness, SettingConstraint, Variant,
+    Assumptions, ClusterSpec, CommandConstraint, Correctness, LabFault, SettingConstraint, Variant,
 };
 use faultscope_protocol::balance::{
     Algorithm, BALANCER, Balance, Checks, Command, Message, Params, REGISTRY, Rule, SERVER,
@@ -94,16 +94,15 @@ const COMMAND_CONSTRAINTS: &[CommandConstraint] = &[
     CommandConstraint {
         command: command_name::RATE,
         description: strings::MODERATE_RATE,
-        holds: |settings, uses| {
-            total(uses).saturating_mul(settings.number(setting::SERVICE_US))
-                <= settings.number(setting::WORKERS) * 1_000_000
-        },
+        holds: |settings, uses| is_moderate_rate(settings, total(uses)),
     },
     CommandConstraint {
         command: command_name::USERS,
         description: strings::FEW_USERS,
         holds: |settings, uses| {
             let requests = total(uses).saturating_add(settings.number(setting::CLIENTS));
+            // A request rate may take half of a server, which doubles the queue that these requests form there.
+            let requests = requests.max(first_server_share(settings, requests.saturating_mul(2)));
             requests <= settings.number(setting::WORKERS) + settings.number(setting::QUEUE)
                 && response_time_us(settings, requests) < settings.number(setting::SERVER_TIMEOUT_US)
         },
@@ -112,7 +111,12 @@ const COMMAND_CONSTRAINTS: &[CommandConstraint] = &[
         command: command_name::GET,
         description: strings::FEW_SLOW_REQUESTS,
         holds: |settings, uses| {
-            (uses.iter().filter(|kind| **kind == "slow").count() as u64) < settings.number(setting::WORKERS)
+            // Retries return to a server once all have been tried, and a request can be duplicated on both hops.
+            let attempts =
+                (settings.number(setting::RETRIES) + 1).div_ceil(settings.number(setting::SERVERS));
+            let copies = if settings.number(engine::DUPLICATE_PPM) > 0 { 4 * attempts } else { attempts };
+            uses.iter().filter(|kind| **kind == "slow").count() as u64 * copies
+                < settings.number(setting::WORKERS)
         },
     },
 ];
@@ -320,6 +324,20 @@ impl LabModel for BalanceModel {
             .then_some(setting::CHECKS.key)
     }
 
+    /// Offers a server that hangs or fails, and the highest request rate within the assumptions.
+    fn lab_faults(&self, node: Node<'_>, settings: &Settings) -> Vec<LabFault> {
+        match node.machine() {
+            Some(Balance::Server(_)) => ["answer.never", "answer.errors"]
+                .map(|command| LabFault::temporary(command, "answer.normally"))
+                .into(),
+            Some(Balance::Client(client)) if node.id == NodeId::client(1) && client.rate == 0 => {
+                let rate = (1..=MAX_LOAD).rev().find(|&rate| is_moderate_rate(settings, rate));
+                rate.map(|rate| LabFault::unrepaired(format!("rate.{rate}"))).into_iter().collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
     fn properties(&self, settings: &Settings) -> Vec<Property> {
         properties::all(settings)
     }
@@ -380,6 +398,27 @@ fn response_time_us(settings: &Settings, requests: u64) -> u64 {
         if settings.choice(setting::TIMES) == setting::Times::Exponential { EXPONENTIAL_TAIL - 1 } else { 0 };
     let rounds = requests.div_ceil(settings.number(setting::WORKERS)).max(1).saturating_add(tail);
     rounds.saturating_mul(settings.number(setting::SERVICE_US)).saturating_add(settings.round_trip_us())
+}
+
+/// Returns the part of `load` that goes to the first server, which has the highest weight.
+fn first_server_share(settings: &Settings, load: u64) -> u64 {
+    let weight = settings.number(setting::FIRST_WEIGHT);
+    load.saturating_mul(weight) / (weight + settings.number(setting::SERVERS) - 1)
+}
+
+/// Returns whether `rate` requests per second leave room for the clients' own requests.
+fn is_moderate_rate(settings: &Settings, rate: u64) -> bool {
+    let workers = settings.number(setting::WORKERS);
+    // The number of workers that the rate keeps busy, in millionths (Little's law).
+    let busy_ppm = rate.saturating_mul(settings.number(setting::SERVICE_US));
+    let requests = busy_ppm.div_ceil(1_000_000) + settings.number(setting::CLIENTS);
+    let is_exponential = settings.choice(setting::TIMES) == setting::Times::Exponential;
+    let burst = if is_exponential { EXPONENTIAL_TAIL } else { 0 };
+    rate == 0
+        || busy_ppm <= workers * 1_000_000
+            && first_server_share(settings, busy_ppm) <= workers * 500_000
+            && requests + burst <= workers + settings.number(setting::QUEUE)
+            && response_time_us(settings, requests) < settings.number(setting::SERVER_TIMEOUT_US)
 }
 
 /// Adds up numeric command arguments.

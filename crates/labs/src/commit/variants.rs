@@ -13,7 +13,9 @@ use faultscope_framework::lab::schema::{
     ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand, Setting,
     Settings, disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, Correctness, LabFault, SettingConstraint, Variant,
+};
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Command, Commit, Message, PARTICIPANT, Params, Rule, TransferPart,
     Variant as Protocol,
@@ -190,6 +192,11 @@ impl LabModel for CommitModel {
         let (blocked, locks) = node_view::blocked_totals(world);
         (blocked > 0)
             .then(|| StallReason::new(strings::UNDECIDED, &[("blocked", &blocked), ("locks", &locks)]))
+    }
+
+    fn lab_faults(&self, node: Node<'_>, _: &Settings) -> Vec<LabFault> {
+        let can_vote = node.role() == PARTICIPANT;
+        can_vote.then(|| LabFault::unrepaired(command_name::REFUSE)).into_iter().collect()
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

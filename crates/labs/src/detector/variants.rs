@@ -12,7 +12,9 @@ use faultscope_framework::lab::schema::{
     CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand, Setting, SettingKey,
     Settings, disabled_rules_setting, engine, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, Correctness, LabFault, SettingConstraint, Variant,
+};
 use faultscope_protocol::detector::{Command, DetectionMethod, Member, Message, Params, Rule, margin_us};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
@@ -218,6 +220,13 @@ impl LabModel for DetectorModel {
             () => return None,
         };
         (!methods.contains(&settings.choice(setting::METHOD))).then_some(setting::METHOD.key)
+    }
+
+    fn lab_faults(&self, _: Node<'_>, _: &Settings) -> Vec<LabFault> {
+        vec![
+            LabFault::temporary(command_name::HANG, command_name::WAKE),
+            LabFault::temporary(command_name::UNPLUG, command_name::PLUG),
+        ]
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

@@ -16,7 +16,7 @@ use faultscope_framework::lab::schema::{
     Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, CommandConstraint, Correctness, SettingConstraint, Variant,
+    Assumptions, ClusterSpec, CommandConstraint, Correctness, LabFault, SettingConstraint, Variant,
 };
 use faultscope_protocol::incident::{
     BALANCER, BALANCER_ID, CONSOLE, Command, HOST, HostFault, IncidentNode, MACHINE_COUNT, MONITOR,
@@ -60,6 +60,24 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
         holds: |settings| settings.number(setting::CHECK_US) > settings.number(setting::CHECK_TIMEOUT_US),
     },
 ];
+
+/// The number of requests per customer that stands for a load without end.
+const MAX_REQUESTS: u64 = 1_000_000;
+
+/// Returns whether a hung replica fails a request in every check interval. It still answers probes, and one check
+/// without a failed request resets the count towards an alert.
+fn has_steady_traffic(settings: &Settings) -> bool {
+    let (shops, stocks) = (settings.number(setting::REDUNDANCY), settings.number(setting::STOCKS));
+    let (min_think_us, max_think_us) = settings.range(setting::THINK_US);
+    let request_us = min_think_us.midpoint(max_think_us) + 2 * settings.round_trip_us();
+    // The balancer gives each stock one turn per shop, and waits two call timeouts for a shop.
+    let call_us = settings.number(setting::CALL_US);
+    let stock_gap_us = ((stocks - 1) * shops + 1) * request_us + call_us;
+    let shop_gap_us = shops * request_us + 2 * call_us;
+    settings.number(setting::CLIENTS) > 0
+        && settings.number(setting::REQUESTS) == MAX_REQUESTS
+        && stock_gap_us.max(shop_gap_us) <= settings.number(setting::CHECK_US)
+}
 
 const CLAIMS: &[&str] = &["no-last-one", "masked", "right-one", "back-to-n"];
 
@@ -157,7 +175,7 @@ impl LabModel for IncidentModel {
             setting::STOCKS.number(1..=3, defaults.stocks.into()),
             setting::HEALER.choice(),
             setting::CLIENTS.number(0..=3, 1),
-            setting::REQUESTS.number(0..=1_000_000, 1_000_000),
+            setting::REQUESTS.number(0..=MAX_REQUESTS, MAX_REQUESTS),
             setting::THINK_US.range((20_000, 40_000)),
             setting::CHECK_US.micros(defaults.check_us),
             setting::CHECK_TIMEOUT_US.micros(defaults.check_timeout_us),
@@ -228,7 +246,17 @@ impl LabModel for IncidentModel {
                 description: strings::HANGS_ARE_HANDLED,
                 holds: |settings, _| settings.choice(setting::HEALER) == setting::Healer::Controller,
             },
+            CommandConstraint {
+                command: command_name::HANG,
+                description: strings::STEADY_TRAFFIC,
+                holds: |settings, _| has_steady_traffic(settings),
+            },
         ]
+    }
+
+    fn lab_faults(&self, node: Node<'_>, _: &Settings) -> Vec<LabFault> {
+        let can_hang = state::host(node).is_some_and(|host| host.replica.is_some() && !host.hangs);
+        can_hang.then(|| LabFault::unrepaired(command_name::HANG)).into_iter().collect()
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

@@ -13,8 +13,10 @@ use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
     Settings, disabled_rules_setting, engine, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
-use faultscope_protocol::raft::{Command, MembershipMode, Message, Params, Raft, ReadMode, Rule};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, Correctness, LabFault, SettingConstraint, Variant,
+};
+use faultscope_protocol::raft::{Command, MembershipMode, Message, Params, Raft, ReadMode, Role, Rule};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::history::RaftHistory;
@@ -231,6 +233,9 @@ pub(super) static ALL: &[&dyn Variant] = &[
 /// The maximum number of servers that can join during a run.
 const MAX_JOINING_SERVERS: usize = 4;
 
+/// The size below which random faults do not shrink a cluster, so that it still tolerates a failure.
+const MIN_RANDOM_MEMBERS: u32 = 3;
+
 const KEYS: &[&str] = &["x", "y", "z"];
 
 const COMMANDS: &[CommandSchema] = &[
@@ -412,6 +417,24 @@ impl LabModel for RaftModel {
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         stall_reason::diagnose(world)
+    }
+
+    /// Offers the membership changes that an operator could ask of a leader at any moment.
+    fn lab_faults(&self, node: Node<'_>, settings: &Settings) -> Vec<LabFault> {
+        let members = match node.machine() {
+            Some(Raft::Server(server))
+                if server.role == Role::Leader && self.base.allows_membership_changes() =>
+            {
+                server.config.members
+            }
+            _ => return Vec::new(),
+        };
+        let change = |id: NodeId| match members.contains(id) {
+            true => (members.len() > MIN_RANDOM_MEMBERS).then(|| format!("{}.{id}", command_name::REMOVE)),
+            false => Some(format!("{}.{id}", command_name::ADD)),
+        };
+        let servers = (1..=settings.number(setting::SERVERS) as u16).map(NodeId::server);
+        servers.filter_map(change).map(LabFault::unrepaired).collect()
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {

@@ -14,7 +14,8 @@ use faultscope_framework::lab::schema::{
     Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{
-    Assumptions, ClusterSpec, CommandConstraint, Correctness, MIN_SETTLE_TIME_US, SettingConstraint, Variant,
+    Assumptions, ClusterSpec, CommandConstraint, Correctness, LabFault, MIN_SETTLE_TIME_US,
+    SettingConstraint, Variant,
 };
 use faultscope_protocol::saga::{
     Command, Message, ORDER_SERVICE, ORDERS, PAYMENT, Params, Rule, SELLER, Saga, Style, price,
@@ -224,6 +225,11 @@ impl LabModel for SagaModel {
             }],
             _ => &[],
         }
+    }
+
+    fn lab_faults(&self, node: Node<'_>, _: &Settings) -> Vec<LabFault> {
+        let can_compensate = matches!(node.role(), PAYMENT | SELLER);
+        can_compensate.then(|| LabFault::unrepaired("fail.2")).into_iter().collect()
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

@@ -20,7 +20,9 @@ use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand,
     Setting, Settings, disabled_rules_setting, engine_settings,
 };
-use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, merge_fields};
+use faultscope_framework::lab::{
+    Assumptions, ClusterSpec, Correctness, LabFault, SettingConstraint, merge_fields,
+};
 use faultscope_protocol::detector::monitor::{
     Command, Localization, MONITOR, Message, Monitor, MonitoringNode, NOTIFIER, Params, Rule, SERVICE,
     SERVICE_COUNT, SampleStatus as Seen,
@@ -160,6 +162,11 @@ impl LabModel for MonitorModel {
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         SETTING_CONSTRAINTS
+    }
+
+    fn lab_faults(&self, node: Node<'_>, _: &Settings) -> Vec<LabFault> {
+        let is_service = matches!(node.machine(), Some(MonitoringNode::Service(_)));
+        is_service.then(|| LabFault::temporary(command_name::SLOW, command_name::USUAL)).into_iter().collect()
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
