@@ -1,13 +1,48 @@
-//! Tests of the duration of random faults relative to each variant's timeouts.
+//! Tests that random faults expose every naive variant, keep to the assumptions and outlast timeouts.
 
+use faultscope_framework::analysis::check::{Faults, Trial};
 use faultscope_framework::lab::builder::{build_config, nemesis};
 use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_labs::LABS;
 use faultscope_sim::{Action, FaultKind, Links, MAX_TIME_US};
+use faultscope_testing::by_tier;
 
-use super::harness::{Check, once};
+use super::harness::{Check, once, per_lab};
+use super::{qualified_name, trial, variants};
 
-pub(super) const CHECKS: &[Check] = &[once!(some_random_faults_outlast_every_timeout)];
+pub(super) const CHECKS: &[Check] = &[
+    once!(some_random_faults_outlast_every_timeout),
+    per_lab!(mixed_faults_expose_naive_variants),
+    per_lab!(mixed_faults_keep_to_the_assumptions),
+];
+
+/// With its default options, `faultscope check` exposes every naive variant.
+fn mixed_faults_expose_naive_variants(lab: &'static Lab) {
+    for variant in variants(lab).filter(|variant| variant.info().correctness != Correctness::Correct) {
+        let is_exposed = (0..400).any(|seed| {
+            let mixed = Trial { faults: Faults::Mixed(seed), ..trial(lab, variant, seed, 20_000_000) };
+            mixed.with_settling_time().evaluate().violations().next().is_some()
+        });
+        assert!(is_exposed, "{} survives 400 seeds", qualified_name(lab, variant));
+    }
+}
+
+/// Targeted faults are valid actions within the assumptions, and correct variants tolerate them.
+fn mixed_faults_keep_to_the_assumptions(lab: &'static Lab) {
+    for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
+        for seed in 1..by_tier(4, 4, 40) {
+            let mixed = Trial { faults: Faults::Mixed(seed), ..trial(lab, variant, seed, 4_000_000) };
+            let mixed = mixed.with_settling_time();
+            let outside = mixed.violated_assumptions().expect("the actions should be valid");
+            assert_eq!(outside, [], "{}", mixed.spec());
+            let (_, result) = mixed.evaluate_until_decided();
+            let mut claimed = result.properties.iter().filter(|result| result.is_claimed);
+            let failure = claimed.find(|result| result.is_violated() || result.verdict.is_undecided());
+            assert_eq!(failure, None, "{}", result.run);
+        }
+    }
+}
 
 /// Some pauses and message delays must exceed a variant's longest timeout.
 fn some_random_faults_outlast_every_timeout() {

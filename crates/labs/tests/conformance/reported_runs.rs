@@ -14,6 +14,7 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(reported_runs_get_the_right_verdict),
     per_lab!(swarm_violations_name_an_assumption),
     once!(short_trials_decide_liveness),
+    once!(passing_delays_are_not_liveness_failures),
     once!(product_timings_satisfy_assumptions),
     once!(summary_reports_the_damage),
 ];
@@ -66,11 +67,27 @@ fn swarm_violations_name_an_assumption(lab: &'static Lab) {
     let correct = lab.variants.iter().filter(|variant| variant.info().correctness == Correctness::Correct);
     for &variant in correct {
         for seed in 0..by_tier(2, 6, 20) {
-            let trial = trial(lab, variant, seed, 4_000_000).swarm(&[]).with_settling_time();
+            let trial = trial(lab, variant, seed, 2_000_000).swarm(&[]);
             if trial.violated_assumptions().expect("a swarm trial should be valid").is_empty() {
-                let result = trial.evaluate();
-                assert_eq!(result.violations().next(), None, "{}", result.run);
+                let (_, result) = trial.evaluate_swarm();
+                let mut claimed = result.properties.iter().filter(|result| result.is_claimed);
+                let failure = claimed.find(|result| result.is_violated() || result.verdict.is_undecided());
+                assert_eq!(failure, None, "{}", result.run);
             }
+        }
+    }
+}
+
+/// A message from far in the latency's tail, or a hint that was only just stored, does not make liveness fail.
+fn passing_delays_are_not_liveness_failures() {
+    for (spec, steps) in [
+        ("saga:orchestrated;r1;s213;sellers=4;money=29;latency_shape=heavy;fifo=kept", 1_832),
+        ("quorum:siblings;r1;s33;servers=6;patience_us=6250;@100000crash.n4;@300000restart.n4", 37_989),
+    ] {
+        let session = faultscope_labs::open(&format!("{spec};t{steps}"));
+        let session = session.unwrap_or_else(|error| panic!("{spec}: {error}"));
+        for property in session.properties() {
+            assert!(!verdict::for_session(&session, property).is_violated(), "{spec}: {}", property.id);
         }
     }
 }
