@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
 use faultscope_framework::lab::i18n::{Lang, status_label};
 use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::session::{Breakpoint, Inspection, Session};
@@ -58,13 +58,13 @@ pub(super) fn node_icon(appearance: &NodeAppearance, status: Status) -> Html {
         0 => "epoch-none".to_owned(),
         epoch => format!("epoch-{}", (epoch - 1) % 8 + 1),
     };
-    let edge = match appearance.edge {
-        Edge::Plain => "plain",
-        Edge::Thick => "thick",
-        Edge::Tentative => "tentative",
+    let outline = match appearance.outline {
+        Outline::Plain => "plain",
+        Outline::Thick => "thick",
+        Outline::Tentative => "tentative",
     };
     let is_down = matches!(status, Status::Down | Status::Absent);
-    let class = classes!("disc", tint, edge, is_down.then_some("down"));
+    let class = classes!("disc", tint, outline, is_down.then_some("down"));
     html! {
         <svg {class} viewBox="0 0 32 32" aria-hidden="true" focusable="false">
             <circle class="body" cx="16" cy="16" r="11.5" />

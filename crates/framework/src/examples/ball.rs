@@ -13,7 +13,7 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use self::strings::{setting, variant};
-use crate::lab::appearance::{Edge, NodeAppearance};
+use crate::lab::appearance::{NodeAppearance, Outline};
 use crate::lab::i18n::Lang;
 use crate::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use crate::lab::schema::{Setting, Settings, engine_settings};
@@ -195,13 +195,16 @@ impl LabModel for BallModel {
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         let Some(player) = node.machine() else { return NodeAppearance::default() };
         let epoch = round(world, player.caught);
-        let (edge, role) =
-            if player.has_ball { (Edge::Thick, strings::HAS_THE_BALL.get(lang)) } else { (Edge::Plain, "") };
+        let (outline, role) = if player.has_ball {
+            (Outline::Thick, strings::HAS_THE_BALL.get(lang))
+        } else {
+            (Outline::Plain, "")
+        };
         let role = role.to_owned();
         NodeAppearance {
             epoch,
             epoch_label: self.epoch_label(epoch),
-            edge,
+            outline,
             role,
             timer_arc: Some("throw"),
             ..NodeAppearance::default()

@@ -11,7 +11,7 @@ use faultscope_sim::{
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use crate::lab::appearance::{Edge, NodeAppearance};
+use crate::lab::appearance::{NodeAppearance, Outline};
 use crate::lab::i18n::Lang;
 use crate::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use crate::lab::schema::{Setting, Settings};
@@ -238,16 +238,16 @@ impl LabModel for LargeClusterModel {
     }
     fn appearance(&self, _: World<'_>, node: Node<'_>, _: Lang) -> NodeAppearance {
         let received = node.machine().map_or(0, |state| state.received);
-        let edge = match node.id.number() % 50 {
-            0 => Edge::Thick,
-            1 => Edge::Tentative,
-            _ => Edge::Plain,
+        let outline = match node.id.number() % 50 {
+            0 => Outline::Thick,
+            1 => Outline::Tentative,
+            _ => Outline::Plain,
         };
         let epoch = received / 16;
         NodeAppearance {
             epoch,
             epoch_label: format!("T{epoch}"),
-            edge,
+            outline,
             timer_arc: Some("beat"),
             ..NodeAppearance::default()
         }

@@ -13,13 +13,13 @@ pub fn all_pairs(ids: impl IntoIterator<Item = NodeId>) -> Vec<(NodeId, NodeId)>
 
 /// The outline of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Edge {
-    /// A follower, a replica, a participant: a plain edge.
+pub enum Outline {
+    /// A thin line, for a follower, replica or participant.
     #[default]
     Plain,
-    /// Leader, primary, holder: a thick ring.
+    /// A thick line, for a leader, primary or lock holder.
     Thick,
-    /// Candidate, joining, uncertain: a dashed edge.
+    /// A dashed line, for a candidate or a node that is joining or uncertain.
     Tentative,
 }
 
@@ -58,7 +58,7 @@ pub struct NodeAppearance {
     /// The label below the node's name, such as `T3`.
     pub epoch_label: String,
     /// The outline style of the disc.
-    pub edge: Edge,
+    pub outline: Outline,
     /// The current role, such as "leader".
     pub role: String,
     /// A status remark beside the role.
@@ -89,7 +89,7 @@ pub enum LegendSymbol {
     Epoch,
     /// A thick ring.
     Thick,
-    /// A dashed edge.
+    /// A dashed outline.
     Tentative,
     /// The arc around a disc.
     Arc,
@@ -130,8 +130,8 @@ impl LegendSymbol {
     pub fn appears_in(self, appearance: &NodeAppearance) -> bool {
         match self {
             Self::Epoch => appearance.epoch > 0,
-            Self::Thick => appearance.edge == Edge::Thick,
-            Self::Tentative => appearance.edge == Edge::Tentative,
+            Self::Thick => appearance.outline == Outline::Thick,
+            Self::Tentative => appearance.outline == Outline::Tentative,
             Self::Arc => appearance.timer_arc.is_some(),
             Self::Blocked => appearance.is_blocked,
             _ => true,

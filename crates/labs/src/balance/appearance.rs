@@ -1,6 +1,6 @@
 //! The summary of each node for the space-time diagram, the inspector and screen readers.
 
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::balance::{BALANCER, Balance, Balancer, REGISTRY, Server};
 
@@ -52,7 +52,7 @@ fn balancer_appearance(balancer: &Balancer, lang: Lang) -> NodeAppearance {
         _ if up < total => Severity::Warn,
         _ => Severity::Normal,
     };
-    NodeAppearance { edge: Edge::Thick, remark, severity, ..NodeAppearance::default() }
+    NodeAppearance { outline: Outline::Thick, remark, severity, ..NodeAppearance::default() }
 }
 
 fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: Lang) -> NodeAppearance {
@@ -67,8 +67,8 @@ fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: La
         None if abandoned > 0 => (strings::ABANDONED, abandoned, Severity::Danger),
         None => (strings::WAITING, server.queue.len(), Severity::Normal),
     };
-    let edge = if exclusion.is_some() { Edge::Tentative } else { Edge::Plain };
-    NodeAppearance { edge, ..counted(remark, count as u64, severity, lang) }
+    let outline = if exclusion.is_some() { Outline::Tentative } else { Outline::Plain };
+    NodeAppearance { outline, ..counted(remark, count as u64, severity, lang) }
 }
 
 /// Returns the number of available servers, so that the timeline's tint changes when one is marked up or

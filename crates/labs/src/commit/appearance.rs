@@ -1,6 +1,6 @@
 //! Node names, and the summaries shown outside the diagram. The tint identifies the transaction.
 
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::commit::{ACCEPTOR, COORDINATOR, Commit, Coordinator, Phase, TransactionId};
 
@@ -31,14 +31,14 @@ pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
     match node.machine() {
         Some(Commit::Coordinator(coordinator)) => {
             if node.role() == COORDINATOR || focus.is_some() {
-                appearance.edge = Edge::Thick;
+                appearance.outline = Outline::Thick;
             }
             appearance.remark = focus.and_then(|(id, _)| progress(coordinator, id, lang)).unwrap_or_default();
         }
         Some(Commit::Participant(participant)) => {
             let status = focus.map(|(_, status)| status);
             if participant.transactions.values().any(|txn| txn.state.is_uncertain()) {
-                appearance.edge = Edge::Tentative;
+                appearance.outline = Outline::Tentative;
             }
             appearance.is_blocked = status == Some(TransactionStatus::Blocked);
             appearance.severity = match status {

@@ -1,6 +1,6 @@
 //! Summaries of nodes: each participant's role, and what it believes or is waiting for.
 
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::election::{Bully, Candidate, CandidatePhase, Election, Phase};
 
@@ -25,19 +25,19 @@ pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
 /// Returns the parts that all algorithms share: role, leader and epoch.
 fn base_appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
     let Some(view) = leader_view(node) else { return NodeAppearance::default() };
-    let (role, remark, edge) = match view.leader.filter(|leader| *leader != node.id) {
-        _ if view.is_leader => (strings::LEADER, String::new(), Edge::Thick),
+    let (role, remark, outline) = match view.leader.filter(|leader| *leader != node.id) {
+        _ if view.is_leader => (strings::LEADER, String::new(), Outline::Thick),
         Some(leader) => {
-            (strings::FOLLOWER, strings::FOLLOWS.fill(lang, &[("n", &leader.to_string())]), Edge::Plain)
+            (strings::FOLLOWER, strings::FOLLOWS.fill(lang, &[("n", &leader.to_string())]), Outline::Plain)
         }
-        None => (strings::CANDIDATE, String::new(), Edge::Tentative),
+        None => (strings::CANDIDATE, String::new(), Outline::Tentative),
     };
     let has_epoch = view.leader.is_some() || view.epoch > 1;
     let epoch = if has_epoch { u64::from(view.epoch) } else { 0 };
     NodeAppearance {
         role: role.get(lang).to_owned(),
         remark,
-        edge,
+        outline,
         epoch,
         epoch_label: if epoch > 0 { epoch_label(epoch) } else { String::new() },
         timer_arc: Some("leader timeout"),

@@ -1,7 +1,7 @@
 //! Names and summaries of nodes. The active site has a thick outline, which is dashed while it is starting.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::failover::{Client, Failover, Rule, Site, WITNESS_ID};
 
@@ -42,10 +42,10 @@ fn in_epoch(epoch: u32) -> NodeAppearance {
 }
 
 fn site_appearance(world: World<'_>, node: Node<'_>, site: &Site, lang: Lang) -> NodeAppearance {
-    let (edge, role) = match &site.leading {
-        Some(leading) if leading.is_started => (Edge::Thick, strings::ACTIVE),
-        Some(_) => (Edge::Tentative, strings::STARTING),
-        None => (Edge::Plain, strings::STANDBY),
+    let (outline, role) = match &site.leading {
+        Some(leading) if leading.is_started => (Outline::Thick, strings::ACTIVE),
+        Some(_) => (Outline::Tentative, strings::STARTING),
+        None => (Outline::Plain, strings::STANDBY),
     };
     let peer = site_name(state::peer_of(node.id), lang);
     let about_peer = |text: LocalizedText| (text.fill(lang, &[("site", &peer)]), Severity::Warn);
@@ -63,7 +63,7 @@ fn site_appearance(world: World<'_>, node: Node<'_>, site: &Site, lang: Lang) ->
         _ => (String::new(), Severity::Normal),
     };
     NodeAppearance {
-        edge,
+        outline,
         role: role.get(lang).to_owned(),
         remark,
         severity,

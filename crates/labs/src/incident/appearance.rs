@@ -1,6 +1,6 @@
 //! The names and one-line summaries of the nodes.
 
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::incident::{
     BALANCER, CONSOLE, Console, ConsoleEvent, HOST, Host, HostFault, IncidentNode, Job, MONITOR, Monitor,
@@ -53,7 +53,7 @@ pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
     };
     let is_unready = matches!(node.machine(), Some(IncidentNode::Host(host)) if !host.replica.is_some_and(|replica| replica.is_ready()));
     NodeAppearance {
-        edge: if is_unready { Edge::Tentative } else { Edge::Plain },
+        outline: if is_unready { Outline::Tentative } else { Outline::Plain },
         role,
         remark,
         severity,

@@ -1,7 +1,7 @@
 //! Names, colours and summaries of nodes.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::diagram::Tint;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::lock::{
@@ -74,7 +74,7 @@ fn padlock_appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
     NodeAppearance {
         epoch: holder.map_or(0, client_epoch),
         epoch_label: holder.map_or_else(String::new, |holder| holder.to_string()),
-        edge: if is_replica { Edge::Tentative } else { Edge::Plain },
+        outline: if is_replica { Outline::Tentative } else { Outline::Plain },
         role: match holder {
             Some(holder) => strings::HELD_BY.fill(lang, &[("client", &holder.to_string())]),
             None => strings::FREE.get(lang).to_owned(),
@@ -89,7 +89,7 @@ fn client_appearance(world: World<'_>, id: NodeId, client: &Client, lang: Lang) 
     let uses_lock = world.params().is_some_and(|params| params.variant != Variant::None);
     let is_writing = client.job.as_ref().is_some_and(|job| job.phase == Phase::Writing);
     if client.holding.is_some() {
-        (appearance.edge, appearance.epoch) = (Edge::Thick, client_epoch(id));
+        (appearance.outline, appearance.epoch) = (Outline::Thick, client_epoch(id));
     } else if !uses_lock || !is_writing {
         return appearance;
     }

@@ -9,7 +9,7 @@ mod tests;
 mod timeline;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Edge;
+use faultscope_framework::lab::appearance::Outline;
 use faultscope_framework::lab::diagram::{
     Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, Vote, VoteState, font,
 };
@@ -112,7 +112,7 @@ fn draw_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, nod
     let Some(client) = state::as_client(node) else { return };
     let lang = diagram.lang();
     let mut widgets = diagram.widgets(node.id);
-    if style.edge == Edge::Thick {
+    if style.outline == Outline::Thick {
         let panel = Rect { x: rect.x + 3.0, width: rect.width - 6.0, height: inside.height + 3.0, ..inside };
         widgets.pen().rect(panel, 3.0, Style::fill(tint.fill()));
     }

@@ -3,7 +3,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
 use faultscope_framework::lab::diagram::{
     Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, Widgets, font,
 };
@@ -77,12 +77,12 @@ pub(crate) fn time_left(timer: &ArmedTimer, now_us: u64) -> (u64, f64) {
 
 /// Summarises a server. `leader` is the product's word for the server that leads.
 pub(crate) fn server_appearance(server: &Server, leader: LocalizedText, lang: Lang) -> NodeAppearance {
-    let (role, edge) = match &server.role {
-        Role::Leader(state) if state.is_established => (leader, Edge::Plain),
-        Role::Leader(_) | Role::Candidate(_) => (words::ELECTING, Edge::Tentative),
-        Role::Follower => (words::REPLICA, Edge::Plain),
+    let (role, outline) = match &server.role {
+        Role::Leader(state) if state.is_established => (leader, Outline::Plain),
+        Role::Leader(_) | Role::Candidate(_) => (words::ELECTING, Outline::Tentative),
+        Role::Follower => (words::REPLICA, Outline::Plain),
     };
-    NodeAppearance { role: role.get(lang).to_owned(), edge, ..NodeAppearance::default() }
+    NodeAppearance { role: role.get(lang).to_owned(), outline, ..NodeAppearance::default() }
 }
 
 /// Styles a message. Only requests, responses and notifications about znodes are in the foreground.

@@ -1,6 +1,6 @@
 //! Summaries of nodes.
 
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::mapreduce::{BlockId, MapReduce, Master, TaskState};
 
@@ -57,7 +57,7 @@ fn master_appearance(master: &Master, lang: Lang) -> NodeAppearance {
     NodeAppearance {
         epoch: job,
         epoch_label: job_label(job),
-        edge: Edge::Thick,
+        outline: Outline::Thick,
         role: strings::MASTER.get(lang).to_owned(),
         remark,
         severity,

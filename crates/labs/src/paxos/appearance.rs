@@ -1,6 +1,6 @@
 //! The summary of each node in single-decree Paxos: its role, its ballot and its latest value.
 
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::paxos::{ACCEPTOR, Ballot, PROPOSER, Paxos, Phase, Proposer};
 
@@ -63,14 +63,14 @@ pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
 
 fn proposer_appearance(proposer: &Proposer, lang: Lang) -> Option<NodeAppearance> {
     let (_, attempt) = proposer.attempts.iter().next_back()?;
-    let (edge, text, severity) = match attempt.phase {
-        Phase::Preparing => (Edge::Tentative, strings::BALLOT, Severity::Normal),
-        Phase::Accepting => (Edge::Thick, strings::BALLOT, Severity::Normal),
-        Phase::Waiting => (Edge::Plain, strings::BACKING_OFF, Severity::Warn),
+    let (outline, text, severity) = match attempt.phase {
+        Phase::Preparing => (Outline::Tentative, strings::BALLOT, Severity::Normal),
+        Phase::Accepting => (Outline::Thick, strings::BALLOT, Severity::Normal),
+        Phase::Waiting => (Outline::Plain, strings::BACKING_OFF, Severity::Warn),
     };
     let remark = text.fill(lang, &[("ballot", &attempt.ballot.to_string())]);
     Some(NodeAppearance {
-        edge,
+        outline,
         remark,
         remark_is_input: true,
         severity,

@@ -1,6 +1,6 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{Cell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::queue::{
     Broker, Controller, Log, Params, Queue, RecordKind, Replica, Stable, TransactionState,
@@ -74,8 +74,8 @@ fn broker_appearance(
     lang: Lang,
 ) -> NodeAppearance {
     let led = broker.replicas.iter().position(|replica| replica.leader == Some(node.id));
-    let (role, edge) =
-        if led.is_some() { (strings::LEADER, Edge::Thick) } else { (strings::FOLLOWER, Edge::Plain) };
+    let (role, outline) =
+        if led.is_some() { (strings::LEADER, Outline::Thick) } else { (strings::FOLLOWER, Outline::Plain) };
     let (role, index) = (role.get(lang).to_owned(), led.unwrap_or(0));
     let Some(replica) = broker.replicas.get(index) else {
         return NodeAppearance { role, ..NodeAppearance::default() };
@@ -88,7 +88,7 @@ fn broker_appearance(
         1 => log_appearance(&replica.log, replica.high_watermark, replica.last_stable_offset(), params),
         _ => NodeAppearance::default(),
     };
-    NodeAppearance { role, remark, severity, edge, epoch, epoch_label, ..log }
+    NodeAppearance { role, remark, severity, outline, epoch, epoch_label, ..log }
 }
 
 /// Warns about unflushed records or an out-of-sync replica.

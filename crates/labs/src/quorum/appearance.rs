@@ -1,7 +1,7 @@
 //! The summary of each node: a replica's value and whether it is stale, and a client's operation.
 
 use faultscope_core::{NodeId, Outcome};
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::quorum::{Client, MAX_KEYS, Quorum, Rule, dominates};
 
@@ -43,7 +43,7 @@ fn replica_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppea
     NodeAppearance {
         epoch,
         epoch_label: epoch_label(epoch),
-        edge: if hints.is_empty() { Edge::Plain } else { Edge::Tentative },
+        outline: if hints.is_empty() { Outline::Plain } else { Outline::Tentative },
         role: first.map(|(key, records)| format!("k{key} = {}", format_value(records))).unwrap_or_default(),
         remark,
         severity,

@@ -1,7 +1,7 @@
 //! The appearance and inspector state of Raft nodes.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{Cell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::raft::{
@@ -209,11 +209,11 @@ pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAp
 }
 
 fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: Lang) -> NodeAppearance {
-    let (role, edge) = match server.role {
-        Role::Follower => (strings::FOLLOWER, Edge::Plain),
-        Role::Candidate => (strings::CANDIDATE, Edge::Tentative),
-        Role::PreCandidate => (strings::PRECANDIDATE, Edge::Tentative),
-        Role::Leader => (strings::LEADER, Edge::Thick),
+    let (role, outline) = match server.role {
+        Role::Follower => (strings::FOLLOWER, Outline::Plain),
+        Role::Candidate => (strings::CANDIDATE, Outline::Tentative),
+        Role::PreCandidate => (strings::PRECANDIDATE, Outline::Tentative),
+        Role::Leader => (strings::LEADER, Outline::Thick),
     };
     let durable = node.durable().map_or(0, |stable| stable.log.last_index());
     let remark = if is_non_member(world, node.id) {
@@ -224,7 +224,7 @@ fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: La
     NodeAppearance {
         epoch: server.current_term,
         epoch_label: term_label(server.current_term),
-        edge,
+        outline,
         role: role.get(lang).to_owned(),
         remark,
         severity: Severity::Normal,

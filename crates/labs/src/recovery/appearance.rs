@@ -1,6 +1,6 @@
 //! Node names, and the summaries shown outside the diagram. The tint identifies the last permanent checkpoint.
 
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::recovery::Bank;
 
@@ -34,12 +34,12 @@ pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
         }
         Some(Bank::Branch(branch)) => {
             appearance.role = dollars(branch.account.balance);
-            let (edge, remark) = match phase(node, branch) {
-                "recording" => (Edge::Tentative, strings::RECORDING.get(lang)),
-                "silent" => (Edge::Tentative, strings::NOT_SENDING.get(lang)),
-                _ => (Edge::Plain, ""),
+            let (outline, remark) = match phase(node, branch) {
+                "recording" => (Outline::Tentative, strings::RECORDING.get(lang)),
+                "silent" => (Outline::Tentative, strings::NOT_SENDING.get(lang)),
+                _ => (Outline::Plain, ""),
             };
-            (appearance.edge, appearance.remark) = (edge, remark.to_owned());
+            (appearance.outline, appearance.remark) = (outline, remark.to_owned());
         }
         _ => {}
     }

@@ -1,6 +1,6 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{Cell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::replication::{Client, Log, Manager, Replication, Server};
 
@@ -40,10 +40,10 @@ fn log_appearance(log: &Log, epoch: u32, flushed: u64) -> NodeAppearance {
 }
 
 fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: Lang) -> NodeAppearance {
-    let (edge, role) = match (&server.leading, server.primary) {
-        (Some(_), _) => (Edge::Thick, strings::PRIMARY),
-        (None, None) => (Edge::Tentative, strings::STANDBY),
-        (None, Some(_)) => (Edge::Plain, strings::STANDBY),
+    let (outline, role) = match (&server.leading, server.primary) {
+        (Some(_), _) => (Outline::Thick, strings::PRIMARY),
+        (None, None) => (Outline::Tentative, strings::STANDBY),
+        (None, Some(_)) => (Outline::Plain, strings::STANDBY),
     };
     let is_blocked = server.leading.as_ref().is_some_and(|leading| {
         let availability = state::standby_availability(world, node);
@@ -65,7 +65,7 @@ fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: La
         None => (strings::POSITION.fill(lang, &[("lsn", &server.log.end().to_string())]), Severity::Normal),
     };
     NodeAppearance {
-        edge,
+        outline,
         role: role.get(lang).to_owned(),
         remark,
         severity,

@@ -1,7 +1,7 @@
 //! Names and summaries of nodes.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::{Lang, status_label};
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_protocol::ring::{Client, Ring, Store, key_name};
@@ -41,16 +41,16 @@ fn server_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppear
     let is_active = !matches!(status, MemberStatus::Standby | MemberStatus::Left | MemberStatus::Dead);
     let (epoch, epoch_label) =
         if is_active { (own.version(), format!("v{}", own.version())) } else { (0, String::new()) };
-    let edge = match status {
-        MemberStatus::Joining | MemberStatus::Leaving | MemberStatus::Standby => Edge::Tentative,
-        _ => Edge::Plain,
+    let outline = match status {
+        MemberStatus::Joining | MemberStatus::Leaving | MemberStatus::Standby => Outline::Tentative,
+        _ => Outline::Plain,
     };
     let count = items_of(node).map_or(0, |items| items.len() as u64);
     let has_rejected = rejected_last_command(node);
     NodeAppearance {
         epoch,
         epoch_label,
-        edge,
+        outline,
         role: strings::role(&status, lang),
         remark: match has_rejected {
             true => strings::REJECTED.get(lang).to_owned(),

@@ -1,6 +1,6 @@
 //! Node names, and the summaries shown outside the diagram. The tint identifies the order.
 
-use faultscope_framework::lab::appearance::{Edge, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::saga::{Order, OrderService, Params, Saga, Service, StepAction};
 
@@ -50,7 +50,7 @@ fn describe_orders(
     lang: Lang,
 ) -> Option<Order> {
     if !state::is_event_driven(params.style) {
-        appearance.edge = Edge::Thick;
+        appearance.outline = Outline::Thick;
     }
     let order = state::newest_open_order(orders)?;
     let progress = orders.open.get(&order)?;

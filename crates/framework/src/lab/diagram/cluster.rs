@@ -8,7 +8,7 @@ use faultscope_sim::Status;
 
 use super::layout::{self, CircleLabels};
 use super::{Diagram, NodePlacement, NodeShape, NodeStyle, Tint};
-use crate::lab::appearance::Edge;
+use crate::lab::appearance::Outline;
 
 /// The largest number of peers drawn on a circle.
 const MAX_CIRCLE_NODES: usize = 12;
@@ -57,11 +57,11 @@ impl Diagram<'_> {
                 continue;
             }
             self.placements.push(NodePlacement { id, bounds, is_round: true, has_roof: false });
-            let color = match style.edge {
+            let color = match style.outline {
                 _ if self.source.world.node(id).is_none_or(|node| node.status == Status::Down) => {
                     ColorToken::Danger
                 }
-                Edge::Thick => ColorToken::Ink,
+                Outline::Thick => ColorToken::Ink,
                 _ => style.tint.stroke(),
             };
             dots.push((color, id, bounds));

@@ -6,10 +6,10 @@ use faultscope_sim::{Node, Status};
 
 use super::gauge::cylinder;
 use super::{Diagram, NodePlacement, Tint, Widgets, font};
-use crate::lab::appearance::Edge;
+use crate::lab::appearance::Outline;
 use crate::lab::i18n::status_label;
 
-/// The outline of a node.
+/// The shape of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum NodeShape {
     /// A disc that holds the id and a short subtitle. Its name and status are left to [`Diagram::caption`].
@@ -26,7 +26,7 @@ pub enum NodeShape {
 /// The presentation of one node. [`Diagram::node_style`] supplies the defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeStyle {
-    /// The outline.
+    /// The shape.
     pub shape: NodeShape,
     /// The icon before a box's name, or in place of a disc's id.
     pub icon: Option<Icon>,
@@ -41,7 +41,7 @@ pub struct NodeStyle {
     /// The colour of a disc, or of the outline of another shape.
     pub tint: Tint,
     /// The outline style.
-    pub edge: Edge,
+    pub outline: Outline,
     /// The name of the timer whose remaining time is drawn around a disc.
     pub timer_arc: Option<&'static str>,
     /// Whether a disc leaves space for a timer arc even while it has none, so that its size is constant.
@@ -85,7 +85,7 @@ impl Diagram<'_> {
                 epoch if epoch > 0 && is_disc => Tint::Epoch(epoch),
                 _ => Tint::Neutral,
             },
-            edge: appearance.edge,
+            outline: appearance.outline,
             timer_arc: appearance.timer_arc,
             has_rim: !id.is_client(),
         }
@@ -317,13 +317,13 @@ impl Widgets<'_> {
 
 fn body_style(status: Status, style: &NodeStyle) -> Style {
     let sheet = Style::fill(ColorToken::Sheet);
-    match (style.edge, style.tint) {
+    match (style.outline, style.tint) {
         _ if is_down(status) => Style::down(),
-        (Edge::Thick, Tint::Neutral) => sheet.with_stroke(ColorToken::Ink, 3.0),
-        (Edge::Thick, tint) => sheet.with_stroke(tint.stroke(), 3.5),
-        (Edge::Tentative, tint) => sheet.with_stroke(tint.stroke(), 2.0).dashed(6.0, 4.0),
-        (Edge::Plain, Tint::Neutral) => sheet.with_stroke(ColorToken::Control, 1.5),
-        (Edge::Plain, tint) => sheet.with_stroke(tint.stroke(), 2.0),
+        (Outline::Thick, Tint::Neutral) => sheet.with_stroke(ColorToken::Ink, 3.0),
+        (Outline::Thick, tint) => sheet.with_stroke(tint.stroke(), 3.5),
+        (Outline::Tentative, tint) => sheet.with_stroke(tint.stroke(), 2.0).dashed(6.0, 4.0),
+        (Outline::Plain, Tint::Neutral) => sheet.with_stroke(ColorToken::Control, 1.5),
+        (Outline::Plain, tint) => sheet.with_stroke(tint.stroke(), 2.0),
     }
 }
 
@@ -331,13 +331,13 @@ fn body_style(status: Status, style: &NodeStyle) -> Style {
 pub(crate) fn draw_disc(pen: &mut Pen<'_>, center: Point, radius: f64, status: Status, style: &NodeStyle) {
     let fill = Style::fill(if style.tint == Tint::Neutral { ColorToken::Sheet } else { style.tint.fill() });
     let width = (radius as f32 / 7.0).clamp(1.0, 4.5);
-    match style.edge {
+    match style.outline {
         _ if is_down(status) => pen.circle(center, radius, Style::down()),
-        Edge::Thick => pen.circle(center, radius, fill.with_stroke(ColorToken::Ink, width.max(2.5))),
-        Edge::Tentative => {
+        Outline::Thick => pen.circle(center, radius, fill.with_stroke(ColorToken::Ink, width.max(2.5))),
+        Outline::Tentative => {
             pen.circle(center, radius, fill.with_stroke(style.tint.stroke(), width.min(2.5)).dashed(6.0, 4.0))
         }
-        Edge::Plain => pen.circle(center, radius, fill.with_stroke(style.tint.stroke(), width.min(1.75))),
+        Outline::Plain => pen.circle(center, radius, fill.with_stroke(style.tint.stroke(), width.min(1.75))),
     };
 }
 

@@ -6,7 +6,7 @@ use faultscope_sim::Status;
 
 use super::{messages, partitions};
 use crate::lab::Lab;
-use crate::lab::appearance::{Edge, LegendSymbol};
+use crate::lab::appearance::{LegendSymbol, Outline};
 use crate::lab::diagram::{
     Chip, ChipState, DialArc, NodeStyle, StripWindow, TimeAxis, Tint, Vote, VoteState, Widgets, draw_badge,
     draw_disc, draw_timer_arc,
@@ -63,27 +63,27 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
     let (area, tint) = (scene.viewport().inset(4.0, 4.0), Tint::Epoch(SAMPLE_EPOCH));
     let (center, row) = (area.center(), area.centered(area.width, 16.0));
     let mut widgets = Widgets::new(&mut scene, &mut occupied, None);
-    let mut disc = |center: Point, tint: Tint, edge: Edge| {
+    let mut disc = |center: Point, tint: Tint, outline: Outline| {
         draw_disc(
             &mut widgets.pen(),
             center,
             12.0,
             Status::Up,
-            &NodeStyle { tint, edge, ..NodeStyle::default() },
+            &NodeStyle { tint, outline, ..NodeStyle::default() },
         );
     };
     let window = StripWindow { first: 0, slots: 3 };
     let cell = |state| Some(Chip::new("", Tint::owner(0)).with_state(state));
     match symbol {
         LegendSymbol::Epoch => {
-            disc(area.at(0.25, 0.5), tint, Edge::Plain);
-            disc(area.at(0.75, 0.5), Tint::Epoch(SAMPLE_EPOCH + 1), Edge::Plain);
+            disc(area.at(0.25, 0.5), tint, Outline::Plain);
+            disc(area.at(0.75, 0.5), Tint::Epoch(SAMPLE_EPOCH + 1), Outline::Plain);
         }
-        LegendSymbol::Thick => disc(center, Tint::Neutral, Edge::Thick),
-        LegendSymbol::Tentative => disc(center, Tint::Neutral, Edge::Tentative),
-        LegendSymbol::Blocked => disc(center, Tint::Warn, Edge::Plain),
+        LegendSymbol::Thick => disc(center, Tint::Neutral, Outline::Thick),
+        LegendSymbol::Tentative => disc(center, Tint::Neutral, Outline::Tentative),
+        LegendSymbol::Blocked => disc(center, Tint::Warn, Outline::Plain),
         LegendSymbol::Arc => {
-            disc(center, tint, Edge::Plain);
+            disc(center, tint, Outline::Plain);
             draw_timer_arc(&mut widgets.pen(), center, 17.0, 0.7);
         }
         LegendSymbol::Owner => {

@@ -14,7 +14,7 @@ use super::model::{
 };
 use super::{SpacetimeOptions, Window, arrows, x_within};
 use crate::lab::Lab;
-use crate::lab::appearance::Edge;
+use crate::lab::appearance::Outline;
 use crate::lab::i18n::Lang;
 use crate::lab::units::{format_millis, format_thousands};
 use crate::run::session::Session;
@@ -372,9 +372,9 @@ pub(super) fn draw_lane(canvas: &mut Canvas<'_>, lane: &Lane) {
 
 /// Returns a band's height, which is larger for leaders and nodes that are down.
 fn thickness(segment: &LaneSegment, height: f64) -> f64 {
-    let thickness: f64 = match (segment.status, segment.edge) {
+    let thickness: f64 = match (segment.status, segment.outline) {
         (Status::Down, _) if height >= 17.0 => 10.0,
-        (Status::Down, _) | (_, Edge::Thick) => 7.0,
+        (Status::Down, _) | (_, Outline::Thick) => 7.0,
         _ => 3.0,
     };
     thickness.min(height / 2.0)
@@ -389,15 +389,15 @@ fn draw_segment(canvas: &mut Canvas<'_>, id: NodeId, segment: &LaneSegment, plac
     }
     let height = thickness(segment, placement.height);
     let rect = Rect::new(x, y - height / 2.0, end - x, height);
-    let width = if segment.edge == Edge::Thick { 1.0 } else { 0.75 };
+    let width = if segment.outline == Outline::Thick { 1.0 } else { 0.75 };
     let epoch =
         Style::fill(ColorToken::Epoch(segment.epoch)).with_stroke(ColorToken::EpochInk(segment.epoch), width);
-    let style = match (segment.status, segment.edge) {
+    let style = match (segment.status, segment.outline) {
         (Status::Down, _) => Style { width: 1.0, ..Style::down() },
         (Status::Paused, _) => {
             Style::fill(ColorToken::WarnWash).with_stroke(ColorToken::Warn, 1.0).dashed(2.0, 3.0)
         }
-        (_, Edge::Tentative) => epoch.dashed(4.0, 3.0),
+        (_, Outline::Tentative) => epoch.dashed(4.0, 3.0),
         _ => epoch,
     };
     canvas.scene.pen(Layer::Partitions, HitTarget::Node(id.code())).rect(rect, 0.0, style);
@@ -425,7 +425,7 @@ pub(super) fn label_epochs(canvas: &mut Canvas<'_>, labels: &mut Labels, lane: &
         if text.is_empty() || last_label == Some(text) || extent < 8.0 {
             continue;
         }
-        let up = y - if segment.edge == Edge::Thick { 5.5 } else { 3.5 };
+        let up = y - if segment.outline == Outline::Thick { 5.5 } else { 3.5 };
         let candidates: Vec<Point> = [3.0, 10.0, 18.0].map(|dx| Point::new(x + dx, up)).to_vec();
         let target = HitTarget::Node(lane.node.code());
         let color = ColorToken::EpochInk(segment.epoch);

@@ -8,7 +8,7 @@ use faultscope_sim::{
 };
 
 use super::{MAX_STEPS, TooManySteps, Window, lanes};
-use crate::lab::appearance::Edge;
+use crate::lab::appearance::Outline;
 use crate::lab::i18n::{self, Lang};
 use crate::run::session::Session;
 use crate::run::span::Span;
@@ -53,7 +53,7 @@ pub struct LaneSegment {
     /// The epoch's display label.
     pub epoch_label: String,
     /// The node's outline style in the main diagram.
-    pub edge: Edge,
+    pub outline: Outline,
 }
 
 /// A message's path from sender to receiver.
@@ -433,14 +433,14 @@ pub(super) fn lane_segment(
         status: node.status,
         epoch: appearance.epoch,
         epoch_label: appearance.epoch_label,
-        edge: appearance.edge,
+        outline: appearance.outline,
     })
 }
 
 pub(super) fn same_appearance(one: &LaneSegment, other: &LaneSegment) -> bool {
     one.status == other.status
         && one.epoch == other.epoch
-        && one.edge == other.edge
+        && one.outline == other.outline
         && one.epoch_label == other.epoch_label
 }
 

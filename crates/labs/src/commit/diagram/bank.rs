@@ -1,6 +1,6 @@
 //! A bank: the account that a transfer uses, its lock and pending change, and the bank's vote or decision.
 
-use faultscope_framework::lab::appearance::Edge;
+use faultscope_framework::lab::appearance::Outline;
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, font};
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_protocol::commit::{Commit, Decision};
@@ -35,7 +35,7 @@ pub(super) fn draw(
     });
     let is_blocked = status == Some(TransactionStatus::Blocked);
 
-    let mut style = NodeStyle { edge: Edge::Plain, ..diagram.node_style(node.id, NodeShape::Bank) };
+    let mut style = NodeStyle { outline: Outline::Plain, ..diagram.node_style(node.id, NodeShape::Bank) };
     let (long, short) = status_labels(node, transfer, status);
     let fits = font::BODY.width_of(long.get(lang)) <= rect.width - 4.0;
     style.status = if fits { long } else { short }.get(lang).to_owned();

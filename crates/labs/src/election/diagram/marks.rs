@@ -1,7 +1,7 @@
 //! What the pictures of all algorithms share: colours, the leader's crown and timeout bars.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Edge;
+use faultscope_framework::lab::appearance::Outline;
 use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, Widgets};
 use faultscope_scene::{ColorToken, Rect, Style};
 
@@ -44,7 +44,7 @@ pub(super) fn draw_crowd(
 pub(super) fn draw_crown(widgets: &mut Widgets<'_>, rect: Rect, style: &NodeStyle) {
     const OUTLINE: [(f64, f64); 7] =
         [(0.1, 1.0), (0.0, 0.2), (0.28, 0.55), (0.5, 0.0), (0.72, 0.55), (1.0, 0.2), (0.9, 1.0)];
-    if style.edge == Edge::Thick && rect.height >= 6.0 {
+    if style.outline == Outline::Thick && rect.height >= 6.0 {
         let bounds = rect.centered(1.4 * rect.height, rect.width / 1.4);
         let paint = Style::fill(style.tint.stroke()).with_stroke(ColorToken::Ink, 1.25).rounded();
         widgets.pen().polyline(&OUTLINE.map(|(x, y)| bounds.at(x, y)), true, paint);

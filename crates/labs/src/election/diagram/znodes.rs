@@ -3,7 +3,7 @@
 //! A candidate that is not next in the queue is never told of a new leader, so here a follower is not coloured by
 //! its leader. Each candidate keeps the colour of its own znode, and only a leader is filled with it.
 
-use faultscope_framework::lab::appearance::Edge;
+use faultscope_framework::lab::appearance::Outline;
 use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, font};
 use faultscope_protocol::coordination::{Server, Timer as ServiceTimer};
 use faultscope_protocol::election::{Candidate, Election, PARENT_PATH, PARTICIPANT, Timer};
@@ -50,7 +50,7 @@ pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>, mut area: Rect) 
         service.state.and_then(|state| ensemble::queue(state, PARENT_PATH).into_iter().next())
     {
         let style = NodeStyle {
-            edge: Edge::Thick,
+            outline: Outline::Thick,
             tint: marks::own_tint(world, first.owner),
             ..NodeStyle::default()
         };
@@ -81,7 +81,7 @@ fn draw_candidate(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, r
     let Some(candidate) = as_candidate(node) else { return };
     let session = diagram.localize(strings::SESSION);
     let mut widgets = diagram.widgets(node.id);
-    if style.edge == Edge::Thick {
+    if style.outline == Outline::Thick {
         let panel = Rect { x: rect.x + 4.0, width: rect.width - 8.0, height: inside.height + 2.0, ..inside };
         widgets.pen().rect(panel, 3.0, Style::fill(tint.fill()));
     }
@@ -93,12 +93,12 @@ fn draw_candidate(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, r
     let line = Rect { x: rect.x + 3.0, width: rect.width - 6.0, ..inside.take_bottom(18.0) };
     widgets.text(line, &status, font::CAPTION.middle(), style.status_tint.text());
     let mut top = inside.centered(inside.width, 34.0);
-    if style.edge == Edge::Thick {
+    if style.outline == Outline::Thick {
         let crown = if candidate.znode.is_some() { top.take_left(top.width / 2.0) } else { top };
         marks::draw_crown(&mut widgets, crown.inset(3.0, 3.0), &style);
     }
     if let Some(znode) = &candidate.znode {
-        let chip = Chip::new(ensemble::znode_label(znode), tint).pending_if(style.edge != Edge::Thick);
+        let chip = Chip::new(ensemble::znode_label(znode), tint).pending_if(style.outline != Outline::Thick);
         widgets.chip(top.centered(48.0, 26.0), &chip);
     }
     marks::draw_timeout(diagram, node, bar.inset(2.0, 4.0), &style);

@@ -1,6 +1,6 @@
 //! The summary of each node in Multi-Paxos, with its newest slots for the log table.
 
-use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{Cell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::paxos::multi::{BySlot, Entry, MultiPaxosNode, Phase, Proposer, Vote};
 
@@ -25,17 +25,23 @@ pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAp
 }
 
 fn proposer_appearance(node: Node<'_>, proposer: &Proposer, lang: Lang) -> NodeAppearance {
-    let (edge, text, severity) = match proposer.phase {
-        Phase::Following => (Edge::Plain, strings::FOLLOWS, Severity::Normal),
-        Phase::Preparing => (Edge::Tentative, shared::BALLOT, Severity::Normal),
-        Phase::Leading => (Edge::Thick, strings::LEADER, Severity::Normal),
-        Phase::Waiting => (Edge::Plain, shared::BACKING_OFF, Severity::Warn),
+    let (outline, text, severity) = match proposer.phase {
+        Phase::Following => (Outline::Plain, strings::FOLLOWS, Severity::Normal),
+        Phase::Preparing => (Outline::Tentative, shared::BALLOT, Severity::Normal),
+        Phase::Leading => (Outline::Thick, strings::LEADER, Severity::Normal),
+        Phase::Waiting => (Outline::Plain, shared::BACKING_OFF, Severity::Warn),
     };
     let ballot = if proposer.phase == Phase::Following { proposer.highest } else { proposer.ballot };
     let leader = proposer.presumed_leader(node.id).to_string();
     let remark = text.fill(lang, &[("leader", &leader), ("ballot", &ballot.to_string())]);
     let base = if ballot.round > 0 { ballot_appearance(ballot) } else { NodeAppearance::default() };
-    NodeAppearance { edge, remark, remark_is_input: true, severity, ..with_log(&proposer.replica.log, base) }
+    NodeAppearance {
+        outline,
+        remark,
+        remark_is_input: true,
+        severity,
+        ..with_log(&proposer.replica.log, base)
+    }
 }
 
 /// Returns the numbers of the latest slots, oldest first.

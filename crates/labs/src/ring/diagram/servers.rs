@@ -4,7 +4,7 @@
 use std::f64::consts::TAU;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Edge;
+use faultscope_framework::lab::appearance::Outline;
 use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint};
 use faultscope_protocol::ring::placement::{Algorithm, Placement, Proxy};
 use faultscope_scene::{Point, Rect};
@@ -138,7 +138,11 @@ pub(super) fn server_style(
     let name = if cluster.params.named_servers { cluster.params.server_name(server) } else { String::new() };
     NodeStyle {
         tint: if is_involved { tint(server) } else { Tint::Neutral },
-        edge: if is_involved && style.edge != Edge::Tentative { Edge::Plain } else { Edge::Tentative },
+        outline: if is_involved && style.outline != Outline::Tentative {
+            Outline::Plain
+        } else {
+            Outline::Tentative
+        },
         subtitle: name.clone(),
         name,
         status: String::new(),
