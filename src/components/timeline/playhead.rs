@@ -107,7 +107,11 @@ impl Playhead {
 
 fn set_text(target: &NodeRef, text: String, cached: &mut String) {
     if let Some(node) = target.cast::<Node>().filter(|_| *cached != text) {
-        node.set_text_content(Some(&text));
+        // Replacing the text node would make the browser re-evaluate every `:has()` selector on its ancestors.
+        match node.first_child() {
+            Some(child) => child.set_node_value(Some(&text)),
+            None => node.set_text_content(Some(&text)),
+        }
         *cached = text;
     }
 }
