@@ -122,6 +122,8 @@ pub(crate) struct LabPage {
     clock: FrameClock,
     /// The pending animation frame, while anything is animating.
     frame: Option<AnimationFrame>,
+    /// Whether the pending render follows a frame that has already painted the canvases.
+    is_painted: bool,
     refresh_timer: Option<Timeout>,
     lesson_state: LessonState,
     notice: Option<Notice>,
@@ -164,6 +166,7 @@ impl Component for LabPage {
             is_speed_chosen: false,
             clock: FrameClock::default(),
             frame: None,
+            is_painted: false,
             refresh_timer: None,
             lesson_state: LessonState::About,
             notice: None,
@@ -186,6 +189,7 @@ impl Component for LabPage {
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        self.is_painted = false;
         match msg {
             Msg::Intent(intent) => self.handle_intent(ctx, intent),
             Msg::Shortcut(shortcut) => self.on_shortcut(ctx, shortcut),
@@ -207,6 +211,7 @@ impl Component for LabPage {
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &LabPageProps) -> bool {
+        self.is_painted = false;
         if ctx.props().opened != old.opened {
             self.handle = ctx.props().opened.clone();
             self.reset_view_state();
@@ -256,7 +261,11 @@ impl Component for LabPage {
             }
         }
         self.playhead.invalidate();
-        self.paint(ctx);
+        if std::mem::take(&mut self.is_painted) {
+            self.update_readouts(&self.handle.read());
+        } else {
+            self.paint(ctx);
+        }
     }
 
     fn destroy(&mut self, ctx: &Context<Self>) {
@@ -368,16 +377,22 @@ impl LabPage {
             },
         };
         self.canvas.paint(&session, &view);
-        self.playhead.update(&session);
-        self.spacetime.update_cursor(&session);
         if let Some(comparison) = &mut *self.comparison.borrow_mut() {
             comparison.catch_up(&session);
             comparison.canvas.paint(&comparison.handle.read(), &view);
         }
+        // Setting a canvas font applies pending style changes, so the DOM is written last.
+        self.update_readouts(&session);
         drop(session);
         if self.frame.is_none() {
             self.request_frame(ctx);
         }
+    }
+
+    /// Moves the playheads and updates the time and step readouts.
+    fn update_readouts(&self, session: &Session) {
+        self.playhead.update(session);
+        self.spacetime.update_cursor(session);
     }
 
     /// Returns whether the comparison run has yet to catch up with the main run.
@@ -522,6 +537,7 @@ impl LabPage {
             }
             // Paint without waiting for Yew, which may render much later on a slow device.
             self.paint(ctx);
+            self.is_painted = true;
             return true;
         }
         self.paint(ctx);
