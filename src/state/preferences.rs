@@ -1,8 +1,10 @@
 //! The user's language and theme, persisted where possible and mirrored on the root element.
 
+use std::cell::RefCell;
+
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_scene::Theme;
-use web_sys::{Document, Storage};
+use web_sys::{Document, MediaQueryList, Storage};
 
 use crate::platform::host;
 use crate::state::intent::ThemeChoice;
@@ -15,6 +17,9 @@ pub(crate) const DARK_QUERY: &str = "(prefers-color-scheme: dark)";
 
 /// Matches when the system overrides all colours.
 pub(crate) const FORCED_COLORS_QUERY: &str = "(forced-colors: active)";
+
+/// Matches when the user prefers less animation.
+pub(crate) const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
 
 /// Returns the document's language, which `static/pre-paint.js` sets before the first paint from the stored
 /// choice or the browser's preference.
@@ -73,9 +78,25 @@ pub(crate) fn are_colors_forced() -> bool {
     media_matches(FORCED_COLORS_QUERY)
 }
 
-fn media_matches(query: &str) -> bool {
-    let media = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
-    media.is_some_and(|query| query.matches())
+/// Returns whether a media query matches. Each query is parsed once, because some are needed in every frame.
+pub(crate) fn media_matches(query: &'static str) -> bool {
+    thread_local! {
+        static LISTS: RefCell<Vec<(&'static str, MediaQueryList)>> = const { RefCell::new(Vec::new()) };
+    }
+    LISTS.with_borrow_mut(|lists| {
+        if let Some((_, list)) = lists.iter().find(|(known, _)| *known == query) {
+            return list.matches();
+        }
+        let Some(list) = media_query(query) else { return false };
+        let is_match = list.matches();
+        lists.push((query, list));
+        is_match
+    })
+}
+
+/// Parses a media query.
+pub(crate) fn media_query(query: &str) -> Option<MediaQueryList> {
+    web_sys::window()?.match_media(query).ok().flatten()
 }
 
 /// Sets the document's language, theme and title.

@@ -18,12 +18,22 @@ use crate::state::preferences::are_colors_forced;
 #[wasm_bindgen]
 extern "C" {
     /// A context binding without exception handling, for calls made thousands of times per frame that cannot
-    /// throw.
+    /// throw. It takes strings that are already in JavaScript's heap.
     #[wasm_bindgen(extends = Context)]
     #[derive(Clone)]
     type Quick;
     #[wasm_bindgen(method, js_name = arc)]
     fn quick_arc(this: &Quick, x: f64, y: f64, radius: f64, start: f64, end: f64);
+    #[wasm_bindgen(method, js_name = fillText)]
+    fn quick_fill_text(this: &Quick, text: &JsValue, x: f64, y: f64);
+    #[wasm_bindgen(method, setter = fillStyle)]
+    fn quick_set_fill_style(this: &Quick, color: &JsValue);
+    #[wasm_bindgen(method, setter = strokeStyle)]
+    fn quick_set_stroke_style(this: &Quick, color: &JsValue);
+    #[wasm_bindgen(method, setter = font)]
+    fn quick_set_font(this: &Quick, font: &JsValue);
+    #[wasm_bindgen(method, setter = textAlign)]
+    fn quick_set_text_align(this: &Quick, align: &JsValue);
 }
 
 /// A quarter turn in radians. Canvas angles start at 3 o'clock and scene angles at 12.
@@ -38,7 +48,25 @@ pub(crate) struct Painter {
     has_forced_colors: bool,
     state: ContextState,
     /// CSS font strings, keyed by size in tenths of a pixel, weight and face.
-    fonts: VecMap<(u32, u16, u8), String>,
+    fonts: VecMap<(u32, u16, u8), JsValue>,
+    strings: StringCache,
+}
+
+/// JavaScript copies of recent labels and colours. Most recur in every frame, and decoding one costs as much as
+/// drawing it.
+#[derive(Default)]
+struct StringCache(VecMap<String, JsValue>);
+
+impl StringCache {
+    /// The number of strings at which the cache is emptied, since labels such as times never recur.
+    const CAPACITY: usize = 512;
+
+    fn get(&mut self, text: &str) -> &JsValue {
+        if self.0.len() >= Self::CAPACITY {
+            self.0.clear();
+        }
+        self.0.entry(text.to_owned()).or_insert_with(|| text.into())
+    }
 }
 
 /// The drawing state last set on the context.
@@ -83,6 +111,7 @@ impl Painter {
             has_forced_colors: false,
             state: ContextState::default(),
             fonts: VecMap::new(),
+            strings: StringCache::default(),
         }
     }
 
@@ -311,7 +340,7 @@ impl Painter {
         }
         if let Some(fill) = style.fill {
             self.set_fill(fill);
-            self.context.fill_text(&text.content, text.at.x, text.at.y)?;
+            self.context.quick_fill_text(self.strings.get(&text.content), text.at.x, text.at.y);
         }
         Ok(())
     }
@@ -337,7 +366,7 @@ impl Painter {
         let color = self.color(ink);
         if self.state.fill != Some(color) {
             self.state.fill = Some(color);
-            self.context.set_fill_style_str(color);
+            self.context.quick_set_fill_style(self.strings.get(color));
         }
     }
 
@@ -345,7 +374,7 @@ impl Painter {
         let color = self.color(ink);
         if self.state.stroke != Some(color) {
             self.state.stroke = Some(color);
-            self.context.set_stroke_style_str(color);
+            self.context.quick_set_stroke_style(self.strings.get(color));
         }
         if self.state.width != width {
             self.state.width = width;
@@ -384,16 +413,16 @@ impl Painter {
         let key = font_key(text_style);
         if self.state.font != Some(key) {
             self.state.font = Some(key);
-            let font = self.fonts.entry(key).or_insert_with(|| css_font(text_style));
-            self.context.set_font(font);
+            let font = self.fonts.entry(key).or_insert_with(|| css_font(text_style).into());
+            self.context.quick_set_font(font);
         }
         if self.state.anchor != Some(text_style.anchor) {
             self.state.anchor = Some(text_style.anchor);
-            self.context.set_text_align(match text_style.anchor {
+            self.context.quick_set_text_align(self.strings.get(match text_style.anchor {
                 Anchor::Start => "left",
                 Anchor::Middle => "center",
                 Anchor::End => "right",
-            });
+            }));
         }
     }
 }

@@ -14,14 +14,16 @@ use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use wasm_bindgen_futures::spawn_local;
-use web_sys::{Element, MediaQueryList};
+use web_sys::Element;
 use yew::prelude::*;
 
 use crate::components::diagram::{DiagramCanvas, PaintOptions};
 use crate::platform::host;
 use crate::state::highlight::ResolvedHighlight;
 use crate::state::intent::{Selection, ThemeChoice};
-use crate::state::preferences::{DARK_QUERY, FORCED_COLORS_QUERY, resolve_theme};
+use crate::state::preferences::{
+    DARK_QUERY, FORCED_COLORS_QUERY, REDUCED_MOTION_QUERY, media_matches, media_query, resolve_theme,
+};
 use crate::state::speed::FrameClock;
 
 /// The virtual time that a card plays.
@@ -58,7 +60,7 @@ pub(super) struct PreviewProps {
     pub run: PreviewRun,
     pub lang: Lang,
     pub theme: ThemeChoice,
-    /// Whether to skip the load queue because the card was hovered before the preview mounted.
+    /// Whether to skip the load queue because the run is featured or its card has been hovered.
     pub load_eagerly: bool,
 }
 
@@ -137,7 +139,7 @@ impl PreviewPlayer {
         }
         for query in [DARK_QUERY, FORCED_COLORS_QUERY, REDUCED_MOTION_QUERY] {
             listeners.extend(
-                media(query).map(|query| EventListener::new(&query, "change", refresh_handler(player))),
+                media_query(query).map(|query| EventListener::new(&query, "change", refresh_handler(player))),
             );
         }
         listeners
@@ -277,17 +279,8 @@ impl PreviewPlayer {
     }
 }
 
-const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
 /// Matches devices with a mouse.
 const HOVER_QUERY: &str = "(hover: hover)";
-
-fn media(query: &str) -> Option<MediaQueryList> {
-    web_sys::window()?.match_media(query).ok().flatten()
-}
-
-fn media_matches(query: &str) -> bool {
-    media(query).is_some_and(|query| query.matches())
-}
 
 /// Returns an element's top and bottom edges and the window height, in CSS pixels.
 fn vertical_bounds(element: &Element) -> Option<(f64, f64, f64)> {

@@ -8,7 +8,7 @@ use faultscope_sim::{MonitorStatus, Property};
 use yew::prelude::*;
 
 use super::lazy_panels::{LazyPanel, LazyView};
-use super::{LabPage, Msg, live_region};
+use super::{LabPage, Msg};
 use crate::components::diagram::accessible_list;
 use crate::components::direct_controls::DirectControls;
 use crate::components::icons::{Icon, icon};
@@ -232,7 +232,7 @@ impl LabPage {
             (self.playback_props(lang, on_intent), self.view_timeline(lang, on_intent));
         html! {
             <>
-                <p class="status-line">{ live_region::describe_step(&self.handle.read(), lang) }</p>
+                <p class="status-line">{ self.live_region.status(&self.handle.read(), lang) }</p>
                 if self.screen_class == ScreenClass::Phone {
                     <div class="dock">{ timeline }{ dock_row(&controls) }</div>
                 } else {

@@ -15,6 +15,7 @@ use super::{LabPage, Msg};
 use crate::components::diagram::{DiagramCanvas, test_api};
 use crate::platform::host;
 use crate::shortcuts;
+use crate::state::preferences::{REDUCED_MOTION_QUERY, media_matches};
 
 /// The phone breakpoint. All breakpoints must match the style sheet.
 const PHONE_QUERY: &str = "(max-width: 760px)";
@@ -22,8 +23,7 @@ const TABLET_QUERY: &str = "(max-width: 1180px)";
 /// Matches windows too short for all panels at any width, such as a landscape phone or 200% zoom.
 const SHORT_QUERY: &str = "(max-height: 640px)";
 /// Matches windows in which the space-time diagram would crowd the main diagram.
-const CRAMPED_QUERY: &str = "(min-width: 761px) and (min-height: 641px) and (max-height: 780px)";
-const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
+const CRAMPED_QUERY: &str = "(min-width: 761px) and (min-height: 641px) and (max-height: 859px)";
 
 /// The lab page's event listeners, which are removed on drop.
 pub(super) struct WindowListeners {
@@ -124,11 +124,6 @@ fn install_test_api(canvas: &Rc<DiagramCanvas>) {
 fn memory_bytes() -> f64 {
     let memory = wasm_bindgen::memory().unchecked_into::<js_sys::WebAssembly::Memory>();
     f64::from(memory.buffer().unchecked_into::<js_sys::ArrayBuffer>().byte_length())
-}
-
-fn media_matches(query: &str) -> bool {
-    let media = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
-    media.is_some_and(|query| query.matches())
 }
 
 /// Returns the screen size class. An embedded page always uses the phone layout.
