@@ -30,7 +30,7 @@ pub(super) struct ComparisonRun {
     actions: Vec<ScheduledAction>,
     /// The parts of the main run's spec that do not apply to this run.
     omitted: Vec<String>,
-    /// For an independent run, whether each mirrored action was accepted. Needed for undo.
+    /// For an independent run, whether each mirrored edit was accepted. Needed for undo.
     accepted: Vec<bool>,
     last_shared_step: Option<u64>,
     /// Whether this run has yet to reach the main cursor.
@@ -67,13 +67,13 @@ impl ComparisonRun {
         }
     }
 
-    /// Mirrors an action of the main run, returning an error if it does not apply. Does nothing for a derived
+    /// Mirrors actions of the main run, returning an error if they do not apply. Does nothing for a derived
     /// run, which copies all actions when it next catches up.
-    pub(super) fn mirror_action(&mut self, action: Action) -> Result<(), OpenError> {
+    pub(super) fn mirror_actions(&mut self, actions: &[Action]) -> Result<(), OpenError> {
         if !matches!(self.versus, ComparisonSpec::Run(_)) {
             return Ok(());
         }
-        let result = self.handle.write(|session| session.apply_action(action));
+        let result = self.handle.write(|session| session.apply_actions(actions));
         self.accepted.push(result.is_ok());
         self.clear_divergence();
         result

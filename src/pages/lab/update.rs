@@ -97,8 +97,8 @@ impl LabPage {
             }
             Intent::Branch(request) => return self.handle_branch_intent(ctx, &request),
             Intent::Speed(speed) => (self.speed, self.is_speed_chosen) = (speed::clamp(speed), true),
-            Intent::Act(action) => return self.apply_action(ctx, action),
-            Intent::ActAndPlay(actions) => self.act_and_play(ctx, actions),
+            Intent::Act(action) => return self.apply_actions(ctx, &[action]),
+            Intent::ActAndPlay(actions) => self.act_and_play(ctx, &actions),
             Intent::ReplaceActions(actions) => return self.replace_actions(ctx, actions),
             Intent::Undo => {
                 let was_undone = self.change_actions(ctx, Session::undo);
@@ -263,15 +263,15 @@ impl LabPage {
         self.after_change(ctx)
     }
 
-    /// Applies an action at the cursor without pausing playback. In an exercise, also starts playback.
-    fn apply_action(&mut self, ctx: &Context<Self>, action: Action) -> bool {
+    /// Applies actions at the cursor as one edit, without pausing playback. In an exercise, also starts playback.
+    fn apply_actions(&mut self, ctx: &Context<Self>, actions: &[Action]) -> bool {
         let lang = ctx.props().lang;
         self.spotlight.clear();
-        let result = self.handle.write(|session| session.apply_action(action.clone()));
+        let result = self.handle.write(|session| session.apply_actions(actions));
         match result {
             Ok(()) => {
                 let notifications =
-                    self.mirror_action(action, lang).or_else(|| self.take_notifications(lang));
+                    self.mirror_actions(actions, lang).or_else(|| self.take_notifications(lang));
                 self.notice = notifications.map(Notice::from);
                 self.on_exercise_action(ctx);
             }
@@ -281,13 +281,11 @@ impl LabPage {
     }
 
     /// Applies a direct control's actions and starts playback, unless one was rejected.
-    fn act_and_play(&mut self, ctx: &Context<Self>, actions: Vec<Action>) {
+    fn act_and_play(&mut self, ctx: &Context<Self>, actions: &[Action]) {
         // An exercise starts and stops playback itself.
         let is_exercise = self.lesson_state.active().is_some_and(LessonProgress::has_open_goal);
         let before = self.handle.read().spec_without_cursor();
-        for action in actions {
-            self.apply_action(ctx, action);
-        }
+        self.apply_actions(ctx, actions);
         if !is_exercise && self.handle.read().spec_without_cursor() != before {
             self.shows_popover = false;
             self.play(ctx);
@@ -325,11 +323,11 @@ impl LabPage {
         self.after_change(ctx)
     }
 
-    /// Mirrors an action to the comparison run. Returns an error message if it does not apply there.
-    fn mirror_action(&self, action: Action, lang: Lang) -> Option<String> {
+    /// Mirrors actions to the comparison run. Returns an error message if they do not apply there.
+    fn mirror_actions(&self, actions: &[Action], lang: Lang) -> Option<String> {
         let mut comparison = self.comparison.borrow_mut();
         let comparison = comparison.as_mut()?;
-        let failure = comparison.mirror_action(action).err().map(|error| error.message(lang));
+        let failure = comparison.mirror_actions(actions).err().map(|error| error.message(lang));
         self.handle.write(|session| session.set_comparison(Some(comparison.versus())));
         let name = comparison.summary(&self.handle.read(), lang).names[1].clone();
         failure.map(|description| {
@@ -536,7 +534,7 @@ impl LabPage {
             {
                 Some(action) => {
                     self.set_tool(None);
-                    self.apply_action(ctx, action)
+                    self.apply_actions(ctx, &[action])
                 }
                 None => {
                     self.notice = Some(strings::EMPTY_CUT.get(ctx.props().lang).to_owned().into());
@@ -573,7 +571,7 @@ impl LabPage {
         if let Some(action) = action {
             // A tool applies only once.
             self.set_tool(None);
-            return self.apply_action(ctx, action);
+            return self.apply_actions(ctx, &[action]);
         }
         // On small screens, the selection's card opens below the diagram.
         if self.screen_class == ScreenClass::Phone && matches!(self.overlay, None | Some(Overlay::Actions)) {

@@ -2,9 +2,11 @@
 
 use std::mem::discriminant;
 
+use faultscope_core::NodeId;
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::control::{Control, ControlKind};
 use faultscope_framework::run::session::Session;
+use faultscope_sim::Action;
 
 use super::harness::{Check, per_lab};
 use super::{trial, variants};
@@ -43,11 +45,15 @@ fn check_control(session: &Session, control: &Control) -> bool {
     let mut copy = session.fork();
     match &control.kind {
         ControlKind::Button(actions) => {
-            for action in actions {
-                copy.apply_action(action.clone()).unwrap_or_else(|error| panic!("{control:?}: {error}"));
-            }
+            copy.apply_actions(actions).unwrap_or_else(|error| panic!("{control:?}: {error}"));
             let reopened = faultscope_labs::open(&copy.link()).expect("the link should open");
             assert_eq!(reopened.world().fingerprint(), copy.world().fingerprint(), "{control:?}");
+            copy.undo();
+            assert!(!copy.can_undo() && copy.run().actions() == session.run().actions(), "{control:?}");
+            // An invalid action cancels those before it.
+            let invalid = [&actions[..], &[Action::Restart(NodeId::server(999))]].concat();
+            assert!(copy.apply_actions(&invalid).is_err() && !copy.can_undo(), "{control:?}");
+            assert_eq!(copy.run().actions(), session.run().actions(), "{control:?}");
             return !actions.is_empty();
         }
         ControlKind::Slider { key, stops } => {

@@ -230,13 +230,32 @@ impl Session {
     /// # Errors
     /// Returns [`OpenError`] if the action names an unknown node or an invalid command.
     pub fn apply_action(&mut self, action: Action) -> Result<(), OpenError> {
-        validate_action(self.world().config(), &action, |id| self.world().node(id).is_some())?;
-        let (position, end_us) = (self.active.position(), self.active.end_us());
-        let edit = self.begin_edit();
-        self.write_action(position, end_us, action);
-        self.tree.record_edit(edit);
-        self.evict_excess_branches();
-        Ok(())
+        self.apply_actions(&[action])
+    }
+
+    /// Applies actions at the cursor, in order, as one undo entry. An action may name a node that an earlier one
+    /// added.
+    ///
+    /// # Errors
+    /// Returns [`OpenError`] if any action names an unknown node or an invalid command. None is then applied.
+    pub fn apply_actions(&mut self, actions: &[Action]) -> Result<(), OpenError> {
+        let mut edit = None;
+        let result = actions.iter().try_for_each(|action| {
+            validate_action(self.world().config(), action, |id| self.world().node(id).is_some())?;
+            let (position, end_us) = (self.active.position(), self.active.end_us());
+            edit.get_or_insert_with(|| self.begin_edit());
+            self.write_action(position, end_us, action.clone());
+            Ok(())
+        });
+        if let Some(edit) = edit {
+            self.tree.record_edit(edit);
+            if result.is_err() {
+                self.undo();
+                self.tree.redo.clear();
+            }
+            self.evict_excess_branches();
+        }
+        result
     }
 
     /// Schedules random faults from the cursor onwards and returns the number of actions added. They are
