@@ -50,7 +50,7 @@ impl RunLoader for Loader {
     fn open_incrementally(&self, link: String) -> LocalBoxFuture<Option<SharedRun>> {
         Box::pin(async move {
             let mut session = catalogue::open_at_start(&link).ok()?;
-            session.open_after_boot();
+            session.prepare_for_display();
             let mut steps = FIRST_BATCH_STEPS;
             // Cold code is slow, so yield between batches to keep the page responsive.
             while steps <= MAX_BATCH_STEPS && !session.continue_loading(steps) {

@@ -245,13 +245,8 @@ fn check_overridden_settings(spec: &RunSpec, given: &[(String, String)]) -> Resu
     let pairs = spec.settings.iter().map(|(key, value)| (key.as_str(), value.as_str()));
     // Invalid settings are reported when the run is opened.
     let Ok(settings) = builder::parse_settings(&schema, pairs) else { return Ok(()) };
-    for setting in &schema {
-        let key = setting.key;
-        let changed = settings.get(key).filter(|value| *value != setting.default_value());
-        let other =
-            variant.overriding_setting(key, &settings).and_then(|other| Some((other, settings.get(other)?)));
-        let (Some(value), Some((other, other_value))) = (changed, other) else { continue };
-        let message = format!("{key}={value} cannot take effect with {other}={other_value}");
+    for (key, pair) in builder::overridden_settings(variant, &settings) {
+        let message = SessionEvent::OverriddenSetting(pair).message(Lang::En);
         if given.iter().any(|(given, _)| given == key) {
             return Err(CliError::Input(format!("--set {message}")));
         }

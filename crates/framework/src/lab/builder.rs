@@ -20,6 +20,16 @@ pub(crate) fn is_inapplicable_setting(lab: &Lab, schema: &[Setting], key: &str) 
     !has(schema) && lab.variants.iter().any(|variant| has(&variant.settings()))
 }
 
+/// Returns each changed setting that another one leaves without effect: its key, and both as `key=value`.
+pub fn overridden_settings(variant: &dyn Variant, settings: &Settings) -> Vec<(&'static str, [String; 2])> {
+    let overridden = |setting: &Setting| {
+        let value = settings.get(setting.key).filter(|value| *value != setting.default_value())?;
+        let other = variant.overriding_setting(setting.key, settings)?;
+        Some((setting.key, [format!("{}={value}", setting.key), format!("{other}={}", settings.get(other)?)]))
+    };
+    variant.settings().iter().filter_map(overridden).collect()
+}
+
 /// Parses key-value pairs and uses defaults for the remaining settings. A default that exceeds its limit is
 /// clamped.
 ///

@@ -27,7 +27,8 @@ use serde_json::Value;
 pub use until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
 
 use crate::lab::builder::{
-    build_config, is_inapplicable_setting, parse_settings, validate_action, validate_actions,
+    build_config, is_inapplicable_setting, overridden_settings, parse_settings, validate_action,
+    validate_actions,
 };
 use crate::lab::i18n::{self, Lang, LocalizedText};
 use crate::lab::open_error::OpenError;
@@ -104,6 +105,8 @@ pub enum SessionEvent {
     BranchDropped(Box<BranchInfo>),
     /// The run spec sets a key that this variant lacks. Holds the key and the variant id.
     InapplicableSetting(String, &'static str),
+    /// The first setting has no effect because of the second. Both are written as `key=value`.
+    OverriddenSetting([String; 2]),
     /// These parts of the link were invalid and were dropped.
     FieldsDropped(Vec<String>),
     /// The last action lies beyond the steps simulated on opening.
@@ -124,6 +127,9 @@ impl SessionEvent {
                 .fill(lang, &[("limit", &MAX_BRANCHES.to_string()), ("name", &branch.title(lang))]),
             Self::InapplicableSetting(key, variant) => {
                 strings::NOTICE_UNUSED_SETTING.fill(lang, &[("key", key), ("variant", variant)])
+            }
+            Self::OverriddenSetting([setting, other]) => {
+                strings::NOTICE_OVERRIDDEN_SETTING.fill(lang, &[("setting", setting), ("other", other)])
             }
             Self::FieldsDropped(parts) => {
                 strings::NOTICE_LINK_RECOVERED.fill(lang, &[("what", &parts.join(" "))])
@@ -158,13 +164,13 @@ impl Session {
 
     /// Opens a run spec for display, simulating only the first chunk so that the page stays responsive.
     ///
-    /// Applies [`Session::open_after_boot`]. Call [`Session::continue_loading`] to load the rest.
+    /// Applies [`Session::prepare_for_display`]. Call [`Session::continue_loading`] to load the rest.
     ///
     /// # Errors
     /// Returns [`OpenError`] if the spec is invalid for `lab`.
     pub fn open_incremental(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
         let mut session = Self::at_start(lab, spec)?;
-        session.open_after_boot();
+        session.prepare_for_display();
         session.continue_loading(FIRST_CHUNK_STEPS);
         Ok(session)
     }
@@ -255,9 +261,12 @@ impl Session {
         true
     }
 
-    /// Makes a run spec without a cursor open after all nodes have booted. Intended for display; analyses
-    /// start at step 0.
-    pub fn open_after_boot(&mut self) {
+    /// Makes a run spec without a cursor open after all nodes have booted, whereas analyses start at step 0, and
+    /// queues a notification for each setting that has no effect.
+    pub fn prepare_for_display(&mut self) {
+        for (_, pair) in overridden_settings(self.variant, &self.settings) {
+            self.events.push(SessionEvent::OverriddenSetting(pair));
+        }
         let boots = self.boot_steps();
         if let Some(loading) = self.loading.as_mut().filter(|loading| !loading.has_explicit_cursor) {
             loading.cursor = boots;

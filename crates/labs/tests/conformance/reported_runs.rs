@@ -5,6 +5,8 @@ use faultscope_framework::analysis::{assumptions, verdict};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_framework::render::export;
+use faultscope_framework::run::lesson::Lesson;
+use faultscope_framework::run::session::SessionEvent;
 use faultscope_testing::by_tier;
 
 use super::harness::{Check, once, per_lab};
@@ -15,6 +17,8 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(swarm_violations_name_an_assumption),
     once!(short_trials_decide_liveness),
     once!(product_timings_satisfy_assumptions),
+    per_lab!(bundled_runs_have_no_overridden_setting),
+    once!(opened_link_reports_overridden_setting),
     once!(summary_reports_the_damage),
 ];
 
@@ -123,4 +127,30 @@ fn summary_reports_the_damage() {
         &summarize("incident:whole;r1;s1;@1000000cut.n2;@5000000heal", 6),
         "wrongly-blamed"
     ));
+}
+
+fn opened_link_reports_overridden_setting() {
+    for (link, notice) in [
+        ("replication:quorum-ack;r1;s1;wait_for=4", "wait_for=4 cannot take effect with standbys=2"),
+        ("detector:heartbeat;r1;s1;helpers=7", "helpers=7 cannot take effect with method=heartbeat"),
+    ] {
+        let events =
+            faultscope_labs::catalogue::open_lenient(link).expect("the link should open").drain_events();
+        assert_eq!(events.iter().map(|event| event.message(Lang::En)).collect::<Vec<_>>(), [notice]);
+    }
+}
+
+/// The page would greet the reader of such a run with a notice.
+fn bundled_runs_have_no_overridden_setting(lab: &'static Lab) {
+    let lessons =
+        lab.lessons.iter().map(|source| Lesson::parse(source.text).expect("the lesson should parse"));
+    for link in lessons.map(|lesson| lesson.run.to_string()).chain([lab.opening.to_owned()]) {
+        let mut session = faultscope_labs::catalogue::open_at_start(&link).expect("the link should open");
+        session.prepare_for_display();
+        let events = session.drain_events();
+        assert!(
+            !events.iter().any(|event| matches!(event, SessionEvent::OverriddenSetting(_))),
+            "{link}: {events:?}"
+        );
+    }
 }
