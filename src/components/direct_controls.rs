@@ -42,6 +42,8 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
         }
         allowed.contains(index)
     };
+    // The style sheet then hides the toolbar's button. An exercise keeps it, as it may allow only that repair.
+    let has_heal = goal.is_none() && controls.iter().any(Control::is_heal);
     let render = |(index, Control { label, kind }): (usize, Control)| {
         let label = label.get(panel.lang);
         let control = match kind {
@@ -52,7 +54,7 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
         html! { <key={index}>{ control }</> }
     };
     html! {
-        <div class="direct-controls" role="group" aria-label={strings::DIRECT_CONTROLS.get(panel.lang)}>
+        <div class={classes!("direct-controls", has_heal.then_some("with-heal"))} role="group" aria-label={strings::DIRECT_CONTROLS.get(panel.lang)}>
             { for controls.into_iter().enumerate().filter(is_shown).map(render) }
         </div>
     }

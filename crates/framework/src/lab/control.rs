@@ -77,4 +77,9 @@ impl Control {
         let network = (!world.partitions().is_empty()).then_some(Action::Heal);
         Self::button(strings::CONTROL_HEAL, network.into_iter().chain(nodes))
     }
+
+    /// Returns whether this is the *Heal* button.
+    pub fn is_heal(&self) -> bool {
+        self.label == strings::CONTROL_HEAL
+    }
 }
