@@ -2,7 +2,6 @@
 
 use faultscope_framework::lab::control::{Control, ControlKind};
 use faultscope_framework::lab::schema::{SettingValue, Unit};
-use faultscope_framework::lab::text_setting;
 use faultscope_framework::lab::units::{format_scaled, format_thousands, format_time};
 use faultscope_framework::run::lesson::Goal;
 use faultscope_framework::run::session::Session;
@@ -109,12 +108,15 @@ fn text_field(
     on_intent: &Callback<Intent>,
 ) -> Html {
     let Some(SettingValue::FreeText(stored)) = session.settings().get(key) else { return Html::default() };
+    let Some(&setting) = session.schema().iter().find(|setting| setting.key == key) else {
+        return Html::default();
+    };
     let value =
         draft.as_ref().filter(|(edited, _)| *edited == index).map_or(stored, |(_, text)| text).to_owned();
     let (set_draft, on_intent) = (draft.setter(), on_intent.clone());
     let oninput = Callback::from(move |event: InputEvent| {
         let text = event.target_unchecked_into::<HtmlInputElement>().value();
-        let encoded = text_setting::encode(&text_setting::normalize(&text));
+        let encoded = setting.encode_text(&text);
         set_draft.set(Some((index, text)));
         on_intent.emit(Intent::AdjustSetting(key, encoded));
     });

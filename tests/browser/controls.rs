@@ -63,8 +63,8 @@ fn slider_and_text_field_keep_the_time() {
                 page.eval(
                     "(it => (it.focus(), it.select()))(document.querySelector('.direct-controls .field'))",
                 );
-                page.type_text("walrus");
-                format!("{key}=walrus")
+                page.type_text("User:42");
+                format!("{key}=_0055_ser_003a_42")
             }
             ControlKind::Button(_) => continue,
         };

@@ -109,7 +109,7 @@ impl RawInput {
         match self {
             Self::Choice(key) => Some((*key).to_owned()),
             Self::Rules(text) => Some(text.clone()),
-            Self::Passage(text) => setting.parse(text).map(|value| value.to_string()),
+            Self::Passage(text) => setting.parse(&setting.encode_text(text)).map(|value| value.to_string()),
             Self::Number(number) => parse_scaled(number, decimals).map(|number| number.to_string()),
             Self::Range(low, high) => {
                 Some(format!("{}-{}", parse_scaled(low, decimals)?, parse_scaled(high, decimals)?))
@@ -388,7 +388,10 @@ mod tests {
             ..LATENCY
         };
         assert_eq!(describe_valid_values(&count, Lang::En), "Expected a number from 1 to 9.");
-        let text = Setting { kind: SettingKind::FreeText { max_words: 200, default: "" }, ..LATENCY };
+        let text = Setting {
+            kind: SettingKind::FreeText { max_words: 200, default: "", is_verbatim: false },
+            ..LATENCY
+        };
         for lang in Lang::ALL {
             let message = describe_valid_values(&text, lang);
             assert!(message.contains("200") && message.contains("60"), "{message}");

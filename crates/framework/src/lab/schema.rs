@@ -64,6 +64,8 @@ pub enum SettingKind {
         max_words: u64,
         /// The default text.
         default: &'static str,
+        /// Whether the text keeps its case and punctuation.
+        is_verbatim: bool,
     },
 }
 
@@ -203,7 +205,12 @@ impl<C: Choice> SettingKey<C> {
 impl SettingKey<&str> {
     /// Creates a free-text setting.
     pub const fn free_text(self, max_words: u64, default: &'static str) -> Setting {
-        self.build(Unit::Count, SettingKind::FreeText { max_words, default })
+        self.build(Unit::Count, SettingKind::FreeText { max_words, default, is_verbatim: false })
+    }
+
+    /// Creates a text setting that keeps its case and punctuation, and is empty by default.
+    pub const fn verbatim_text(self, max_words: u64) -> Setting {
+        self.build(Unit::Count, SettingKind::FreeText { max_words, default: "", is_verbatim: true })
     }
 }
 
@@ -222,7 +229,7 @@ pub enum SettingValue {
     Choice(usize, &'static str),
     /// The disabled rules, as a bit mask over the given ids.
     Rules(u64, &'static [&'static str]),
-    /// Normalised text: lines of lowercase words.
+    /// Normalised text: lines of lowercase words, unless the setting is verbatim.
     FreeText(&'static str),
 }
 
@@ -304,8 +311,8 @@ impl Setting {
                 let bits = bits.collect::<Option<Vec<u64>>>()?;
                 Some(SettingValue::Rules(bits.into_iter().fold(0, |all, bit| all | bit), ids))
             }
-            SettingKind::FreeText { max_words, .. } => {
-                let normalized = text_setting::parse(text);
+            SettingKind::FreeText { max_words, is_verbatim, .. } => {
+                let normalized = text_setting::parse(text, is_verbatim);
                 let is_valid = text_setting::word_count(&normalized) as u64 <= max_words
                     && text_setting::longest_word_len(&normalized) <= text_setting::MAX_WORD_LEN;
                 is_valid.then(|| SettingValue::FreeText(text_setting::intern(normalized)))
@@ -344,11 +351,17 @@ impl Setting {
         if self.parse(text).is_some_and(is_plausible) { None } else { Some(suggestion) }
     }
 
+    /// Encodes typed text as this setting's value in a run spec.
+    pub fn encode_text(&self, typed: &str) -> String {
+        let is_verbatim = matches!(self.kind, SettingKind::FreeText { is_verbatim: true, .. });
+        text_setting::encode(&text_setting::normalize_as(typed, is_verbatim))
+    }
+
     /// Describes the input expected instead of the invalid `text`, with a suggestion if possible.
     pub fn expected_for(&self, text: &str, lang: Lang) -> String {
         let expected = self.expected(lang);
-        if let SettingKind::FreeText { max_words, .. } = self.kind {
-            let normalized = text_setting::parse(text);
+        if let SettingKind::FreeText { max_words, is_verbatim, .. } = self.kind {
+            let normalized = text_setting::parse(text, is_verbatim);
             let (words, longest) =
                 (text_setting::word_count(&normalized), text_setting::longest_word_len(&normalized));
             let (expected, actual) = if words as u64 <= max_words {

@@ -2,7 +2,8 @@
 //!
 //! Normalised text consists of lowercase words separated by one space or newline. In a run spec, words are
 //! joined by `+`, a newline is the word `-`, and characters other than `a-z` and digits are hex-encoded
-//! between underscores: `she+sells+-+caf_00e9_`.
+//! between underscores: `she+sells+-+caf_00e9_`. Verbatim text, such as a key to hash, keeps its case and
+//! punctuation and is encoded in the same way.
 
 use std::ops::Bound;
 use std::sync::{Mutex, PoisonError};
@@ -11,6 +12,11 @@ use faultscope_core::collections::VecSet;
 
 /// The maximum length of a word, in UTF-16 code units.
 pub const MAX_WORD_LEN: usize = 60;
+
+/// Normalises `text` into words or, if it is verbatim, only its white space.
+pub fn normalize_as(text: &str, is_verbatim: bool) -> String {
+    if is_verbatim { text.split_whitespace().collect::<Vec<_>>().join(" ") } else { normalize(text) }
+}
 
 /// Normalises `text`. Chinese and Japanese do not mark word boundaries, so each of their characters becomes a
 /// word.
@@ -130,10 +136,10 @@ fn encode_word(word: &str) -> String {
 
 /// Parses encoded or plain text into normalised text. Input counts as encoded only if it round-trips, so
 /// `user_name_field` is plain.
-pub fn parse(text: &str) -> String {
+pub fn parse(text: &str, is_verbatim: bool) -> String {
     let words = text.split('+').map(|word| if word == "-" { "\n".to_owned() } else { decode_word(word) });
-    let normalized = normalize(&words.collect::<Vec<_>>().join(" "));
-    if encode(&normalized) == text { normalized } else { normalize(text) }
+    let normalized = normalize_as(&words.collect::<Vec<_>>().join(" "), is_verbatim);
+    if encode(&normalized) == text { normalized } else { normalize_as(text, is_verbatim) }
 }
 
 fn decode_word(word: &str) -> String {
@@ -169,7 +175,7 @@ mod tests {
             (" …\n!", ""),
         ] {
             assert_eq!(normalize(text), normalized);
-            assert_eq!(parse(&encode(normalized)), normalized, "{}", encode(normalized));
+            assert_eq!(parse(&encode(normalized), false), normalized, "{}", encode(normalized));
         }
         assert_eq!(encode("she sells\ncafé"), "she+sells+-+caf_00e9_");
         for (text, normalized) in [
@@ -178,8 +184,16 @@ mod tests {
             ("user_name_field", "user name field"),
             ("user_face_field", "user face field"),
         ] {
-            assert_eq!(parse(text), normalized);
+            assert_eq!(parse(text, false), normalized);
         }
+    }
+
+    #[test]
+    fn verbatim_text_keeps_case_and_punctuation() {
+        for text in ["User:42", "a+b -", "-", "{a}.b_0041_", "用户 1", ""] {
+            assert_eq!(parse(&encode(text), true), text);
+        }
+        assert_eq!(parse(" User:42\n a ", true), "User:42 a");
     }
 
     #[test]
@@ -187,7 +201,7 @@ mod tests {
         for ch in (0..=char::MAX as u32).step_by(7).filter_map(char::from_u32) {
             let normalized = normalize(&format!("a{ch}b {ch}"));
             assert_eq!(normalize(&normalized), normalized, "{ch:?}");
-            assert_eq!(parse(&encode(&normalized)), normalized, "{ch:?}");
+            assert_eq!(parse(&encode(&normalized), false), normalized, "{ch:?}");
         }
     }
 }

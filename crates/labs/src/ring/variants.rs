@@ -35,7 +35,7 @@ const MAX_SERVERS: usize = 12;
 /// The number of keys that the workload writes, kept small to bound the monitors' state.
 const WRITTEN_KEYS: u32 = 64;
 
-/// The word limit of a key to look up. Each Chinese character counts as a word.
+/// The word limit of a key to look up.
 const MAX_LOOKUP_WORDS: u64 = 12;
 
 pub(super) struct RingModel {
@@ -268,7 +268,7 @@ impl LabModel for RingModel {
         if self.algorithm == Algorithm::ModN {
             settings.push(setting::KEYS_ARE.choice());
         }
-        settings.push(setting::LOOK_UP.free_text(MAX_LOOKUP_WORDS, ""));
+        settings.push(setting::LOOK_UP.verbatim_text(MAX_LOOKUP_WORDS));
         if has_ring(self.algorithm) {
             settings.push(setting::COMPARE.choice());
         }

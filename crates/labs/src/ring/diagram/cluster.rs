@@ -85,7 +85,7 @@ impl<'a> Cluster<'a> {
     fn traced_key(&self, diagram: &Diagram<'_>) -> Option<(String, bool)> {
         let typed = diagram.settings().free_text(setting::LOOK_UP);
         if !typed.is_empty() {
-            return Some((typed.replace('\n', " "), false));
+            return Some((typed.to_owned(), false));
         }
         if let Some((_, evidence)) = diagram.violation("distinct-replicas") {
             return evidence.iter().find(|(field, _)| *field == "key").map(|(_, name)| (name.clone(), true));
