@@ -20,8 +20,10 @@ use super::ownership::RingHistory;
 use super::strings::{self, setting};
 use super::{Node, World, has_ring, newest_view};
 
-/// The smallest height left to the ring when the panel goes below it, in pixels.
-const MIN_DIAL_HEIGHT: f64 = 300.0;
+/// The height that the ring keeps before the panel below it grows, in pixels.
+const PREFERRED_DIAL_HEIGHT: f64 = 300.0;
+/// The smallest width of the panel beside the ring, in pixels.
+const MIN_PANEL_WIDTH: f64 = 176.0;
 
 pub(super) fn draw(world: World<'_>, history: &RingHistory, diagram: &mut Diagram<'_>) {
     // No server has a view before the first has booted.
@@ -33,12 +35,16 @@ pub(super) fn draw(world: World<'_>, history: &RingHistory, diagram: &mut Diagra
     if diagram.settings().choice(setting::COMPARE) == setting::Compare::ModN {
         return comparison::draw(&cluster, diagram, area);
     }
-    if area.width > 1.25 * area.height {
+    if area.width > (1.25 * area.height).max(dial::MIN_NAMED_SIZE + MIN_PANEL_WIDTH + 12.0) {
         area = area.centered(1.2 * area.height + 360.0, area.height);
-        panel::draw_beside(&cluster, diagram, area.take_right((0.34 * area.width).clamp(176.0, 330.0)));
+        panel::draw_beside(
+            &cluster,
+            diagram,
+            area.take_right((0.34 * area.width).clamp(MIN_PANEL_WIDTH, 330.0)),
+        );
         area.take_right(12.0);
     } else {
-        let height = (area.height - MIN_DIAL_HEIGHT).clamp(panel::SUMMARY_HEIGHT, 150.0);
+        let height = (area.height - PREFERRED_DIAL_HEIGHT).min(150.0).max(panel::min_height_below(&cluster));
         panel::draw_below(&cluster, diagram, area.take_bottom(height));
     }
     dial::draw(&cluster, diagram, area);

@@ -122,6 +122,22 @@ impl<'a> Cluster<'a> {
         if self.is_switched() { self.view.placement_next() } else { self.view.placement() }
     }
 
+    /// Returns the smallest and largest percentage of the ring that a member owns.
+    pub(super) fn share_range_percent(&self) -> (u32, u32) {
+        let points = self.placement().points();
+        let mut shares = vec![0.0; self.members().len()];
+        let mut start = points.last().map_or(0.0, |last| self.ownership.turn(last.position) - 1.0);
+        for point in points {
+            let end = self.ownership.turn(point.position);
+            if let Some(share) = shares.get_mut(point.node as usize) {
+                *share += end - start;
+            }
+            start = end;
+        }
+        let percents = shares.into_iter().map(|share| (100.0 * share + 0.5) as u32);
+        percents.fold((100, 0), |(low, high), percent| (low.min(percent), high.max(percent)))
+    }
+
     pub(super) fn has_few_keys(&self) -> bool {
         self.params.key_count() <= MAX_NAMED_KEYS
     }

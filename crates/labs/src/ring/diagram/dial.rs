@@ -13,6 +13,8 @@ use crate::ring::appearance::status_remark;
 use crate::ring::ownership::{ArcOwners, KeyOwners, KeyTable};
 use crate::ring::strings;
 
+/// The smallest width and height at which keys are named, in pixels.
+pub(super) const MIN_NAMED_SIZE: f64 = 232.0;
 /// The area per dot below which only a sample of the keys is drawn, in square pixels.
 const MIN_DOT_AREA: f64 = 13.0;
 /// The largest number of dots, which bounds the frame time.
@@ -307,7 +309,7 @@ fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, dial: Dial, ser
 
 /// Draws the ring with all nodes in `bounds`.
 pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect) {
-    let has_names = cluster.has_few_keys() && bounds.width.min(bounds.height) >= 240.0;
+    let has_names = cluster.has_few_keys() && bounds.width.min(bounds.height) >= MIN_NAMED_SIZE;
     let dial = Dial::new(bounds, has_names);
     let on_ring = Places::on_ring(cluster, dial.center, dial.radius);
     let is_on_ring = on_ring.is_some();

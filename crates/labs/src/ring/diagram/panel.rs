@@ -18,6 +18,8 @@ pub(super) const SUMMARY_HEIGHT: f64 = 44.0;
 const REMARK_HEIGHT: f64 = 16.0;
 /// The smallest height of a line of chips, including its gap, in pixels.
 const MIN_LINE_PITCH: f64 = 18.0;
+/// The number of servers in one line of [`draw_counts`].
+const COUNTS_PER_LINE: usize = 4;
 const DELTA_WIDTH: f64 = 50.0;
 
 /// Draws the full panel in a tall rectangle.
@@ -36,10 +38,59 @@ pub(super) fn draw_beside(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut 
     diagram.widgets(None).text(heading, title, font::CAPTION.bold(), ColorToken::Quiet);
 }
 
+/// Returns the height that [`draw_below`] needs to show every server's key count, in pixels.
+pub(super) fn min_height_below(cluster: &Cluster<'_>) -> f64 {
+    SUMMARY_HEIGHT + 1.0 + MIN_LINE_PITCH * cluster.loads().len().div_ceil(COUNTS_PER_LINE) as f64
+}
+
 /// Draws the panel in a wide, low rectangle.
 pub(super) fn draw_below(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect) {
     draw_summary(cluster, diagram, rect.take_top(SUMMARY_HEIGHT));
-    draw_servers(cluster, diagram, rect);
+    let loads = cluster.loads();
+    if rect.height >= 15.0 * loads.len().div_ceil(2) as f64 {
+        draw_servers(cluster, diagram, rect);
+    } else {
+        draw_counts(cluster, diagram, rect, &loads);
+    }
+}
+
+/// Draws each server's key count as a chip in its colour, with the effect of the latest change if that fits.
+fn draw_counts(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads: &[Load]) {
+    let lines = loads.len().div_ceil(COUNTS_PER_LINE);
+    for (index, load) in loads.iter().enumerate() {
+        let line = rect.row(index / COUNTS_PER_LINE, lines, 0.0).centered(rect.width, MIN_LINE_PITCH - 2.0);
+        let cell = line.column(index % COUNTS_PER_LINE, COUNTS_PER_LINE, 3.0);
+        let count = format!("{}: {}", cluster.params.server_name(load.server), format_thousands(load.held));
+        let full = format!("{count} ({})", format_delta(load));
+        let has_delta = load.gained != load.lost && font::CAPTION.width_of(&full) <= cell.width;
+        let state = match () {
+            () if is_over_bound(cluster, diagram, load) => ChipState::Lost,
+            () if cluster.is_down(load.server) => ChipState::Absent,
+            () if load.awaited > 0 => ChipState::Pending,
+            () => ChipState::Stored,
+        };
+        let chip = Chip::new(if has_delta { full } else { count }, tint(load.server)).with_state(state);
+        diagram.widgets(None).chip(cell, &chip);
+    }
+}
+
+/// Formats the effect of the latest change on a server's key count.
+fn format_delta(load: &Load) -> String {
+    match load.gained.cmp(&load.lost) {
+        Ordering::Greater => format!("+{}", format_thousands(load.gained - load.lost)),
+        Ordering::Less => format!("−{}", format_thousands(load.lost - load.gained)),
+        Ordering::Equal => "±0".to_owned(),
+    }
+}
+
+/// Returns the largest number of keys that a server may own, if the algorithm limits it.
+fn load_bound(cluster: &Cluster<'_>) -> Option<u64> {
+    let (keys, members) = (u64::from(cluster.params.key_count()), cluster.members().len() as u64);
+    has_load_bound(cluster.params.algorithm).then(|| cluster.params.scheme().bound(keys, members))
+}
+
+fn is_over_bound(cluster: &Cluster<'_>, diagram: &Diagram<'_>, load: &Load) -> bool {
+    load_bound(cluster).is_some_and(|bound| load.held > bound) && diagram.violation("within-bound").is_some()
 }
 
 /// Draws the headline and as many remarks as fit on one line.
@@ -95,11 +146,19 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>) -> Vec<(String, ColorTo
         let color = if is_violation { ColorToken::Danger } else { ColorToken::InkSoft };
         remarks.push((counted(strings::NEEDLESS_MOVES, needless), color));
     }
+    let has_virtual_nodes = cluster.params.algorithm.has_virtual_nodes() && cluster.params.virtual_nodes > 1;
+    // Virtual nodes even out the shares of the ring, which the counts of a dozen keys cannot show.
+    if has_virtual_nodes && cluster.has_few_keys() {
+        let (low, high) = cluster.share_range_percent();
+        let values = [("low", &*low.to_string()), ("high", &*high.to_string())];
+        remarks.push((fill(diagram, strings::RING_SHARES, &values), ColorToken::Ink));
+        remarks.push((fill(diagram, strings::FEW_KEYS, &[]), ColorToken::InkSoft));
+    }
     if cluster.has_change() && cluster.params.algorithm.copies_first() {
         let moved = cluster.ownership.keys_under_mod_n(cluster.params).moved();
         remarks.push((counted(strings::MOD_N_WOULD_MOVE, moved), ColorToken::InkSoft));
     }
-    if cluster.params.algorithm.has_virtual_nodes() && cluster.params.virtual_nodes > 1 {
+    if has_virtual_nodes {
         let count = u64::from(cluster.params.virtual_nodes);
         remarks.push((counted(strings::VIRTUAL_NODES_EACH, count), ColorToken::InkSoft));
     }
@@ -175,12 +234,7 @@ fn draw_row_ends(
     let color = if cluster.is_down(load.server) { ColorToken::Danger } else { ColorToken::Ink };
     let mut widgets = diagram.widgets(None);
     widgets.text(row.take_left(width), &cluster.params.server_name(load.server), font::BODY.bold(), color);
-    let delta = match load.gained.cmp(&load.lost) {
-        _ if !cluster.has_change() => String::new(),
-        Ordering::Greater => format!("+{}", format_thousands(load.gained - load.lost)),
-        Ordering::Less => format!("−{}", format_thousands(load.lost - load.gained)),
-        Ordering::Equal => "±0".to_owned(),
-    };
+    let delta = if cluster.has_change() { format_delta(load) } else { String::new() };
     let is_unchanged = load.gained == load.lost;
     let (font, color) =
         if is_unchanged { (font::BODY, ColorToken::Quiet) } else { (font::TITLE, ColorToken::Ink) };
@@ -229,9 +283,7 @@ fn draw_bars(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads
     if rect.height < 7.0 * lines as f64 {
         return;
     }
-    let (keys, members) = (u64::from(cluster.params.key_count()), cluster.members().len() as u64);
-    let bound =
-        has_load_bound(cluster.params.algorithm).then(|| cluster.params.scheme().bound(keys, members));
+    let bound = load_bound(cluster);
     // The scale covers both sides of a change, so that it is constant while keys move.
     let peak =
         |load: &Load| cluster.table.count(&|before, after| before == load.server || after == load.server);
@@ -240,8 +292,7 @@ fn draw_bars(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads
     for (index, load) in loads.iter().enumerate() {
         let row = rect.column(index / lines, columns, 14.0).row(index % lines, lines, 0.0);
         let mut track = draw_row_ends(cluster, diagram, row, load, name_width);
-        let is_over =
-            bound.is_some_and(|bound| load.held > bound) && diagram.violation("within-bound").is_some();
+        let is_over = is_over_bound(cluster, diagram, load);
         let mut widgets = diagram.widgets(None);
         let color = if is_over { ColorToken::Danger } else { ColorToken::InkSoft };
         widgets.text(track.take_right(38.0), &format_thousands(load.held), font::BODY.end(), color);

@@ -40,7 +40,7 @@ impl Places {
         if !(params.algorithm.has_virtual_nodes() && params.virtual_nodes == 1 && has_fixed_position) {
             return None;
         }
-        let diameter = match (cluster.has_few_keys(), params.named_servers && radius >= 100.0) {
+        let diameter = match (cluster.has_few_keys(), params.named_servers && radius >= 90.0) {
             (true, true) => (radius / 3.3).clamp(NAMED_DIAMETER, 62.0),
             (true, false) => (radius / 3.6).clamp(MIN_DIAMETER, 48.0),
             (false, _) => (radius / 6.0).max(MIN_DIAMETER),

@@ -20,7 +20,11 @@ fn scene(session: &Session, (width, height): (f64, f64), lang: Lang) -> Scene {
 }
 
 fn texts(session: &Session) -> Vec<String> {
-    let scene = scene(session, (860.0, 520.0), Lang::En);
+    texts_at(session, (860.0, 520.0))
+}
+
+fn texts_at(session: &Session, size: (f64, f64)) -> Vec<String> {
+    let scene = scene(session, size, Lang::En);
     let text =
         |shape: &Shape| if let Shape::Text(text) = shape { Some(text.content.to_string()) } else { None };
     scene.marks().filter_map(|mark| text(&mark.shape)).collect()
@@ -103,6 +107,45 @@ fn crowded_diagrams_have_no_overlap_or_clipping() {
                     let context = format!("{spec} at {at_us}, {size:?} {lang:?}");
                     assert_eq!((scene.hidden_texts, out_of_view(&scene)), (0, Vec::new()), "{context}");
                 }
+            }
+        }
+    }
+}
+
+#[test]
+fn lookup_keeps_case_and_punctuation() {
+    let session = play(&format!("{};look_up=_0046_ox_003a_1", LAB.opening), 100_000);
+    assert!(texts(&session).iter().any(|text| text.starts_with("“Fox:1” belongs to")));
+}
+
+#[test]
+fn ring_shares_even_out_with_virtual_nodes() {
+    let shares = |count: u32| {
+        let spec = LAB.opening.replace("virtual_nodes=1", &format!("virtual_nodes={count}"));
+        let texts = texts(&play(&spec, 2_000_000));
+        let range = texts.iter().find_map(|text| text.strip_prefix("Ring shares: ")?.strip_suffix('%'));
+        let (low, high) = range.and_then(|range| range.split_once('–')).unwrap();
+        (low.parse::<u32>().unwrap(), high.parse::<u32>().unwrap())
+    };
+    let (few, many) = (shares(2), shares(200));
+    assert!(few.0 < many.0 && many.0 <= 25 && 25 <= many.1 && many.1 < few.1, "{few:?} {many:?}");
+}
+
+#[test]
+fn small_diagrams_show_key_counts_and_names() {
+    for spec in [LAB.opening, "ring:ring;r1;s1;leave_after_us=0"] {
+        let session = play(spec, 2_400_000);
+        // A 346-pixel embed, and the two views of a phone in landscape.
+        for size in [(346.0, 351.0), (367.0, 342.0), (431.0, 342.0)] {
+            let texts = texts_at(&session, size);
+            for node in session.world().servers() {
+                let count = format_thousands(session.variant().state(node)["primary"].as_u64().unwrap());
+                let prefix = if spec == LAB.opening { "cache-" } else { "n" };
+                let expected = format!("{prefix}{}: {count}", node.id.number());
+                assert!(texts.iter().any(|text| text.starts_with(&expected)), "{expected} in {texts:?}");
+            }
+            for name in KEY_NAMES.into_iter().filter(|_| spec == LAB.opening) {
+                assert!(texts.iter().any(|text| text == name), "{name} at {size:?}");
             }
         }
     }
