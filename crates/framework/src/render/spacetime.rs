@@ -172,11 +172,11 @@ pub fn render_with_cut(
     Ok(draw::scene(session, &chart, None, options, Some(frontier)))
 }
 
-/// Maps a virtual time to an x coordinate in a diagram of the given width. Times outside the window are
+/// Maps a virtual time to an x coordinate in the diagram that [`render`] draws. Times outside the window are
 /// extrapolated.
 #[must_use]
-pub fn x_at(window: Window, width: f64, at_us: u64) -> f64 {
-    x_within(window, (draw::LEFT_MARGIN, width - draw::RIGHT_MARGIN), at_us)
+pub fn x_at(session: &Session, window: Window, options: &SpacetimeOptions, at_us: u64) -> f64 {
+    x_within(window, (draw::lanes_left(session, options.lang), options.width - draw::RIGHT_MARGIN), at_us)
 }
 
 /// Maps a virtual time to an x coordinate between `left` and `right`. Times outside the window are

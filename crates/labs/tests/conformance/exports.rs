@@ -234,11 +234,16 @@ fn every_message_has_arrow_from_send_to_arrival(lab: &'static Lab) {
         text.settings.push(("loss_ppm".to_owned(), "50000".to_owned()));
         let session = play(&text);
         for window in windows(&session) {
-            let width = 900.0;
+            let options = diagram_frame(900.0, Lang::En);
             let chart = spacetime::chart(&session, window, Lang::En)
                 .expect("the window should be within the step limit");
-            let scene = spacetime::render(&session, window, &diagram_frame(width, Lang::En))
+            let scene = spacetime::render(&session, window, &options)
                 .expect("the window should be within the step limit");
+            for lane in &chart.lanes {
+                let name = session.node_name(lane.node, Lang::En);
+                let is_name = |shape: &Shape| matches!(shape, Shape::Text(text) if text.content == name);
+                assert!(scene.marks().any(|mark| is_name(&mark.shape)), "no lane is named {name}");
+            }
             let span = Span::from_times(&session, window.from_us, window.until_us);
             let run = session.spec_without_cursor();
             session.run().replay(span.first, span.last, |_, step| {
@@ -257,8 +262,8 @@ fn every_message_has_arrow_from_send_to_arrival(lab: &'static Lab) {
                 let arrow = chart.arrows.iter().find(|arrow| arrow.id == id && ends_at_step(arrow.outcome));
                 let arrow = arrow.unwrap_or_else(|| panic!("{run}: step {} has no arrow", step.number));
                 let (start, end) = (arrow.sent_us.max(window.from_us), step.at_us);
-                let (start, end) =
-                    (spacetime::x_at(window, width, start), spacetime::x_at(window, width, end));
+                let [start, end] =
+                    [start, end].map(|at_us| spacetime::x_at(&session, window, &options, at_us));
                 let lines: Vec<(f64, f64)> = scene
                     .layer(Layer::Messages)
                     .iter()

@@ -22,7 +22,9 @@ use crate::strings;
 
 /// The x coordinate of lane names, in pixels.
 const NAME_X: f64 = 16.0;
-pub(super) const LEFT_MARGIN: f64 = 56.0;
+const NAME_FONT: TextStyle = TextStyle::sans(12.0).bold();
+/// The smallest margin to the left of the lanes, in pixels.
+const LEFT_MARGIN: f64 = 56.0;
 /// The margin to the right of the lanes, in pixels.
 pub(super) const RIGHT_MARGIN: f64 = 16.0;
 /// Height of a row of the legend, and of the row of faults, in pixels.
@@ -129,6 +131,12 @@ impl Canvas<'_> {
     }
 }
 
+/// Returns the x coordinate at which the lanes start, after the longest node name.
+pub(super) fn lanes_left(session: &Session, lang: Lang) -> f64 {
+    let end_of = |id| NAME_X + NAME_FONT.width_of(&session.node_name(id, lang)) + 8.0;
+    session.run().head().world.nodes().map(|node| end_of(node.id)).fold(LEFT_MARGIN, f64::max)
+}
+
 pub(super) fn scene(
     session: &Session,
     chart: &Chart,
@@ -136,7 +144,8 @@ pub(super) fn scene(
     options: &SpacetimeOptions,
     frontier: Option<&Frontier>,
 ) -> Scene {
-    let width = options.width.max(LEFT_MARGIN + RIGHT_MARGIN + 80.0);
+    let left = lanes_left(session, options.lang);
+    let width = options.width.max(left + RIGHT_MARGIN + 80.0);
     let kinds = message_kinds(session.lab(), chart);
     let legend = Legend::new(&kinds, width);
     let pitch = if chart.lanes.len() < COMPACT_LANE_COUNT { 24.0 } else { 15.0 };
@@ -151,14 +160,14 @@ pub(super) fn scene(
         lab: session.lab(),
         rows: &rows,
         partitions: &chart.partitions,
-        left: LEFT_MARGIN,
+        left,
         right: width - RIGHT_MARGIN,
         top,
     };
     let mut labels = Labels::new(canvas.scene.viewport());
     legend.draw(&mut canvas, &mut labels);
     draw_axis(&mut canvas, &mut labels);
-    draw_lane_names(&mut canvas, &mut labels);
+    draw_lane_names(&mut canvas, &mut labels, session, options.lang);
     let focus = options.cone_step.zip(cone);
     if let Some((step, cone)) = focus {
         shade_cone(&mut canvas, session, cone, step);
@@ -344,12 +353,12 @@ pub(super) fn shade_cone(canvas: &mut Canvas<'_>, session: &Session, cone: &Caus
     }
 }
 
-fn draw_lane_names(canvas: &mut Canvas<'_>, labels: &mut Labels) {
+fn draw_lane_names(canvas: &mut Canvas<'_>, labels: &mut Labels, session: &Session, lang: Lang) {
     for placement in canvas.rows {
-        let target = placement.row.nodes.first().map_or(HitTarget::None, |node| HitTarget::Node(node.code()));
+        let Some(&node) = placement.row.nodes.first() else { continue };
         let at = Point::new(NAME_X, canvas.top + placement.middle() + 4.0);
-        let font = TextStyle::sans(12.0).bold();
-        labels.try_draw(&mut canvas.scene, &[at], &placement.row.name(), font, ColorToken::Ink, target);
+        let (name, target) = (session.node_name(node, lang), HitTarget::Node(node.code()));
+        labels.try_draw(&mut canvas.scene, &[at], &name, NAME_FONT, ColorToken::Ink, target);
     }
 }
 
