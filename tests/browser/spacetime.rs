@@ -212,7 +212,7 @@ fn dragged_cut_reports_consistency() {
     page.drag(from, to);
     let caption = read_caption(&mut page);
     assert!(
-        caption.contains("= 320. Not consistent") && caption.contains("which Branch A has not sent yet"),
+        caption.contains("= 320. Not consistent") && caption.contains("but Branch A has not sent it yet"),
         "{caption}"
     );
     page.click(".spacetime-tools [data-key=across]");
