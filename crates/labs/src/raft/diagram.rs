@@ -52,7 +52,8 @@ pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagra
 /// Places the servers on a circle, and returns their slots and the area for the clients. That is the top left
 /// corner if the circle leaves it free, and otherwise a row above the circle.
 fn place(world: World<'_>, mut area: Rect, labels: CircleLabels) -> (Vec<CircleSlot>, Rect) {
-    let count = world.servers().len();
+    let count = world.config().servers.len().min(world.servers().len());
+    let joined = world.servers().len() - count;
     let circle = |area: Rect| {
         let width = match labels {
             CircleLabels::Beside(label_width) => area.width - 2.0 * label_width,
@@ -61,7 +62,7 @@ fn place(world: World<'_>, mut area: Rect, labels: CircleLabels) -> (Vec<CircleS
         // A regular triangle is wider than it is tall.
         let area = if count <= 3 { area.centered(area.width, width.max(300.0)) } else { area };
         let diameter = (width.min(area.height) / 4.4).clamp(58.0, MAX_DISC_DIAMETER);
-        layout::circle(area, count, diameter, labels)
+        layout::circle_with_additions(area, (count, joined), diameter, labels)
     };
     let slots = circle(area);
     let mut corner = Rect { height: area.height.min(CLIENT_SIZE.1), ..area };
