@@ -18,12 +18,13 @@ pub(super) fn format_members(members: Members) -> String {
     names.join(",")
 }
 
-/// Formats an operation compactly, showing a configuration by its size.
+/// Formats an operation compactly, showing a configuration by its size and a read in words.
 pub(super) fn format_op_short(op: &Op) -> String {
     match op {
         Op::Config { members, outgoing, .. } if outgoing.is_empty() => format!("C{}", members.len()),
         Op::Config { members, outgoing, .. } => format!("C{}/{}", outgoing.len(), members.len()),
         Op::Noop => "no-op".to_owned(),
+        Op::Read { key, .. } => format!("read {}", key_name(*key)),
         other => format_op(other),
     }
 }

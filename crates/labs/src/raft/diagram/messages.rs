@@ -7,6 +7,7 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::raft::{Message, Raft, Reply, Value};
 
 use super::log::entry_chip;
+use crate::raft::appearance::format_op_short;
 use crate::raft::{Node, World, strings};
 
 pub(in crate::raft) fn message_style(
@@ -69,7 +70,7 @@ pub(in crate::raft) fn message_style(
             carrying(named(), format!("≤{}", snapshot.last_included_index), 0)
         }
         Message::ClientRequest { ref op, .. } => {
-            carrying(localized(strings::REQUEST), strings::format_op(op), 0)
+            carrying(localized(strings::REQUEST), format_op_short(op), 0)
         }
         Message::ClientReply { value: Some(Value::Read(Some(value))), .. } => {
             carrying(localized(strings::RESPONSE), value.to_string(), 0)
