@@ -8,6 +8,7 @@ use super::preview::{PreviewProps, PreviewRun};
 use crate::components::lab_link::{Destination, lab_link};
 use crate::site_content::{FEATURED_RUNS, FeaturedRun, lab_summary};
 use crate::state::intent::ThemeChoice;
+use crate::strings;
 
 /// Renders the featured runs with the same markup as the app shell.
 pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
@@ -15,9 +16,9 @@ pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
         let run = PreviewRun { lab: featured.lab, spec: featured.spec, window_us: Some(featured.window_us) };
         let content = html! {
             <>
-                <LazyPreview ..PreviewProps { run, lang, theme, load_eagerly: false } />
+                <LazyPreview ..PreviewProps { run, lang, theme, load_eagerly: true } />
                 <span class="play-mark" />
-                <h2>{ featured.title.get(lang) }</h2>
+                <h2><span>{ featured.title.get(lang) }</span><small>{ strings::GUIDED_LESSON.get(lang) }</small></h2>
                 <p>{ featured.lead.get(lang) }</p>
             </>
         };

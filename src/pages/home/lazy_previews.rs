@@ -63,7 +63,9 @@ pub(super) fn LazyPreview(props: &PreviewProps) -> Html {
         });
     }
     match RENDERER.get() {
-        Some(render) => render(PreviewProps { load_eagerly: *is_hovered, ..props.clone() }),
+        Some(render) => {
+            render(PreviewProps { load_eagerly: props.load_eagerly || *is_hovered, ..props.clone() })
+        }
         None => html! { <div class="preview" ref={placeholder} /> },
     }
 }

@@ -19,11 +19,12 @@ const FEATURED_PLACEHOLDER: &str = "<!-- featured -->";
 /// Inserts the featured runs into `page`. Their previews stay empty until the app loads.
 pub(crate) fn with_featured_runs(page: &str) -> Result<String> {
     ensure!(page.contains(FEATURED_PLACEHOLDER), "index.html has no `{FEATURED_PLACEHOLDER}`");
+    let label = Labels::load()?.fill("guided-lesson", &[])?;
     let mut html = String::new();
     for run in featured::load()? {
         html += &format!(
             "<a class=\"featured-run\" href=\"#{}\"><div class=\"preview\"></div><span class=\"play-mark\"></span>\
-             <h2>{}</h2><p>{}</p></a>",
+             <h2><span>{}</span><small>{label}</small></h2><p>{}</p></a>",
             run.lab,
             render_bilingual(&run.title),
             render_bilingual(&run.lead),
