@@ -1,6 +1,7 @@
 //! Responsive layout: at every size the diagram stays large and uncovered, no toolbar is clipped, and a
 //! lesson's text and Next button are visible together with the diagram.
 
+use faultscope_framework::lab::diagram::MIN_DASHBOARD_SIZE;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{Lab, LessonSource};
 use faultscope_framework::run::lesson::Lesson;
@@ -12,6 +13,7 @@ use super::onboarding::FIRST_VISIT_JS;
 checks![
     Once(diagram_stays_large_and_nothing_is_clipped),
     Once(every_view_gives_the_diagram_its_size),
+    Once(dashboard_is_full_size_on_phones),
     Once(lesson_steps_are_visible_with_diagram),
     EveryLab(all_lesson_text_fits_smallest_phone),
     EveryLab(goal_controls_are_visible)
@@ -102,6 +104,25 @@ fn every_view_gives_the_diagram_its_size() {
         }
     }
     page.finish();
+}
+
+fn dashboard_is_full_size_on_phones() {
+    let (min_width, min_height) = MIN_DASHBOARD_SIZE;
+    for (width, height) in [(360, 640), (844, 390)] {
+        let view = View { width, height, reduced_motion: true, ..View::PHONE };
+        let mut page = Page::open("?lesson=oncall-monday#incident", view);
+        wait_for_lesson_text(&mut page);
+        page.click(".lesson .lesson-nav .primary");
+        page.wait_for(
+            "document.querySelector('.on-call .console li') && document.querySelector('.commands')",
+        );
+        page.settle();
+        let is_large = format!(
+            "(it => it.clientWidth >= {min_width} && it.clientHeight >= {min_height})(document.querySelector('.diagram-canvas'))"
+        );
+        assert_eq!(page.eval(&is_large), true, "{width} x {height}");
+        page.finish();
+    }
 }
 
 fn lesson_steps_are_visible_with_diagram() {

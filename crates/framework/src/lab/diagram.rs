@@ -36,6 +36,8 @@ use crate::lab::schema::Settings;
 
 /// The smallest width and height that a lab must lay out.
 pub const MIN_SIZE: (f64, f64) = (344.0, 320.0);
+/// The smallest size of an on-call dashboard, which shares a phone's screen with a log and commands.
+pub const MIN_DASHBOARD_SIZE: (f64, f64) = (344.0, 220.0);
 /// The size beyond which the picture is enlarged. Only one of the two dimensions can exceed it.
 pub const MAX_SIZE: (f64, f64) = (1_000.0, 600.0);
 /// The margin around [`Diagram::area`], which leaves space for badges and selection marks.

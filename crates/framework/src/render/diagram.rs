@@ -17,7 +17,7 @@ pub use legend::{LegendEntry, legend};
 
 use self::route::Route;
 use crate::lab::appearance::{RenderOptions, ScreenClass};
-use crate::lab::diagram::{Diagram, DiagramInputs, MAX_SIZE, MIN_SIZE};
+use crate::lab::diagram::{Diagram, DiagramInputs, MAX_SIZE, MIN_DASHBOARD_SIZE, MIN_SIZE};
 use crate::lab::schema::Settings;
 use crate::lab::{Lab, Variant};
 use crate::run::session::Session;
@@ -95,7 +95,8 @@ fn zoom(options: &RenderOptions) -> f64 {
     let ratio = |(width, height): (f64, f64)| (options.width / width).min(options.height / height).max(0.01);
     match options.class {
         ScreenClass::Miniature => ratio(PREVIEW_LAYOUT_SIZE),
-        _ => ratio(MIN_SIZE).min(ratio(MAX_SIZE).max(1.0)),
+        _ => ratio(if options.is_dashboard { MIN_DASHBOARD_SIZE } else { MIN_SIZE })
+            .min(ratio(MAX_SIZE).max(1.0)),
     }
 }
 

@@ -26,8 +26,8 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &IncidentHistory,
         widgets.text(map, strings::NO_DATA.get(lang), font::TITLE.middle(), ColorToken::InkSoft);
         return;
     };
-    let charts = map.take_top((0.3 * map.height).min(170.0));
-    map.take_top(10.0);
+    let charts = map.take_top((map.height - 150.0).min(0.3 * map.height).min(170.0));
+    map.take_top((0.02 * map.height).min(10.0));
     let axis = TimeAxis::sliding(now_us, (MAX_SAMPLES as u64 - 2) * params.check_us);
     draw_charts(&mut widgets, charts, axis, history, console, lang);
     let mut inside = widgets.zone(map, "", Tint::Neutral);
@@ -40,7 +40,7 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &IncidentHistory,
     let key = strings::MAP_KEY.fill(lang, &[("time", &format_seconds(FAILURE_WINDOW_US))]);
     widgets.text(inside.take_bottom(15.0), &key, font::CAPTION, ColorToken::InkSoft);
     let failed_calls: Vec<_> = console::failed_calls(console, now_us).collect();
-    draw_service_map(&mut widgets, inside.inset(0.0, 3.0), console, report, &failed_calls, lang);
+    draw_service_map(&mut widgets, inside.inset(0.0, 1.0), console, report, &failed_calls, lang);
 }
 
 /// Draws the error rate and, if there is space, the healthy hosts, with alerts, deployments and commands marked.
@@ -102,8 +102,7 @@ fn draw_service_map(
     let tier = |service: Option<Service>| {
         report.hosts.iter().filter(move |(.., replica)| replica.map(|replica| replica.job.service) == service)
     };
-    let mut spares = rect.take_bottom(22.0);
-    rect.take_bottom(4.0);
+    let mut spares = rect.take_bottom((0.15 * rect.height).clamp(16.0, 26.0));
     for &(id, has_responded, _) in tier(None).rev() {
         let color = if has_responded { ColorToken::InkSoft } else { ColorToken::Danger };
         let label = format!("{} {id} {}", strings::SPARE.get(lang), if has_responded { "✓" } else { "✗" });
@@ -116,7 +115,7 @@ fn draw_service_map(
         spares.take_right(used.min(10.0));
     }
     // Tiers run from left to right, or from top to bottom where that leaves more space for the calls.
-    let is_vertical = rect.width < 420.0 && rect.height >= 170.0;
+    let is_vertical = rect.width < 420.0 && rect.height >= 200.0;
     let place = |tier, slot, count| match is_vertical {
         true => rect.row(tier, 3, 40.0).column(slot, count, 20.0).centered(140.0, 40.0),
         false => rect.column(tier, 3, (rect.width - 220.0) / 4.0).row(slot, count, 8.0).centered(170.0, 54.0),

@@ -73,10 +73,21 @@ fn dashboard_shows_only_what_reached_the_console() {
 }
 
 #[test]
+fn dashboard_is_complete_and_full_size_on_a_phone() {
+    let session = play("incident:whole;r1;s1;healer=person", 2_000_000);
+    let scene = draw(&session, true, (360.0, 220.0), Lang::En);
+    let texts = texts(&scene);
+    assert_eq!(texts.iter().filter(|text| **text == "check passes").count(), 4, "{texts:?}");
+    assert!(texts.contains(&"Error rate (%)"), "{texts:?}");
+    let is_legible = |shape: &Shape| !matches!(shape, Shape::Text(text) if text.text_style.size < 11.0);
+    assert!(scene.marks().all(|mark| is_legible(&mark.shape)));
+}
+
+#[test]
 fn commands_appear_on_the_dashboard_and_in_the_log() {
     let spec = "incident:whole;r1;s1;healer=person;@500000do.n2.scenario.monday;@2000000do.c2.drain.n5";
     let session = play(spec, 2_500_000);
-    for size in [(1_200.0, 520.0), (570.0, 300.0), (344.0, 320.0)] {
+    for size in [(1_200.0, 520.0), (570.0, 300.0), (344.0, 320.0), (344.0, 220.0)] {
         assert!(texts(&draw(&session, true, size, Lang::En)).contains(&"drain n5"), "{size:?}");
         for scene in Lang::ALL.map(|lang| draw(&session, true, size, lang)) {
             assert!(scene.hidden_texts == 0 && out_of_view(&scene).is_empty(), "{size:?}");
