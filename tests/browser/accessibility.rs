@@ -127,7 +127,7 @@ fn touch_targets_are_at_least_44_px() {
 }
 
 fn mouse_targets_are_at_least_24_px() {
-    assert_min_target_size(View::DESKTOP, 24.0);
+    assert_min_target_size(View::TALL, 24.0);
 }
 
 fn undersized_control_is_detected() {

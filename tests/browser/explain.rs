@@ -27,7 +27,7 @@ pub(crate) fn open_violating_run(view: View) -> Page {
 const CAUSE_NUMBERS_JS: &str = "(JSON.parse(faultscope_spacetime()).numbers ?? []).map(Number).sort()";
 
 fn explanation_links_each_cause_to_its_step() {
-    let mut page = open_violating_run(View::DESKTOP);
+    let mut page = open_violating_run(View::TALL);
     page.click(".verdict-list .bad .causes .context-action");
     page.wait_for("document.querySelectorAll('.causes ol li').length > 1");
     let count = page.eval("document.querySelectorAll('.causes ol li').length").as_u64().unwrap();

@@ -89,6 +89,7 @@ fn every_view_gives_the_diagram_its_size() {
     let learn = ("[data-view=learn]", (860, 520));
     let cases = [
         (laptop, vec![learn, (".presentation-btn", learn.1), ("[data-view=play]", (1_200, 512))]),
+        (View::DESKTOP, vec![("[data-view=inspect]", (640, 480))]),
         (View::PHONE, vec![("[data-view=learn]", (390, 400)), ("[data-view=inspect]", (390, 320))]),
         (landscape, vec![("[data-view=learn]", (344, 320)), ("[data-view=play]", (344, 320))]),
     ];

@@ -120,7 +120,7 @@ fn native_session_for_window(page: &mut Page) -> Session {
 }
 
 fn open(lab: &'static Lab) -> (Page, Session) {
-    let mut page = open_at(lab, first_isolated_delivery(lab), View::DESKTOP);
+    let mut page = open_at(lab, first_isolated_delivery(lab), View::TALL);
     page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
     wait_for_url(&mut page, lab.id, true);
     let session = native_session_for_window(&mut page);
@@ -198,7 +198,7 @@ fn key_jumps_from_delivery_to_send() {
 
 /// A cut shows the total across all nodes and, if it is inconsistent, the reason.
 fn dragged_cut_reports_consistency() {
-    let mut page = Page::open("#recovery:independent;r1;s1;t60", View::DESKTOP);
+    let mut page = Page::open("#recovery:independent;r1;s1;t60", View::TALL);
     page.wait_for("document.querySelector('.spacetime-tools')");
     page.settle();
     page.click(".spacetime-tools [data-key=across]");
@@ -371,7 +371,7 @@ fn timeline_bracket_moves_window() {
 #[expect(clippy::disallowed_methods, reason = "measures wall-clock time")]
 fn million_step_run_can_be_panned() {
     let spec = Workload::by_name("raft").unwrap().spec;
-    let mut page = Page::open(&format!("#{spec};t{LONG_RUN_STEPS}"), View::DESKTOP);
+    let mut page = Page::open(&format!("#{spec};t{LONG_RUN_STEPS}"), View::TALL);
     let started = Instant::now();
     let is_loaded_js = format!("document.querySelector('.app')?.dataset.step === '{LONG_RUN_STEPS}'");
     while page.eval(&format!("Boolean({is_loaded_js})")) != json!(true) {

@@ -44,6 +44,9 @@ impl View {
         reduced_motion: false,
     };
 
+    /// A desktop browser that is tall enough for the space-time diagram to start expanded.
+    pub(crate) const TALL: Self = Self { height: 900, ..Self::DESKTOP };
+
     /// A phone in portrait orientation.
     pub(crate) const PHONE: Self = Self { width: 390, height: 844, scale: 2, touch: true, ..Self::DESKTOP };
 }
