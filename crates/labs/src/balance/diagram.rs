@@ -122,8 +122,7 @@ fn draw_charts(history: &BalanceHistory, diagram: &mut Diagram<'_>, mut rect: Re
 }
 
 fn draw_client(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
-    let style = NodeStyle { status: String::new(), ..diagram.node_style(node.id, NodeShape::Box) };
-    let mut inside = diagram.node(node.id, rect, &style);
+    let mut inside = diagram.data_box(node.id, rect, diagram.node_style(node.id, NodeShape::Box));
     let Some(Balance::Client(client)) = node.machine() else { return };
     diagram.link(node.id, client.address);
     let lang = diagram.lang();

@@ -23,8 +23,8 @@ pub(super) fn draw(world: World<'_>, history: &TaskHistory, diagram: &mut Diagra
     let Some(job) = Job::new(world, history) else { return diagram.peers() };
     let mut area = diagram.area().centered(1_060.0, f64::MAX);
     let is_short = diagram.is_short();
-    machines::draw(&job, diagram, area.take_bottom(if is_short { 52.0 } else { 82.0 }));
-    area.take_bottom(if is_short { 8.0 } else { 26.0 });
+    machines::draw(&job, diagram, area.take_bottom(if is_short { 74.0 } else { 82.0 }));
+    area.take_bottom(if is_short { 4.0 } else { 26.0 });
     let shares = if area.width >= MIN_FULL_WIDTH {
         [0.19, 0.27, 0.14, 0.21, 0.19]
     } else {

@@ -9,7 +9,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::SettingKind;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Layer, Rect, Scene, Shape, out_of_view};
+use faultscope_scene::{HitTarget, Layer, Rect, Scene, Shape, Weight, out_of_view};
 use faultscope_sim::{KeyedRandom, NodePosition};
 use faultscope_testing::by_tier;
 
@@ -18,6 +18,7 @@ use super::{qualified_name, trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(diagrams_are_legible),
+    per_lab!(small_diagrams_keep_each_nodes_data),
     per_lab!(diagrams_aggregate_at_the_largest_settings),
     per_lab!(diagrams_are_the_same_after_seeking_back),
     per_lab!(diagrams_with_dragged_nodes_are_legible),
@@ -65,6 +66,54 @@ fn diagrams_are_legible(lab: &'static Lab) {
         }
     }
     assert!(problems.is_empty(), "{problems:#?}");
+}
+
+/// The diagrams of a 346-pixel embed, a 700-pixel embed without and with a lesson, and a phone in landscape.
+const SMALL_SIZES: [(f64, f64); 5] =
+    [(346.0, 351.0), (636.0, 424.0), (462.0, 587.0), (367.0, 342.0), (431.0, 342.0)];
+
+/// A box that has data in a large diagram is never left empty in a small one, and no text is scaled down.
+fn small_diagrams_keep_each_nodes_data(lab: &'static Lab) {
+    let mut problems = BTreeMap::new();
+    for spec in [lab.opening.to_owned(), format!("{};r1;s1", qualified_name(lab, lab.variants[0]))] {
+        let mut session = faultscope_labs::open(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        for (now_us, lang) in
+            [300_000, 700_000, 1_500_000].into_iter().flat_map(|at| Lang::ALL.map(|it| (at, it)))
+        {
+            session.advance(now_us, 100_000);
+            let draw = |(width, height)| {
+                render(&session, &RenderOptions { width, height, lang, now_us, ..RenderOptions::default() })
+            };
+            let large = draw((860.0, 520.0));
+            for size in SMALL_SIZES {
+                let small = draw(size);
+                let is_scaled =
+                    |shape: &Shape| matches!(shape, Shape::Text(text) if text.text_style.size < 11.0);
+                assert!(!small.marks().any(|mark| is_scaled(&mark.shape)), "{spec} at {size:?}");
+                for id in session.world().nodes().map(|node| node.id) {
+                    if has_data(&large, id) && !has_data(&small, id) && !is_disc(&small, id) {
+                        problems
+                            .entry(format!("{id} at {size:?}"))
+                            .or_insert(format!("{spec} at {now_us} µs"));
+                    }
+                }
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+/// Returns whether a node has a widget, or a status in addition to its name and id.
+fn has_data(scene: &Scene, id: NodeId) -> bool {
+    let marks =
+        |layer| scene.layer(layer).iter().filter(move |mark| mark.hit_target == HitTarget::Node(id.code()));
+    let is_status = |shape: &Shape| matches!(shape, Shape::Text(text) if text.text_style.weight != Weight::Bold && text.content != id.to_string());
+    marks(Layer::Strips).next().is_some() || marks(Layer::Nodes).any(|mark| is_status(&mark.shape))
+}
+
+fn is_disc(scene: &Scene, id: NodeId) -> bool {
+    let first = scene.layer(Layer::Nodes).iter().find(|mark| mark.hit_target == HitTarget::Node(id.code()));
+    first.is_some_and(|mark| matches!(mark.shape, Shape::Circle { .. }))
 }
 
 /// Raises each setting that adds nodes to its maximum, alone and then together with the earlier ones.
@@ -231,17 +280,12 @@ fn random_positions(session: &Session, layout: u64) -> Vec<NodePosition> {
 
 /// Describes the first pair of nodes whose bodies overlap, if any.
 fn find_overlapping_nodes(scene: &Scene, bodies: &[(NodeId, Rect)]) -> Option<String> {
-    let is_disc = |id: NodeId| {
-        let first =
-            scene.layer(Layer::Nodes).iter().find(|mark| mark.hit_target == HitTarget::Node(id.code()));
-        first.is_some_and(|mark| matches!(mark.shape, Shape::Circle { .. }))
-    };
     let mut pairs =
         bodies.iter().enumerate().flat_map(|(at, one)| bodies[..at].iter().map(move |other| (one, other)));
     let overlap = pairs.find(|((one, a), (other, b))| {
         let are_discs_apart = || {
-            is_disc(*one)
-                && is_disc(*other)
+            is_disc(scene, *one)
+                && is_disc(scene, *other)
                 && a.center().distance(b.center()) >= a.width.midpoint(b.width) - 0.5
         };
         a.inflated(-0.5).intersects(b.inflated(-0.5)) && !are_discs_apart()

@@ -114,6 +114,22 @@ impl Diagram<'_> {
         content
     }
 
+    /// Draws a box without a status and returns the area for its data. That is beside the name if the box is too
+    /// low for a line below its header.
+    pub fn data_box(&mut self, id: NodeId, rect: Rect, mut style: NodeStyle) -> Rect {
+        style.status.clear();
+        let is_up = self.source.world.node(id).is_some_and(|node| node.status == Status::Up);
+        if rect.height >= 50.0 || !is_up {
+            return self.node(id, rect, &style);
+        }
+        let name_width = font::TITLE.width_of(&style.name) + font::BODY.width_of(&id.to_string()) + 4.0;
+        let mut beside = rect.centered(rect.width, 41.0);
+        self.node(id, beside, &NodeStyle { icon: None, ..style });
+        beside.take_left(name_width + 13.0);
+        beside.take_right(4.0);
+        beside.inset(0.0, 3.0)
+    }
+
     /// Draws a disc's name and status in `rect`, on one line or, given 30 px of height, on two. The id follows
     /// the name if the disc shows an icon instead.
     pub fn caption(&mut self, id: NodeId, mut rect: Rect, style: &NodeStyle, anchor: Anchor) {

@@ -84,7 +84,9 @@ fn draw_host(
     if let Some(judgement) = judgement(world, diagram, node, is_compact) {
         lines.insert(if is_fault { lines.len() } else { 0 }, judgement);
     }
-    if is_compact && let Some(line) = lines.first().filter(|(_, tint)| *tint != Tint::Neutral) {
+    // A routine state must not displace the id.
+    let is_shown = |(_, tint): &&(String, Tint)| *tint != Tint::Neutral || rect.width >= 136.0;
+    if is_compact && let Some(line) = lines.first().filter(is_shown) {
         ((style.status, style.status_tint), style.icon) = (line.clone(), None);
     }
     if node.status != Status::Up && rect.width < 150.0 {

@@ -87,10 +87,10 @@ impl Layout {
 
     fn portrait(mut area: Rect, params: &Params) -> Self {
         let is_tall = area.height >= 400.0;
-        let mut top = area.take_top(if is_tall { 54.0 } else { 44.0 });
-        area.take_top(if is_tall { 14.0 } else { 8.0 });
-        let chart = area.take_bottom(if is_tall { 0.16 * area.height + 14.0 } else { 0.0 });
-        area.take_bottom(if is_tall { 8.0 } else { 0.0 });
+        let mut top = area.take_top(54.0);
+        area.take_top(if is_tall { 14.0 } else { 4.0 });
+        let chart = area.take_bottom(if is_tall { 0.16 * area.height + 14.0 } else { 46.0 });
+        area.take_bottom(if is_tall { 8.0 } else { 3.0 });
         let mut monitor = area.take_bottom(74.0);
         area.take_bottom(8.0);
         let console = monitor.take_right(if params.console.is_some() { 56.0 } else { 0.0 }).inset(2.0, 0.0);

@@ -123,9 +123,6 @@ pub(super) fn draw_replicas(world: World<'_>, params: &Params, diagram: &mut Dia
 
 /// Draws the rates of successful, retried and failed requests.
 pub(super) fn draw_requests(history: &IncidentHistory, diagram: &mut Diagram<'_>, rect: Rect) {
-    if rect.height <= 0.0 {
-        return;
-    }
     let (lang, axis) = (diagram.lang(), TimeAxis::sliding(diagram.now_us(), CHART_US));
     let completed = axis.from_us / BUCKET_US..diagram.now_us() / BUCKET_US;
     let points = [0, 1, 2].map(|outcome| {

@@ -53,14 +53,9 @@ fn draw_machine(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>) {
         Task::Reduce(part) => format!("R{}", part_name(part)),
     };
     let short = tasks.iter().map(short).collect::<Vec<_>>().join(" ");
-    let has_content = rect.height >= 50.0;
-    let header = match has_content {
-        // The role would displace the ID from a narrow header, or from one that reports a fault.
-        true if !is_narrow && node.status == Status::Up => (style.name.clone(), String::new()),
-        true => Default::default(),
-        false => (String::new(), if is_narrow || tasks.len() > 1 { short.clone() } else { status.clone() }),
-    };
-    let mut inside = diagram.node(node.id, rect, &NodeStyle { name: header.0, status: header.1, ..style });
+    // The role would displace the ID from a narrow header, or from one that reports a fault.
+    let name = if !is_narrow && node.status == Status::Up { style.name.clone() } else { String::new() };
+    let mut inside = diagram.node(node.id, rect, &NodeStyle { name, status: String::new(), ..style });
     let label = diagram.localize(strings::BLOCKS);
     let mut widgets = diagram.widgets(node.id);
     if is_narrow || !tasks.is_empty() {
@@ -72,7 +67,7 @@ fn draw_machine(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>) {
     let disk = node.durable().into_iter().flat_map(|disk| disk.blocks.keys());
     let inputs = disk.filter(|block| matches!(block, BlockId::Text(_)));
     let chips: Vec<Chip> = inputs.map(|block| Chip::new(block.to_string(), Tint::Neutral)).collect();
-    if !has_content || chips.is_empty() {
+    if chips.is_empty() {
         return;
     }
     if inside.width >= font::CAPTION.width_of(label) + 17.0 * chips.len() as f64 {

@@ -1,9 +1,7 @@
 //! The producers, with their unacknowledged and acknowledged records, and the consumers, with their results.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, Widgets, font,
-};
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, Widgets, font};
 use faultscope_protocol::queue::{Acks, Params, Queue, TopicPartition};
 use faultscope_scene::{ColorToken, Rect, Style};
 
@@ -31,12 +29,6 @@ fn draw_newest(widgets: &mut Widgets<'_>, mut rect: Rect, caption: (&str, ColorT
     }
 }
 
-/// Draws a client's box without a status, and returns the area for its data.
-fn draw_box(diagram: &mut Diagram<'_>, id: NodeId, rect: Rect) -> Rect {
-    let style = NodeStyle { status: String::new(), ..diagram.node_style(id, NodeShape::Box) };
-    diagram.node(id, rect, &style)
-}
-
 /// Joins a client to the leader of a partition, in the partition's colour.
 fn link_to_leader(world: World<'_>, diagram: &mut Diagram<'_>, client: NodeId, partition: TopicPartition) {
     if let Some(leader) = state::leader_replica(world, partition).and_then(|replica| replica.leader) {
@@ -53,7 +45,7 @@ pub(super) fn draw_producer(
     rect: Rect,
 ) {
     let lang = diagram.lang();
-    let mut inside = draw_box(diagram, id, rect);
+    let mut inside = diagram.data_box(id, rect, diagram.node_style(id, NodeShape::Box));
     params.all_partitions().for_each(|partition| link_to_leader(world, diagram, id, partition));
     let unacked = match world.node(id).and_then(Node::machine) {
         Some(Queue::Producer(producer)) => &producer.unacked[..],
@@ -101,7 +93,7 @@ pub(super) fn draw_consumer(
     rect: Rect,
 ) {
     let lang = diagram.lang();
-    let mut inside = draw_box(diagram, id, rect);
+    let mut inside = diagram.data_box(id, rect, diagram.node_style(id, NodeShape::Box));
     let Some(node) = world.node(id) else { return };
     let mut owned = Vec::new();
     if let Some(Queue::Consumer(consumer)) = node.machine() {
@@ -111,9 +103,12 @@ pub(super) fn draw_consumer(
     let mut widgets = diagram.widgets(id);
     let total = state::app_state(node).map_or(0, |app_state| app_state.sum);
     let total = strings::TOTAL.fill(lang, &[("sum", &total.to_string())]);
-    let is_low = inside.height < 40.0;
-    let total_rect =
-        if is_low { inside.take_right(font::TITLE.width_of(&total) + 4.0) } else { inside.take_bottom(20.0) };
+    let total_width = font::TITLE.width_of(&total) + 4.0;
+    // The newest record takes precedence over the total.
+    let total_rect = match inside.height < 40.0 {
+        true => inside.take_right(if inside.width >= total_width + 34.0 { total_width } else { 0.0 }),
+        false => inside.take_bottom(20.0),
+    };
     widgets.text(total_rect, &total, font::TITLE, ColorToken::Ink);
     if inside.height >= CAPTIONED_ROW_HEIGHT + 30.0 {
         // With one partition, the group's offset is this consumer's whether or not it is running.

@@ -99,11 +99,17 @@ fn narrow_regions(diagram: &Diagram<'_>, params: &Params, producers: usize, cons
 fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, rect: Rect) {
     let (id, lang) = (params.controller(), diagram.lang());
     let style = diagram.node_style(id, NodeShape::Box);
-    let mut inside =
-        diagram.node(id, rect, &NodeStyle { icon: Some(Icon::Eye), status: String::new(), ..style });
+    let mut inside = diagram.data_box(id, rect, NodeStyle { icon: Some(Icon::Eye), ..style });
     let Some(controller) = state::controller(world) else { return };
     let mut widgets = diagram.widgets(id);
     let count = controller.partitions.len();
+    if rect.height < 50.0 {
+        let in_sync = controller.partitions.iter().map(|partition| partition.isr.len()).min().unwrap_or(0);
+        let tint = if in_sync < usize::from(params.brokers) { Tint::Warn } else { Tint::Neutral };
+        let text = format!("{} {in_sync}", strings::ISR.get(lang));
+        widgets.text(inside, &text, font::CAPTION, tint.text());
+        return;
+    }
     if params.transactions && inside.height >= 16.0 * (count + 1) as f64 {
         let transaction = super::appearance::describe_transaction(controller, lang);
         widgets.text(inside.take_bottom(18.0), &transaction, font::CAPTION, ColorToken::Ink);
