@@ -2,7 +2,6 @@
 
 use faultscope_framework::lab::control::{Control, ControlKind};
 use faultscope_framework::lab::schema::{SettingValue, Unit};
-use faultscope_framework::lab::text_setting;
 use faultscope_framework::lab::units::{format_scaled, format_thousands, format_time};
 use faultscope_framework::run::lesson::Goal;
 use faultscope_framework::run::session::Session;
@@ -42,6 +41,8 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
         }
         allowed.contains(index)
     };
+    // The style sheet then hides the toolbar's button. An exercise keeps it, as it may allow only that repair.
+    let has_heal = goal.is_none() && controls.iter().any(Control::is_heal);
     let render = |(index, Control { label, kind }): (usize, Control)| {
         let label = label.get(panel.lang);
         let control = match kind {
@@ -52,7 +53,7 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
         html! { <key={index}>{ control }</> }
     };
     html! {
-        <div class="direct-controls" role="group" aria-label={strings::DIRECT_CONTROLS.get(panel.lang)}>
+        <div class={classes!("direct-controls", has_heal.then_some("with-heal"))} role="group" aria-label={strings::DIRECT_CONTROLS.get(panel.lang)}>
             { for controls.into_iter().enumerate().filter(is_shown).map(render) }
         </div>
     }
@@ -107,12 +108,15 @@ fn text_field(
     on_intent: &Callback<Intent>,
 ) -> Html {
     let Some(SettingValue::FreeText(stored)) = session.settings().get(key) else { return Html::default() };
+    let Some(&setting) = session.schema().iter().find(|setting| setting.key == key) else {
+        return Html::default();
+    };
     let value =
         draft.as_ref().filter(|(edited, _)| *edited == index).map_or(stored, |(_, text)| text).to_owned();
     let (set_draft, on_intent) = (draft.setter(), on_intent.clone());
     let oninput = Callback::from(move |event: InputEvent| {
         let text = event.target_unchecked_into::<HtmlInputElement>().value();
-        let encoded = text_setting::encode(&text_setting::normalize(&text));
+        let encoded = setting.encode_text(&text);
         set_draft.set(Some((index, text)));
         on_intent.emit(Intent::AdjustSetting(key, encoded));
     });

@@ -58,7 +58,7 @@ impl RunLoader for Loader {
             let (link, user_lesson) = import::resolve_link(&link).ok()?;
             let mut session = catalogue::open_at_start(&link).ok()?;
             session.set_user_lesson(user_lesson.map(Into::into));
-            session.open_after_boot();
+            session.prepare_for_display();
             let mut steps = FIRST_BATCH_STEPS;
             // Cold code is slow, so yield between batches to keep the page responsive.
             while steps <= MAX_BATCH_STEPS && !session.continue_loading(steps) {

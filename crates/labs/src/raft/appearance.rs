@@ -1,7 +1,7 @@
 //! The appearance and inspector state of Raft nodes.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Cell, Edge, MAX_VISIBLE_CELLS, NodeAppearance, Severity};
+use faultscope_framework::lab::appearance::{Cell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::raft::{
@@ -18,12 +18,13 @@ pub(super) fn format_members(members: Members) -> String {
     names.join(",")
 }
 
-/// Formats an operation compactly, showing a configuration by its size.
+/// Formats an operation compactly, showing a configuration by its size and a read in words.
 pub(super) fn format_op_short(op: &Op) -> String {
     match op {
         Op::Config { members, outgoing, .. } if outgoing.is_empty() => format!("C{}", members.len()),
         Op::Config { members, outgoing, .. } => format!("C{}/{}", outgoing.len(), members.len()),
         Op::Noop => "no-op".to_owned(),
+        Op::Read { key, .. } => format!("read {}", key_name(*key)),
         other => format_op(other),
     }
 }
@@ -230,11 +231,11 @@ pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAp
 }
 
 fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: Lang) -> NodeAppearance {
-    let (role, edge) = match server.role {
-        Role::Follower => (strings::FOLLOWER, Edge::Plain),
-        Role::Candidate => (strings::CANDIDATE, Edge::Tentative),
-        Role::PreCandidate => (strings::PRECANDIDATE, Edge::Tentative),
-        Role::Leader => (strings::LEADER, Edge::Thick),
+    let (role, outline) = match server.role {
+        Role::Follower => (strings::FOLLOWER, Outline::Plain),
+        Role::Candidate => (strings::CANDIDATE, Outline::Tentative),
+        Role::PreCandidate => (strings::PRECANDIDATE, Outline::Tentative),
+        Role::Leader => (strings::LEADER, Outline::Thick),
     };
     let durable = node.durable().map_or(0, |stable| stable.log.last_index());
     let remark = if is_non_member(world, node.id) {
@@ -245,7 +246,7 @@ fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: La
     NodeAppearance {
         epoch: server.current_term,
         epoch_label: term_label(server.current_term),
-        edge,
+        outline,
         role: role.get(lang).to_owned(),
         remark,
         severity: Severity::Normal,

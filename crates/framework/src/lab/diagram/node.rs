@@ -8,10 +8,10 @@ use faultscope_sim::{Node, Status};
 
 use super::gauge::cylinder;
 use super::{Diagram, NodePlacement, Tint, Widgets, font};
-use crate::lab::appearance::Edge;
+use crate::lab::appearance::Outline;
 use crate::lab::i18n::status_label;
 
-/// The outline of a node.
+/// The shape of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum NodeShape {
     /// A disc that holds the id and a short subtitle. Its name and status are left to [`Diagram::caption`].
@@ -28,7 +28,7 @@ pub enum NodeShape {
 /// The presentation of one node. [`Diagram::node_style`] supplies the defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeStyle {
-    /// The outline.
+    /// The shape.
     pub shape: NodeShape,
     /// The icon before a box's name, or in place of a disc's id.
     pub icon: Option<Icon>,
@@ -43,7 +43,7 @@ pub struct NodeStyle {
     /// The colour of a disc, or of the outline of another shape.
     pub tint: Tint,
     /// The outline style.
-    pub edge: Edge,
+    pub outline: Outline,
     /// The name of the timer whose remaining time is drawn around a disc.
     pub timer_arc: Option<&'static str>,
     /// Whether a disc leaves space for a timer arc even while it has none, so that its size is constant.
@@ -134,7 +134,7 @@ impl<'a> Diagram<'a> {
                 epoch if epoch > 0 && is_disc => Tint::Epoch(epoch),
                 _ => Tint::Neutral,
             },
-            edge: appearance.edge,
+            outline: appearance.outline,
             timer_arc: appearance.timer_arc,
             has_rim: !id.is_client(),
         }
@@ -161,6 +161,22 @@ impl<'a> Diagram<'a> {
             self.fault_badges(node, corner);
         }
         content
+    }
+
+    /// Draws a box without a status and returns the area for its data. That is beside the name if the box is too
+    /// low for a line below its header.
+    pub fn data_box(&mut self, id: NodeId, rect: Rect, mut style: NodeStyle) -> Rect {
+        style.status.clear();
+        let is_up = self.source.world.node(id).is_some_and(|node| node.status == Status::Up);
+        if rect.height >= 50.0 || !is_up {
+            return self.node(id, rect, &style);
+        }
+        let name_width = font::TITLE.width_of(&style.name) + font::BODY.width_of(&id.to_string()) + 4.0;
+        let mut beside = rect.centered(rect.width, 41.0);
+        self.node(id, beside, &NodeStyle { icon: None, ..style });
+        beside.take_left(name_width + 13.0);
+        beside.take_right(4.0);
+        beside.inset(0.0, 3.0)
     }
 
     /// Draws a disc's name and status in `rect`, on one line or, given 30 px of height, on two. The id follows
@@ -369,13 +385,13 @@ impl Widgets<'_> {
 
 fn body_style(status: Status, style: &NodeStyle) -> Style {
     let sheet = Style::fill(ColorToken::Sheet);
-    match (style.edge, style.tint) {
+    match (style.outline, style.tint) {
         _ if is_down(status) => Style::down(),
-        (Edge::Thick, Tint::Neutral) => sheet.with_stroke(ColorToken::Ink, 3.0),
-        (Edge::Thick, tint) => sheet.with_stroke(tint.stroke(), 3.5),
-        (Edge::Tentative, tint) => sheet.with_stroke(tint.stroke(), 2.0).dashed(6.0, 4.0),
-        (Edge::Plain, Tint::Neutral) => sheet.with_stroke(ColorToken::Control, 1.5),
-        (Edge::Plain, tint) => sheet.with_stroke(tint.stroke(), 2.0),
+        (Outline::Thick, Tint::Neutral) => sheet.with_stroke(ColorToken::Ink, 3.0),
+        (Outline::Thick, tint) => sheet.with_stroke(tint.stroke(), 3.5),
+        (Outline::Tentative, tint) => sheet.with_stroke(tint.stroke(), 2.0).dashed(6.0, 4.0),
+        (Outline::Plain, Tint::Neutral) => sheet.with_stroke(ColorToken::Control, 1.5),
+        (Outline::Plain, tint) => sheet.with_stroke(tint.stroke(), 2.0),
     }
 }
 
@@ -383,13 +399,13 @@ fn body_style(status: Status, style: &NodeStyle) -> Style {
 pub(crate) fn draw_disc(pen: &mut Pen<'_>, center: Point, radius: f64, status: Status, style: &NodeStyle) {
     let fill = Style::fill(if style.tint == Tint::Neutral { ColorToken::Sheet } else { style.tint.fill() });
     let width = (radius as f32 / 7.0).clamp(1.0, 4.5);
-    match style.edge {
+    match style.outline {
         _ if is_down(status) => pen.circle(center, radius, Style::down()),
-        Edge::Thick => pen.circle(center, radius, fill.with_stroke(ColorToken::Ink, width.max(2.5))),
-        Edge::Tentative => {
+        Outline::Thick => pen.circle(center, radius, fill.with_stroke(ColorToken::Ink, width.max(2.5))),
+        Outline::Tentative => {
             pen.circle(center, radius, fill.with_stroke(style.tint.stroke(), width.min(2.5)).dashed(6.0, 4.0))
         }
-        Edge::Plain => pen.circle(center, radius, fill.with_stroke(style.tint.stroke(), width.min(1.75))),
+        Outline::Plain => pen.circle(center, radius, fill.with_stroke(style.tint.stroke(), width.min(1.75))),
     };
 }
 

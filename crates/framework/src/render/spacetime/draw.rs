@@ -14,7 +14,7 @@ use super::model::{
 };
 use super::{SpacetimeOptions, Window, arrows, x_within};
 use crate::lab::Lab;
-use crate::lab::appearance::Edge;
+use crate::lab::appearance::Outline;
 use crate::lab::i18n::Lang;
 use crate::lab::units::{format_millis, format_thousands};
 use crate::run::session::Session;
@@ -22,7 +22,9 @@ use crate::strings;
 
 /// The x coordinate of lane names, in pixels.
 const NAME_X: f64 = 16.0;
-pub(super) const LEFT_MARGIN: f64 = 56.0;
+const NAME_FONT: TextStyle = TextStyle::sans(12.0).bold();
+/// The smallest margin to the left of the lanes, in pixels.
+const LEFT_MARGIN: f64 = 56.0;
 /// The margin to the right of the lanes, in pixels.
 pub(super) const RIGHT_MARGIN: f64 = 16.0;
 /// Height of a row of the legend, and of the row of faults, in pixels.
@@ -129,6 +131,12 @@ impl Canvas<'_> {
     }
 }
 
+/// Returns the x coordinate at which the lanes start, after the longest node name.
+pub(super) fn lanes_left(session: &Session, lang: Lang) -> f64 {
+    let end_of = |id| NAME_X + NAME_FONT.width_of(&session.node_name(id, lang)) + 8.0;
+    session.run().head().world.nodes().map(|node| end_of(node.id)).fold(LEFT_MARGIN, f64::max)
+}
+
 pub(super) fn scene(
     session: &Session,
     chart: &Chart,
@@ -136,7 +144,8 @@ pub(super) fn scene(
     options: &SpacetimeOptions,
     frontier: Option<&Frontier>,
 ) -> Scene {
-    let width = options.width.max(LEFT_MARGIN + RIGHT_MARGIN + 80.0);
+    let left = lanes_left(session, options.lang);
+    let width = options.width.max(left + RIGHT_MARGIN + 80.0);
     let kinds = message_kinds(session.lab(), chart);
     let legend = Legend::new(&kinds, width);
     let pitch = if chart.lanes.len() < COMPACT_LANE_COUNT { 24.0 } else { 15.0 };
@@ -151,14 +160,14 @@ pub(super) fn scene(
         lab: session.lab(),
         rows: &rows,
         partitions: &chart.partitions,
-        left: LEFT_MARGIN,
+        left,
         right: width - RIGHT_MARGIN,
         top,
     };
     let mut labels = Labels::new(canvas.scene.viewport());
     legend.draw(&mut canvas, &mut labels);
     draw_axis(&mut canvas, &mut labels);
-    draw_lane_names(&mut canvas, &mut labels);
+    draw_lane_names(&mut canvas, &mut labels, session, options.lang);
     let focus = options.cone_step.zip(cone);
     if let Some((step, cone)) = focus {
         shade_cone(&mut canvas, session, cone, step);
@@ -344,12 +353,12 @@ pub(super) fn shade_cone(canvas: &mut Canvas<'_>, session: &Session, cone: &Caus
     }
 }
 
-fn draw_lane_names(canvas: &mut Canvas<'_>, labels: &mut Labels) {
+fn draw_lane_names(canvas: &mut Canvas<'_>, labels: &mut Labels, session: &Session, lang: Lang) {
     for placement in canvas.rows {
-        let target = placement.row.nodes.first().map_or(HitTarget::None, |node| HitTarget::Node(node.code()));
+        let Some(&node) = placement.row.nodes.first() else { continue };
         let at = Point::new(NAME_X, canvas.top + placement.middle() + 4.0);
-        let font = TextStyle::sans(12.0).bold();
-        labels.try_draw(&mut canvas.scene, &[at], &placement.row.name(), font, ColorToken::Ink, target);
+        let (name, target) = (session.node_name(node, lang), HitTarget::Node(node.code()));
+        labels.try_draw(&mut canvas.scene, &[at], &name, NAME_FONT, ColorToken::Ink, target);
     }
 }
 
@@ -372,9 +381,9 @@ pub(super) fn draw_lane(canvas: &mut Canvas<'_>, lane: &Lane) {
 
 /// Returns a band's height, which is larger for leaders and nodes that are down.
 fn thickness(segment: &LaneSegment, height: f64) -> f64 {
-    let thickness: f64 = match (segment.status, segment.edge) {
+    let thickness: f64 = match (segment.status, segment.outline) {
         (Status::Down, _) if height >= 17.0 => 10.0,
-        (Status::Down, _) | (_, Edge::Thick) => 7.0,
+        (Status::Down, _) | (_, Outline::Thick) => 7.0,
         _ => 3.0,
     };
     thickness.min(height / 2.0)
@@ -389,15 +398,15 @@ fn draw_segment(canvas: &mut Canvas<'_>, id: NodeId, segment: &LaneSegment, plac
     }
     let height = thickness(segment, placement.height);
     let rect = Rect::new(x, y - height / 2.0, end - x, height);
-    let width = if segment.edge == Edge::Thick { 1.0 } else { 0.75 };
+    let width = if segment.outline == Outline::Thick { 1.0 } else { 0.75 };
     let epoch =
         Style::fill(ColorToken::Epoch(segment.epoch)).with_stroke(ColorToken::EpochInk(segment.epoch), width);
-    let style = match (segment.status, segment.edge) {
+    let style = match (segment.status, segment.outline) {
         (Status::Down, _) => Style { width: 1.0, ..Style::down() },
         (Status::Paused, _) => {
             Style::fill(ColorToken::WarnWash).with_stroke(ColorToken::Warn, 1.0).dashed(2.0, 3.0)
         }
-        (_, Edge::Tentative) => epoch.dashed(4.0, 3.0),
+        (_, Outline::Tentative) => epoch.dashed(4.0, 3.0),
         _ => epoch,
     };
     canvas.scene.pen(Layer::Partitions, HitTarget::Node(id.code())).rect(rect, 0.0, style);
@@ -425,7 +434,7 @@ pub(super) fn label_epochs(canvas: &mut Canvas<'_>, labels: &mut Labels, lane: &
         if text.is_empty() || last_label == Some(text) || extent < 8.0 {
             continue;
         }
-        let up = y - if segment.edge == Edge::Thick { 5.5 } else { 3.5 };
+        let up = y - if segment.outline == Outline::Thick { 5.5 } else { 3.5 };
         let candidates: Vec<Point> = [3.0, 10.0, 18.0].map(|dx| Point::new(x + dx, up)).to_vec();
         let target = HitTarget::Node(lane.node.code());
         let color = ColorToken::EpochInk(segment.epoch);
