@@ -26,7 +26,7 @@ document.addEventListener('click', async (event) => {
   const reportStartupError = (reason) => {
     if (!statusElement()) return; // The running app has its own error screen.
     if (needsSingleFile()) {
-      // A sandboxed iframe cannot load modules without CORS headers; the single-file build needs none.
+      // Neither a local file nor a sandboxed iframe can load modules without CORS headers; the single-file build can start.
       location.replace(new URL('faultscope.html', document.baseURI).href + location.search + location.hash);
       return;
     }
@@ -36,7 +36,7 @@ document.addEventListener('click', async (event) => {
     statusElement().dataset.failed = '';
     statusElement().textContent = `Faultscope cannot start: ${messages[0]} · Faultscope 无法启动：${messages[1]}`;
   };
-  const needsSingleFile = () => self.origin === 'null' && /^http/.test(location.protocol) && !isSingleFile();
+  const needsSingleFile = () => !isSingleFile() && (location.protocol === 'file:' || (self.origin === 'null' && /^http/.test(location.protocol)));
   addEventListener('error', (event) => reportStartupError(event.message ?? 'a file cannot be loaded'), true);
   addEventListener('unhandledrejection', (event) => reportStartupError(event.reason));
 }

@@ -18,13 +18,13 @@
       play: 'Play', run: 'Interactive simulation', lesson: 'Interactive lesson', retry: 'Try again',
       missing: (url) => `Cannot load ${url}. Check that the file is deployed, and that the host allows its scripts.`,
       empty: 'This embed names no run or lesson. Set “run”, “lab” or “lesson-src”.',
-      attribute: (line, name) => `line ${line}: unknown attribute “${name}”. A lesson needs at least one “step”.`,
+      attribute: (line, name) => `line ${line}: unknown attribute “${name}”. If this is a lesson, it lacks a “step” line.`,
     },
     'zh-CN': {
       play: '播放', run: '交互式模拟', lesson: '交互式课程', retry: '重试',
       missing: (url) => `无法加载 ${url}。请确认文件已部署，且站点允许运行其中的脚本。`,
       empty: '未指定运行或课程。请设置“run”“lab”或“lesson-src”。',
-      attribute: (line, name) => `第 ${line} 行：未知属性“${name}”。课程至少要有一个“step”。`,
+      attribute: (line, name) => `第 ${line} 行：未知属性“${name}”。如果这是课程，则缺少“step”行。`,
     },
   };
   // The attributes that a fenced block may also set. `crates/cli/src/markdown.rs` has the same list.

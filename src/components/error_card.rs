@@ -33,7 +33,7 @@ pub(crate) fn invalid_run_card(invalid: &InvalidRun, lang: Lang, dismiss: &Callb
         <div class="error-card" role="alert">
             <b>{ title.get(lang) }</b>
             <p>{ error.message(lang) }</p>
-            <code>{ before }<mark>{ at }</mark>{ after }</code>
+            if !text.is_empty() { <code>{ before }<mark>{ at }</mark>{ after }</code> }
             <div class="btn-group">
                 <a href="#">{ strings::HOME.get(lang) }</a>
                 <button type="button" onclick={dismiss.reform(|_: MouseEvent| ())}>

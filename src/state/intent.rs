@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::comparison::ComparisonSpec;
-use faultscope_framework::run::session::{BranchId, Breakpoint, RandomFaults};
+use faultscope_framework::run::session::{BranchId, Breakpoint, NodeName, RandomFaults};
 use faultscope_sim::{Action, ScheduledAction};
 
 use crate::components::split_panes::Pane;
@@ -89,6 +89,8 @@ pub(crate) enum Intent {
     Restart,
     /// Opens or closes the lesson recorder.
     Record(bool),
+    /// Shows the names that the author has entered in the recorder.
+    NodeNames(Vec<NodeName>),
     /// Plays a recorded lesson, given as text, and returns to the recorder afterwards.
     PreviewLesson(String),
     /// Sets or clears the lesson name in the document title.

@@ -49,6 +49,13 @@ fn recorded_lesson_survives_a_reload_and_plays_from_its_link() {
     page.eval("document.activeElement.blur(), true");
     page.key("End");
     page.wait_for("Number(document.querySelector('.app').dataset.nowUs) > 400000");
+    // Stop between two steps, at a time that a link does not store.
+    page.key("Space");
+    page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
+    page.settle();
+    page.key("Space");
+    page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
+    let now_us = page.eval("document.querySelector('.app').dataset.nowUs");
     add_caption(&mut page, "After");
     let block = page.eval("document.querySelector('#lesson-block').value");
     assert!(block.as_str().unwrap().contains("  until time >= 400ms\n  do crash.n2\n"), "{block}");
@@ -57,6 +64,11 @@ fn recorded_lesson_survives_a_reload_and_plays_from_its_link() {
     page.eval("window.isBefore = true, setTimeout(() => location.reload()), true");
     page.wait_for("!window.isBefore && document.querySelector('#lesson-block')");
     assert_eq!(page.eval("document.querySelector('#lesson-block').value"), block);
+    page.wait_for(&format!("document.querySelector('.app').dataset.nowUs === {now_us}"));
+    page.click(".names summary");
+    page.click(".names label:nth-of-type(2) input");
+    page.type_text("Oslo");
+    page.wait_for("faultscope_scene_svg().includes('Oslo')");
     let (link, step) =
         ("document.querySelector('#lesson-link').value", "document.querySelector('.app').dataset.step");
     let (link, recorded_step) = (page.eval(link), page.eval(step));
@@ -146,7 +158,7 @@ fn errors_are_shown_in_place() {
             format!("{}no.lesson", fixture.site.url()),
         ),
         ("<fault-scope lab=raft lesson=ours></fault-scope>".to_owned(), "no lesson “ours”".to_owned()),
-        ("<fault-scope lab=raft start=2s end=1s></fault-scope>".to_owned(), "after its start".to_owned()),
+        ("<fault-scope height=640 lab=raft start=2s end=1s></fault-scope>".to_owned(), "after its start".to_owned()),
     ];
     let mut page =
         fixture.open_html(&cases.iter().map(|(html, _)| &**html).collect::<String>(), View::DESKTOP);
@@ -156,6 +168,8 @@ fn errors_are_shown_in_place() {
         page.wait_for(&format!(
             "(cardOf('fault-scope') ?? inside('fault-scope').body).innerText.includes({message})"
         ));
+        let is_in_view = "(inside('fault-scope')?.querySelector('[role=alert]').getBoundingClientRect().bottom ?? 0) <= 640";
+        assert_eq!(page.eval(is_in_view), true, "{html}");
         page.eval("document.querySelector('fault-scope').remove(), true");
     }
     let errors = page.close();

@@ -124,6 +124,7 @@ impl LabPage {
         if self.lesson_state != LessonState::About {
             self.leave_lesson();
         }
+        self.handle.write(|session| session.set_custom_names(Vec::new()));
         (self.is_recording, self.overlay, self.tab) = (is_recording, None, Tab::Lesson);
         if is_recording && (self.view_mode == ViewMode::Play || self.comparison.borrow().is_some()) {
             self.set_view_mode(ctx, ViewMode::Learn);

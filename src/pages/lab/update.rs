@@ -39,6 +39,7 @@ impl LabPage {
             Intent::PanelLoaded
             | Intent::Title(_)
             | Intent::MarkSteps(_)
+            | Intent::NodeNames(_)
             | Intent::Lang(_)
             | Intent::Theme(_)
             | Intent::Highlight(_)
@@ -137,6 +138,10 @@ impl LabPage {
             }
             Intent::Restart => return self.restart_embed(ctx),
             Intent::Record(is_recording) => self.set_recording(ctx, is_recording),
+            Intent::NodeNames(names) => {
+                self.handle.write(|session| session.set_custom_names(names));
+                self.refresh_panels();
+            }
             Intent::PreviewLesson(text) => {
                 self.recorded_run = Some(Box::new(self.handle.read().fork()));
                 self.load_user_lesson(ctx, text.into(), None);

@@ -198,6 +198,7 @@ impl LessonErrorKind {
             Self::UnknownKeyword(word, known) => {
                 unknown_name_message(strings::LESSON_UNKNOWN_KEYWORD, word, known, lang)
             }
+            Self::Missing("text:") => strings::LESSON_NO_TEXT.get(lang).to_owned(),
             Self::Missing(what) => strings::LESSON_MISSING.fill(lang, &[("what", what)]),
             Self::Repeated(word) => strings::SYNTAX_DUPLICATE.fill(lang, &[("word", word)]),
             Self::Syntax(syntax) => strings::SYNTAX_EXPECTED.fill(lang, &[("form", syntax)]),

@@ -47,7 +47,7 @@ fn balancer_appearance(balancer: &Balancer, lang: Lang) -> NodeAppearance {
     }
     if balancer.breaker.is_open {
         return NodeAppearance {
-            edge: Edge::Thick,
+            outline: Outline::Thick,
             ..counted(strings::BREAKER_OPEN, 0, Severity::Danger, lang)
         };
     }

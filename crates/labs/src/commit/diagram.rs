@@ -206,9 +206,10 @@ fn draw_clients(diagram: &mut Diagram<'_>, layout: &Layout, world: World<'_>, fo
         diagram.link(node.id, NodeId::server(1));
     }
     if let Some(transfer) = focus {
+        let description = describe(diagram, &transfer.parts);
         diagram.widgets(None).paragraph(
             layout.request,
-            &describe(&transfer.parts, lang),
+            &description,
             font::TITLE,
             ColorToken::Ink,
         );
@@ -216,13 +217,15 @@ fn draw_clients(diagram: &mut Diagram<'_>, layout: &Layout, world: World<'_>, fo
 }
 
 /// Describes a transfer, as in "A pays $20 each to B, C". Every payee receives the same amount.
-fn describe(parts: &[TransferPart], lang: Lang) -> String {
+fn describe(diagram: &Diagram<'_>, parts: &[TransferPart]) -> String {
+    let lang = diagram.lang();
+    let name = |bank: NodeId| diagram.custom_name(bank).map_or_else(|| bank_letter(bank), str::to_owned);
     let [payer, payees @ ..] = parts else { return String::new() };
     let amount = dollars(payees.first().map_or(0, |part| part.amount));
     let banks: VecSet<NodeId> = payees.iter().map(|part| part.participant).collect();
-    let to = strings::list(banks.iter().copied().map(bank_letter), lang);
+    let to = strings::list(banks.iter().copied().map(name), lang);
     let text = if payees.len() == 1 { strings::PAYS } else { strings::PAYS_EACH };
-    text.fill(lang, &[("from", &bank_letter(payer.participant)), ("amount", &amount), ("to", &to)])
+    text.fill(lang, &[("from", &name(payer.participant)), ("amount", &amount), ("to", &to)])
 }
 
 /// Returns the figure, caption and colour that report a violation or blocked banks.

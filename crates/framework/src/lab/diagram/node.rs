@@ -67,7 +67,7 @@ fn contains_number(remark: &str) -> bool {
 
 impl<'a> Diagram<'a> {
     /// Returns the name that a lesson's author gave to a node. It takes precedence over any name of the lab's.
-    fn custom_name(&self, id: NodeId) -> Option<&'a str> {
+    pub fn custom_name(&self, id: NodeId) -> Option<&'a str> {
         self.source.custom_names.iter().find(|(node, _)| *node == id).map(|(_, name)| *name)
     }
 

@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{Lesson, MAX_UNTIL_US, Player};
 use crate::lab::units::format_scaled;
-use crate::run::session::Session;
+use crate::lab::i18n::LocalizedString;
+use crate::run::session::{NodeName, Session};
 
 /// A recorded lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,6 +80,16 @@ impl Draft {
         let mut recorded: RunSpec = self.run.parse().ok().filter(|_| !self.captions.is_empty())?;
         recorded.actions.retain(|scheduled| self.is_recorded(scheduled));
         (recorded != self.recorded_part(session)).then_some(&self.run)
+    }
+
+    /// Returns the names that the author has entered.
+    pub fn node_names(&self) -> Vec<NodeName> {
+        let named = self.names.iter().filter(|(_, name)| !name.trim().is_empty());
+        let convert = |(node, name): &(String, String)| {
+            let name = LocalizedString { en: name.clone(), zh: name.clone() };
+            Some(NodeName { node: node.parse().ok()?, name, line: 0 })
+        };
+        named.filter_map(convert).collect()
     }
 
     /// Returns the lesson file, or `None` if no caption has a text yet.

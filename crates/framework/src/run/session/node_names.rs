@@ -13,7 +13,7 @@ pub struct NodeName {
     pub node: NodeId,
     /// The name that replaces the lab's own.
     pub name: LocalizedString,
-    /// The one-based line of the lesson file that gives the name.
+    /// The one-based line of the lesson file that gives the name, or 0 if there is no file.
     pub(crate) line: usize,
 }
 

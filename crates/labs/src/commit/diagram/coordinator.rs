@@ -38,7 +38,9 @@ pub(super) fn draw(
                 Some(Vote::No) => VoteState::No,
                 None => VoteState::Missing,
             };
-            TallyVote { label: bank_letter(bank), state, tint: Tint::Ok }
+            // A renamed bank no longer shows its letter.
+            let label = if diagram.custom_name(bank).is_some() { bank.to_string() } else { bank_letter(bank) };
+            TallyVote { label, state, tint: Tint::Ok }
         })
         .collect();
     let summary = summarize_votes(node, transfer, &tally, lang);

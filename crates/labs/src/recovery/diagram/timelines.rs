@@ -55,10 +55,14 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
     };
     let line = recovery_line(world, history);
 
+    let label = |id: NodeId| match diagram.custom_name(id) {
+        Some(name) => (name.to_owned(), id.to_string()),
+        None => (strings::BRANCH.fill(lang, &[("letter", &branch_letter(id))]), branch_letter(id)),
+    };
+    let labels: Vec<_> = world.servers().map(|node| label(node.id)).collect();
     let mut widgets = diagram.widgets(None);
-    for node in world.servers() {
-        let (lane, letter) = (axes.lane(node.id), branch_letter(node.id));
-        let name = strings::BRANCH.fill(lang, &[("letter", &letter)]);
+    for (node, (name, letter)) in world.servers().zip(labels) {
+        let lane = axes.lane(node.id);
         widgets.first_fitting(
             Rect { x: names.x, width: names.width - 2.0, ..lane },
             &[&name, &letter],
