@@ -26,12 +26,13 @@ const pipInstall = (...args) => [
 ];
 
 // `links` lead from the home page to nested pages. `serve` starts the development server, which serves at `servePath`.
+// Generators with client-side navigation have `isRouterReady`, which runs in the page.
 const GENERATORS = {
   mkdocs: {
     install: pipInstall('-r', 'requirements.txt'),
     build: [PYTHON, '-m', 'mkdocs', 'build', '--strict', '--site-dir', OUTPUT],
     serve: (port) => [PYTHON, '-m', 'mkdocs', 'serve', '--dev-addr', `127.0.0.1:${port}`],
-    hasClientSideNavigation: true,
+    isRouterReady: () => performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/sitemap.xml')),
     checksPaths: true,
   },
   sphinx: {
@@ -51,13 +52,13 @@ const GENERATORS = {
     install: [NPM_INSTALL, ['npx', 'faultscope', 'copy', 'docs/public/faultscope']],
     build: ['npx', 'vitepress', 'build', 'docs', '--outDir', OUTPUT],
     serve: (port) => ['npx', 'vitepress', 'dev', 'docs', '--host', '127.0.0.1', '--port', port],
-    hasClientSideNavigation: true,
+    isRouterReady: () => '__vue_app__' in document.getElementById('app'),
   },
   docusaurus: {
     install: [NPM_INSTALL, ['npx', 'faultscope', 'copy', 'static/faultscope']],
     build: ['npx', 'docusaurus', 'build', '--out-dir', OUTPUT],
     serve: (port) => ['npx', 'docusaurus', 'start', '--no-open', '--host', '127.0.0.1', '--port', port],
-    hasClientSideNavigation: true,
+    isRouterReady: () => document.documentElement.dataset.hasHydrated === 'true',
   },
 };
 
@@ -87,7 +88,7 @@ async function withPage(url, use) {
     if (message.type() === 'error' && !source.endsWith('/favicon.ico')) errors.push(`${source}: ${message.text()}`);
   });
   try {
-    await page.goto(url, { waitUntil: 'networkidle' });
+    await page.goto(url);
     await use(page);
   } finally {
     await page.close();
@@ -116,16 +117,18 @@ async function playAll(page) {
 }
 
 /** Reaches each nested page through a link and then by reloading, which hydrates server-rendered markup. */
-async function checkSite(url, { links = ['how elections work'], hasClientSideNavigation = false }) {
+async function checkSite(url, { links = ['how elections work'], isRouterReady }) {
   for (const name of links) {
     await withPage(url, async (page) => {
       const link = page.getByRole('link', { name });
       await link.waitFor();
+      // A link is an ordinary one until the router has started.
+      if (isRouterReady) await page.waitForFunction(isRouterReady);
       await page.evaluate(() => (window.isFirstDocument = true));
       await link.click();
       await playAll(page);
-      assert.equal(await page.evaluate(() => 'isFirstDocument' in window), hasClientSideNavigation);
-      await page.reload({ waitUntil: 'networkidle' });
+      assert.equal(await page.evaluate(() => 'isFirstDocument' in window), Boolean(isRouterReady));
+      await page.reload();
       await playAll(page);
     });
   }
