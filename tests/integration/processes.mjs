@@ -10,6 +10,9 @@ export const TIMEOUT_MS = 60_000;
 /** Development servers compile on start-up, which takes minutes on a busy machine. */
 const START_TIMEOUT_MS = 300_000;
 
+// Servers are detached, so they do not receive these signals. Exiting normally stops them.
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
+
 /** Runs a command and returns its standard output. Throws an error with its standard error if it fails. */
 export function run([program, ...args], options) {
   return execFileSync(program, args, { encoding: 'utf8', stdio: 'pipe', maxBuffer: Infinity, ...options });
@@ -29,12 +32,8 @@ export async function withServer([program, ...args], options, url, use) {
   await once(server, 'spawn');
   const exited = once(server, 'exit');
   const isRunning = () => server.exitCode === null && server.signalCode === null;
-  // A detached process does not receive the signals that stop this one.
-  const interrupt = () => {
-    process.kill(-server.pid);
-    process.exit(130);
-  };
-  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
+  const stop = () => isRunning() && process.kill(-server.pid);
+  process.once('exit', stop);
   try {
     const signal = AbortSignal.timeout(START_TIMEOUT_MS);
     const responds = () => fetch(url, { signal, headers: { accept: 'text/html' } }).then(({ ok }) => ok, () => false);
@@ -45,8 +44,8 @@ export async function withServer([program, ...args], options, url, use) {
     }
     await use();
   } finally {
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
-    if (isRunning()) process.kill(-server.pid);
+    process.off('exit', stop);
+    stop();
     await exited;
   }
 }
