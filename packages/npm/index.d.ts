@@ -38,16 +38,16 @@ export interface LessonStepDetail {
 
 /** The events that `<fault-scope>` dispatches. All except `error` bubble. */
 export interface FaultScopeEventMap {
-  ready: CustomEvent<unknown>;
-  play: CustomEvent<unknown>;
-  pause: CustomEvent<unknown>;
-  timeupdate: CustomEvent<unknown>;
+  ready: CustomEvent<null>;
+  play: CustomEvent<null>;
+  pause: CustomEvent<null>;
+  timeupdate: CustomEvent<null>;
   lessonstep: CustomEvent<LessonStepDetail>;
   /** An alias of `lessonstep`. */
   storystep: CustomEvent<LessonStepDetail>;
   violation: CustomEvent<Verdict>;
-  goal: CustomEvent<unknown>;
-  ended: CustomEvent<unknown>;
+  goal: CustomEvent<null>;
+  ended: CustomEvent<null>;
   error: CustomEvent<{ message: string }>;
 }
 
