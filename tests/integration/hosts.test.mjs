@@ -32,6 +32,8 @@ const GENERATORS = {
     install: pipInstall('-r', 'requirements.txt'),
     build: [PYTHON, '-m', 'mkdocs', 'build', '--strict', '--site-dir', OUTPUT],
     serve: (port) => [PYTHON, '-m', 'mkdocs', 'serve', '--dev-addr', `127.0.0.1:${port}`],
+    // The server adds its live-reload script to every HTML file, and the frame's Content-Security-Policy blocks it.
+    serveError: /\/embed\.html\S*: .*inline script/,
     isRouterReady: () => performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/sitemap.xml')),
     checksPaths: true,
   },
@@ -77,24 +79,21 @@ function prepareFolders(t) {
   return folder;
 }
 
-/** Opens `url` and calls `use` with the page. Fails on any uncaught exception or console error. */
-async function withPage(url, use) {
+/** Opens `url` and calls `use` with the page. Fails on any exception or console error other than `expectedError`. */
+async function withPage(url, use, expectedError) {
   const page = await browser.newPage();
   page.setDefaultTimeout(TIMEOUT_MS);
   const errors = [];
-  page.on('pageerror', (error) => errors.push(error.message));
+  page.on('pageerror', (error) => errors.push(error.stack));
   page.on('console', (message) => {
     const source = message.location().url;
-    if (message.type() === 'error' && !source.endsWith('/favicon.ico')) errors.push(`${source}: ${message.text()}`);
+    const text = `${source}: ${message.text()}`;
+    if (message.type() === 'error' && !source.endsWith('/favicon.ico') && !expectedError?.test(text)) errors.push(text);
   });
-  try {
-    await page.goto(url);
-    await use(page);
-  } finally {
-    await page.close();
-    // These errors explain a failure better than the timeout that follows from them.
-    assert.deepEqual(errors, []);
-  }
+  // A timeout is reported together with the page's errors, which usually explain it.
+  await page.goto(url).then(() => use(page)).catch((error) => errors.push(error.stack));
+  await page.close();
+  assert.deepEqual(errors, []);
 }
 
 /** Starts an embed and waits until its run advances and it shows `lessonText`. */
@@ -117,7 +116,7 @@ async function playAll(page) {
 }
 
 /** Reaches each nested page through a link and then by reloading, which hydrates server-rendered markup. */
-async function checkSite(url, { links = ['how elections work'], isRouterReady }) {
+async function checkSite(url, { links = ['how elections work'], isRouterReady }, expectedError) {
   for (const name of links) {
     await withPage(url, async (page) => {
       const link = page.getByRole('link', { name });
@@ -130,7 +129,7 @@ async function checkSite(url, { links = ['how elections work'], isRouterReady })
       assert.equal(await page.evaluate(() => 'isFirstDocument' in window), Boolean(isRouterReady));
       await page.reload();
       await playAll(page);
-    });
+    }, expectedError);
   }
 }
 
@@ -156,7 +155,7 @@ for (const [name, generator] of Object.entries(GENERATORS)) {
       await t.test('development server', async () => {
         const port = await freePort();
         const url = `http://127.0.0.1:${port}${generator.servePath ?? BASE_PATH}`;
-        await withServer(generator.serve(port), options, url, () => checkSite(url, generator));
+        await withServer(generator.serve(port), options, url, () => checkSite(url, generator, generator.serveError));
       });
     }
 
