@@ -158,7 +158,10 @@ fn errors_are_shown_in_place() {
             format!("{}no.lesson", fixture.site.url()),
         ),
         ("<fault-scope lab=raft lesson=ours></fault-scope>".to_owned(), "no lesson “ours”".to_owned()),
-        ("<fault-scope height=640 lab=raft start=2s end=1s></fault-scope>".to_owned(), "after its start".to_owned()),
+        (
+            "<fault-scope height=640 lab=raft start=2s end=1s></fault-scope>".to_owned(),
+            "after its start".to_owned(),
+        ),
     ];
     let mut page =
         fixture.open_html(&cases.iter().map(|(html, _)| &**html).collect::<String>(), View::DESKTOP);

@@ -297,10 +297,6 @@ enum EventKind {
 /// The number of recently dropped messages retained for rendering.
 const MAX_RECENTLY_DROPPED: usize = 64;
 
-/// The number of pending writes from which an unforced write is merged into the last one, as an operating system
-/// merges writes to a dirty page. A node that never forces a write can otherwise outpace its disk without bound.
-const MAX_PENDING_WRITES: usize = 128;
-
 impl World {
     pub(crate) fn new(config: Arc<SimConfig>) -> Self {
         let mut world = Self {
@@ -940,13 +936,6 @@ impl EffectContext<'_> {
             // The write is instantaneous, and also flushes earlier unforced writes.
             node.writes.clear();
             node.durable = Some(stable);
-            return;
-        }
-        if !force
-            && node.writes.len() >= MAX_PENDING_WRITES
-            && let Some(last) = node.writes.back_mut().filter(|last| !last.force)
-        {
-            last.stable = stable;
             return;
         }
         let queued_us =

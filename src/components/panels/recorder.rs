@@ -92,9 +92,12 @@ pub(crate) fn Recorder(props: &PanelProps) -> Html {
     {
         // A link stores a step but not the time after it, so a reload could put later actions before a caption.
         let last_us = draft.captions.last().map(|caption| caption.at_us);
-        let resume_us = last_us.filter(|&at_us| session.now_us() < at_us && draft.diverging_run(&session).is_none());
+        let resume_us =
+            last_us.filter(|&at_us| session.now_us() < at_us && draft.diverging_run(&session).is_none());
         let on_intent = props.on_intent.clone();
-        use_effect_with((), move |()| resume_us.into_iter().for_each(|at_us| on_intent.emit(Intent::SeekTime(at_us))));
+        use_effect_with((), move |()| {
+            resume_us.into_iter().for_each(|at_us| on_intent.emit(Intent::SeekTime(at_us)))
+        });
     }
     {
         let (names, on_intent) = (draft.node_names(), props.on_intent.clone());

@@ -207,12 +207,7 @@ fn draw_clients(diagram: &mut Diagram<'_>, layout: &Layout, world: World<'_>, fo
     }
     if let Some(transfer) = focus {
         let description = describe(diagram, &transfer.parts);
-        diagram.widgets(None).paragraph(
-            layout.request,
-            &description,
-            font::TITLE,
-            ColorToken::Ink,
-        );
+        diagram.widgets(None).paragraph(layout.request, &description, font::TITLE, ColorToken::Ink);
     }
 }
 

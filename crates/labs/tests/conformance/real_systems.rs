@@ -20,7 +20,6 @@ pub(super) const CHECKS: &[Check] = &[
     once!(members_rejoin_only_if_they_probe_the_dead),
     once!(slow_disk_makes_checkpoints_expire),
     once!(sibling_reads_do_not_exhaust_the_linearizability_checker),
-    once!(unforced_writes_do_not_queue_without_bound),
 ];
 
 fn play(spec: &str, seconds: u64) -> Session {
@@ -177,14 +176,4 @@ fn slow_disk_makes_checkpoints_expire() {
 fn sibling_reads_do_not_exhaust_the_linearizability_checker() {
     let session = play("quorum:abd;r1;s1;versions=vector", 10);
     assert!(session.properties().iter().all(|property| !property.is_limit_exceeded()));
-}
-
-/// Multi-Paxos learners never force a write, and learn faster than their disks write back.
-fn unforced_writes_do_not_queue_without_bound() {
-    let longest_queue = |seconds| {
-        let session = play("paxos:multi;r1;s1", seconds);
-        session.world().nodes().map(|node| node.pending_writes().len()).max().unwrap_or(0)
-    };
-    let (early, late) = (longest_queue(20), longest_queue(60));
-    assert!(early > 100 && late <= early + 1, "{early} pending writes grew to {late}");
 }

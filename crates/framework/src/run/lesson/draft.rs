@@ -5,8 +5,8 @@ use faultscope_sim::{ActionTime, RunSpec, ScheduledAction};
 use serde::{Deserialize, Serialize};
 
 use super::{Lesson, MAX_UNTIL_US, Player};
-use crate::lab::units::format_scaled;
 use crate::lab::i18n::LocalizedString;
+use crate::lab::units::format_scaled;
 use crate::run::session::{NodeName, Session};
 
 /// A recorded lesson.

@@ -39,7 +39,8 @@ pub(super) fn draw(
                 None => VoteState::Missing,
             };
             // A renamed bank no longer shows its letter.
-            let label = if diagram.custom_name(bank).is_some() { bank.to_string() } else { bank_letter(bank) };
+            let label =
+                if diagram.custom_name(bank).is_some() { bank.to_string() } else { bank_letter(bank) };
             TallyVote { label, state, tint: Tint::Ok }
         })
         .collect();
