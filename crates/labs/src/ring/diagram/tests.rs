@@ -19,6 +19,12 @@ fn scene(session: &Session, (width, height): (f64, f64), lang: Lang) -> Scene {
     )
 }
 
+fn at(spec: &str, at_us: u64) -> Session {
+    let mut session = play(spec, at_us);
+    session.seek_time(at_us);
+    session
+}
+
 fn texts(session: &Session) -> Vec<String> {
     texts_at(session, (860.0, 520.0))
 }
@@ -114,7 +120,7 @@ fn crowded_diagrams_have_no_overlap_or_clipping() {
 
 #[test]
 fn lookup_keeps_case_and_punctuation() {
-    let session = play(&format!("{};look_up=_0046_ox_003a_1", LAB.opening), 100_000);
+    let session = at(&format!("{};look_up=_0046_ox_003a_1", LAB.opening), 100_000);
     assert!(texts(&session).iter().any(|text| text.starts_with("“Fox:1” belongs to")));
 }
 
@@ -122,7 +128,7 @@ fn lookup_keeps_case_and_punctuation() {
 fn ring_shares_even_out_with_virtual_nodes() {
     let shares = |count: u32| {
         let spec = LAB.opening.replace("virtual_nodes=1", &format!("virtual_nodes={count}"));
-        let texts = texts(&play(&spec, 2_000_000));
+        let texts = texts(&at(&spec, 2_000_000));
         let range = texts.iter().find_map(|text| text.strip_prefix("Ring shares: ")?.strip_suffix('%'));
         let (low, high) = range.and_then(|range| range.split_once('–')).unwrap();
         (low.parse::<u32>().unwrap(), high.parse::<u32>().unwrap())
@@ -134,7 +140,7 @@ fn ring_shares_even_out_with_virtual_nodes() {
 #[test]
 fn small_diagrams_show_key_counts_and_names() {
     for spec in [LAB.opening, "ring:ring;r1;s1;leave_after_us=0"] {
-        let session = play(spec, 2_400_000);
+        let session = at(spec, 2_400_000);
         // A 346-pixel embed, and the two views of a phone in landscape.
         for size in [(346.0, 351.0), (367.0, 342.0), (431.0, 342.0)] {
             let texts = texts_at(&session, size);
