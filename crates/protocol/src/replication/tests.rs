@@ -190,6 +190,7 @@ fn every_rule_has_a_note() {
         Note::Chose { primary, epoch, asked: 1 },
         Note::Promoted { epoch },
         Note::ClientRetried { server: primary },
+        Note::AlreadyStored { write },
     ];
     let named: BTreeSet<&str> = notes.iter().flat_map(Note::rules).copied().collect();
     assert_eq!(named, Rule::ALL.iter().copied().collect());
