@@ -4,6 +4,7 @@
 //! of chunks that share code. This module merges them into a few content-addressed files. Development and
 //! single-file builds are not split, and use `static/chunk-loader-stub.js` instead.
 
+mod import_names;
 mod sections;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -90,7 +91,8 @@ pub(crate) fn bundle(
     }
     let loader = fs::read_to_string(workspace::root().join("static").join("chunk-loader.js"))?;
     let loader = format!("{MANIFEST_PREFIX}{} }};\n{}", entries.join(",\n"), script::minify(&loader));
-    install_loader(site, LOADER_MODULE, &loader)
+    install_loader(site, LOADER_MODULE, &loader)?;
+    import_names::replace_hashes(site)
 }
 
 /// Returns whether a chunk belongs to the UI rather than to a lab.
