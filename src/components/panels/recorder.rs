@@ -96,7 +96,7 @@ pub(crate) fn Recorder(props: &PanelProps) -> Html {
             last_us.filter(|&at_us| session.now_us() < at_us && draft.diverging_run(&session).is_none());
         let on_intent = props.on_intent.clone();
         use_effect_with((), move |()| {
-            resume_us.into_iter().for_each(|at_us| on_intent.emit(Intent::SeekTime(at_us)))
+            resume_us.into_iter().for_each(|at_us| on_intent.emit(Intent::SeekTime(at_us)));
         });
     }
     {
