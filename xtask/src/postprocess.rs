@@ -146,12 +146,12 @@ fn parse_lesson_path(file: &Path) -> Option<(String, String)> {
     }
 }
 
-/// Adds a content hash to every asset URL except the service worker's, which must never change.
+/// Adds a content hash to every asset URL except those of pages and the service worker, which must never change.
 fn version_asset_urls(site: &Path, mut page: String) -> Result<String> {
     for file in workspace::list_files(site)? {
         let name = file.to_string_lossy().replace('\\', "/");
         let path = site.join(&file);
-        if name != offline::FILE_NAME {
+        if name != offline::FILE_NAME && !name.ends_with(".html") {
             let content = fs::read(&path)?;
             page = version_asset_url(&page, &name, &content);
         }
