@@ -36,7 +36,7 @@ fn symbol_key_describes_every_mark(lab: &'static Lab) {
 }
 
 fn legend_lists_and_highlights_sent_messages(lab: &'static Lab) {
-    let mut page = open_at(lab, 60, View::DESKTOP);
+    let mut page = open_at(lab, 60, View::TALL);
     let session = faultscope_labs::open(&spec_at_step(lab, 60)).unwrap();
     let sent: Vec<&str> = session.run().head().stats.messages().iter().map(|kind| kind.name).collect();
     let shown = page

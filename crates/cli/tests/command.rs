@@ -435,7 +435,7 @@ fn markdown_blocks_are_checked_with_their_line_numbers() {
     assert_eq!(invoke(&["lesson", &bad, "--format", "animation"]).status.code(), Some(1));
     let link = stdout_of(&["lesson", &good, "--format", "link"]);
     assert!(link.contains("&lesson="), "{link}");
-    stdout_of(&["run", link.trim(), "--until", "5ms", "--format", "link"]);
+    stdout_of(&["run", link.trim(), "--format", "link"]);
 }
 
 #[test]
