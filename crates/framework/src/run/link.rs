@@ -16,6 +16,7 @@ use data_encoding::BASE64URL_NOPAD;
 use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, StableHasher};
 
 use crate::lab::open_error::{LinkError, OpenError};
+use crate::run::lesson_link;
 
 /// The maximum length of an uncompressed link, in characters.
 pub const MAX_PLAIN_LEN: usize = 1_500;
@@ -33,11 +34,12 @@ pub fn encode_link(spec: &RunSpec) -> String {
 const TRAILING_PUNCTUATION: [char; 14] =
     ['.', ',', '!', '?', ')', ']', '}', '>', '"', '\'', '”', '。', '，', '）'];
 
-/// Decodes a plain or compressed link.
+/// Decodes a plain or compressed link. An attached lesson is ignored.
 ///
 /// # Errors
 /// Returns [`OpenError`] if decompression or parsing fails.
 pub fn decode_link(link: &str) -> Result<RunSpec, OpenError> {
+    let (link, _) = lesson_link::split(link);
     let link = link.trim_end_matches(|ch: char| ch.is_whitespace() || TRAILING_PUNCTUATION.contains(&ch));
     match decompress(link).map_err(OpenError::Link)? {
         Some(text) => text.parse().map_err(OpenError::Syntax),
