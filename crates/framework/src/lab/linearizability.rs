@@ -33,6 +33,8 @@ pub enum KeyOperation {
     Write(u64),
     /// Removes the value, as if it had never been written.
     Delete,
+    /// Sets the value to the second if it equals the first.
+    CompareAndSet(u64, u64),
 }
 
 /// A key and an operation on it.
@@ -45,6 +47,8 @@ pub enum KeyResult {
     Found(Option<u64>),
     /// The write took effect.
     Written,
+    /// A compare-and-set found another value, or none, and changed nothing.
+    Mismatch,
 }
 
 /// The sequential specification of one key.
@@ -61,6 +65,8 @@ impl Model for Register {
             KeyOperation::Read => (*state, KeyResult::Found(*state)),
             KeyOperation::Write(value) => (Some(*value), KeyResult::Written),
             KeyOperation::Delete => (None, KeyResult::Written),
+            KeyOperation::CompareAndSet(from, to) if *state == Some(*from) => (Some(*to), KeyResult::Written),
+            KeyOperation::CompareAndSet(..) => (*state, KeyResult::Mismatch),
         }
     }
 
@@ -245,12 +251,14 @@ impl KeyHistories {
 
 /// Formats a call in language-neutral notation: `x → 3`, `x → ∅`, `x ← 3`.
 fn format_call(key: &str, operation: KeyOperation, outcome: &CallOutcome) -> String {
-    let failed = if *outcome == CallOutcome::Failed { " ✗" } else { "" };
+    let has_failed = matches!(outcome, CallOutcome::Failed | CallOutcome::Completed(KeyResult::Mismatch));
+    let failed = if has_failed { " ✗" } else { "" };
     match (operation, outcome) {
         (_, CallOutcome::Completed(KeyResult::Found(Some(value)))) => format!("{key} → {value}"),
         (_, CallOutcome::Completed(KeyResult::Found(None))) => format!("{key} → ∅"),
         (KeyOperation::Write(value), _) => format!("{key} ← {value}{failed}"),
         (KeyOperation::Delete, _) => format!("{key} ← ∅{failed}"),
+        (KeyOperation::CompareAndSet(from, to), _) => format!("cas({key}, {from}, {to}){failed}"),
         (KeyOperation::Read, _) => format!("{key} → ?{failed}"),
     }
 }
