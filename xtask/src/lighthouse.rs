@@ -16,7 +16,7 @@ use fs_err as fs;
 use serde_json::Value;
 
 use crate::console;
-use crate::{chromium, tools, workspace};
+use crate::{chromium, workspace};
 
 /// Lighthouse runs per page. The median performance is reported.
 const RUNS: usize = 5;
@@ -96,7 +96,7 @@ fn first_lab_link(page: &str) -> Result<String> {
 /// script.
 fn ensure_lighthouse() -> Result<PathBuf> {
     let manifest_dir = workspace::root().join("xtask").join("audit");
-    let install_dir = tools::tools_dir()?.join("audit");
+    let install_dir = faultscope_npm::tools_dir()?.join("audit");
     let entry = install_dir.join("node_modules").join("lighthouse").join("cli").join("index.js");
     let lock = "package-lock.json";
     let is_pinned = fs::read(install_dir.join(lock)).ok() == fs::read(manifest_dir.join(lock)).ok();

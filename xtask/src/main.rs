@@ -10,7 +10,6 @@ mod featured;
 mod labs;
 mod licenses;
 mod lighthouse;
-mod npm;
 mod package;
 mod postprocess;
 mod screenshots;

@@ -1,10 +1,10 @@
 //! Installs the WebAssembly target and builds `xtask/wasm-tool` on demand, so that Rust is the only prerequisite.
 
-use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
+use faultscope_npm::tools_dir;
 
 use crate::{console, workspace};
 
@@ -37,19 +37,6 @@ pub(crate) fn ensure_wasm_target() -> Result<()> {
     console::with_progress(&format!("adding the target {WASM_TARGET}"), "10 s", || {
         console::run(Command::new("rustup").args(["target", "add", WASM_TARGET]))
     })
-}
-
-/// Returns the tool cache: `FAULTSCOPE_TOOLS`, or `faultscope/tools` in the user's cache directory.
-pub(crate) fn tools_dir() -> Result<PathBuf> {
-    let env_path = |name: &str| env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
-    if let Some(folder) = env_path("FAULTSCOPE_TOOLS") {
-        return std::path::absolute(&folder).context("invalid FAULTSCOPE_TOOLS");
-    }
-    env_path("XDG_CACHE_HOME")
-        .or_else(|| env_path("HOME").map(|home| home.join(".cache")))
-        .or_else(|| env_path("LOCALAPPDATA"))
-        .map(|cache| cache.join("faultscope").join("tools"))
-        .context("no cache directory found: set FAULTSCOPE_TOOLS")
 }
 
 #[cfg(test)]

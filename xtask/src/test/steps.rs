@@ -10,10 +10,10 @@ use clap::ValueEnum;
 
 use super::integration;
 use super::runner::{Runner, Tier};
+use crate::chromium;
 use crate::console::Stopwatch;
 use crate::tools::{WASM_TARGET, ensure_wasm_target, wasm_tool_cargo};
 use crate::workspace::{self, cargo, cargo_all};
-use crate::{chromium, npm};
 
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
 /// Maximum start-up time of `trunk serve` once the page is compiled.
@@ -133,8 +133,8 @@ impl Step {
             }
             Self::Browser => runner.run_tests(
                 browser_test_command()?
-                    .env("FAULTSCOPE_MERMAID", npm::MERMAID.ensure_installed()?)
-                    .env("FAULTSCOPE_AXE", npm::AXE.ensure_installed()?),
+                    .env("FAULTSCOPE_MERMAID", faultscope_npm::MERMAID.ensure_installed()?)
+                    .env("FAULTSCOPE_AXE", faultscope_npm::AXE.ensure_installed()?),
             ),
             Self::Hosts => integration::test_hosts(runner),
             Self::Engines => integration::test_engines(runner),

@@ -1,28 +1,24 @@
-//! Downloads the npm package files that tests need, without npm or Node.
+//! Downloads the npm package files that the build and the tests need, without npm or Node.
 //!
 //! Each archive is verified against a pinned hash, and no package scripts are run.
 
 use std::env;
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{self, Command};
 
-use anyhow::{Context, Result, anyhow, bail};
+use anyhow::{Context, Result, anyhow, ensure};
 use data_encoding::BASE64;
-use faultscope_devserver::find_program;
 use flate2::read::GzDecoder;
 use fs_err as fs;
 use sha2::{Digest, Sha512};
 use tar::Archive;
 
-use crate::console;
-use crate::tools;
-
 /// Domain of the default registry.
 const PUBLIC_HOST: &str = "npmjs.org";
 
 /// Mermaid and a page that loads it, used by the browser tests to parse exported diagrams.
-pub(crate) const MERMAID: Package = Package {
+pub const MERMAID: Package = Package {
     name: "mermaid",
     version: "12.3.0",
     integrity: "sha512-4113TdXeLAsMruJ79OpFL5O8+LTFXhQqZ260rF3tgUmiNAtRm4Uume04I+65PRN6yZ69J4f8rVYWW8zRk65UYw==",
@@ -34,7 +30,7 @@ pub(crate) const MERMAID: Package = Package {
 };
 
 /// The axe accessibility checker.
-pub(crate) const AXE: Package = Package {
+pub const AXE: Package = Package {
     name: "axe-core",
     version: "4.14.1",
     integrity: "sha512-FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ==",
@@ -42,10 +38,37 @@ pub(crate) const AXE: Package = Package {
     index_html: None,
 };
 
+/// The QuickJS-ng interpreter, compiled to WebAssembly. Another version may change the playground's runs.
+pub const QUICKJS: Package = Package {
+    name: "quickjs-wasi",
+    version: "3.7.1",
+    integrity: "sha512-AvvDOUb3vKb58DvoR3CdzbstkgKyJEnIbGWSACDfN/2KoSGIGnqEVC2/7XNF4erCPs3i6sHtJO9xFWzIMb8R/Q==",
+    files: &[("quickjs.wasm", "quickjs.wasm"), ("LICENSE", "LICENSE")],
+    index_html: None,
+};
+
+/// The code editor.
+pub const CODEMIRROR: Package = Package {
+    name: "codemirror",
+    version: "5.65.21",
+    integrity: "sha512-6teYk0bA0nR3QP0ihGMoxuKzpl5W80FpnHpBJpgy66NK3cZv5b/d/HY8PnRvfSsCG1MTfr92u2WUl+wT0E40mQ==",
+    files: &[
+        ("lib/codemirror.js", "codemirror.js"),
+        ("lib/codemirror.css", "codemirror.css"),
+        ("mode/javascript/javascript.js", "javascript.js"),
+        ("addon/comment/comment.js", "comment.js"),
+        ("addon/edit/matchbrackets.js", "matchbrackets.js"),
+        ("LICENSE", "LICENSE"),
+    ],
+    index_html: None,
+};
+
 /// A pinned package and the files to extract from it.
-pub(crate) struct Package {
-    pub(crate) name: &'static str,
-    pub(crate) version: &'static str,
+pub struct Package {
+    /// The name in the registry.
+    pub name: &'static str,
+    /// The exact version.
+    pub version: &'static str,
     /// The archive's SHA-512 hash, in Subresource Integrity format.
     integrity: &'static str,
     /// Pairs of a path in the package and a destination file name.
@@ -56,12 +79,15 @@ pub(crate) struct Package {
 
 impl Package {
     /// Returns the directory of the extracted files, downloading them if any is missing.
-    pub(crate) fn ensure_installed(&self) -> Result<PathBuf> {
-        let install_dir = tools::tools_dir()?.join(format!("{}-{}", self.name, self.version));
+    ///
+    /// # Errors
+    /// Fails if the download fails, or the archive has another hash or lacks a file.
+    pub fn ensure_installed(&self) -> Result<PathBuf> {
+        let Self { name, version, .. } = self;
+        let install_dir = tools_dir()?.join(format!("{name}-{version}"));
         if !self.is_installed(&install_dir) {
-            let description =
-                format!("fetching {} {} into {}", self.name, self.version, install_dir.display());
-            console::with_progress(&description, "10 s, once", || self.fetch(&install_dir))?;
+            eprintln!("fetching {name} {version} into {}", install_dir.display());
+            self.fetch(&install_dir).with_context(|| format!("cannot fetch {name} {version}"))?;
         }
         Ok(install_dir)
     }
@@ -73,15 +99,16 @@ impl Package {
 
     /// Downloads, verifies and extracts into a temporary directory, then renames it into place.
     fn fetch(&self, install_dir: &Path) -> Result<()> {
-        let temp_dir = install_dir.with_file_name(format!("unfinished-{}-{}", self.name, self.version));
-        if temp_dir.exists() {
-            fs::remove_dir_all(&temp_dir)?;
-        }
+        let temp_dir = install_dir.with_file_name(format!("unfinished-{}-{}", self.name, process::id()));
         fs::create_dir_all(&temp_dir)?;
         let archive = download(&self.tarball_url(&registry()), &temp_dir.join("package.tgz"))?;
         self.verify(&archive)?;
         self.unpack(&archive, &temp_dir).with_context(|| format!("cannot unpack {}", self.name))?;
         fs::remove_file(temp_dir.join("package.tgz"))?;
+        // A parallel build may have installed the package in the meantime.
+        if self.is_installed(install_dir) {
+            return Ok(fs::remove_dir_all(temp_dir)?);
+        }
         if install_dir.exists() {
             fs::remove_dir_all(install_dir)?;
         }
@@ -125,14 +152,29 @@ impl Package {
     }
 }
 
+/// Returns the tool cache: `FAULTSCOPE_TOOLS`, or `faultscope/tools` in the user's cache directory.
+///
+/// # Errors
+/// Fails if neither is set.
+pub fn tools_dir() -> Result<PathBuf> {
+    let env_path = |name: &str| env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
+    if let Some(folder) = env_path("FAULTSCOPE_TOOLS") {
+        return std::path::absolute(&folder).context("invalid FAULTSCOPE_TOOLS");
+    }
+    env_path("XDG_CACHE_HOME")
+        .or_else(|| env_path("HOME").map(|home| home.join(".cache")))
+        .or_else(|| env_path("LOCALAPPDATA"))
+        .map(|cache| cache.join("faultscope").join("tools"))
+        .context("no cache directory found: set FAULTSCOPE_TOOLS")
+}
+
 /// Downloads a URL to a file and returns its contents. Uses curl, which honours the system's proxy and
 /// certificate settings.
 fn download(url: &str, destination: &Path) -> Result<Vec<u8>> {
-    if find_program("curl").is_none() {
-        bail!("cannot download {url}: curl is not in PATH");
-    }
     let options = ["--fail", "--location", "--silent", "--show-error", "--retry", "3", "--output"];
-    console::run(Command::new("curl").args(options).arg(destination).arg(url))?;
+    let status = Command::new("curl").args(options).arg(destination).arg(url).status();
+    let status = status.context("cannot run curl; install it and try again")?;
+    ensure!(status.success(), "cannot download {url}: curl failed ({status})");
     Ok(fs::read(destination)?)
 }
 
@@ -189,7 +231,7 @@ mod tests {
 
     #[test]
     fn extracts_only_required_files() {
-        let folder = env::temp_dir().join(format!("faultscope-npm-{}", std::process::id()));
+        let folder = env::temp_dir().join(format!("faultscope-npm-{}", process::id()));
         fs::create_dir_all(&folder).unwrap();
         let error =
             TEST_PACKAGE.unpack(&archive(&[("package/other.js", "x")]), &folder).unwrap_err().to_string();
