@@ -16,14 +16,20 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/i18n/", allowed: &[] },
     CrateRule { folder: "crates/core/", allowed: &[] },
     CrateRule { folder: "crates/scene/", allowed: &[] },
+    CrateRule { folder: "crates/npm/", allowed: &[] },
+    CrateRule { folder: "crates/quickjs/", allowed: &["npm"] },
+    CrateRule { folder: "crates/sandbox/", allowed: &["quickjs"] },
     CrateRule { folder: "crates/protocol/", allowed: &["core"] },
     CrateRule { folder: "crates/search/", allowed: &["core"] },
     CrateRule { folder: "crates/sim/", allowed: &["core"] },
     CrateRule { folder: "crates/framework/", allowed: &["core", "i18n", "scene", "sim"] },
-    CrateRule { folder: "crates/labs/", allowed: &["core", "framework", "i18n", "protocol", "scene", "sim"] },
+    CrateRule {
+        folder: "crates/labs/",
+        allowed: &["core", "framework", "i18n", "protocol", "sandbox", "scene", "sim"],
+    },
     CrateRule {
         folder: "crates/cli/",
-        allowed: &["core", "framework", "i18n", "labs", "scene", "search", "sim"],
+        allowed: &["core", "framework", "i18n", "labs", "quickjs", "scene", "search", "sim"],
     },
     CrateRule { folder: "", allowed: &["core", "framework", "i18n", "labs", "scene", "search", "sim"] },
     CrateRule {
@@ -32,7 +38,7 @@ const RULES: &[CrateRule] = &[
     },
     CrateRule { folder: "xtask/devserver/", allowed: &[] },
     CrateRule { folder: "xtask/wasm-tool/", allowed: &[] },
-    CrateRule { folder: "xtask/", allowed: &["devserver", "i18n"] },
+    CrateRule { folder: "xtask/", allowed: &["devserver", "i18n", "npm"] },
 ];
 
 /// Returns the paths that this check is configured with.

@@ -31,8 +31,9 @@ const TARGET_CFGS: [&str; 4] = [
     "# [ cfg ( not ( target_family",
 ];
 
-/// The one directory that may use them: the web build omits the list of all labs, which would load every lab.
-const LABS_DIR: &str = "crates/labs/src/";
+/// The directories that may use them. The web build omits the list of all labs, which would load every lab, and
+/// runs the sandbox on the browser's WebAssembly engine.
+const TARGET_SPECIFIC_DIRS: [&str; 2] = ["crates/labs/src/", "crates/sandbox/src/"];
 
 /// Finds forbidden code and text.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
@@ -47,7 +48,7 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
             }
             let is_target_cfg =
                 || TARGET_CFGS.iter().any(|pattern| starts_with_pattern(&tokens[index..], pattern));
-            if !file.path.starts_with(LABS_DIR) && is_target_cfg() {
+            if !TARGET_SPECIFIC_DIRS.iter().any(|dir| file.path.starts_with(dir)) && is_target_cfg() {
                 let message = "target-specific code is not linted on other targets: use `if cfg!(..)`";
                 findings.push(Finding::new(file.path, token.line, message));
             }

@@ -1,0 +1,254 @@
+//! Downloads QuickJS and instruments it. `src/lib.rs` describes the result.
+
+use std::env;
+use std::path::PathBuf;
+
+use anyhow::{Context, Result};
+use walrus::ValType::I32;
+use walrus::ir::{BinaryOp, Call, GlobalGet, Instr, InstrSeqId, Value, Visitor, dfs_in_order};
+use walrus::{
+    ConstExpr, ExportItem, FunctionBuilder, FunctionId, GlobalId, ImportKind, InstrSeqBuilder, LocalFunction,
+    LocalId, MemoryId, Module, ValType,
+};
+
+/// The package's exports that are kept.
+const EXPORTS: [&str; 23] = [
+    "_initialize",
+    "memory",
+    "qjs_call",
+    "qjs_eval",
+    "qjs_execute_pending_job",
+    "qjs_free_cstring",
+    "qjs_free_value",
+    "qjs_get_exception",
+    "qjs_get_prop_string",
+    "qjs_get_string",
+    "qjs_init",
+    "qjs_is_exception",
+    "qjs_is_job_pending",
+    "qjs_new_string",
+    "qjs_promise_result",
+    "qjs_promise_state",
+    "qjs_set_interrupt_handler",
+    "qjs_set_max_stack_size",
+    "qjs_set_memory_limit",
+    "qjs_set_promise_rejection_handler",
+    "strlen",
+    "wasm_free",
+    "wasm_malloc",
+];
+
+/// The fuel beyond the limit in which QuickJS can notice it and unwind. It checks every 10,000 calls and jumps.
+const RESERVE_FUEL: i32 = 2_000_000;
+/// The base-2 logarithm of the bytes that a bulk memory operation handles per unit of fuel.
+const BULK_BYTES_LOG2: i32 = 6;
+/// The limit on memory, in pages of 64 KiB.
+const MAX_PAGES: i32 = 512;
+
+fn main() -> Result<()> {
+    println!("cargo::rerun-if-changed=build.rs");
+    let mut module = Module::from_file(faultscope_npm::QUICKJS.ensure_installed()?.join("quickjs.wasm"))?;
+    let memory = module.get_memory_id()?;
+    let stack_pointer = exported_global(&module, "__stack_pointer")?;
+    let unused = module.exports.iter().filter(|export| !EXPORTS.contains(&export.name.as_str()));
+    for id in unused.map(walrus::Export::id).collect::<Vec<_>>() {
+        module.exports.delete(id);
+    }
+    let initial_pages = i32::try_from(module.memories.get(memory).initial)?;
+    let mut add_global =
+        |value| module.globals.add_local(I32, true, false, ConstExpr::Value(Value::I32(value)));
+    let globals = Globals {
+        fuel: add_global(i32::MAX),
+        pages: add_global(initial_pages),
+        scratch: add_global(0),
+        unhandled_count: add_global(0),
+        rejection: add_global(0),
+    };
+    let originals: Vec<FunctionId> = module.funcs.iter_local().map(|(id, _)| id).collect();
+    let grow = add_grow(&mut module, memory, globals);
+    for id in originals {
+        instrument(module.funcs.get_mut(id).kind.unwrap_local_mut(), globals, grow);
+    }
+    replace_imports(&mut module, globals)?;
+    add_exports(&mut module, globals, stack_pointer, grow)?;
+    walrus::passes::gc::run(&mut module);
+    module.emit_wasm_file(
+        PathBuf::from(env::var_os("OUT_DIR").context("OUT_DIR is not set")?).join("quickjs.wasm"),
+    )
+}
+
+/// The variables that are added to the module.
+#[derive(Clone, Copy)]
+struct Globals {
+    /// The remaining fuel, including the reserve.
+    fuel: GlobalId,
+    /// The size of the memory as the module sees it. The real one never shrinks.
+    pages: GlobalId,
+    scratch: GlobalId,
+    /// The number of rejected promises without a handler.
+    unhandled_count: GlobalId,
+    /// The reason of the latest rejection, or 0.
+    rejection: GlobalId,
+}
+
+fn exported_global(module: &Module, name: &str) -> Result<GlobalId> {
+    let global = module.exports.iter().find_map(|export| match export.item {
+        ExportItem::Global(global) if export.name == name => Some(global),
+        _ => None,
+    });
+    global.with_context(|| format!("the module does not export {name}"))
+}
+
+fn add_function(
+    module: &mut Module,
+    (params, results): (&[ValType], &[ValType]),
+    build: impl FnOnce(&mut InstrSeqBuilder<'_>, &[LocalId]),
+) -> FunctionId {
+    let mut function = FunctionBuilder::new(&mut module.types, params, results);
+    let arguments: Vec<LocalId> = params.iter().map(|param| module.locals.add(*param)).collect();
+    build(&mut function.func_body(), &arguments);
+    function.finish(arguments, &mut module.funcs)
+}
+
+/// Adds the replacement for `memory.grow`, which reuses pages that an earlier use of the instance allocated.
+fn add_grow(module: &mut Module, memory: MemoryId, Globals { pages, .. }: Globals) -> FunctionId {
+    add_function(module, (&[I32], &[I32]), |body, arguments| {
+        let added = arguments[0];
+        let fail = |body: &mut InstrSeqBuilder<'_>| {
+            body.i32_const(-1).return_();
+        };
+        body.local_get(added).i32_const(MAX_PAGES).global_get(pages).binop(BinaryOp::I32Sub);
+        body.binop(BinaryOp::I32GtU).if_else(None, fail, |_| {});
+        body.global_get(pages).local_get(added).binop(BinaryOp::I32Add).local_tee(added);
+        let grow = |body: &mut InstrSeqBuilder<'_>| {
+            body.local_get(added).memory_size(memory).binop(BinaryOp::I32Sub).memory_grow(memory);
+            body.i32_const(0).binop(BinaryOp::I32LtS).if_else(None, fail, |_| {});
+        };
+        body.memory_size(memory).binop(BinaryOp::I32GtU).if_else(None, grow, |_| {});
+        body.global_get(pages).local_get(added).global_set(pages);
+    })
+}
+
+/// The instruction sequences of a function, and those that are the bodies of loops.
+#[derive(Default)]
+struct Sequences {
+    all: Vec<InstrSeqId>,
+    loops: Vec<InstrSeqId>,
+}
+
+impl Visitor<'_> for Sequences {
+    fn start_instr_seq(&mut self, sequence: &walrus::ir::InstrSeq) {
+        self.all.push(sequence.id());
+    }
+
+    fn visit_loop(&mut self, instruction: &walrus::ir::Loop) {
+        self.loops.push(instruction.seq);
+    }
+}
+
+/// Makes a function pay for its loops and bulk memory operations, and use the rewindable memory size.
+fn instrument(function: &mut LocalFunction, Globals { fuel, pages, scratch, .. }: Globals, grow: FunctionId) {
+    let mut sequences = Sequences::default();
+    dfs_in_order(&mut sequences, function, function.entry_block());
+    for id in sequences.all {
+        let mut body = function.builder_mut().instr_seq(id);
+        let instructions = std::mem::take(body.instrs_mut());
+        if sequences.loops.contains(&id) {
+            body.global_get(fuel).i32_const(1).binop(BinaryOp::I32Sub).global_set(fuel);
+            let trap = |body: &mut InstrSeqBuilder<'_>| {
+                body.unreachable();
+            };
+            body.global_get(fuel).i32_const(0).binop(BinaryOp::I32LtS).if_else(None, trap, |_| {});
+        }
+        for (instruction, _) in instructions {
+            match instruction {
+                Instr::MemorySize(_) => body.instr(GlobalGet { global: pages }),
+                Instr::MemoryGrow(_) => body.instr(Call { func: grow }),
+                // The length is on top of the stack.
+                Instr::MemoryCopy(_) | Instr::MemoryFill(_) => {
+                    body.global_set(scratch).global_get(fuel).global_get(scratch);
+                    body.i32_const(BULK_BYTES_LOG2).binop(BinaryOp::I32ShrU).binop(BinaryOp::I32Sub);
+                    body.global_set(fuel).global_get(scratch).instr(instruction)
+                }
+                _ => body.instr(instruction),
+            };
+        }
+    }
+}
+
+/// Defines every import. Those that would reach the host return 0 and do nothing.
+fn replace_imports(module: &mut Module, globals: Globals) -> Result<()> {
+    let Globals { fuel, unhandled_count, rejection, .. } = globals;
+    let free = module.exports.get_func("qjs_free_value")?;
+    let functions = module.imports.iter().filter_map(|import| match import.kind {
+        ImportKind::Function(id) => Some((id, import.name.clone())),
+        _ => None,
+    });
+    for (id, name) in functions.collect::<Vec<_>>() {
+        let has_result = !module.types.results(module.funcs.get(id).ty()).is_empty();
+        module.replace_imported_func(id, |(body, arguments)| match (name.as_str(), &arguments[..]) {
+            ("host_interrupt", []) => {
+                body.global_get(fuel).i32_const(RESERVE_FUEL).binop(BinaryOp::I32LtS);
+            }
+            // The callee owns both values.
+            ("host_promise_rejection", &[promise, reason, is_handled]) => {
+                body.local_get(promise).call(free);
+                let free_previous = |body: &mut InstrSeqBuilder<'_>| {
+                    body.global_get(rejection).call(free);
+                };
+                let handled = |body: &mut InstrSeqBuilder<'_>| {
+                    body.local_get(reason).call(free).i32_const(-1);
+                };
+                let unhandled = |body: &mut InstrSeqBuilder<'_>| {
+                    body.global_get(rejection).if_else(None, free_previous, |_| {});
+                    body.local_get(reason).global_set(rejection).i32_const(1);
+                };
+                body.local_get(is_handled).if_else(I32, handled, unhandled);
+                body.global_get(unhandled_count).binop(BinaryOp::I32Add).global_set(unhandled_count);
+            }
+            _ if has_result => {
+                body.i32_const(0);
+            }
+            _ => {}
+        })?;
+    }
+    Ok(())
+}
+
+fn add_exports(
+    module: &mut Module,
+    globals: Globals,
+    stack_pointer: GlobalId,
+    grow: FunctionId,
+) -> Result<()> {
+    let Globals { fuel, pages, unhandled_count, rejection, .. } = globals;
+    let walrus::GlobalKind::Local(ConstExpr::Value(stack_top)) = module.globals.get(stack_pointer).kind
+    else {
+        anyhow::bail!("the stack pointer has no constant initial value");
+    };
+    let mut export = |name, signature, build: &dyn Fn(&mut InstrSeqBuilder<'_>, &[LocalId])| {
+        let function = add_function(module, signature, build);
+        module.exports.add(name, function);
+    };
+    let (setter, getter) = ((&[I32][..], &[][..]), (&[][..], &[I32][..]));
+    export("set_fuel", setter, &|body, arguments| {
+        body.local_get(arguments[0]).i32_const(RESERVE_FUEL).binop(BinaryOp::I32Add).global_set(fuel);
+    });
+    export("get_fuel", getter, &|body, _| {
+        body.global_get(fuel).i32_const(RESERVE_FUEL).binop(BinaryOp::I32Sub);
+    });
+    export("get_pages", getter, &|body, _| {
+        body.global_get(pages);
+    });
+    export("rewind", setter, &|body, arguments| {
+        body.const_(stack_top).global_set(stack_pointer);
+        for global in [pages, unhandled_count, rejection] {
+            body.i32_const(0).global_set(global);
+        }
+        body.local_get(arguments[0]).call(grow).drop();
+    });
+    export("get_rejection", getter, &|body, _| {
+        body.global_get(rejection).i32_const(0).global_get(unhandled_count).select(None);
+    });
+    Ok(())
+}

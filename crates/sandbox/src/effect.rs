@@ -1,0 +1,101 @@
+//! The results of running a handler: its effects, and the failure that stopped it.
+
+use std::sync::Arc;
+
+/// The file name under which a program is compiled, as it appears in stack traces.
+pub(crate) const FILE_NAME: &str = "node.js";
+
+/// A call of the node API. JSON values are kept as text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Effect {
+    /// Sends a message.
+    Send {
+        /// The recipient's id, such as `n2` or `c1`.
+        dest: String,
+        /// The body's `type`, or an empty string if it has none.
+        kind: String,
+        /// Whether the body has an `in_reply_to` field.
+        is_reply: bool,
+        /// The body, a JSON object.
+        body: Arc<str>,
+    },
+    /// Sets the timer with this name to expire after this many microseconds.
+    SetTimer(Arc<str>, u64),
+    /// Cancels the timer with this name.
+    ClearTimer(Arc<str>),
+    /// Replaces the durable value with this JSON value.
+    Persist(Arc<str>),
+    /// Writes a line to the log.
+    Log(Arc<str>),
+    /// Sets the node's label and its colour: 0 for grey, 1 to 8 for the owner colours, or 9 for red.
+    Show(Arc<str>, u8),
+}
+
+impl Effect {
+    /// Parses a line of tab-separated fields, as `runtime.js` writes it.
+    pub(crate) fn parse(line: &str) -> Option<Self> {
+        let text = |json: &str| serde_json::from_str::<String>(json).ok();
+        Some(match line.split('\t').collect::<Vec<_>>()[..] {
+            ["send", dest, kind, is_reply, body] => Self::Send {
+                dest: dest.to_owned(),
+                kind: text(kind)?,
+                is_reply: is_reply == "true",
+                body: body.into(),
+            },
+            ["set", name, after_us] => Self::SetTimer(text(name)?.into(), after_us.parse().ok()?),
+            ["clear", name] => Self::ClearTimer(text(name)?.into()),
+            ["persist", value] => Self::Persist(value.into()),
+            ["log", line] => Self::Log(text(line)?.into()),
+            ["show", label, color] => Self::Show(text(label)?.into(), color.parse().ok()?),
+            _ => return None,
+        })
+    }
+}
+
+/// The reason why a process stopped.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Failure {
+    /// The cause.
+    pub kind: FailureKind,
+    /// The 1-based line of the program, if it is known.
+    pub line: Option<u32>,
+}
+
+/// The cause of a [`Failure`].
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, thiserror::Error)]
+pub enum FailureKind {
+    /// A syntax error, uncaught exception or unhandled rejection, such as `TypeError: x is not a function`.
+    #[error("{0}")]
+    Exception(String),
+    /// One handler used most of the node's processing budget.
+    #[error("LimitError: the handler did not finish; look for an infinite loop")]
+    TooSlow,
+    /// Many handlers together used up the node's processing budget.
+    #[error("LimitError: too much work per second; look for a loop of messages or timers")]
+    Overloaded,
+    /// The heap is full.
+    #[error("LimitError: out of memory; a node may use 16 MiB")]
+    OutOfMemory,
+    /// The interpreter trapped, or was not loaded.
+    #[error("InternalError: the interpreter stopped")]
+    Internal,
+}
+
+impl Failure {
+    /// Creates a failure from an exception's text, followed by its stack trace.
+    pub(crate) fn from_exception(description: &str) -> Self {
+        let (message, stack) = description.split_once('\n').unwrap_or((description, ""));
+        let position = stack.split_once(FILE_NAME).and_then(|(_, rest)| rest.split([':', ')', '\n']).nth(1));
+        let kind = match message {
+            "InternalError: out of memory" => FailureKind::OutOfMemory,
+            _ => FailureKind::Exception(message.to_owned()),
+        };
+        Self { kind, line: position.and_then(|line| line.parse().ok()) }
+    }
+}
+
+impl From<FailureKind> for Failure {
+    fn from(kind: FailureKind) -> Self {
+        Self { kind, line: None }
+    }
+}

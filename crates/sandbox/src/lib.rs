@@ -1,0 +1,33 @@
+//! Runs a user's JavaScript node deterministically, within limits, and without access to the host.
+//!
+//! A [`Process`] is an immutable value: the inputs that a node has handled since it started. Handling an input
+//! yields a new value, so the simulator can copy, rewind and branch it like any other state. Live interpreters are
+//! only a cache. If none has the required state, the inputs are replayed in a fresh one. All of a program's state,
+//! including module variables, closures and pending promises, therefore survives time travel.
+//!
+//! `runtime.js` implements the API that a program sees, and `docs/reference/playground.md` documents it.
+//!
+//! # Examples
+//!
+//! ```
+//! use faultscope_sandbox::{Boot, Effect, Event, Program};
+//!
+//! let program = Program::new("let count = 0; export function onMessage(node) { node.log(++count); }");
+//! let start = program.boot(0, &Boot { id: "n1", node_ids: &["n1".to_owned()], stored: None, seed: 1 });
+//! let message = Event::Message { src: "c1", body: "{}" };
+//! let second = start.handle(10, &message).handle(20, &message);
+//! assert_eq!(second.effects(), [Effect::Log("2".into())]);
+//! // The earlier value is unchanged.
+//! assert_eq!(start.handle(30, &message).effects(), [Effect::Log("1".into())]);
+//! ```
+
+mod effect;
+mod instance;
+mod interpreter;
+mod process;
+#[cfg(test)]
+mod tests;
+
+pub use effect::{Effect, Failure, FailureKind};
+pub use instance::{LoadError, load};
+pub use process::{Boot, Event, Process, Program};

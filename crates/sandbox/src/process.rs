@@ -1,0 +1,279 @@
+//! Programs, their processes, and the cache of live interpreters.
+
+use std::cell::RefCell;
+use std::cmp::Ordering;
+use std::fmt;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
+
+use serde_json::json;
+
+use crate::effect::{Effect, Failure, FailureKind};
+use crate::interpreter::{Execution, Interpreter};
+
+/// The fuel that a node starts with and can save up. One unit is about one bytecode instruction.
+const MAX_FUEL: i32 = 30_000_000;
+/// The fuel that a node gains per microsecond of virtual time. A limit per handler alone would not stop a storm of
+/// messages from freezing the page.
+const FUEL_PER_US: u64 = 20;
+/// The cost of the simulator's work for each handler, each effect and each byte of output.
+const HANDLER_FUEL: i32 = 5_000;
+const EFFECT_FUEL: i32 = 2_000;
+const OUTPUT_BYTE_FUEL: i32 = 2;
+/// The fuel for displaying a node's state.
+const INSPECTION_FUEL: i32 = 5_000_000;
+/// The number of interpreters kept per thread and purpose: enough for two runs of the largest cluster.
+const MAX_INTERPRETERS: usize = 20;
+
+/// The text of a JavaScript module that exports a node's handlers.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Program(Arc<str>);
+
+/// The circumstances in which a node starts.
+#[derive(Clone, Copy, Debug)]
+pub struct Boot<'a> {
+    /// The node's id.
+    pub id: &'a str,
+    /// The ids of all servers.
+    pub node_ids: &'a [String],
+    /// The JSON value that the node persisted before it crashed, if any.
+    pub stored: Option<&'a str>,
+    /// The seed of the node's random numbers.
+    pub seed: u32,
+}
+
+/// An input to a running node.
+#[derive(Clone, Copy, Debug)]
+pub enum Event<'a> {
+    /// A message arrives.
+    Message {
+        /// The sender's id, in ASCII letters and digits.
+        src: &'a str,
+        /// The body, a JSON object.
+        body: &'a str,
+    },
+    /// A timer expires. The name is that of [`Effect::SetTimer`]: a JSON string or number.
+    Timer(&'a str),
+}
+
+/// A node's state after some inputs, with the result of the last one. Cloning it is cheap.
+///
+/// Processes are compared by a hash of their program and inputs.
+#[derive(Clone)]
+pub struct Process(Arc<Entry>);
+
+/// An input and its result, in a tree of the input sequences that have been tried.
+struct Entry {
+    program: Program,
+    parent: Option<Arc<Self>>,
+    /// The entries that continue this one. Replaying a run finds its results here.
+    children: Mutex<Vec<Weak<Self>>>,
+    /// The JSON that the runtime receives.
+    input: String,
+    hash: u64,
+    at_us: u64,
+    /// The fuel before and after the input.
+    fuel: (i32, i32),
+    effects: Vec<Effect>,
+    failure: Option<Failure>,
+    state_json: OnceLock<Option<String>>,
+}
+
+impl Drop for Entry {
+    /// Frees the ancestors in a loop, because recursion would overflow the stack in a long run.
+    fn drop(&mut self) {
+        let mut parent = self.parent.take();
+        while let Some(mut entry) = parent.and_then(Arc::into_inner) {
+            parent = entry.parent.take();
+        }
+    }
+}
+
+/// Interpreters and the entries that they have reached, least recently used first.
+type Pool = Vec<(Arc<Entry>, Interpreter)>;
+
+thread_local! {
+    static EXECUTORS: RefCell<Pool> = const { RefCell::new(Vec::new()) };
+    /// Separate from the executors, so that looking at a node cannot affect the run.
+    static INSPECTORS: RefCell<Pool> = const { RefCell::new(Vec::new()) };
+}
+
+/// Removes an interpreter from the pool and brings it to `target`. Without a target, its state is arbitrary.
+fn take_interpreter(pool: &mut Pool, target: Option<&Arc<Entry>>) -> Option<Interpreter> {
+    let mut missing = Vec::new();
+    let mut position = None;
+    for entry in std::iter::successors(target, |entry| entry.parent.as_ref()) {
+        position = pool.iter().position(|(reached, _)| Arc::ptr_eq(reached, entry));
+        if position.is_some() {
+            break;
+        }
+        missing.push(entry);
+    }
+    let mut interpreter = match position.or((pool.len() >= MAX_INTERPRETERS).then_some(0)) {
+        Some(position) => pool.remove(position).1,
+        None => Interpreter::new().ok()?,
+    };
+    for entry in missing.into_iter().rev() {
+        execute(&mut interpreter, &entry.program, entry.parent.is_none(), &entry.input, entry.fuel.0);
+    }
+    Some(interpreter)
+}
+
+fn execute(
+    interpreter: &mut Interpreter,
+    program: &Program,
+    is_boot: bool,
+    input: &str,
+    fuel: i32,
+) -> Execution {
+    if is_boot { interpreter.boot(&program.0, input, fuel) } else { interpreter.dispatch(input, fuel) }
+}
+
+impl Program {
+    /// Wraps source text. A syntax error is reported by [`Program::boot`].
+    pub fn new(source: &str) -> Self {
+        Self(source.into())
+    }
+
+    /// Evaluates the module and calls its `init`, at `now_us` on the node's clock.
+    pub fn boot(&self, now_us: u64, boot: &Boot<'_>) -> Process {
+        let input = json!([now_us, boot.id, boot.node_ids, boot.stored.unwrap_or("null"), boot.seed]);
+        Process::run(self, None, now_us, input.to_string())
+    }
+}
+
+impl Process {
+    /// Handles an event at `now_us` on the node's clock. A process that has failed must not be given any.
+    #[must_use]
+    pub fn handle(&self, now_us: u64, event: &Event<'_>) -> Self {
+        let input = match event {
+            Event::Message { src, body } => format!("[{now_us},\"{src}\",{body}]"),
+            Event::Timer(name) => format!("[{now_us},{name}]"),
+        };
+        let mut children = self.0.children.lock().unwrap_or_else(PoisonError::into_inner);
+        children.retain(|child| child.strong_count() > 0);
+        if let Some(child) = children.iter().filter_map(Weak::upgrade).find(|child| child.input == input) {
+            return Self(child);
+        }
+        let child = Self::run(&self.0.program, Some(&self.0), now_us, input);
+        children.push(Arc::downgrade(&child.0));
+        child
+    }
+
+    /// Returns the effects of the last input, in order. If it failed, these are only the log lines.
+    pub fn effects(&self) -> &[Effect] {
+        &self.0.effects
+    }
+
+    /// Returns the failure that the last input caused, if any.
+    pub fn failure(&self) -> Option<&Failure> {
+        self.0.failure.as_ref()
+    }
+
+    /// Returns `node.state` as JSON, with sets as arrays and maps as objects. After a failure, this is the state
+    /// before the last input. Returns `None` if there is no state, or it is too large to show.
+    pub fn state_json(&self) -> Option<&str> {
+        let entry = if self.0.failure.is_some() { self.0.parent.as_ref()? } else { &self.0 };
+        let inspect = |pool: &mut Pool| {
+            let mut interpreter = take_interpreter(pool, Some(entry))?;
+            // An interpreter that fails here may have trapped, so it is dropped.
+            let json = interpreter.inspect(INSPECTION_FUEL)?;
+            pool.push((entry.clone(), interpreter));
+            Some(json)
+        };
+        entry.state_json.get_or_init(|| INSPECTORS.with_borrow_mut(inspect)).as_deref()
+    }
+
+    fn run(program: &Program, parent: Option<&Arc<Entry>>, at_us: u64, input: String) -> Self {
+        let available = parent.map_or(MAX_FUEL, |parent| {
+            let gained = at_us.saturating_sub(parent.at_us).saturating_mul(FUEL_PER_US);
+            (parent.fuel.1 + gained.min(MAX_FUEL as u64) as i32).min(MAX_FUEL)
+        });
+        let mut interpreter = EXECUTORS.with_borrow_mut(|pool| take_interpreter(pool, parent));
+        let execution = match &mut interpreter {
+            Some(interpreter) => execute(interpreter, program, parent.is_none(), &input, available),
+            None => Execution {
+                output: String::new(),
+                fuel: available,
+                failure: Some(FailureKind::Internal.into()),
+            },
+        };
+        let (effects, remaining, failure) = settle(execution, available);
+        let mut hasher = DefaultHasher::new();
+        (parent.map(|parent| parent.hash).ok_or(program), &input).hash(&mut hasher);
+        let entry = Arc::new(Entry {
+            program: program.clone(),
+            parent: parent.cloned(),
+            children: Mutex::default(),
+            input,
+            hash: hasher.finish(),
+            at_us,
+            fuel: (available, remaining),
+            effects,
+            failure,
+            state_json: OnceLock::new(),
+        });
+        if let Some(interpreter) = interpreter {
+            EXECUTORS.with_borrow_mut(|pool| pool.push((entry.clone(), interpreter)));
+        }
+        Self(entry)
+    }
+}
+
+/// Parses an execution's effects and charges for them. Returns them with the remaining fuel and any failure.
+fn settle(
+    Execution { output, fuel, mut failure }: Execution,
+    available: i32,
+) -> (Vec<Effect>, i32, Option<Failure>) {
+    let parsed: Option<Vec<Effect>> = output.lines().map(Effect::parse).collect();
+    // Only a program that has replaced built-in functions can produce malformed output.
+    if parsed.is_none() {
+        failure.get_or_insert(FailureKind::Internal.into());
+    }
+    let mut effects = parsed.unwrap_or_default();
+    let remaining =
+        fuel - HANDLER_FUEL - effects.len() as i32 * EFFECT_FUEL - output.len() as i32 * OUTPUT_BYTE_FUEL;
+    if remaining < 0 {
+        let line = failure.and_then(|failure| failure.line);
+        failure = Some(match available - fuel > MAX_FUEL / 4 {
+            true => Failure { kind: FailureKind::TooSlow, line },
+            false => FailureKind::Overloaded.into(),
+        });
+    }
+    if failure.is_some() {
+        effects.retain(|effect| matches!(effect, Effect::Log(_)));
+    }
+    (effects, remaining.max(0), failure)
+}
+
+impl fmt::Debug for Process {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Process({:016x})", self.0.hash)
+    }
+}
+
+impl Hash for Process {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.0.hash.hash(hasher);
+    }
+}
+
+impl PartialEq for Process {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.hash == other.0.hash
+    }
+}
+
+impl Eq for Process {}
+
+impl PartialOrd for Process {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for Process {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.0.hash.cmp(&other.0.hash)
+    }
+}
