@@ -63,6 +63,10 @@ fn to_evidence(values: &[(&'static str, &dyn ToString)]) -> Evidence {
 pub trait Monitor: Send + Sync {
     /// Examines the world after a step.
     fn observe(&mut self, world: &World, step: &Step) -> Observation;
+    /// Describes what an *eventually* property is still waiting for, if the monitor can tell.
+    fn obligation(&self) -> Option<Evidence> {
+        None
+    }
     /// Clones the monitor.
     fn clone_box(&self) -> Box<dyn Monitor>;
     /// Hashes the monitor's state.
@@ -343,6 +347,11 @@ impl Property {
     /// Returns whether this is an *always* property that has been violated.
     pub fn is_violated(&self) -> bool {
         self.kind == PropertyKind::Always && matches!(self.status, MonitorStatus::Triggered { .. })
+    }
+
+    /// See [`Monitor::obligation`].
+    pub fn obligation(&self) -> Option<Evidence> {
+        self.monitor.obligation()
     }
 
     /// Returns whether the monitor exceeded its work limit.

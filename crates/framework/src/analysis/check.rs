@@ -11,6 +11,7 @@ use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::targeted_faults::{self, Strategy};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::lab::builder::{build_config, nemesis};
+use crate::lab::coding_task::OperationCost;
 use crate::lab::open_error::OpenError;
 use crate::lab::schema::Settings;
 use crate::lab::{Lab, Variant, liveness_timeout_us};
@@ -95,6 +96,8 @@ pub struct TrialResult {
     pub actions: u64,
     /// The number of replies with outcome ok, fail and info, in that order.
     pub replies: [u64; 3],
+    /// The messages and latencies of the clients' operations.
+    pub cost: OperationCost,
     /// The result for each property, in the variant's order.
     pub properties: Vec<PropertyResult>,
     /// The run spec, including the faults.
@@ -229,13 +232,14 @@ impl Trial {
         self.result(execution)
     }
 
-    fn result(&self, Execution { spec, run, replies }: Execution) -> TrialResult {
+    fn result(&self, Execution { spec, run, replies, cost }: Execution) -> TrialResult {
         TrialResult {
             steps: run.len(),
             hit_step_limit: run.len() == MAX_TRIAL_STEPS,
             fingerprint: run.head().world.fingerprint(),
             actions: spec.actions.len() as u64,
             replies,
+            cost,
             properties: self.evaluate_properties(&run),
             run: spec,
         }
@@ -260,19 +264,26 @@ pub(super) struct Execution {
     pub(super) run: Run,
     /// See [`TrialResult::replies`].
     replies: [u64; 3],
+    cost: OperationCost,
 }
 
 impl Execution {
     pub(super) fn new(trial: &Trial) -> Self {
         let spec = trial.spec();
         let config = Arc::new(build_config(trial.variant, &trial.settings, trial.seed, false));
-        Self { run: Run::new(config, spec.actions.clone()), spec, replies: [0; 3] }
+        Self {
+            run: Run::new(config, spec.actions.clone()),
+            spec,
+            replies: [0; 3],
+            cost: OperationCost::default(),
+        }
     }
 
     /// Executes at most `max_steps` steps up to `until_us` and [`MAX_TRIAL_STEPS`]. Returns whether there were any.
     pub(super) fn play(&mut self, until_us: u64, max_steps: u64) -> bool {
         let max_steps = max_steps.min(MAX_TRIAL_STEPS - self.run.len());
         let played = self.run.play_with_observer(until_us, max_steps, |_, step| {
+            self.cost.record(step);
             if let (StepKind::Reply, Some(outcome)) =
                 (step.kind, step.body.as_ref().and_then(Payload::outcome))
             {

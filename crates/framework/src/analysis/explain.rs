@@ -25,6 +25,7 @@ use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::shrink::{TestOutcome, ddmin, repairs};
 use crate::analysis::verdict::{self, PropertyVerdict};
 use crate::lab::builder::validate_actions;
+use crate::lab::code_setting;
 use crate::lab::schema::{Setting, SettingKind};
 use crate::lab::{Correctness, Variant, liveness_timeout_us};
 use crate::run::session::Session;
@@ -268,7 +269,9 @@ impl CauseSearch {
                     && matches!(setting.kind, SettingKind::Choice { .. } | SettingKind::Rules { .. })
             })
         };
-        let keys = self.spec.settings.iter().map(|(key, _)| key.clone());
+        // That another program behaves differently explains nothing.
+        let keys =
+            self.spec.settings.iter().map(|(key, _)| key.clone()).filter(|key| key != code_setting::KEY);
         let keys: Vec<String> =
             keys.filter(|key| !has_faults || is_choice(key) || violates_assumption(key)).collect();
         let mut found = Vec::new();

@@ -9,6 +9,7 @@ mod draws;
 pub mod experiment;
 pub mod explain;
 pub mod explore;
+pub mod fault_level;
 pub mod grade;
 pub mod shrink;
 pub mod swarm;

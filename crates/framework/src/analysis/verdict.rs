@@ -74,7 +74,7 @@ pub struct PropertyResult {
     pub verdict: PropertyVerdict,
     /// The number of times that the property's premise held.
     pub premises: u64,
-    /// The reason why requests are stalled, for request liveness.
+    /// The reason why a liveness property is not met, if it is known.
     pub stall_reason: Option<StallReason>,
 }
 
@@ -104,9 +104,10 @@ impl PropertyResult {
             id: property.id,
             mode: property.kind,
             is_claimed: variant.claims(property.id),
-            stall_reason: is_stalled
-                .then(|| request_liveness::stall_reason(variant, settings, &state.world))
-                .flatten(),
+            stall_reason: match is_stalled {
+                true => request_liveness::stall_reason(variant, settings, &state.world),
+                false => StallReason::from_obligation(variant, property).filter(|_| is_pending),
+            },
             verdict,
             premises: property.premise_count,
         }

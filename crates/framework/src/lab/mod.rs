@@ -2,6 +2,8 @@
 
 pub mod appearance;
 pub mod builder;
+pub mod code_setting;
+pub mod coding_task;
 pub mod console;
 pub mod control;
 pub mod diagram;
@@ -27,6 +29,7 @@ use faultscope_sim::{
 };
 use serde_json::{Map, Value};
 
+use self::coding_task::CodingTask;
 use self::console::Console;
 use self::experiment::{Experiment, ProductPreset};
 use self::request_liveness::StallReason;
@@ -549,6 +552,9 @@ pub trait Variant: Sync {
     /// Called when a request is overdue or its node has crashed. The framework itself detects paused and
     /// partitioned nodes.
     fn stall_reason(&self, world: &World, settings: &Settings) -> Option<StallReason>;
+
+    /// Returns the task, if the user writes the variant's servers.
+    fn coding_task(&self) -> Option<&'static CodingTask>;
 
     /// Returns whether the variant claims the property `id`. Every variant claims request liveness.
     fn claims(&self, id: &str) -> bool {

@@ -8,6 +8,7 @@ use faultscope_sim::{
 use serde_json::{Map, Value};
 
 use crate::lab::appearance::NodeAppearance;
+use crate::lab::coding_task::CodingTask;
 use crate::lab::console::Console;
 use crate::lab::control::Control;
 use crate::lab::diagram::{Diagram, MessageStyle};
@@ -140,6 +141,11 @@ pub trait LabModel: Sync {
     /// crashed lock holder.
     fn stall_reason(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Option<StallReason> {
         let _ = (world, settings);
+        None
+    }
+
+    /// Returns the task, if the user writes the variant's servers.
+    fn coding_task(&self) -> Option<&'static CodingTask> {
         None
     }
 
@@ -285,6 +291,10 @@ impl<M: LabModel> Variant for VariantRow<M> {
 
     fn stall_reason(&self, world: &World, settings: &Settings) -> Option<StallReason> {
         self.model.stall_reason(world.into(), settings)
+    }
+
+    fn coding_task(&self) -> Option<&'static CodingTask> {
+        self.model.coding_task()
     }
 
     fn state(&self, node: &Node) -> Map<String, Value> {

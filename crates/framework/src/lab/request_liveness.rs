@@ -34,6 +34,12 @@ impl StallReason {
         Self { template, values: values.iter().map(|(name, value)| (*name, value.to_string())).collect() }
     }
 
+    /// Describes what a coding task's liveness property is still waiting for.
+    pub(crate) fn from_obligation(variant: &dyn Variant, property: &Property) -> Option<Self> {
+        let strings = variant.coding_task()?.lab.property(property.id)?;
+        Some(Self { template: strings.finding, values: property.obligation()? })
+    }
+
     /// Formats the reason in `lang`.
     pub fn describe(&self, lang: Lang) -> String {
         let values: Vec<(&str, &str)> =
@@ -42,9 +48,11 @@ impl StallReason {
     }
 }
 
-/// Creates the property, or returns `None` if the variant has no client commands.
+/// Creates the property, or returns `None` if the variant has no client commands. A coding task has none
+/// either: its clients time out, which this property would count as an answer.
 pub fn property(variant: &dyn Variant, settings: &Settings) -> Option<Property> {
-    let has_clients = variant.commands().iter().any(|command| command.target.is_client());
+    let has_clients = variant.commands().iter().any(|command| command.target.is_client())
+        && variant.coding_task().is_none();
     let timeout_us = liveness_timeout_us(variant, settings);
     let deadline = RequestDeadline { timeout_us, deadline_us: u64::MAX };
     has_clients

@@ -12,8 +12,8 @@ use faultscope_core::{DisabledRules, NodeId, Protocol};
 use faultscope_sim::{ClientWorkload, MakeCommand, ParseCommandError};
 
 use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::text_setting;
 use crate::lab::units::parse_duration_us;
+use crate::lab::{code_setting, text_setting};
 use crate::strings;
 
 /// The unit of a numeric setting.
@@ -67,6 +67,8 @@ pub enum SettingKind {
         /// Whether the text keeps its case and punctuation.
         is_verbatim: bool,
     },
+    /// The program of a coding task, encoded by [`code_setting`]. The default is the starter.
+    Code,
 }
 
 impl SettingKind {
@@ -208,6 +210,11 @@ impl SettingKey<&str> {
         self.build(Unit::Count, SettingKind::FreeText { max_words, default, is_verbatim: false })
     }
 
+    /// Creates the setting that holds a coding task's program. Its key must be [`code_setting::KEY`].
+    pub const fn code(self) -> Setting {
+        self.build(Unit::Count, SettingKind::Code)
+    }
+
     /// Creates a text setting that keeps its case and punctuation, and is empty by default.
     pub const fn verbatim_text(self, max_words: u64) -> Setting {
         self.build(Unit::Count, SettingKind::FreeText { max_words, default: "", is_verbatim: true })
@@ -231,6 +238,8 @@ pub enum SettingValue {
     Rules(u64, &'static [&'static str]),
     /// Normalised text: lines of lowercase words, unless the setting is verbatim.
     FreeText(&'static str),
+    /// A program, still encoded.
+    Code(&'static str),
 }
 
 impl SettingValue {
@@ -246,7 +255,7 @@ impl Display for SettingValue {
         match self {
             Self::Number(number) => write!(f, "{number}"),
             Self::Range(low, high) => write!(f, "{low}-{high}"),
-            Self::Choice(_, word) => f.write_str(word),
+            Self::Choice(_, word) | Self::Code(word) => f.write_str(word),
             Self::Rules(0, _) => f.write_str(NO_RULE),
             Self::Rules(..) => f.write_str(&self.rules().collect::<Vec<_>>().join("+")),
             Self::FreeText(text) => f.write_str(&text_setting::encode(text)),
@@ -282,6 +291,7 @@ impl Setting {
             }
             SettingKind::Rules { ids } => SettingValue::Rules(0, ids),
             SettingKind::FreeText { default, .. } => SettingValue::FreeText(default),
+            SettingKind::Code => SettingValue::Code(code_setting::STARTER),
         }
     }
 
@@ -317,6 +327,8 @@ impl Setting {
                     && text_setting::longest_word_len(&normalized) <= text_setting::MAX_WORD_LEN;
                 is_valid.then(|| SettingValue::FreeText(text_setting::intern(normalized)))
             }
+            SettingKind::Code => code_setting::is_valid(text)
+                .then(|| SettingValue::Code(text_setting::intern(text.to_owned()))),
         }
     }
 
@@ -399,6 +411,7 @@ impl Setting {
             SettingKind::FreeText { max_words, .. } => {
                 strings::EXPECTED_WORDS.fill(lang, &[("max", &max_words.to_string())])
             }
+            SettingKind::Code => "starter | solution | js+…".to_owned(),
         }
     }
 }
@@ -511,7 +524,7 @@ impl Settings {
         let durations = schema.iter().filter(|setting| setting.unit == Unit::Micros);
         let longest = durations.filter_map(|setting| match self.get(setting.key)? {
             SettingValue::Number(us) | SettingValue::Range(_, us) => Some(us),
-            SettingValue::Choice(..) | SettingValue::Rules(..) | SettingValue::FreeText(_) => None,
+            _ => None,
         });
         longest.max().unwrap_or(0)
     }

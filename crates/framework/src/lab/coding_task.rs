@@ -1,0 +1,115 @@
+//! Coding tasks: variants whose servers run a program that the user writes.
+
+use std::borrow::Cow;
+
+use faultscope_core::{NodeId, Outcome};
+use faultscope_sim::{Payload, Step, StepKind, World};
+
+use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::schema::{SettingValue, Settings};
+use crate::lab::units::format_time;
+use crate::lab::{Lab, code_setting};
+use crate::strings;
+
+/// A task, and the programs that come with it.
+pub struct CodingTask {
+    /// The lab that the task belongs to.
+    pub lab: &'static Lab,
+    /// What the program must do. Code is set off by backticks.
+    pub statement: LocalizedText,
+    /// The requests and their replies, one pair per line.
+    pub messages: &'static str,
+    /// A plausible program with a flaw.
+    pub starter: &'static str,
+    /// A program that passes every fault level.
+    pub solution: &'static str,
+    /// Returns the handler that ran in a step, or else one that has stopped its node, given the world after it.
+    pub handler_call: fn(&World, &Step) -> Option<HandlerCall>,
+}
+
+impl CodingTask {
+    /// Returns the program that `settings` select.
+    pub fn source(&self, settings: &Settings) -> Cow<'static, str> {
+        match settings.get(code_setting::KEY) {
+            Some(SettingValue::Code(code_setting::SOLUTION)) => self.solution.into(),
+            Some(SettingValue::Code(value)) => {
+                code_setting::decode(value).map_or(self.starter.into(), Cow::Owned)
+            }
+            _ => self.starter.into(),
+        }
+    }
+}
+
+/// One call of a program's handler.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HandlerCall {
+    /// The node that ran it.
+    pub node: NodeId,
+    /// The handler's name, such as `onMessage`.
+    pub handler: &'static str,
+    /// The argument after `node` as JSON, or an empty string.
+    pub argument: String,
+    /// The lines that it logged.
+    pub log: Vec<String>,
+    /// The error that stopped the node, and its 1-based line if that is known.
+    pub error: Option<(String, Option<u32>)>,
+}
+
+/// The messages and time that client operations took.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct OperationCost {
+    /// The number of operations that ended, whether or not they succeeded.
+    pub operations: u64,
+    /// The number of operations that succeeded.
+    pub successes: u64,
+    /// The number of messages between servers.
+    pub messages: u64,
+    /// The sum of the successful operations' latencies, in microseconds.
+    pub total_latency_us: u64,
+    /// The highest of them, in microseconds.
+    pub max_latency_us: u64,
+}
+
+impl OperationCost {
+    /// Counts a step's messages and reply.
+    pub fn record(&mut self, step: &Step) {
+        if step.node.is_some_and(|node| !node.is_client()) {
+            self.messages += step.sent.iter().filter(|sent| !sent.to.is_client()).count() as u64;
+        }
+        if step.kind != StepKind::Reply {
+            return;
+        }
+        self.operations += 1;
+        if step.body.as_ref().and_then(Payload::outcome) == Some(Outcome::Ok) {
+            let latency_us = step.at_us - step.called_us.unwrap_or(step.at_us);
+            self.successes += 1;
+            self.total_latency_us += latency_us;
+            self.max_latency_us = self.max_latency_us.max(latency_us);
+        }
+    }
+
+    /// Adds the cost of another run.
+    pub fn merge(&mut self, other: &Self) {
+        self.operations += other.operations;
+        self.successes += other.successes;
+        self.messages += other.messages;
+        self.total_latency_us += other.total_latency_us;
+        self.max_latency_us = self.max_latency_us.max(other.max_latency_us);
+    }
+
+    /// Returns the mean latency of successful operations in microseconds, if there are any.
+    pub fn mean_latency_us(&self) -> Option<u64> {
+        self.total_latency_us.checked_div(self.successes)
+    }
+
+    /// Returns the texts for messages per operation and for latency, once an operation has succeeded.
+    pub fn describe(&self, lang: Lang) -> Option<[String; 2]> {
+        let round = |us: u64| format_time((us + 500) / 1_000 * 1_000);
+        let (mean, max) = (round(self.mean_latency_us()?), round(self.max_latency_us));
+        let tenths = (10 * self.messages + self.operations / 2) / self.operations;
+        Some([
+            strings::COST_MESSAGES.fill(lang, &[("count", &format!("{}.{}", tenths / 10, tenths % 10))]),
+            strings::COST_LATENCY.fill(lang, &[("mean", &mean), ("max", &max)]),
+        ])
+    }
+}
