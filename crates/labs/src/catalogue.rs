@@ -6,6 +6,7 @@
 
 pub mod bench;
 
+use std::pin::Pin;
 use std::sync::Mutex;
 
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun};
@@ -81,13 +82,30 @@ impl From<wasm_split_helpers::SplitLoaderError> for LoadError {
 /// The labs loaded so far.
 static LOADED_LABS: Mutex<Vec<&'static Lab>> = Mutex::new(Vec::new());
 
+/// The lab whose servers run the user's program. It is not part of the course, and has no card on the home page.
+pub static CODING_LAB: LabSummary = LabSummary::from_lab(&crate::playground::LAB, "echo");
+
+/// The coding lab, and the download of the interpreter that it needs.
+type CodingChunk = (&'static Lab, Pin<Box<dyn Future<Output = Result<(), faultscope_sandbox::LoadError>>>>);
+
+/// Returns [`LABS`] and the coding lab.
+#[cfg(not(target_family = "wasm"))]
+pub fn all_labs() -> impl Iterator<Item = &'static Lab> + Clone {
+    LABS.iter().copied().chain([&crate::playground::LAB])
+}
+
+/// Returns [`LAB_SUMMARIES`] and [`CODING_LAB`].
+pub fn all_summaries() -> impl Iterator<Item = &'static LabSummary> {
+    LAB_SUMMARIES.iter().chain([&CODING_LAB])
+}
+
 macro_rules! catalogue {
     ($($name:ident: $first:literal,)*) => {
-        /// All labs, in home page order. Not available on the web, where it would defeat lazy loading.
+        /// The labs with built-in protocols, in home page order. Not available on the web, where it would defeat lazy loading.
         #[cfg(not(target_family = "wasm"))]
         pub static LABS: &[&Lab] = &[$(&crate::$name::LAB),*];
 
-        /// The summaries of all labs, in home page order.
+        /// The summaries of the labs with built-in protocols, in home page order.
         pub static LAB_SUMMARIES: &[LabSummary] = &[$(LabSummary::from_lab(&crate::$name::LAB, $first)),*];
 
         mod chunks {
@@ -98,6 +116,11 @@ macro_rules! catalogue {
                     Ok(&crate::$name::LAB)
                 }
             )*
+
+            #[wasm_split_helpers::wasm_split(playground, fallible)]
+            pub(super) fn playground() -> Result<super::CodingChunk, LoadError> {
+                Ok((&crate::playground::LAB, Box::pin(faultscope_sandbox::load())))
+            }
         }
 
         /// Loads a lab, or returns `None` if the id is unknown.
@@ -110,6 +133,11 @@ macro_rules! catalogue {
             }
             let lab = match id {
                 $(stringify!($name) => chunks::$name().await?,)*
+                _ if id == CODING_LAB.id => {
+                    let (lab, interpreter) = chunks::playground().await?;
+                    interpreter.await.map_err(|_| LoadError)?;
+                    lab
+                }
                 _ => return Ok(None),
             };
             if let Ok(mut loaded) = LOADED_LABS.lock() {
@@ -155,13 +183,13 @@ pub fn pending_lab(link: &str) -> Option<String> {
     let unpacked = link::decompress(link).ok().flatten().or_else(|| link::decompress_prefix(link));
     // The lab id is a prefix, so the rest of the spec need not parse.
     let id = unpacked.as_deref().unwrap_or(link).split_once(':')?.0.trim().to_owned();
-    (lab(&id).is_none() && LAB_SUMMARIES.iter().any(|summary| summary.id == id)).then_some(id)
+    (lab(&id).is_none() && all_summaries().any(|summary| summary.id == id)).then_some(id)
 }
 
 /// Returns the lab with this id, if it is loaded.
 pub fn lab(id: &str) -> Option<&'static Lab> {
     #[cfg(not(target_family = "wasm"))]
-    return LABS.iter().copied().find(|lab| lab.id == id);
+    return all_labs().find(|lab| lab.id == id);
     #[cfg(target_family = "wasm")]
     LOADED_LABS.lock().ok()?.iter().copied().find(|lab| lab.id == id)
 }
@@ -176,7 +204,7 @@ pub fn lab_of(spec: &RunSpec) -> Result<&'static Lab, OpenError> {
 
 /// Builds the error for an unknown lab id, listing the valid ids.
 pub fn unknown_lab_error(id: &str) -> OpenError {
-    OpenError::UnknownLab(id.to_owned(), LAB_SUMMARIES.iter().map(|lab| lab.id).collect())
+    OpenError::UnknownLab(id.to_owned(), all_summaries().map(|lab| lab.id).collect())
 }
 
 /// Opens a plain or packed run spec at its cursor, or at the start if it has none.

@@ -17,6 +17,7 @@ pub mod incident;
 pub mod lock;
 pub mod mapreduce;
 pub mod paxos;
+pub mod playground;
 pub mod queue;
 pub mod quorum;
 pub mod raft;
@@ -27,6 +28,6 @@ pub mod saga;
 #[cfg(test)]
 mod testing;
 
-#[cfg(not(target_family = "wasm"))]
-pub use catalogue::LABS;
 pub use catalogue::{LAB_SUMMARIES, LabSummary, LoadError, bench, lab, open, open_spec};
+#[cfg(not(target_family = "wasm"))]
+pub use catalogue::{LABS, all_labs};

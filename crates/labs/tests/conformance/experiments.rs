@@ -64,7 +64,10 @@ fn setting_bounds_run_or_are_rejected(lab: &'static Lab) {
             let bounds = match setting.kind {
                 SettingKind::Number { min, max, .. } => [min.to_string(), max.to_string()],
                 SettingKind::Range { min, max, .. } => [format!("{min}-{min}"), format!("{max}-{max}")],
-                SettingKind::Choice { .. } | SettingKind::Rules { .. } | SettingKind::FreeText { .. } => {
+                SettingKind::Choice { .. }
+                | SettingKind::Rules { .. }
+                | SettingKind::FreeText { .. }
+                | SettingKind::Code => {
                     continue;
                 }
             };

@@ -109,6 +109,7 @@ fn assert_extremes_run(lab: &Lab, variant: &dyn Variant, setting: &Setting) {
         SettingKind::Rules { ids } => {
             ids.iter().map(|id| (*id).to_owned()).chain((!ids.is_empty()).then(|| ids.join("+"))).collect()
         }
+        SettingKind::Code => ["solution", "js"].map(str::to_owned).into(),
         SettingKind::FreeText { max_words, .. } => {
             vec!["-".to_owned(), vec!["a"; max_words as usize].join("+")]
         }

@@ -1,0 +1,48 @@
+//! The state machine of the playground's nodes, which passes each input to a server or a client.
+
+use std::sync::Arc;
+
+use faultscope_core::{Effects, Input, Protocol};
+use serde::Serialize;
+
+use super::client::Client;
+use super::protocol::{Message, Note, Params, Reply, Request, Timer};
+use super::server::Server;
+
+/// A node of the playground.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) enum Playground {
+    Server(Server),
+    Client(Client),
+}
+
+impl Playground {
+    pub(super) const fn server(&self) -> Option<&Server> {
+        if let Self::Server(server) = self { Some(server) } else { None }
+    }
+}
+
+impl Protocol for Playground {
+    type Message = Message;
+    type Timer = Timer;
+    type Command = Request;
+    type Reply = Reply;
+    type Note = Note;
+    type Params = Params;
+    /// The JSON value that the program has persisted.
+    type Stable = Option<Arc<str>>;
+
+    fn boot(stable: Self::Stable, fx: &mut Effects<'_, Self>) -> Self {
+        match fx.id().is_client() {
+            true => Self::Client(Client::default()),
+            false => Self::Server(Server::boot(stable.as_deref(), fx)),
+        }
+    }
+
+    fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
+        match self {
+            Self::Server(server) => server.handle(input, fx),
+            Self::Client(client) => client.handle(input, fx),
+        }
+    }
+}

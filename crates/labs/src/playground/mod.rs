@@ -1,0 +1,34 @@
+//! The playground: the servers run a JavaScript program that the user writes, and built-in clients test it.
+//!
+//! Each variant is a challenge, with a workload in `client`, properties in `properties`, and a starter and a
+//! solution in `programs`. The messages follow Maelstrom's protocol (`doc/workloads.md` in jepsen-io/maelstrom),
+//! except for leader election, which Maelstrom does not have.
+
+mod client;
+mod diagram;
+mod history;
+mod machine;
+mod properties;
+mod protocol;
+mod server;
+mod strings;
+#[cfg(test)]
+mod tests;
+mod variants;
+
+use faultscope_framework::lab::Lab;
+use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::machine::Playground;
+
+type World<'a> = TypedWorld<'a, Playground>;
+type Node<'a> = TypedNode<'a, Playground>;
+type Step<'a> = TypedStep<'a, Playground>;
+
+/// The playground lab. On the web, its runs need [`faultscope_sandbox::load`].
+pub static LAB: Lab = Lab {
+    variants: variants::ALL,
+    miniature: "playground:broadcast;r1;s1;code=solution;t60",
+    opening: "playground:echo;r1;s1",
+    ..strings::LAB
+};

@@ -1,0 +1,32 @@
+// A state-based grow-only counter (Shapiro et al. 2011, §3.1.2).
+// Each server increases only its own entry. Merging takes the maximum
+// of each entry, so lost and repeated messages do no harm.
+const GOSSIP_MS = 500;
+
+export function init(node) {
+  node.state.counts = { [node.id]: node.stored ?? 0 };
+  node.setTimer('gossip', GOSSIP_MS * node.random());
+}
+
+export function onMessage(node, msg) {
+  const { counts } = node.state;
+  if (msg.body.type === 'add') {
+    counts[node.id] += msg.body.delta;
+    node.persist(counts[node.id]);
+    node.reply(msg, { type: 'add_ok' });
+  } else if (msg.body.type === 'merge') {
+    for (const [id, count] of Object.entries(msg.body.counts)) {
+      counts[id] = Math.max(counts[id] ?? 0, count);
+    }
+  } else if (msg.body.type === 'read') {
+    const value = Object.values(counts).reduce((sum, count) => sum + count);
+    node.reply(msg, { type: 'read_ok', value });
+  }
+}
+
+export function onTimer(node) {
+  for (const peer of node.nodeIds) {
+    if (peer !== node.id) node.send(peer, { type: 'merge', counts: node.state.counts });
+  }
+  node.setTimer('gossip', GOSSIP_MS);
+}

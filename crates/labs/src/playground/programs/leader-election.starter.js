@@ -1,0 +1,32 @@
+// A server that hears no heartbeat for a while makes itself the leader.
+export function init(node) {
+  node.state = { term: 0, leader: null };
+  waitForLeader(node);
+}
+
+export function onMessage(node, msg) {
+  const { type, term } = msg.body;
+  if (type === 'leader') {
+    node.reply(msg, { type: 'leader_ok', ...node.state });
+  } else if (type === 'heartbeat' && term >= node.state.term) {
+    node.state = { term, leader: msg.src };
+    node.show({ label: 'follower' });
+    node.clearTimer('heartbeat');
+    waitForLeader(node);
+  }
+}
+
+export function onTimer(node, name) {
+  if (name === 'election') {
+    node.state = { term: node.state.term + 1, leader: node.id };
+    node.show({ label: 'leader', color: 'green' });
+  }
+  for (const peer of node.nodeIds) {
+    if (peer !== node.id) node.send(peer, { type: 'heartbeat', term: node.state.term });
+  }
+  node.setTimer('heartbeat', 150);
+}
+
+function waitForLeader(node) {
+  node.setTimer('election', 400 + 200 * node.nodeIds.indexOf(node.id));
+}

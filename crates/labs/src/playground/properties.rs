@@ -1,0 +1,456 @@
+//! The properties of each challenge. Apart from program errors, they judge only what clients observe.
+
+use std::hash::Hash;
+use std::sync::Arc;
+
+use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
+use faultscope_core::{NodeId, Outcome, Reply as _};
+use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
+use faultscope_sim::{
+    Action, ActiveFault, Evidence, Monitor, Observation, Property, PropertyKind, StableHasher, Status,
+    TypedMonitor,
+};
+
+use super::client::{expected_reply, request_body};
+use super::machine::Playground;
+use super::protocol::{Answer, Challenge, Operation, Reply, Request, abbreviate, message_id};
+use super::{Step, World};
+
+/// The time in which a connected majority must elect one of its members, in microseconds.
+const FAILOVER_US: u64 = 5_000_000;
+/// The time without a success after which a server or a kind of operation counts as stalled, in microseconds.
+const STALL_US: u64 = 3_000_000;
+
+/// Returns the properties of a challenge.
+pub(super) fn all(challenge: Challenge) -> Vec<Property> {
+    fn always<S: Clone + Hash + Send + Sync + 'static>(
+        id: &'static str,
+        state: S,
+        observe: fn(&mut S, World<'_>, Step<'_>) -> Observation,
+    ) -> Property {
+        Property::new(id, PropertyKind::Always, TypedMonitor::boxed(state, observe))
+    }
+    let mut properties = vec![always("no-errors", (), no_errors), always("valid-replies", (), valid_replies)];
+    // A store may refuse requests while it has no leader.
+    if challenge != Challenge::KeyValue {
+        properties.push(always("available", false, available));
+    }
+    properties.extend(match challenge {
+        Challenge::Echo => vec![eventually("responsive", Successes::of_each_server())],
+        Challenge::UniqueIds => {
+            vec![
+                always("unique", PersistentMap::default(), unique),
+                eventually("responsive", Successes::of_each_server()),
+            ]
+        }
+        Challenge::Broadcast => {
+            vec![always("integrity", VecSet::new(), integrity), eventually("delivered", Delivery::default())]
+        }
+        Challenge::Counter => {
+            vec![always("no-overcount", 0, no_overcount), eventually("converges", Counter::default())]
+        }
+        Challenge::LeaderElection => vec![
+            always("one-leader", PersistentMap::default(), one_leader),
+            always("failover", (), failover),
+            eventually("agreement", Agreement::default()),
+        ],
+        Challenge::KeyValue => vec![
+            linearizability::property(HistoryAdapter::<Playground> {
+                operation: key_operation,
+                result: key_result,
+            }),
+            eventually("progress", Successes::of_each_operation()),
+        ],
+    });
+    properties
+}
+
+fn key_operation(request: &Request) -> Option<(String, KeyOperation)> {
+    let (key, operation) = match request.operation {
+        Operation::ReadKey { key } => (key, KeyOperation::Read),
+        Operation::Write { key, value } => (key, KeyOperation::Write(value)),
+        Operation::CompareAndSet { key, from, to } => (key, KeyOperation::CompareAndSet(from, to)),
+        _ => return None,
+    };
+    Some((format!("k{key}"), operation))
+}
+
+const fn key_result(reply: &Reply) -> Option<KeyResult> {
+    match reply.answer {
+        Answer::Value(value) => Some(KeyResult::Found(Some(value))),
+        Answer::Missing => Some(KeyResult::Found(None)),
+        Answer::Mismatch => Some(KeyResult::Mismatch),
+        Answer::Done => Some(KeyResult::Written),
+        _ => None,
+    }
+}
+
+/// Returns whether a step injects or repairs a fault.
+fn is_fault(step: Step<'_>) -> bool {
+    step.action.as_ref().is_some_and(|action| !matches!(action, Action::Command { .. } | Action::Load(_)))
+}
+
+fn no_errors((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let Some((id, server)) = step.node.and_then(|id| Some((id, world.node(id)?.machine()?.server()?))) else {
+        return Observation::NotApplicable;
+    };
+    let Some(failure) = server.failure() else { return Observation::Held };
+    let line = failure.line.map(|line| format!(" (node.js:{line})")).unwrap_or_default();
+    let place = format!("{}{line}", server.call.handler());
+    Observation::violated(&[
+        ("node", &id),
+        ("place", &place),
+        ("step", &step.number),
+        ("error", &failure.kind),
+    ])
+}
+
+fn valid_replies((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
+    match step.reply() {
+        Some(Reply { request, msg_id, answer: Answer::Malformed, excerpt }) => Observation::violated(&[
+            ("node", &request.server),
+            ("reply", excerpt),
+            ("expected", &expected_reply(request.operation, *msg_id)),
+        ]),
+        Some(reply) if reply.answer != Answer::Timeout => Observation::Held,
+        _ => Observation::NotApplicable,
+    }
+}
+
+/// Checks that every request succeeds until the first fault.
+fn available(had_fault: &mut bool, world: World<'_>, step: Step<'_>) -> Observation {
+    *had_fault |= is_fault(step);
+    let Some(reply) = step.reply().filter(|_| !*had_fault && !world.is_manual()) else {
+        return Observation::NotApplicable;
+    };
+    match reply.answer {
+        // The settings may lose messages too.
+        Answer::Timeout | Answer::Error(_) if world.active_faults().is_empty() => Observation::violated(&[
+            ("node", &reply.request.server),
+            ("request", &request_body(reply.request.operation, reply.msg_id)),
+        ]),
+        _ if reply.is_ok() => Observation::Held,
+        _ => Observation::NotApplicable,
+    }
+}
+
+fn unique(issuers: &mut PersistentMap<String, NodeId>, _: World<'_>, step: Step<'_>) -> Observation {
+    let Some(Reply { request, answer: Answer::Id(id), .. }) = step.reply() else {
+        return Observation::NotApplicable;
+    };
+    if let Some(first) = issuers.get(id) {
+        return Observation::violated(&[
+            ("node", &request.server),
+            ("first", first),
+            ("id", &abbreviate(id, 60)),
+        ]);
+    }
+    issuers.insert(id.clone(), request.server);
+    Observation::Held
+}
+
+/// Checks that a read returns only messages that were broadcast, each once.
+fn integrity(broadcast: &mut VecSet<u64>, _: World<'_>, step: Step<'_>) -> Observation {
+    if step.command().is_some_and(|request| request.operation == Operation::Broadcast) {
+        broadcast.extend(step.op.map(message_id));
+    }
+    let Some(Reply { request, answer: Answer::Messages(messages), .. }) = step.reply() else {
+        return Observation::NotApplicable;
+    };
+    let mut seen = VecSet::new();
+    match messages.iter().find(|message| !broadcast.contains(*message) || !seen.insert(**message)) {
+        Some(message) => Observation::violated(&[("node", &request.server), ("message", message)]),
+        None => Observation::Held,
+    }
+}
+
+/// Checks that a read does not exceed the sum of the additions that may have happened.
+fn no_overcount(max: &mut u64, _: World<'_>, step: Step<'_>) -> Observation {
+    if let Some(Operation::Add { delta }) = step.command().map(|request| request.operation) {
+        *max += delta;
+    }
+    let Some(reply) = step.reply() else { return Observation::NotApplicable };
+    match (reply.request.operation, &reply.answer) {
+        (Operation::Add { delta }, _) if reply.outcome() == Outcome::Fail => *max -= delta,
+        (_, Answer::Value(value)) if value > max => {
+            return Observation::violated(&[("node", &reply.request.server), ("value", value), ("max", max)]);
+        }
+        (_, Answer::Value(_)) => return Observation::Held,
+        _ => {}
+    }
+    Observation::NotApplicable
+}
+
+/// Checks that all servers name the same leader for a term. Keeps each term's leader and who first named it.
+fn one_leader(
+    leaders: &mut PersistentMap<u64, (NodeId, NodeId)>,
+    _: World<'_>,
+    step: Step<'_>,
+) -> Observation {
+    let Some(&Reply { request, answer: Answer::Leader { term, leader: Some(leader) }, .. }) = step.reply()
+    else {
+        return Observation::NotApplicable;
+    };
+    match leaders.get(&term) {
+        Some((other, first)) if *other != leader => Observation::violated(&[
+            ("term", &term),
+            ("first", first),
+            ("other", other),
+            ("node", &request.server),
+            ("leader", &leader),
+        ]),
+        Some(_) => Observation::Held,
+        None => {
+            leaders.insert(term, (leader, request.server));
+            Observation::Held
+        }
+    }
+}
+
+/// Checks that a majority whose members have reached each other, and nobody else, for [`FAILOVER_US`] follows one of
+/// them. Without this, naming a fixed leader would pass.
+fn failover((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let Some(&Reply { request, answer: Answer::Leader { leader, .. }, .. }) = step.reply() else {
+        return Observation::NotApplicable;
+    };
+    let is_stable =
+        step.called_us.is_some_and(|called_us| called_us >= world.last_intervention_us() + FAILOVER_US);
+    let is_clean = |fault: &ActiveFault| matches!(fault, ActiveFault::Down(_) | ActiveFault::Partition(_));
+    if !is_stable || world.is_manual() || !world.active_faults().iter().all(is_clean) {
+        return Observation::NotApplicable;
+    }
+    let running = || world.servers().filter(|server| server.status == Status::Up).map(|server| server.id);
+    let group: Vec<NodeId> = running().filter(|&id| !world.is_partitioned(request.server, id)).collect();
+    let is_closed = group.iter().all(|&member| {
+        running().all(|other| {
+            let is_outside = !group.contains(&other);
+            world.is_partitioned(member, other) == is_outside
+                && world.is_partitioned(other, member) == is_outside
+        })
+    });
+    if !is_closed || 2 * group.len() <= world.servers().len() {
+        Observation::NotApplicable
+    } else if leader.is_some_and(|leader| group.contains(&leader)) {
+        Observation::Held
+    } else {
+        Observation::violated(&[("node", &request.server), ("leader", &leader_name(leader))])
+    }
+}
+
+pub(super) fn leader_name(leader: Option<NodeId>) -> String {
+    leader.map_or_else(|| "null".to_owned(), |leader| leader.to_string())
+}
+
+/// A condition on the clients' observations since the last fault, which must become true and stay true.
+trait Goal: Clone + Hash + Send + Sync + 'static {
+    /// Forgets the observations, because a fault may have invalidated them.
+    fn forget(&mut self);
+    /// Records a step. Returns whether it gave the servers new work, for which they get time again.
+    fn record(&mut self, step: Step<'_>) -> bool;
+    /// Describes what is missing, or returns `None` if the condition holds.
+    fn obligation(&self, world: World<'_>) -> Option<Evidence>;
+}
+
+/// The monitor of a [`Goal`], and its latest obligation.
+#[derive(Clone, Hash)]
+struct GoalMonitor<G>(G, Option<Evidence>);
+
+fn eventually(id: &'static str, goal: impl Goal) -> Property {
+    Property::new(id, PropertyKind::Eventually, Box::new(GoalMonitor(goal, Some(Evidence::new()))))
+}
+
+impl<G: Goal> Monitor for GoalMonitor<G> {
+    fn observe(&mut self, world: &faultscope_sim::World, step: &faultscope_sim::Step) -> Observation {
+        let step = Step::from(step);
+        if is_fault(step) {
+            self.0.forget();
+        } else if step.command().is_none() && step.reply().is_none() {
+            return Observation::NotApplicable;
+        }
+        let has_new_work = self.0.record(step);
+        let was_met = std::mem::replace(&mut self.1, self.0.obligation(world.into())).is_none();
+        match self.1 {
+            None => Observation::Held,
+            Some(_) if has_new_work || was_met => Observation::Progress,
+            Some(_) => Observation::Pending,
+        }
+    }
+
+    fn obligation(&self) -> Option<Evidence> {
+        self.1.clone().filter(|evidence| !evidence.is_empty())
+    }
+
+    fn clone_box(&self) -> Box<dyn Monitor> {
+        Box::new(self.clone())
+    }
+
+    fn hash_into(&self, hasher: &mut StableHasher) {
+        self.hash(hasher);
+    }
+}
+
+/// The goal that requests keep succeeding at every server, or for every kind of operation.
+#[derive(Clone, Hash)]
+struct Successes {
+    is_per_server: bool,
+    /// The time of the latest success, by server or by kind.
+    latest_us: VecMap<String, u64>,
+}
+
+impl Successes {
+    const fn of_each_server() -> Self {
+        Self { is_per_server: true, latest_us: VecMap::new() }
+    }
+
+    const fn of_each_operation() -> Self {
+        Self { is_per_server: false, latest_us: VecMap::new() }
+    }
+}
+
+impl Goal for Successes {
+    fn forget(&mut self) {
+        self.latest_us.clear();
+    }
+
+    fn record(&mut self, step: Step<'_>) -> bool {
+        let Some(reply) = step.reply() else { return false };
+        let request = reply.request;
+        let key =
+            if self.is_per_server { request.server.to_string() } else { request.operation.kind().to_owned() };
+        if reply.is_ok() {
+            self.latest_us.insert(key, step.at_us);
+        } else if self.latest_us.get(&key).is_some_and(|at_us| step.at_us > at_us + STALL_US) {
+            self.latest_us.remove(&key);
+        }
+        false
+    }
+
+    fn obligation(&self, world: World<'_>) -> Option<Evidence> {
+        let is_stalled = |key: &String| !self.latest_us.contains_key(key);
+        Some(match self.is_per_server {
+            true => vec![("node", world.servers().map(|server| server.id.to_string()).find(is_stalled)?)],
+            false => {
+                vec![("operation", ["write", "read", "cas"].map(str::to_owned).into_iter().find(is_stalled)?)]
+            }
+        })
+    }
+}
+
+/// The goal that every server's latest read has every acknowledged message.
+#[derive(Clone, Default, Hash)]
+struct Delivery {
+    /// Each acknowledged message and the server that acknowledged it.
+    acknowledged: VecMap<u64, NodeId>,
+    reads: VecMap<NodeId, Arc<[u64]>>,
+}
+
+impl Goal for Delivery {
+    fn forget(&mut self) {
+        self.reads.clear();
+    }
+
+    fn record(&mut self, step: Step<'_>) -> bool {
+        let Some(Reply { request, msg_id, answer, .. }) = step.reply() else { return false };
+        match answer {
+            Answer::Done => drop(self.acknowledged.insert(*msg_id, request.server)),
+            Answer::Messages(messages) => drop(self.reads.insert(request.server, messages.clone())),
+            _ => {}
+        }
+        *answer == Answer::Done
+    }
+
+    fn obligation(&self, world: World<'_>) -> Option<Evidence> {
+        let missing = self.acknowledged.iter().find_map(|(message, origin)| {
+            let lacks = |id: &NodeId| self.reads.get(id).is_none_or(|read| !read.contains(message));
+            let node = world.servers().map(|server| server.id).find(lacks)?;
+            Some(vec![
+                ("node", node.to_string()),
+                ("message", message.to_string()),
+                ("origin", origin.to_string()),
+            ])
+        });
+        // Without a single acknowledgement, nothing has been shown to work.
+        missing.or(self.acknowledged.is_empty().then(Evidence::new))
+    }
+}
+
+/// The goal that every server's latest read is the same sum: that of all acknowledged additions and some of those
+/// with an unknown outcome.
+#[derive(Clone, Default, Hash)]
+struct Counter {
+    acknowledged: u64,
+    /// The additions that are pending or have an unknown outcome, by `msg_id`.
+    uncertain: VecMap<u64, u64>,
+    reads: VecMap<NodeId, u64>,
+}
+
+impl Counter {
+    fn is_possible(&self, value: u64) -> bool {
+        let mut sums = VecSet::new();
+        sums.insert(self.acknowledged);
+        for delta in self.uncertain.values() {
+            sums.extend(sums.iter().map(|sum| sum + delta).collect::<Vec<_>>());
+        }
+        sums.contains(&value)
+    }
+}
+
+impl Goal for Counter {
+    fn forget(&mut self) {
+        self.reads.clear();
+    }
+
+    fn record(&mut self, step: Step<'_>) -> bool {
+        if let (Some(Operation::Add { delta }), Some(op)) =
+            (step.command().map(|request| request.operation), step.op)
+        {
+            self.uncertain.insert(message_id(op), delta);
+            return true;
+        }
+        let Some(reply) = step.reply() else { return false };
+        match (reply.outcome(), &reply.answer) {
+            (_, Answer::Value(value)) => drop(self.reads.insert(reply.request.server, *value)),
+            (Outcome::Ok, _) => self.acknowledged += self.uncertain.remove(&reply.msg_id).unwrap_or(0),
+            (Outcome::Fail, _) => drop(self.uncertain.remove(&reply.msg_id)),
+            (Outcome::Info, _) => {}
+        }
+        false
+    }
+
+    fn obligation(&self, world: World<'_>) -> Option<Evidence> {
+        let read = |id: NodeId| self.reads.get(&id).copied();
+        let first = self.reads.values().next().copied();
+        let is_met = world.servers().all(|server| read(server.id) == first)
+            && first.is_some_and(|value| self.is_possible(value));
+        let describe =
+            |id| format!("{id}: {}", read(id).map_or_else(|| "?".to_owned(), |value| value.to_string()));
+        let reads = || world.servers().map(|server| describe(server.id)).collect::<Vec<_>>().join(", ");
+        (!is_met).then(|| vec![("reads", reads()), ("sum", self.acknowledged.to_string())])
+    }
+}
+
+/// The goal that every server's latest answer names the same leader.
+#[derive(Clone, Default, Hash)]
+struct Agreement(VecMap<NodeId, Option<NodeId>>);
+
+impl Goal for Agreement {
+    fn forget(&mut self) {
+        self.0.clear();
+    }
+
+    fn record(&mut self, step: Step<'_>) -> bool {
+        if let Some(&Reply { request, answer: Answer::Leader { leader, .. }, .. }) = step.reply() {
+            self.0.insert(request.server, leader);
+        }
+        false
+    }
+
+    fn obligation(&self, world: World<'_>) -> Option<Evidence> {
+        let first = self.0.values().next().copied().flatten();
+        let is_met = first.is_some() && world.servers().all(|server| self.0.get(&server.id) == Some(&first));
+        let describe =
+            |id| format!("{id}: {}", self.0.get(&id).map_or_else(|| "?".to_owned(), |it| leader_name(*it)));
+        let answers = || world.servers().map(|server| describe(server.id)).collect::<Vec<_>>().join(", ");
+        (!is_met).then(|| vec![("answers", answers())])
+    }
+}
