@@ -6,6 +6,7 @@ use std::ops::Range;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{Faults, NemesisOptions};
+use faultscope_framework::analysis::fault_level::FaultLevel;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::parse_duration_us;
 use faultscope_framework::render::export::MAX_ANIMATION_FRAMES;
@@ -49,6 +50,12 @@ pub(crate) enum Command {
     Bench(BenchArgs),
     /// Reproduce a paper's figure or a formula over many runs.
     Experiment(ExperimentArgs),
+    /// Write the JavaScript interpreter that the web app loads.
+    #[command(hide = true)]
+    Interpreter {
+        /// File to write the WebAssembly module to.
+        file: String,
+    },
     /// Run a lab-specific tool.
     #[command(external_subcommand)]
     Tool(Vec<String>),
@@ -102,6 +109,9 @@ pub(crate) struct RunSelection {
     /// Override a setting (may be repeated).
     #[arg(long, value_name = "KEY=VALUE")]
     pub(crate) set: Vec<String>,
+    /// JavaScript program for the playground's servers.
+    #[arg(long, value_name = "FILE")]
+    pub(crate) node: Option<String>,
 }
 
 /// The arguments that configure random faults. Any of them restricts faults to random times.
@@ -187,9 +197,13 @@ pub(crate) struct RunArgs {
 pub(crate) struct CheckArgs {
     #[command(flatten)]
     pub(crate) selection: RunSelection,
-    /// Seeds to check, one run each, as FIRST..END (END is exclusive).
-    #[arg(long, value_name = "RANGE", value_parser = parse_seed_range, default_value = "0..1000")]
-    pub(crate) seeds: Range<u64>,
+    /// Seeds to check, one run each, as FIRST..END (END is exclusive; default: 0..1000, or 0..40 per fault level).
+    #[arg(long, value_name = "RANGE", value_parser = parse_seed_range)]
+    pub(crate) seeds: Option<Range<u64>>,
+    /// Fault level of the playground: none, loss, partitions or crashes (may be repeated; default: all).
+    #[arg(long, value_parser = parse_level)]
+    #[arg(conflicts_with_all = ["swarm", "faults", "fault_rate", "fault_budget", "no_heal"])]
+    pub(crate) level: Vec<FaultLevel>,
     /// Faults to inject, within the variant's fault model.
     #[arg(long, value_enum, default_value_t = FaultsArg::Random)]
     pub(crate) faults: FaultsArg,
@@ -200,12 +214,29 @@ pub(crate) struct CheckArgs {
     #[arg(long, conflicts_with_all = ["faults", "fault_rate", "fault_budget", "no_heal"])]
     pub(crate) swarm: bool,
     /// Minimum virtual time of each run, e.g. 20s, 500ms. Faults start in the first three quarters, and the run
-    /// continues until liveness can be decided.
-    #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "20s")]
-    pub(crate) until: u64,
+    /// continues until liveness can be decided (default: 20s, or 6s for fault levels).
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
+    pub(crate) until: Option<u64>,
     /// Output JSON.
     #[arg(long)]
     pub(crate) json: bool,
+}
+
+impl CheckArgs {
+    /// Returns the seeds of a check without fault levels.
+    pub(crate) fn seeds(&self) -> Range<u64> {
+        self.seeds.clone().unwrap_or(0..1_000)
+    }
+
+    /// Returns the minimum duration of a run in a check without fault levels, in microseconds.
+    pub(crate) fn until_us(&self) -> u64 {
+        self.until.unwrap_or(20_000_000)
+    }
+}
+
+fn parse_level(text: &str) -> Result<FaultLevel, String> {
+    let expected = || format!("expected {}", FaultLevel::ALL.map(FaultLevel::id).join(", "));
+    FaultLevel::ALL.into_iter().find(|level| level.id() == text).ok_or_else(expected)
 }
 
 #[derive(Debug, Args)]
@@ -331,11 +362,15 @@ pub(crate) enum LessonFormat {
 
 #[derive(Debug, Args)]
 pub(crate) struct GradeArgs {
-    /// Directory of submissions, each a run spec or URL. If omitted, print the starting links.
+    /// Directory of submissions, each a run spec, a URL or a JavaScript program. If omitted, print the starting links.
     pub(crate) directory: Option<String>,
-    /// Lesson whose goal to reach (LAB/ID or a file), or naive variant to break (LAB:VARIANT).
+    /// Lesson whose goal to reach (LAB/ID or a file), naive variant to break, or playground challenge to solve
+    /// (LAB:VARIANT).
     #[arg(long, value_name = "GOAL")]
     pub(crate) goal: String,
+    /// Hardest fault level that a program must pass: none, loss, partitions or crashes (default: crashes).
+    #[arg(long, value_parser = parse_level)]
+    pub(crate) level: Option<FaultLevel>,
     /// Give each student in FILE their own seed. Each line has a name, and optionally a tab and a seed.
     #[arg(long, value_name = "FILE")]
     pub(crate) seeds: Option<String>,

@@ -21,7 +21,7 @@ use serde_json::{Map, Value, json};
 
 use crate::arguments::{CheckArgs, FaultsArg};
 use crate::error::{CliError, CliOutcome};
-use crate::{progress, run};
+use crate::{program, progress, run};
 
 /// The results for one property across all runs.
 #[derive(Clone)]
@@ -93,13 +93,12 @@ pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcom
         ));
     }
     if spec.seed != RunSpec::new("", "").seed {
-        let (seed, seeds) = (spec.seed, &args.seeds);
-        eprintln!(
-            "faultscope: ignoring the run spec's seed {seed} and checking seeds {}..{}; see --seeds",
-            seeds.start, seeds.end
-        );
+        eprintln!("faultscope: ignoring the run spec's seed {}; see --seeds", spec.seed);
     }
     let session = run::open_without_actions(&spec)?;
+    if let Some(levels) = program::requested_levels(args, &session)? {
+        return program::check(args, &session, &levels, out);
+    }
     let base_trial = |seed| Trial {
         lab: session.lab(),
         variant: session.variant(),
@@ -109,7 +108,7 @@ pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcom
             FaultsArg::Random => args.nemesis.faults(seed),
             FaultsArg::None => Faults::None,
         },
-        until_us: args.until,
+        until_us: args.until_us(),
     };
     let fixed_keys: Vec<&str> = spec.settings.iter().map(|(key, _)| key.as_str()).collect();
     let trial = |seed| match args.swarm {
@@ -127,7 +126,7 @@ pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcom
 }
 
 fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Result<Summary, OpenError> {
-    let bar = progress::bar(args.seeds.end - args.seeds.start, "checking");
+    let bar = progress::bar(args.seeds().end - args.seeds().start, "checking");
     let add_trial = |mut totals: Summary, seed| {
         let trial = trial(seed);
         if args.swarm && !trial.violated_assumptions()?.is_empty() {
@@ -147,7 +146,7 @@ fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Resul
         bar.inc(1);
         Ok(totals)
     };
-    let partial = args.seeds.clone().into_par_iter().try_fold(Summary::default, add_trial);
+    let partial = args.seeds().into_par_iter().try_fold(Summary::default, add_trial);
     let totals = partial.try_reduce(Summary::default, |one, other| Ok(one.merge(other)));
     bar.finish_and_clear();
     totals
@@ -312,12 +311,12 @@ fn report_json(
     json!({
         "lab": spec.lab,
         "variant": spec.variant,
-        "seeds": [args.seeds.start, args.seeds.end],
+        "seeds": [args.seeds().start, args.seeds().end],
         "faults": faults_name(args.faults),
         "fault_rate_per_thousand_s": args.nemesis.fault_rate,
         "fault_budget": args.nemesis.fault_budget,
         "heals": !args.nemesis.no_heal,
-        "until_us": args.until,
+        "until_us": args.until_us(),
         "swarm": args.swarm,
         "passed": totals.has_passed(),
         "runs": totals.runs,
@@ -368,7 +367,7 @@ fn write_report(
 ) -> std::io::Result<()> {
     let lab = session.lab();
     let faults = faults_name(args.faults);
-    let until = format_seconds(args.until);
+    let until = format_seconds(args.until_us());
     let result = match totals.has_violation() {
         true => "FAILED",
         false if totals.has_passed() => "PASSED",

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use faultscope_core::collections;
 use faultscope_framework::analysis::challenge;
+use faultscope_framework::analysis::fault_level::FaultLevel;
 use faultscope_framework::analysis::grade::{Assignment, Grade};
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
@@ -15,14 +16,14 @@ use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::link;
 use faultscope_labs::LABS;
 use faultscope_labs::catalogue::lab_of;
-use faultscope_sim::stable_hash;
+use faultscope_sim::{RunSpec, stable_hash};
 use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
 use serde_json::json;
 
 use crate::arguments::GradeArgs;
 use crate::error::{CliError, CliOutcome};
-use crate::lesson;
 use crate::run::read_file;
+use crate::{lesson, program};
 
 /// The number of replacement seeds to try when the lesson does not hold under a student's seed.
 const MAX_REPLACEMENT_SEEDS: usize = 100;
@@ -51,6 +52,14 @@ struct Submission {
 
 /// Prints one result per submission, or the starting links if no directory is given.
 pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    if let Some(spec) = program::challenge_spec(&args.goal) {
+        return grade_programs(args, &spec, out);
+    }
+    if args.level.is_some() {
+        return Err(CliError::Input(
+            "--level has no effect unless the goal is a playground challenge".to_owned(),
+        ));
+    }
     let (lab, lesson) = load_goal(&args.goal)?;
     let roster = args.seeds.as_deref().map(read_roster).transpose()?;
     let lang = Lang::from(args.lang);
@@ -63,11 +72,7 @@ pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcom
         roster.into_iter().map(with_seed).collect()
     });
     let Some(folder) = &args.directory else { return print_starting_links(&mut tasks, seeds.as_ref(), out) };
-    let submissions =
-        find_submissions(Path::new(folder)).map_err(|error| CliError::Input(format!("{folder}: {error}")))?;
-    if submissions.is_empty() {
-        return Err(CliError::Input(format!("{folder}: the directory contains no submissions")));
-    }
+    let submissions = load_submissions(folder)?;
     if seeds.is_none() {
         tasks.get_or_create(tasks.lesson.run.seed);
     }
@@ -79,7 +84,42 @@ pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcom
             rows.push(GradeRow { name: name.clone(), file: String::new(), result, reason });
         }
     }
-    for GradeRow { name, file, result, reason } in &rows {
+    print_rows(&rows, args, out)
+}
+
+/// Grades each submitted program by checking it at every fault level up to the requested one.
+fn grade_programs(args: &GradeArgs, spec: &RunSpec, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    if args.seeds.is_some() {
+        return Err(CliError::Input(
+            "--seeds has no effect: every program is checked with the same seeds".to_owned(),
+        ));
+    }
+    let Some(folder) = &args.directory else {
+        writeln!(out, "#{spec}")?;
+        return Ok(CliOutcome::Passed);
+    };
+    let (lang, hardest) = (args.lang.into(), args.level.unwrap_or(FaultLevel::Crashes));
+    let grade = |Submission { name, path, is_empty }: &Submission| {
+        let (result, reason) = match *is_empty {
+            true => missing_result(),
+            false => program::grade(spec, path, hardest, lang).unwrap_or_else(|error| ("unreadable", error)),
+        };
+        GradeRow { name: name.clone(), file: path.display().to_string(), result, reason }
+    };
+    print_rows(&load_submissions(folder)?.iter().map(grade).collect::<Vec<_>>(), args, out)
+}
+
+fn load_submissions(folder: &str) -> Result<Vec<Submission>, CliError> {
+    let submissions =
+        find_submissions(Path::new(folder)).map_err(|error| CliError::Input(format!("{folder}: {error}")))?;
+    if submissions.is_empty() {
+        return Err(CliError::Input(format!("{folder}: the directory contains no submissions")));
+    }
+    Ok(submissions)
+}
+
+fn print_rows(rows: &[GradeRow], args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    for GradeRow { name, file, result, reason } in rows {
         if args.json {
             writeln!(out, "{}", json!({"name": name, "file": file, "result": result, "reason": reason}))?;
         } else {

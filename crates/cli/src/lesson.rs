@@ -11,7 +11,7 @@ use faultscope_framework::render::export;
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question};
 use faultscope_framework::run::lesson_link;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::{LABS, catalogue};
+use faultscope_labs::catalogue;
 
 use crate::arguments::{LessonArgs, LessonFormat};
 use crate::error::{CliError, CliOutcome};
@@ -131,8 +131,7 @@ pub(crate) fn load_source(name: &str) -> Result<String, CliError> {
     if let Some(lesson) = name.split_once('/').and_then(|(lab, id)| faultscope_labs::lab(lab)?.lesson(id)) {
         return Ok(lesson.text.to_owned());
     }
-    let built_in: Vec<String> = LABS
-        .iter()
+    let built_in: Vec<String> = faultscope_labs::all_labs()
         .flat_map(|lab| lab.lessons.iter().map(|lesson| format!("{}/{}", lab.id, lesson.id)))
         .collect();
     let known: Vec<&str> = built_in.iter().map(String::as_str).collect();

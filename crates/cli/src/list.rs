@@ -6,7 +6,6 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::schema::{CommandSchema, CommandTarget, Setting, Settings, Unit};
 use faultscope_framework::lab::{Correctness, Lab, Variant, i18n, properties};
 use faultscope_framework::render::export::property_kind_name;
-use faultscope_labs::LABS;
 use serde_json::{Value, json};
 
 use crate::arguments::LabsArgs;
@@ -17,7 +16,7 @@ use crate::run::unknown_lab_error;
 /// Prints the catalogue, or the details of one lab.
 pub(crate) fn execute(args: &LabsArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let labs: Vec<&Lab> = match &args.lab {
-        None => LABS.to_vec(),
+        None => faultscope_labs::all_labs().collect(),
         Some(id) => vec![faultscope_labs::lab(id).ok_or_else(|| unknown_lab_error(id))?],
     };
     if args.json {
@@ -38,6 +37,7 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
     for variant in lab.variants {
         let info = variant.info();
         let (label, description) = match info.correctness {
+            _ if variant.coding_task().is_some() => ("challenge", en(info.sentence)),
             Correctness::Correct => ("correct", en(info.sentence)),
             Correctness::Naive { flaw, .. } => ("naive", en(flaw)),
         };
@@ -115,6 +115,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         "sentence": localized_json(lab.sentence),
         "problem": localized_json(lab.problem),
         "broken_by": localized_json(lab.broken_by),
+        "runs_user_code": lab.variants.iter().any(|variant| variant.coding_task().is_some()),
         "opening": lab.opening,
         "miniature": lab.miniature,
         "variants": variants,

@@ -15,6 +15,7 @@ mod grade;
 mod lesson;
 mod list;
 mod markdown;
+mod program;
 mod progress;
 mod rules;
 mod run;
@@ -61,6 +62,7 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Grade(args) => grade::execute(args, out),
         Command::Bench(args) => bench::execute(args, out),
         Command::Experiment(args) => experiment::execute(args, out),
+        Command::Interpreter { file } => program::write_interpreter(file),
         Command::Tool(args) => tools::run(args, out),
     }
 }

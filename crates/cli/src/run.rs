@@ -22,7 +22,7 @@ use faultscope_sim::{MAX_SPEC_BYTES, RunSpec};
 
 use crate::arguments::{FaultsArg, Format, RunArgs, RunSelection, parse_settings};
 use crate::error::{CliError, CliOutcome};
-use crate::{progress, script, suggestions};
+use crate::{program, progress, script, suggestions};
 
 /// The default end time of a run, in microseconds.
 const DEFAULT_UNTIL_US: u64 = 10_000_000;
@@ -222,6 +222,10 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
     let mut spec = if is_spec { link::decode_link(&input)? } else { default_spec(&input)? };
     if let Some(variant) = &selection.variant {
         spec.variant.clone_from(variant);
+    }
+    if let Some(file) = &selection.node {
+        program::set_source(&mut spec, &read_file(file)?)
+            .map_err(|reason| CliError::Input(format!("{file}: {reason}")))?;
     }
     if selection.variant.is_some() || !selection.set.is_empty() {
         spec.fingerprint = None; // It belongs to the unmodified run.

@@ -4,7 +4,6 @@ use std::io::Write;
 
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::{Correctness, Lab};
-use faultscope_labs::LABS;
 use faultscope_search::{Document, Index, Kind, Target};
 
 use crate::arguments::SearchArgs;
@@ -42,7 +41,7 @@ pub(crate) fn execute(args: &SearchArgs, out: &mut dyn Write) -> Result<CliOutco
 
 fn build_index() -> Result<Index, CliError> {
     let mut index = Index::default();
-    for lab in LABS {
+    for lab in faultscope_labs::all_labs() {
         let lessons = glossary::lessons(lab)?;
         let terms = glossary::terms(lab, &lessons);
         index.add(&lab_document(lab));

@@ -25,6 +25,7 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
             vec![(&["seeds"] as &[_], args.search, "without --search".to_owned())]
         }
         Command::Grade(_)
+        | Command::Interpreter { .. }
         | Command::Labs(_)
         | Command::Search(_)
         | Command::Lesson(_)

@@ -35,7 +35,8 @@ fn json_lines(text: &str) -> Vec<Value> {
 }
 
 fn labs() -> Vec<Value> {
-    serde_json::from_str(&stdout_of(&["labs", "--json"])).expect("JSON")
+    let all: Vec<Value> = serde_json::from_str(&stdout_of(&["labs", "--json"])).expect("JSON");
+    all.into_iter().filter(|lab| lab["runs_user_code"] == false).collect()
 }
 
 fn as_str(value: &Value) -> &str {

@@ -1,7 +1,7 @@
 //! Checks the documentation: runs its `faultscope` commands and follows its relative links.
 //!
 //! Each document's commands run in order, in a directory of their own. A code block whose first line is
-//! `# FILE.lesson` is saved there under that name. A command must succeed unless its comment gives the
+//! `# FILE.lesson` or `// FILE.js` is saved there under that name. A command must succeed unless its comment gives the
 //! exit code 1.
 
 use std::fs;
@@ -69,8 +69,9 @@ fn documented_commands_work() {
         fs::create_dir_all(&folder).unwrap();
         for block in text.split("```").skip(1).step_by(2) {
             let (language, code) = block.split_once('\n').unwrap();
-            let file = code.lines().next().and_then(|line| line.strip_prefix("# "));
-            if let Some(name) = file.filter(|name| name.ends_with(".lesson")) {
+            let file =
+                code.lines().next().and_then(|line| line.strip_prefix("# ").or(line.strip_prefix("// ")));
+            if let Some(name) = file.filter(|name| name.ends_with(".lesson") || name.ends_with(".js")) {
                 fs::write(folder.join(name), code).unwrap();
             } else if language == "sh" {
                 count += code.lines().filter(|line| run_line(line, &folder, &mut failures)).count();
@@ -123,7 +124,7 @@ fn reference_covers_every_subcommand() {
 fn readmes_list_every_lab() {
     for name in ["README.md", "README.zh-CN.md"] {
         let text = fs::read_to_string(root().join(name)).unwrap();
-        for lab in faultscope_labs::LABS {
+        for lab in faultscope_labs::all_labs() {
             assert!(text.contains(&format!("| `{}` |", lab.id)), "{name} lacks `{}`", lab.id);
         }
     }

@@ -1,0 +1,246 @@
+//! Checks and grades a user's program, one fault level at a time.
+
+use std::fs;
+use std::io::Write;
+use std::ops::Range;
+use std::path::Path;
+
+use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::fault_level::{self, DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel};
+use faultscope_framework::analysis::shrink::ShrunkRun;
+use faultscope_framework::lab::code_setting;
+use faultscope_framework::lab::coding_task::OperationCost;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::session::Session;
+use faultscope_framework::run::{import, link};
+use faultscope_sim::RunSpec;
+use rayon::iter::{IntoParallelIterator, ParallelIterator};
+use serde_json::{Value, json};
+
+use crate::arguments::{CheckArgs, FaultsArg};
+use crate::error::{CliError, CliOutcome};
+use crate::{progress, strings};
+
+/// The number of seeds that run in parallel before looking for a violation. It is fixed so that the output does not
+/// depend on the number of processors.
+const BATCH_SEEDS: u64 = 8;
+
+/// The result of one fault level.
+struct LevelReport {
+    level: FaultLevel,
+    runs: u64,
+    undecided_runs: u64,
+    cost: OperationCost,
+    /// The property that the lowest failing seed violates, and the shrunk run.
+    failure: Option<(&'static str, ShrunkRun)>,
+}
+
+impl LevelReport {
+    /// Runs the seeds until one violates a property.
+    fn new(session: &Session, level: FaultLevel, seeds: Range<u64>, until_us: u64) -> Self {
+        let (lab, variant, settings) = (session.lab(), session.variant(), session.settings());
+        let trial =
+            |seed| Trial { lab, variant, settings: settings.clone(), seed, faults: Faults::None, until_us };
+        let mut report =
+            Self { level, runs: 0, undecided_runs: 0, cost: OperationCost::default(), failure: None };
+        let bar = progress::bar(seeds.end - seeds.start, level.id());
+        let batches = seeds.clone().step_by(BATCH_SEEDS as usize).flat_map(|first| {
+            let batch = first..first.saturating_add(BATCH_SEEDS).min(seeds.end);
+            batch.into_par_iter().map(|seed| level.check(trial(seed))).collect::<Vec<_>>()
+        });
+        for run in batches {
+            bar.inc(1);
+            report.runs += 1;
+            report.cost.merge(&run.cost);
+            if let Some(violation) = run.violation {
+                report.failure = Some((violation.property_id(), violation.shrink()));
+                break;
+            }
+            report.undecided_runs += u64::from(run.is_undecided);
+        }
+        bar.finish_and_clear();
+        report
+    }
+
+    /// Returns whether every run was decided without a violation, and some operation succeeded.
+    fn has_passed(&self) -> bool {
+        self.failure.is_none() && self.undecided_runs == 0 && self.cost.successes > 0
+    }
+
+    /// Says why the level was not passed.
+    fn reason(&self, session: &Session, lang: Lang) -> String {
+        match &self.failure {
+            Some((id, shrunk)) => fault_level::describe_failure(session.lab(), id, shrunk, lang),
+            None if self.undecided_runs > 0 => {
+                strings::PROGRAM_UNDECIDED.fill(lang, &[("count", &self.undecided_runs.to_string())])
+            }
+            None => strings::PROGRAM_UNTESTED.get(lang).to_owned(),
+        }
+    }
+
+    fn to_json(&self, session: &Session) -> Value {
+        let OperationCost { operations, successes, messages, max_latency_us, .. } = self.cost;
+        let failure = self.failure.as_ref().map(|(id, shrunk)| {
+            json!({
+                "property": id,
+                "message": self.reason(session, Lang::En),
+                "seed": shrunk.run.seed,
+                "actions": shrunk.run.actions.len(),
+                "link": format!("#{}", link::encode_link(&shrunk.run)),
+            })
+        });
+        json!({
+            "level": self.level.id(),
+            "passed": self.has_passed(),
+            "runs": self.runs,
+            "undecided_runs": self.undecided_runs,
+            "operations": operations,
+            "successes": successes,
+            "server_messages": messages,
+            "mean_latency_us": self.cost.mean_latency_us(),
+            "max_latency_us": max_latency_us,
+            "failure": failure,
+        })
+    }
+
+    fn write(&self, session: &Session, file: Option<&str>, out: &mut dyn Write) -> std::io::Result<()> {
+        let (id, runs) = (self.level.id(), self.runs);
+        let Some((property, ShrunkRun { run, .. })) = &self.failure else {
+            return match self.cost.describe(Lang::En).filter(|_| self.has_passed()) {
+                Some([messages, latency]) => writeln!(out, "{id}: passed {runs} runs; {messages}; {latency}"),
+                None => writeln!(out, "{id}: inconclusive: {}", self.reason(session, Lang::En)),
+            };
+        };
+        writeln!(
+            out,
+            "{id}: FAILED with seed {}: {property}\n  {}",
+            run.seed,
+            self.reason(session, Lang::En)
+        )?;
+        if let Some(file) = file {
+            let mut short = run.clone();
+            short.settings.retain(|(key, _)| key != code_setting::KEY);
+            writeln!(out, "  replay: faultscope run '{short}' --node {file}")?;
+        }
+        writeln!(out, "  #{}", link::encode_link(run))
+    }
+}
+
+/// Returns the levels that `check` should run, or `None` if it should use its ordinary random faults.
+pub(crate) fn requested_levels(
+    args: &CheckArgs,
+    session: &Session,
+) -> Result<Option<Vec<FaultLevel>>, CliError> {
+    let nemesis = &args.nemesis;
+    let is_customized =
+        args.swarm || nemesis.no_heal || nemesis.fault_rate.or(nemesis.fault_budget).is_some();
+    Ok(match (session.variant().coding_task(), &args.level[..]) {
+        (None, [_, ..]) => {
+            return Err(CliError::Input("--level has no effect outside the playground".to_owned()));
+        }
+        (None, []) => None,
+        (Some(_), _) if is_customized => None,
+        (Some(_), _) if args.faults == FaultsArg::None => Some(vec![FaultLevel::None]),
+        (Some(_), []) => Some(FaultLevel::ALL.to_vec()),
+        (Some(_), levels) => Some(levels.to_vec()),
+    })
+}
+
+/// Checks the session's program at each level, and prints the results.
+pub(crate) fn check(
+    args: &CheckArgs,
+    session: &Session,
+    levels: &[FaultLevel],
+    out: &mut dyn Write,
+) -> Result<CliOutcome, CliError> {
+    let (seeds, until_us) =
+        (args.seeds.clone().unwrap_or(0..DEFAULT_SEEDS), args.until.unwrap_or(DEFAULT_DURATION_US));
+    let (lab, variant) = (session.lab().id, session.variant().info().id);
+    let mut reports = Vec::new();
+    for &level in levels {
+        let report = LevelReport::new(session, level, seeds.clone(), until_us);
+        if !args.json {
+            report.write(session, args.selection.node.as_deref(), out)?;
+            out.flush()?;
+        }
+        reports.push(report);
+    }
+    let passed_count = reports.iter().filter(|report| report.has_passed()).count();
+    let has_passed = passed_count == reports.len();
+    if args.json {
+        let levels: Vec<Value> = reports.iter().map(|report| report.to_json(session)).collect();
+        let seeds = [seeds.start, seeds.end];
+        writeln!(
+            out,
+            "{}",
+            json!({"lab": lab, "variant": variant, "seeds": seeds, "passed": has_passed, "levels": levels})
+        )?;
+    } else {
+        writeln!(out, "{lab}:{variant}: passed {passed_count} of {} levels", reports.len())?;
+    }
+    Ok(if has_passed { CliOutcome::Passed } else { CliOutcome::Failed })
+}
+
+/// Returns the run spec of a goal that names a coding task as `LAB:VARIANT`, with optional settings.
+pub(crate) fn challenge_spec(goal: &str) -> Option<RunSpec> {
+    goal.parse().ok().filter(is_coding_task)
+}
+
+fn is_coding_task(spec: &RunSpec) -> bool {
+    faultscope_labs::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant)?.coding_task()).is_some()
+}
+
+/// Makes `source` the program of a run. The error says why it cannot be.
+pub(crate) fn set_source(spec: &mut RunSpec, source: &str) -> Result<(), String> {
+    // An unknown lab or variant is reported when the run is opened.
+    let variant = faultscope_labs::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant));
+    if variant.is_some_and(|variant| variant.coding_task().is_none()) {
+        return Err(format!("{} runs a built-in protocol; only the playground runs a program", spec.lab));
+    }
+    let too_large = || format!("the program exceeds {} bytes", code_setting::MAX_SOURCE_BYTES);
+    // An editor in the page has neither a byte order mark nor carriage returns.
+    let source = source.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+    code_setting::set(spec, code_setting::encode(&source).ok_or_else(too_large)?);
+    Ok(())
+}
+
+/// Grades a file with a program, or with a link that carries one. Returns the result and its reason.
+pub(crate) fn grade(
+    goal: &RunSpec,
+    path: &Path,
+    hardest: FaultLevel,
+    lang: Lang,
+) -> Result<(&'static str, String), String> {
+    let size = fs::metadata(path).map_err(|error| error.to_string())?.len();
+    import::check_size(size).map_err(|error| error.message(lang))?;
+    let text = fs::read_to_string(path).map_err(|error| error.to_string())?;
+    let mut spec = goal.clone();
+    // Only the program is taken from a link, so that its settings cannot make the task easier.
+    match import::spec_from_text(&text).ok().and_then(|text| link::decode_link(&text).ok()) {
+        Some(linked) => {
+            let value = linked.settings.into_iter().find(|(key, _)| key == code_setting::KEY);
+            let Some(source) = value.and_then(|(_, value)| code_setting::decode(&value)) else {
+                return Ok(("refused", strings::PROGRAM_NOT_OWN.get(lang).to_owned()));
+            };
+            set_source(&mut spec, &source)?;
+        }
+        None => set_source(&mut spec, &text)?,
+    }
+    let session =
+        faultscope_labs::catalogue::open_at_start(&spec.to_string()).map_err(|error| error.message(lang))?;
+    for level in FaultLevel::ALL.into_iter().filter(|level| *level <= hardest) {
+        let report = LevelReport::new(&session, level, 0..DEFAULT_SEEDS, DEFAULT_DURATION_US);
+        if !report.has_passed() {
+            let values = [("level", level.title().get(lang)), ("reason", &report.reason(&session, lang))];
+            return Ok(("missed", strings::PROGRAM_FAILED.fill(lang, &values)));
+        }
+    }
+    Ok(("reached", strings::PROGRAM_PASSED.fill(lang, &[("level", hardest.title().get(lang))])))
+}
+
+/// Writes the WebAssembly module of the JavaScript interpreter, for the site's build.
+pub(crate) fn write_interpreter(file: &str) -> Result<CliOutcome, CliError> {
+    fs::write(file, faultscope_quickjs::MODULE)
+        .map_err(|error| CliError::Input(format!("{file}: {error}")))?;
+    Ok(CliOutcome::Passed)
+}
