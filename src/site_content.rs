@@ -1,7 +1,7 @@
 //! The course outline and the featured runs, compiled from `static/course.i18n` and `static/featured.i18n`.
 
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_labs::{LAB_SUMMARIES, LabSummary};
+use faultscope_labs::{LabSummary, catalogue};
 
 /// A unit of the course.
 pub(crate) struct Unit {
@@ -32,7 +32,7 @@ pub(crate) static FEATURED_RUNS: &[FeaturedRun] = &include!(concat!(env!("OUT_DI
 
 /// Returns the catalogue entry of a lab.
 pub(crate) fn lab_summary(id: &str) -> Option<&'static LabSummary> {
-    LAB_SUMMARIES.iter().find(|lab| lab.id == id)
+    catalogue::all_summaries().find(|lab| lab.id == id)
 }
 
 /// Returns the unit that contains a lab, with its one-based number.
@@ -52,6 +52,8 @@ pub(crate) fn has_static_pages() -> bool {
 
 #[cfg(test)]
 mod tests {
+    use faultscope_labs::LAB_SUMMARIES;
+
     use super::*;
 
     #[test]

@@ -14,6 +14,9 @@
     const instance = startWorker();
     const script = document.querySelector('link[rel=modulepreload]')?.href;
     instance.postMessage({ script, program });
+    instance.addEventListener('message', async ({ data }) => {
+      if (data.needsInterpreter) instance.postMessage({ interpreter: await loadInterpreter().catch(() => null) });
+    });
     return instance;
   };
 
@@ -36,6 +39,29 @@
     if (!response.ok) throw new Error(`${path}: ${response.status}`);
     return response.text();
   };
+
+  // Returns a function that calls `load` once, or again after a failure.
+  const once = (load) => {
+    let result;
+    return () => (result ??= load().catch((reason) => {
+      result = undefined;
+      throw reason;
+    }));
+  };
+
+  // Returns the compiled JavaScript interpreter. `static/single.js` defines `inlineModule`.
+  const loadInterpreter = once(async () => {
+    if (inlineText('interpreter')) return faultscopeHost.inlineModule('interpreter');
+    return WebAssembly.compile(await (await fetch(metaContent('interpreter'))).arrayBuffer());
+  });
+
+  const loadElement = (tag, properties) => new Promise((onload, onerror) => {
+    document.head.append(Object.assign(document.createElement(tag), properties, { onload, onerror }));
+  });
+  const loadEditor = once(async () => inlineText('editor') ?? Promise.all([
+    loadElement('script', { src: metaContent('editor-script') }),
+    loadElement('link', { rel: 'stylesheet', href: metaContent('editor-style') }),
+  ]));
 
   // Renders an SVG to a PNG at 2x scale.
   const svgToPng = async (svg) => {
@@ -77,7 +103,9 @@
     addEventListener('faultscope-started', resolve);
   });
   const notifyStarted = () => dispatchEvent(new Event('faultscope-started'));
-  globalThis.faultscopeHost = { spawnWorker, fetchText, svgToPng, waitForIdle, waitForShell, notifyStarted };
+  globalThis.faultscopeHost = {
+    spawnWorker, fetchText, loadInterpreter, loadEditor, svgToPng, waitForIdle, waitForShell, notifyStarted,
+  };
 
   // Enables offline use. A waiting update activates once this page has loaded, unless another page still uses the old
   // version.

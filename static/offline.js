@@ -1,6 +1,7 @@
 // Service worker for offline use after the first visit. Caches all files of one version, verifies their digests and
 // serves them only from that cache, so a page never mixes versions. An update downloads in the background and activates
-// once no page uses the old version. The build prepends `site`.
+// once no page uses the old version. Files that only the playground needs are cached on first use. The build prepends
+// `site`.
 
 const CACHE_PREFIX = `faultscope ${registration.scope} `;
 const CACHE = CACHE_PREFIX + site.version;
@@ -24,7 +25,12 @@ function isStartUrl(url) {
 
 async function respond(request) {
   const cache = await caches.open(CACHE);
-  return (await cache.match(request, { ignoreVary: true })) ?? fetch(request);
+  const cached = await cache.match(request, { ignoreVary: true });
+  const optional = site.optional.find(([name]) => new URL(name, START_URL).href === request.url);
+  if (cached || !optional) return cached ?? fetch(request);
+  const response = await fetchVerified(...optional);
+  await cache.put(request, response.clone());
+  return response;
 }
 
 async function precache() {

@@ -2,14 +2,15 @@
 // where browsers block modules and fetches.
 
 {
-  const decompress = () => {
-    const compressed = atob(document.getElementById('program').textContent);
+  const decompress = (id) => {
+    const compressed = atob(document.getElementById(id).textContent);
     const bytes = Uint8Array.from(compressed, (ch) => ch.charCodeAt(0));
     const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
     return new Response(stream, { headers: { 'Content-Type': 'application/wasm' } });
   };
+  faultscopeHost.inlineModule = (id) => WebAssembly.compileStreaming(decompress(id));
   const start = async () => {
-    const program = await WebAssembly.compileStreaming(decompress());
+    const program = await faultscopeHost.inlineModule('program');
     await faultscope.default({ module_or_path: program });
   };
   start();

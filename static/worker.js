@@ -26,12 +26,26 @@ async function handleRequest(glue, text) {
   return `${performance.now() - startMs} ${response}`;
 }
 
+// The page supplies the JavaScript interpreter, which it has already compiled.
+let interpreter;
+globalThis.faultscopeHost = {
+  async loadInterpreter() {
+    interpreter = deferred();
+    postMessage({ needsInterpreter: true });
+    return await interpreter.promise ?? Promise.reject(new Error('the page failed to load the interpreter'));
+  },
+};
+
 // Handle requests one at a time, even while one is waiting for a download.
 let queue = ready;
 
 addEventListener('message', ({ data }) => {
   if (data.program) {
     resolveReady(load(data));
+    return;
+  }
+  if ('interpreter' in data) {
+    interpreter.resolve(data.interpreter);
     return;
   }
   queue = queue.catch(() => {}).then(async () => {

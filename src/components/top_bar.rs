@@ -51,6 +51,10 @@ fn variant_picker(
     props: &TopBarProps,
 ) -> Html {
     let lang = props.lang;
+    // Coding tasks are neither correct nor flawed, and the editor has their menu.
+    if current.coding_task().is_some() {
+        return Html::default();
+    }
     let (correct, flawed) = split_by_correctness(lab.variants);
     let is_correct_variant = current.info().correctness == Correctness::Correct;
     // A run with a disabled rule is not correct, whatever its variant.

@@ -101,7 +101,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                         <h1>{ "Faultscope" }</h1>
                         <p>{ strings::TAGLINE.get(lang) }</p>
                     </div>
-                    <nav class="site-links">if has_static_pages() { { site_links(lang) } }</nav>
+                    <nav class="site-links">{ if has_static_pages() { site_links(lang) } else { coding_link(lang) } }</nav>
                 </div>
                 { featured_runs(lang, props.theme) }
                 <search class={classes!("search-box", is_searching.then_some("searching"))} ref={search_area}>
@@ -111,7 +111,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                     <span class="search-count" role="status">{ count }</span>
                 </search>
                 { results.view(lang) }
-                if results.labs.is_empty() {
+                if results.labs.is_empty() && results.lessons.is_empty() {
                     <div class="none">
                         <p>{ strings::FOUND_NONE.fill(lang, &[("text", query.trim())]) }</p>
                         <button type="button" class="btn" onclick={clear}>{ strings::CLEAR.get(lang) }</button>
@@ -141,10 +141,16 @@ fn site_links(lang: Lang) -> Html {
     html! {
         <>
             <a class="btn primary" href="./course.html">{ strings::COURSE.get(lang) }</a>
+            { coding_link(lang) }
             <a class="btn" href="./glossary.html">{ strings::GLOSSARY.get(lang) }</a>
             <a class="btn" href="./tutorials.html">{ strings::COMMON_MISTAKES.get(lang) }</a>
         </>
     }
+}
+
+fn coding_link(lang: Lang) -> Html {
+    let lab = &faultscope_labs::catalogue::CODING_LAB;
+    html! { <a class="btn" href={format!("#{}", lab.id)} title={lab.summary.get(lang)}>{ lab.title.get(lang) }</a> }
 }
 
 /// Formats the number of labs, or of labs that match the query.

@@ -5,7 +5,7 @@
 //! Nothing is stored on the user's device, and the host's history is left alone.
 
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LAB_SUMMARIES;
+use faultscope_labs::catalogue::all_summaries;
 use gloo::events::EventListener;
 use js_sys::Reflect;
 use web_sys::{Element, Window};
@@ -43,7 +43,7 @@ pub(crate) fn is_offscreen() -> bool {
 /// any other text unchanged.
 pub(crate) fn expand_lab_id(text: String) -> String {
     let lab_id = text.trim_end_matches(['.', ')', '。', '）']);
-    let card = LAB_SUMMARIES.iter().find(|lab| lab.id.eq_ignore_ascii_case(lab_id));
+    let card = all_summaries().find(|lab| lab.id.eq_ignore_ascii_case(lab_id));
     card.map_or(text, |lab| format!("{}:{}", lab.id, lab.default_variant))
 }
 
@@ -93,7 +93,7 @@ mod tests {
 
     #[test]
     fn bare_lab_id_expands_to_run_spec() {
-        for lab in LAB_SUMMARIES {
+        for lab in all_summaries() {
             let run = expand_lab_id(lab.id.to_owned());
             assert!(faultscope_labs::open(&run).is_ok(), "{run}");
             assert_eq!(expand_lab_id(run.clone()), run, "a full run spec should be unchanged");

@@ -14,6 +14,10 @@ extern "C" {
     #[wasm_bindgen(js_namespace = faultscopeHost, catch, js_name = fetchText)]
     pub(crate) async fn fetch_text(path: &str) -> Result<JsValue, JsValue>;
 
+    /// Loads the script and style sheet of the code editor, unless they are loaded.
+    #[wasm_bindgen(js_namespace = faultscopeHost, catch, js_name = loadEditor)]
+    pub(crate) async fn load_editor() -> Result<JsValue, JsValue>;
+
     /// Resolves once the static HTML shell has been painted, or if the page is hidden.
     #[wasm_bindgen(js_namespace = faultscopeHost, js_name = waitForShell)]
     pub(crate) async fn wait_for_shell();

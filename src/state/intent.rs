@@ -110,6 +110,8 @@ pub(crate) enum Intent {
     Lesson(LessonIntent),
     /// Opens a run spec and animates it up to its cursor.
     OpenAndPlay(String),
+    /// Opens a run spec of the same lab at its cursor, or plays it from the start if it has none.
+    ShowRun(String),
     /// Highlights an item wherever it appears, or clears the highlight.
     Highlight(Highlight),
     /// Marks the steps cited by an explanation in the space-time diagram.

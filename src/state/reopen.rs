@@ -1,5 +1,6 @@
 //! Reopens a run with another variant, setting or seed, keeping the actions that still apply.
 
+use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::run::link_recovery;
 use faultscope_framework::run::session::{Session, SessionEvent};
@@ -19,7 +20,10 @@ fn base_spec(session: &Session) -> RunSpec {
 
 /// Reopens the run with another variant of the same lab.
 pub(crate) fn with_variant(session: &Session, variant: &str) -> Result<Reopened, OpenError> {
-    open_lenient(RunSpec { variant: variant.to_owned(), ..base_spec(session) }, None)
+    let mut spec = RunSpec { variant: variant.to_owned(), ..base_spec(session) };
+    // A program solves only its own task.
+    spec.settings.retain(|(key, _)| key != code_setting::KEY);
+    open_lenient(spec, None)
 }
 
 /// Reopens the run with one setting changed.

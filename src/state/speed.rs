@@ -8,6 +8,8 @@ pub(crate) const FASTEST: i32 = 100;
 pub(crate) const DEFAULT_SPEED: i32 = -130;
 /// One fifth of real time, at which a repair takes seconds and an operator can still follow the dashboard.
 pub(crate) const ON_CALL_SPEED: i32 = -70;
+/// About a third of real time, at which a user's program serves a few requests per second.
+pub(crate) const PROGRAM_SPEED: i32 = -50;
 /// The change per key press: a quarter of a power of ten.
 pub(crate) const SPEED_STEP: i32 = 25;
 

@@ -31,7 +31,9 @@ impl ViewMode {
         let is_lesson = lesson_progress::find_link_token(session.panels()).is_some()
             || session.user_lesson().is_some()
             || session.panels().iter().any(|panel| panel == RECORDER_PARAM);
-        let is_plain = (is_untouched || is_lesson) && session.comparison().is_none();
+        // *Learn* has the most space for the editor.
+        let has_editor = session.variant().coding_task().is_some() && session.panels().is_empty();
+        let is_plain = (is_untouched || is_lesson || has_editor) && session.comparison().is_none();
         if is_plain && !host::is_embedded() && storage::get_item(STORAGE_KEY).as_deref() != Some("yes") {
             Self::Learn
         } else {

@@ -1,6 +1,7 @@
 //! Handlers for the web worker's requests. Tests also compare their responses with a native build's.
 
 mod experiment;
+mod program;
 mod search;
 mod why;
 
@@ -50,7 +51,9 @@ fn parse_request(text: &str) -> Result<Request, String> {
 /// Returns the lab id or run spec that a request names. Workloads are named after their labs.
 fn required_lab(request: &Request) -> Option<&str> {
     match request {
-        Request::Fingerprint { run, .. } | Request::OpenAnalysis { run, .. } => Some(run),
+        Request::Fingerprint { run, .. }
+        | Request::OpenAnalysis { run, .. }
+        | Request::CheckProgram { run, .. } => Some(run),
         Request::Fingerprints(seeds) => Some(&seeds.variant),
         Request::Bench { workload, .. } | Request::StoreRun { workload, .. } => Some(workload),
         Request::OpenSearch(options) => Some(&options.run),
@@ -76,6 +79,7 @@ pub(crate) fn handle_request(request: Request) -> Result<String, String> {
         Request::OpenExperiment(options) => experiment::open(&options),
         Request::RunExperiment { trials } => experiment::run(trials),
         Request::ExperimentResult { width_px, lang } => experiment::result(lang, width_px),
+        Request::CheckProgram { run, level, seed, lang } => program::check(&run, level, seed, lang),
         Request::OpenAnalysis { run, property, until_us } => why::open(&run, &property, until_us),
         Request::RunAnalysis { property, replays, lang } => why::run(&property, replays, lang),
     };

@@ -42,6 +42,15 @@ pub(crate) enum Request {
         #[serde(with = "LangCode")]
         lang: Lang,
     },
+    /// Checks the program of a run with one seed, at the fault level with this index. Returns JSON with the cost, and
+    /// with the shrunk run and a description if a property is violated.
+    CheckProgram {
+        run: String,
+        level: usize,
+        seed: u64,
+        #[serde(with = "LangCode")]
+        lang: Lang,
+    },
     /// Starts finding the causes of a violation, and discards the analyses of other runs.
     OpenAnalysis { run: String, property: String, until_us: u64 },
     /// Performs more replays. Returns JSON with their count and, once finished, each cause with its step.

@@ -16,6 +16,7 @@ use super::lab_page::{
 };
 
 checks![
+    Once(editor_has_no_violations),
     Once(home_page_has_no_violations),
     Once(static_pages_have_no_violations),
     Once(labs_have_no_violations),
@@ -120,6 +121,20 @@ fn views_at_width(width: u32) -> impl Iterator<Item = View> {
 #[track_caller]
 fn assert_no_violations(violations: &[String]) {
     assert!(violations.is_empty(), "\n{}\n", violations.join("\n"));
+}
+
+fn editor_has_no_violations() {
+    let mut violations = Vec::new();
+    for view in views_at_width(1280) {
+        let mut audit = Audit::open("#playground:broadcast", view);
+        audit.page.wait_for("document.querySelector('.CodeMirror')");
+        audit.page.click(".code-find");
+        audit.page.wait_for("document.querySelector('.bug-search .found')");
+        audit.page.click(".code-api summary");
+        audit.check("editor");
+        violations.extend(audit.finish());
+    }
+    assert_no_violations(&violations);
 }
 
 fn home_page_has_no_violations() {

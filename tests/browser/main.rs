@@ -35,6 +35,7 @@ mod onboarding;
 mod panels;
 mod phone;
 mod playback;
+mod playground;
 mod requests;
 mod responsive;
 mod screen_reader;
@@ -79,6 +80,7 @@ fn main() -> std::process::ExitCode {
         panels::CHECKS,
         phone::CHECKS,
         playback::CHECKS,
+        playground::CHECKS,
         requests::CHECKS,
         responsive::CHECKS,
         screen_reader::CHECKS,

@@ -8,7 +8,7 @@ use super::lab_page::{current_step, spec_at_step, text_content, wait_for_lab, wa
 
 checks![Once(single_file_is_self_contained), Once(single_file_worker_responds_and_searches)];
 
-fn open_single_file(url_suffix: &str) -> Page {
+pub(crate) fn open_single_file(url_suffix: &str) -> Page {
     let file = dist_dir().join("faultscope.html");
     assert!(file.is_file(), "{}: missing; build it with `cargo xtask dist`", file.display());
     let url = format!("file://{}{url_suffix}", file.display());

@@ -33,7 +33,8 @@ const LOADER_MODULE: &str = "./__wasm_split.js";
 const MANIFEST_PREFIX: &str = "const CHUNKS = { ";
 
 /// The UI chunks. Every other chunk is a lab.
-const UI_CHUNKS: [&str; 8] = ["home", "previews", "runs", "panels", "sheets", "worker", "embed", "bench"];
+const UI_CHUNKS: [&str; 9] =
+    ["home", "previews", "runs", "panels", "sheets", "editor", "worker", "embed", "bench"];
 /// UI chunks that the shell preloads, depending on the URL, before the app starts.
 const PRELOADED_CHUNKS: [&str; 4] = ["home", "runs", "panels", "embed"];
 
@@ -169,6 +170,9 @@ fn bundle_name(chunks: &BTreeSet<&str>, is_large: bool) -> String {
     let file = match chunks.first() {
         Some(only) if chunks.len() == 1 => only,
         _ if has("home") => "common",
+        // The other labs must not pay for code that the playground alone shares with the UI.
+        _ if labs == ["playground"] && !has("runs") && has("panels") => "playground-panels",
+        _ if labs == ["playground"] && !has("runs") => "playground-shared",
         _ if labs.len() == chunks.len() && is_large => return format!("few-{}", labs.join("-")),
         _ if labs.len() == chunks.len() => "labs",
         _ if has("runs") && labs.is_empty() && !has("previews") => "runs",

@@ -13,6 +13,7 @@ use fs_err as fs;
 
 use crate::console;
 use crate::labs::Catalog;
+use crate::postprocess::playground;
 use crate::site::{BuildMode, CompiledApp};
 use crate::{licenses, tools, workspace};
 
@@ -42,7 +43,7 @@ pub(crate) fn build() -> Result<()> {
             }
             Ok(fs::write(
                 site.join(licenses::FILE_NAME),
-                licenses::notices("faultscope", tools::WASM_TARGET)?,
+                licenses::notices("faultscope", tools::WASM_TARGET)? + &playground::notices()?,
             )?)
         })
     })

@@ -29,8 +29,11 @@ pub(crate) struct Cli(PathBuf);
 /// The site content that the CLI generates.
 #[derive(PartialEq)]
 pub(crate) struct Catalog {
+    /// The labs with built-in protocols.
     pub(crate) labs: Vec<Lab>,
     pub(crate) search_index: String,
+    /// The WebAssembly module of the JavaScript interpreter.
+    pub(crate) interpreter: Vec<u8>,
     /// The file name and SVG source of each poster.
     posters: Vec<(String, String)>,
 }
@@ -47,6 +50,8 @@ pub(crate) struct Lab {
     pub(crate) summary: Bilingual,
     pub(crate) problem: Bilingual,
     pub(crate) broken_by: Bilingual,
+    #[serde(default)]
+    runs_user_code: bool,
     /// The run spec that the lab opens with.
     pub(crate) opening: String,
     #[serde(rename = "miniature")]
@@ -150,7 +155,7 @@ impl Catalog {
     /// Builds the CLI and queries it.
     pub(crate) fn load() -> Result<Self> {
         let cli = Cli::build()?;
-        let labs: Vec<Lab> =
+        let mut labs: Vec<Lab> =
             serde_json::from_str(&cli.run(&["labs", "--json"])?).context("invalid lab list")?;
         let mut posters = Vec::new();
         for Lab { id, preview_run, .. } in &labs {
@@ -160,7 +165,15 @@ impl Catalog {
                 posters.push((format!("{id}.{extension}"), svg));
             }
         }
-        Ok(Self { labs, search_index: cli.run(&["search", "--index"])?, posters })
+        labs.retain(|lab| !lab.runs_user_code);
+        let file = cli.path().with_file_name("quickjs.wasm");
+        console::run(Command::new(cli.path()).arg("interpreter").arg(&file))?;
+        Ok(Self {
+            labs,
+            search_index: cli.run(&["search", "--index"])?,
+            interpreter: fs::read(file)?,
+            posters,
+        })
     }
 
     /// Writes the posters, such as `posters/LAB.dark.svg`, which show the first frame of each lab's preview.

@@ -6,7 +6,7 @@
 //!   mixing versions. File names stay fixed because the worker loads the app's script and shares its compiled
 //!   WebAssembly. Only `index.html` needs revalidation, which static hosts do by default.
 //! - Generates the course, glossary and tutorials pages, and adds the search index.
-//! - Writes the page that embeds load.
+//! - Writes the page that embeds load, and the playground's interpreter and editor.
 //! - Adds the Content Security Policy and the service worker's manifest.
 
 mod course;
@@ -16,6 +16,7 @@ mod embed;
 mod glossary;
 pub(crate) mod html;
 pub(crate) mod offline;
+pub(crate) mod playground;
 pub(crate) mod script;
 pub(crate) mod shell;
 mod static_page;
@@ -60,7 +61,8 @@ pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, catalog: Opt
         let minified = script::minify(&fs::read_to_string(&path)?);
         fs::write(&path, minified)?;
     }
-    if let Some(Catalog { labs, search_index, .. }) = catalog {
+    if let Some(Catalog { labs, search_index, interpreter, .. }) = catalog {
+        playground::write(site, interpreter)?;
         page = shell::with_labs(&page, labs)?;
         embed::add_lab_titles(site, labs)?;
         fs::write(site.join(SEARCH_INDEX_FILE), search_index)?;

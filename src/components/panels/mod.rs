@@ -4,6 +4,7 @@ mod about;
 mod action_list;
 mod annotated_text;
 mod branch_sheet;
+pub(crate) mod code;
 mod command;
 mod compare;
 mod console;

@@ -25,7 +25,7 @@ pub(crate) fn SettingsSheet(props: &PanelProps) -> Html {
     let engine = engine_settings((0, 0), (0, 0)).map(|setting| setting.key);
     let is_engine = |setting: &&Setting| engine.contains(&setting.key);
     let (environment, protocol): (Vec<&Setting>, Vec<&Setting>) =
-        session.schema().iter().partition(is_engine);
+        session.schema().iter().filter(|setting| setting.kind != SettingKind::Code).partition(is_engine);
     let set = props.on_intent.reform(|(key, text)| Intent::Setting(key, text));
     let field = |setting: &Setting| {
         let value = session.settings().get(setting.key).unwrap_or_else(|| setting.default_value());
@@ -158,7 +158,7 @@ fn describe_valid_values(setting: &Setting, lang: Lang) -> String {
     match setting.kind {
         SettingKind::Number { min, max, .. } => format_bounds(strings::EXPECTED_NUMBER, bounds(min, max)),
         SettingKind::Range { min, max, .. } => format_bounds(strings::EXPECTED_RANGE, bounds(min, max)),
-        SettingKind::Choice { .. } | SettingKind::Rules { .. } => setting.expected(lang),
+        SettingKind::Choice { .. } | SettingKind::Rules { .. } | SettingKind::Code => setting.expected(lang),
         SettingKind::FreeText { max_words, .. } => {
             let args = [("max", &*max_words.to_string()), ("letters", &*MAX_WORD_LEN.to_string())];
             strings::EXPECTED_PASSAGE.fill(lang, &args)

@@ -357,6 +357,10 @@ impl LabPage {
     pub(super) fn view_lesson(&self, panel: PanelProps) -> Html {
         let view = if self.is_recording && self.lesson_state == LessonState::About {
             LazyView::Recorder(panel)
+        } else if self.lesson_state == LessonState::About
+            && self.handle.read().variant().coding_task().is_some()
+        {
+            LazyView::Editor(panel)
         } else {
             LazyView::Lesson(self.lesson_props(panel))
         };

@@ -9,6 +9,7 @@ use wasm_split_helpers::wasm_split;
 use yew::prelude::*;
 
 use crate::components::error_card::{LoadFailure, load_failure_card};
+use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
     BranchSheet, CompareSheet, ComparisonSummary, ConsolePanel, EventLog, ExperimentSheet, FaultSheet,
     Inspector, LegendSheet, LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, Recorder,
@@ -18,6 +19,7 @@ use crate::components::panels::{
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::split_panes;
 use crate::components::split_panes::{Pane, splitter};
+use crate::platform::host;
 use crate::state::intent::{Intent, Overlay, Tab};
 use crate::state::session_handle::SessionHandle;
 
@@ -40,6 +42,8 @@ pub(super) enum LazyView {
     SpaceTime(SpaceTimeProps),
     /// The lesson recorder.
     Recorder(PanelProps),
+    /// The editor of a coding task.
+    Editor(PanelProps),
     /// The share sheet.
     Share(LessonProps),
     /// Any other overlay.
@@ -48,9 +52,17 @@ pub(super) enum LazyView {
 
 type Renderer = fn(LazyView) -> Html;
 
+/// A chunk of views.
+#[derive(Clone, Copy, PartialEq)]
+enum Chunk {
+    Panels,
+    Sheets,
+    Editor,
+}
+
 thread_local! {
-    static PANEL_RENDERER: Cell<Option<Renderer>> = const { Cell::new(None) };
-    static SHEET_RENDERER: Cell<Option<Renderer>> = const { Cell::new(None) };
+    /// The renderer of each [`Chunk`] that has loaded.
+    static RENDERERS: [Cell<Option<Renderer>>; 3] = const { [const { Cell::new(None) }; 3] };
 }
 
 #[wasm_split(panels, fallible)]
@@ -63,9 +75,21 @@ fn load_sheets_chunk() -> Result<Renderer, LoadError> {
     Ok(render_sheet)
 }
 
+#[wasm_split(editor, fallible)]
+fn load_editor_chunk() -> Result<Renderer, LoadError> {
+    Ok(|view| match view {
+        LazyView::Editor(panel) => html! { <CodePanel ..panel /> },
+        _ => Html::default(),
+    })
+}
+
 impl LazyView {
-    fn is_sheet(&self) -> bool {
-        matches!(self, Self::Sheet(..) | Self::Share(_) | Self::Recorder(_))
+    fn chunk(&self) -> Chunk {
+        match self {
+            Self::Sheet(..) | Self::Share(_) | Self::Recorder(_) => Chunk::Sheets,
+            Self::Editor(_) => Chunk::Editor,
+            _ => Chunk::Panels,
+        }
     }
 
     fn lang_and_callback(&self) -> (Lang, &Callback<Intent>) {
@@ -73,6 +97,7 @@ impl LazyView {
             Self::Lesson(LessonProps { panel, .. })
             | Self::Share(LessonProps { panel, .. })
             | Self::Recorder(panel)
+            | Self::Editor(panel)
             | Self::Sidebar(panel)
             | Self::Tab(_, panel)
             | Self::Console(panel)
@@ -85,16 +110,20 @@ impl LazyView {
 
     /// Returns the view's renderer, if its chunk has loaded.
     fn renderer(&self) -> Option<Renderer> {
-        if self.is_sheet() { SHEET_RENDERER.get() } else { PANEL_RENDERER.get() }
+        RENDERERS.with(|renderers| renderers[self.chunk() as usize].get())
     }
 }
 
-async fn load_renderer(is_sheet: bool) -> Result<(), LoadError> {
-    if is_sheet {
-        SHEET_RENDERER.set(Some(load_sheets_chunk().await?));
-    } else {
-        PANEL_RENDERER.set(Some(load_panels_chunk().await?));
-    }
+async fn load_renderer(chunk: Chunk) -> Result<(), LoadError> {
+    let renderer = match chunk {
+        Chunk::Panels => load_panels_chunk().await?,
+        Chunk::Sheets => load_sheets_chunk().await?,
+        Chunk::Editor => {
+            host::load_editor().await.map_err(|_| LoadError)?;
+            load_editor_chunk().await?
+        }
+    };
+    RENDERERS.with(|renderers| renderers[chunk as usize].set(Some(renderer)));
     Ok(())
 }
 
@@ -111,13 +140,13 @@ pub(super) fn LazyPanel(props: &LazyPanelProps) -> Html {
     let load_error = use_state(|| None::<LoadFailure>);
     let refresh = use_force_update();
     let (lang, on_intent) = view.lang_and_callback();
-    let is_sheet = view.is_sheet();
+    let chunk = view.chunk();
     let load = {
         let (load_error, on_intent) = (load_error.setter(), on_intent.clone());
         Callback::from(move |()| {
             let (load_error, refresh, on_intent) = (load_error.clone(), refresh.clone(), on_intent.clone());
             spawn_local(async move {
-                match load_renderer(is_sheet).await {
+                match load_renderer(chunk).await {
                     Ok(()) => {
                         refresh.force_update();
                         on_intent.emit(Intent::PanelLoaded);
@@ -130,7 +159,7 @@ pub(super) fn LazyPanel(props: &LazyPanelProps) -> Html {
     let render = view.renderer();
     {
         let load = load.clone();
-        use_effect_with((is_sheet, render.is_some()), move |&(_, is_loaded)| {
+        use_effect_with((chunk, render.is_some()), move |&(_, is_loaded)| {
             if is_loaded {
                 // The view's splitters exist only from this point on.
                 split_panes::update_aria();
@@ -187,6 +216,7 @@ fn render_panel(view: LazyView) -> Html {
         LazyView::Tab(Tab::Lesson | Tab::Timeline, _)
         | LazyView::Sheet(..)
         | LazyView::Share(_)
+        | LazyView::Editor(_)
         | LazyView::Recorder(_) => Html::default(),
     }
 }

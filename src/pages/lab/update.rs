@@ -167,6 +167,7 @@ impl LabPage {
             }
             Intent::Lesson(request) => return self.handle_lesson_intent(ctx, request),
             Intent::OpenAndPlay(text) => return self.open_and_play(ctx, &text),
+            Intent::ShowRun(text) => self.show_spec(ctx, &text),
             Intent::Highlight(highlight) if highlight == self.highlight => return false,
             Intent::Highlight(highlight) => {
                 self.highlight = highlight;
@@ -265,6 +266,23 @@ impl LabPage {
             Err(error) => self.notice = Some(format_error(&error, lang).into()),
         }
         true
+    }
+
+    /// Opens a run at its cursor, or plays it from the start if it has none.
+    fn show_spec(&mut self, ctx: &Context<Self>, text: &str) {
+        self.notice = None;
+        match faultscope_labs::open(text) {
+            Ok(session) => {
+                let is_at_start = session.step() <= session.boot_steps();
+                self.show_run(ctx, session);
+                self.after_change(ctx);
+                if is_at_start {
+                    self.speed = if self.is_speed_chosen { self.speed } else { speed::PROGRAM_SPEED };
+                    self.play(ctx);
+                }
+            }
+            Err(error) => self.notice = Some(format_error(&error, ctx.props().lang).into()),
+        }
     }
 
     fn handle_branch_intent(&mut self, ctx: &Context<Self>, request: &BranchIntent) -> bool {

@@ -13,7 +13,7 @@ use flate2::write::GzEncoder;
 use fs_err as fs;
 
 use crate::labs::SEARCH_INDEX_FILE;
-use crate::postprocess::{csp, css, html, script};
+use crate::postprocess::{csp, css, html, playground, script};
 use crate::workspace;
 
 /// The output file, written next to `index.html`.
@@ -27,12 +27,12 @@ pub(crate) fn write(site: &Path, unsplit_dir: &Path) -> Result<()> {
 }
 
 fn render(site: &Path, unsplit_dir: &Path) -> Result<String> {
-    let page = fs::read_to_string(site.join("index.html"))?;
-    let page = strip_external_references(&page);
+    let read = |name: &str| fs::read_to_string(site.join(name));
+    let page = strip_external_references(&read("index.html")?);
     let head = format!(
         "<link rel=\"icon\" href=\"data:image/svg+xml;base64,{}\">\n<style>{}</style>\n</head>",
         BASE64.encode(&fs::read(site.join("icon.svg"))?),
-        check_inlinable("style", &fs::read_to_string(site.join(css::FILE_NAME))?)?,
+        check_inlinable("style", &(read(css::FILE_NAME)? + &read(playground::EDITOR_STYLE_FILE)?))?,
     );
     let page = page.replacen("</head>", &head, 1).replacen(
         "</body>",
@@ -42,14 +42,14 @@ fn render(site: &Path, unsplit_dir: &Path) -> Result<String> {
     Ok(csp::with_policy(&page, csp::Deployment::SingleFile))
 }
 
-/// Removes link tags, the start-up module and the meta tags that point to workers.
+/// Removes link tags, the start-up module and the meta tags that point to files.
 fn strip_external_references(page: &str) -> String {
     let mut ranges = html::tags(page, "link");
-    let is_worker_meta = |tag: &str| {
+    let is_file_meta = |tag: &str| {
         html::attribute(tag, "name")
-            .is_some_and(|name| matches!(name, "faultscope-offline" | "faultscope-worker"))
+            .is_some_and(|name| name.starts_with("faultscope-") && name != "faultscope-digest")
     };
-    ranges.extend(html::tags(page, "meta").into_iter().filter(|range| is_worker_meta(&page[range.clone()])));
+    ranges.extend(html::tags(page, "meta").into_iter().filter(|range| is_file_meta(&page[range.clone()])));
     let modules = html::inline_scripts(page)
         .into_iter()
         .filter(|(tag, _)| html::attribute(&page[tag.clone()], "type") == Some("module"));
@@ -57,7 +57,8 @@ fn strip_external_references(page: &str) -> String {
     html::remove_ranges(page, &ranges)
 }
 
-/// Returns script elements that hold the WebAssembly module, its glue code, the worker and the data files.
+/// Returns script elements that hold the WebAssembly module, its glue code, the worker, the data files and the
+/// playground's interpreter and editor.
 fn inline_assets(site: &Path, unsplit_dir: &Path) -> Result<String> {
     let glue = to_classic_script(&fs::read_to_string(unsplit_dir.join("faultscope-page.js"))?)?;
     let worker = fs::read_to_string(site.join("worker.js"))?;
@@ -67,10 +68,14 @@ fn inline_assets(site: &Path, unsplit_dir: &Path) -> Result<String> {
         "<script type=\"text/plain\" id=\"worker\">{}</script>\n\
          <script type=\"application/json\" id=\"files\">{}</script>\n\
          <script type=\"application/octet-stream\" id=\"program\">{}</script>\n\
+         <script type=\"application/octet-stream\" id=\"interpreter\">{}</script>\n\
+         <script id=\"editor\">{}</script>\n\
          <script id=\"glue\">{}</script>\n<script>{}</script>\n",
         check_inlinable("script", &script::minify(&worker))?,
         data_files_json(site)?,
         BASE64.encode(&gzip_compress(&wasm)?),
+        BASE64.encode(&gzip_compress(&fs::read(site.join(playground::INTERPRETER_FILE))?)?),
+        check_inlinable("script", &fs::read_to_string(site.join(playground::EDITOR_SCRIPT_FILE))?)?,
         check_inlinable("script", &glue)?,
         check_inlinable("script", &script::minify(&bootstrap))?,
     ))

@@ -8,7 +8,7 @@ use data_encoding::BASE64;
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
-use super::script;
+use super::{playground, script};
 use crate::workspace;
 
 /// The service worker's file name. It must never change, or browsers would keep the old worker indefinitely.
@@ -20,7 +20,7 @@ const DIGEST_BYTES: usize = 12;
 /// Prepends the manifest to the service worker. `url_for` maps a file's name and contents to the URL that the
 /// page requests.
 pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> String) -> Result<()> {
-    let mut files = Vec::new();
+    let (mut files, mut optional) = (Vec::new(), Vec::new());
     let mut version = Sha256::new();
     for file in workspace::list_files(site)? {
         let name = file.to_string_lossy().replace('\\', "/");
@@ -30,7 +30,8 @@ pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> Strin
             version.update(name.as_bytes());
             version.update(Sha256::digest(&content));
             let digest = encode_digest(&Sha256::digest(&content));
-            files.push([url_for(&name, &content), digest.clone()]);
+            let list = if playground::FILES.contains(&name.as_str()) { &mut optional } else { &mut files };
+            list.push([url_for(&name, &content), digest.clone()]);
             if name.ends_with(".html") {
                 // Some hosts add to every page, so the service worker looks for this tag instead of hashing.
                 let tag = format!("<meta name=\"faultscope-digest\" content=\"{digest}\">\n</head>");
@@ -41,7 +42,7 @@ pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> Strin
     let version = encode_digest(&version.finalize());
     let path = site.join(FILE_NAME);
     let worker = script::minify(&fs::read_to_string(&path)?);
-    let manifest = serde_json::json!({ "version": version, "files": files });
+    let manifest = serde_json::json!({ "version": version, "files": files, "optional": optional });
     Ok(fs::write(&path, format!("const site = {manifest};\n{worker}"))?)
 }
 

@@ -1,0 +1,151 @@
+//! The playground: editing and running a program, finding its bugs, drafts, limits, and equality with native runs.
+
+use faultscope_framework::lab::code_setting;
+use serde_json::json;
+
+use super::harness::{Page, View, checks};
+use super::lab_page::{native_session, reload, text_content, wait_for_lab, wait_for_url};
+use super::single_file::open_single_file;
+
+checks![
+    Once(bug_is_found_and_the_solution_passes),
+    Once(draft_survives_reloads_and_links),
+    Once(errors_and_limits_are_shown_with_their_line),
+    Once(programs_have_native_fingerprints),
+    Once(other_labs_load_neither_interpreter_nor_editor),
+    Once(single_file_finds_a_bug),
+];
+
+const LAB: &str = "playground";
+const EDITOR_JS: &str = "document.querySelector('.CodeMirror').CodeMirror";
+
+fn wait_for_editor(page: &mut Page) {
+    wait_for_lab(page, LAB);
+    page.wait_for("document.querySelector('.CodeMirror')");
+}
+
+fn open(challenge: &str) -> Page {
+    let mut page = Page::open(&format!("#{LAB}:{challenge}"), View::DESKTOP);
+    wait_for_editor(&mut page);
+    page
+}
+
+fn type_program(page: &mut Page, source: &str) {
+    page.eval(&format!("{EDITOR_JS}.focus(), {EDITOR_JS}.execCommand('selectAll'), true"));
+    page.type_text(source);
+    wait_for_program(page, source);
+}
+
+fn wait_for_program(page: &mut Page, source: &str) {
+    page.wait_for(&format!(
+        "document.querySelector('.CodeMirror') && {EDITOR_JS}.getValue() === {}",
+        json!(source)
+    ));
+}
+
+fn spec_with(challenge: &str, source: &str) -> String {
+    format!("{LAB}:{challenge};r1;s1;code={}", code_setting::encode(source).unwrap())
+}
+
+fn find_bug(page: &mut Page) -> String {
+    page.click(".code-find");
+    page.wait_for("document.querySelector('.bug-search .found')");
+    text_content(page, ".bug-search .found")
+}
+
+fn bug_is_found_and_the_solution_passes() {
+    let mut page = open("unique-ids");
+    assert!(find_bug(&mut page).contains("Duplicate id"));
+    assert_eq!(page.eval("document.querySelectorAll('.bug-search .pass').length"), 3);
+    page.wait_for("document.querySelector('.violations li')");
+    wait_for_url(&mut page, "crash", true);
+    assert!(native_session(&mut page).properties().iter().any(faultscope_sim::Property::is_violated));
+
+    page.click(".code-solution");
+    page.click(".code-find");
+    page.wait_for("document.querySelectorAll('.bug-search .pass').length === 4");
+    assert!(text_content(&mut page, ".bug-search").contains("messages per operation"));
+    page.finish();
+}
+
+fn draft_survives_reloads_and_links() {
+    let (own, other) = ("export function onMessage() {} // mine", "export function onMessage() {} // theirs");
+    let mut page = open("echo");
+    type_program(&mut page, own);
+    reload(&mut page, LAB);
+    wait_for_program(&mut page, own);
+
+    page.eval(&format!("location.hash = {}", json!(spec_with("echo", other))));
+    wait_for_program(&mut page, other);
+    assert_eq!(page.eval(&format!("{EDITOR_JS}.isReadOnly()")), true);
+    reload(&mut page, LAB);
+    wait_for_program(&mut page, other);
+    page.click(".code-copy");
+    page.click(".code-restore");
+    wait_for_program(&mut page, own);
+    page.finish();
+}
+
+fn errors_and_limits_are_shown_with_their_line() {
+    let mut page = open("echo");
+    for (source, expected) in [
+        ("\nlet = ;", "Line 2: SyntaxError"),
+        ("\n\nexport function init() { for (;;) {} } export function onMessage() {}", "Line 3: LimitError"),
+        ("export function onMessage(node) { node.log('reached'); node.missing(); }", "Line 1: TypeError"),
+    ] {
+        type_program(&mut page, source);
+        page.click(".code-run");
+        page.fast_forward_until(&format!(
+            "document.querySelector('.code-call').textContent.includes('{expected}')"
+        ));
+        page.wait_for("document.querySelector('.CodeMirror .error-line')");
+    }
+    assert!(text_content(&mut page, ".code-call samp").contains("reached"));
+    page.finish();
+}
+
+fn programs_have_native_fingerprints() {
+    let mut page = open("echo");
+    let lab = faultscope_labs::lab(LAB).unwrap();
+    let faults = "@300000crash.n1;@600000restart.n1";
+    let mut runs: Vec<String> = lab
+        .variants
+        .iter()
+        .map(|variant| format!("{LAB}:{};r1;s3;code=solution;{faults}", variant.info().id))
+        .collect();
+    // These depend on floating-point functions, on the depth of the stack, and on the point at which a limit is hit.
+    for body in [
+        "node.log(Math.sin(Math.random() * 1e6), Math.pow(node.now(), 0.3), new Date().toString());",
+        "let depth = 0; const f = () => { depth++; f(); }; try { f(); } catch { node.log(depth); }",
+        "for (const id of node.nodeIds) node.send(id, { type: 'storm' });",
+    ] {
+        runs.push(spec_with("echo", &format!("export function onMessage(node) {{ {body} }}")));
+    }
+    for run in runs {
+        let steps = if run.contains("storm") { 12_000 } else { 300 };
+        let mut session = faultscope_labs::catalogue::open_at_start(&run).unwrap();
+        session.play_ahead(u64::MAX, steps);
+        let expected = format!("{steps} {:016x}", session.run().state_after(steps).world.fingerprint());
+        let request = json!({"fingerprint": {"run": run, "steps": steps}});
+        assert_eq!(page.eval(&format!("faultscope_request({request})")), expected, "{run}");
+    }
+    page.finish();
+}
+
+fn other_labs_load_neither_interpreter_nor_editor() {
+    let is_extra = |url: &&String| url.contains("quickjs") || url.contains("editor");
+    let mut page = Page::open("#raft", View::DESKTOP);
+    page.wait_for("document.querySelector('.lesson')");
+    assert_eq!(page.requests().iter().find(is_extra), None);
+    page.eval(&format!("location.hash = '{LAB}'"));
+    wait_for_editor(&mut page);
+    assert!(page.requests().iter().filter(is_extra).count() >= 3);
+    page.finish();
+}
+
+fn single_file_finds_a_bug() {
+    let mut page = open_single_file(&format!("#{LAB}:broadcast"));
+    wait_for_editor(&mut page);
+    assert!(find_bug(&mut page).contains("has not returned message"));
+    page.finish();
+}

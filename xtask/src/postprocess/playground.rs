@@ -1,0 +1,49 @@
+//! Writes the files that only the playground loads: the JavaScript interpreter and the code editor.
+
+use std::path::Path;
+
+use anyhow::Result;
+use faultscope_npm::{CODEMIRROR, QUICKJS};
+use fs_err as fs;
+
+use crate::workspace;
+
+pub(crate) const INTERPRETER_FILE: &str = "quickjs.wasm";
+pub(crate) const EDITOR_SCRIPT_FILE: &str = "code-editor.js";
+pub(crate) const EDITOR_STYLE_FILE: &str = "code-editor.css";
+/// All of the files. `index.html` names them in meta tags.
+pub(crate) const FILES: [&str; 3] = [INTERPRETER_FILE, EDITOR_SCRIPT_FILE, EDITOR_STYLE_FILE];
+
+/// Writes the files, given the interpreter's module.
+pub(super) fn write(site: &Path, interpreter: &[u8]) -> Result<()> {
+    let library = CODEMIRROR.ensure_installed()?;
+    let concatenate = |names: &[&str], own: &str| -> Result<String> {
+        let paths =
+            names.iter().map(|name| library.join(name)).chain([workspace::root().join("static").join(own)]);
+        Ok(paths.map(fs::read_to_string).collect::<Result<Vec<_>, _>>()?.join("\n"))
+    };
+    let scripts = ["codemirror.js", "javascript.js", "comment.js", "matchbrackets.js"];
+    fs::write(site.join(EDITOR_SCRIPT_FILE), concatenate(&scripts, EDITOR_SCRIPT_FILE)?)?;
+    fs::write(site.join(EDITOR_STYLE_FILE), concatenate(&["codemirror.css"], EDITOR_STYLE_FILE)?)?;
+    Ok(fs::write(site.join(INTERPRETER_FILE), interpreter)?)
+}
+
+/// Returns the licence notices of the interpreter and the editor.
+pub(crate) fn notices() -> Result<String> {
+    let mut out = String::new();
+    for (package, remark) in [(&CODEMIRROR, ""), (&QUICKJS, QUICKJS_COPYRIGHT)] {
+        let text = fs::read_to_string(package.ensure_installed()?.join("LICENSE"))?;
+        out += &format!(
+            "\n{}\n{} {}\n{remark}\n{}\n",
+            "=".repeat(80),
+            package.name,
+            package.version,
+            text.trim_end()
+        );
+    }
+    Ok(out)
+}
+
+/// The package's licence file omits the code that its module is compiled from.
+const QUICKJS_COPYRIGHT: &str = "Includes QuickJS-ng, Copyright (c) Fabrice Bellard, Charlie Gordon, Ben Noordhuis and \
+    Saúl Ibarra Corretgé, and\nwasi-libc, Copyright (c) its contributors and Rich Felker et al., under the same terms.\n";
