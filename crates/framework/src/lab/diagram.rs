@@ -27,7 +27,7 @@ pub use self::chip::{Chip, ChipState, StripWindow};
 pub use self::gauge::{DialArc, Vote, VoteState};
 pub use self::node::{NodeShape, NodeStyle};
 pub(crate) use self::node::{draw_badge, draw_disc, draw_timer_arc};
-pub use self::text::font;
+pub use self::text::{elide, font};
 pub use self::tint::Tint;
 pub use self::track::TimeAxis;
 use crate::lab::appearance::{NodeAppearance, RenderOptions};

@@ -136,17 +136,19 @@ impl Widgets<'_> {
     }
 
     /// Draws chips at their natural widths, in rows from the top left, and returns the rectangles of those that
-    /// fit. The rest are counted, as in "+3".
+    /// fit. The rest are counted, as in "+3". Beside signed amounts that would read as another, so an ellipsis
+    /// replaces it.
     pub fn chips(&mut self, mut rect: Rect, chips: &[Chip]) -> Vec<Rect> {
         let height = Chip::HEIGHT.min(rect.height);
         let mut row = rect.take_top(height);
         let mut drawn = Vec::new();
+        let has_signs = chips.iter().any(|chip| chip.label.starts_with(['+', '−']));
         for (index, chip) in chips.iter().enumerate() {
             if chip.width() > row.width && rect.height >= height + CELL_GAP {
                 rect.take_top(CELL_GAP);
                 row = rect.take_top(height);
             }
-            let count = format!("+{}", chips.len() - index);
+            let count = if has_signs { "…".to_owned() } else { format!("+{}", chips.len() - index) };
             let needs_count = rect.height < height + CELL_GAP && index + 1 < chips.len();
             let reserved = if needs_count { font::BODY.width_of(&count) + CELL_GAP } else { 0.0 };
             if chip.width() + reserved > row.width {

@@ -289,13 +289,15 @@ impl<'a> Diagram<'a> {
         content.take_bottom(6.0);
         let name_width = font::TITLE.width_of(&title) + font::BODY.width_of(&node.id.to_string()) + 4.0;
         let status_width = font::BODY.width_of(status) + 4.0;
-        if let Some(icon) = style.icon.filter(|_| header.width >= name_width + 22.0 && header.height >= 16.0)
-        {
+        // The status takes precedence over the icon and the id, but not over the name.
+        let has_status =
+            !status.is_empty() && header.width >= font::TITLE.width_of(&title).max(22.0) + status_width;
+        let used = name_width + if has_status { status_width } else { 0.0 };
+        if let Some(icon) = style.icon.filter(|_| header.width >= used + 22.0 && header.height >= 16.0) {
             widgets.icon(header.take_left(17.0), icon, ColorToken::InkSoft);
             header.take_left(5.0);
         }
-        // The status takes precedence over the id, but not over the name.
-        if !status.is_empty() && header.width >= font::TITLE.width_of(&title).max(22.0) + status_width {
+        if has_status {
             widgets.text(header.take_right(status_width), status, font::BODY.end(), color);
         }
         widgets.name(header, node.id, &title, Anchor::Start);

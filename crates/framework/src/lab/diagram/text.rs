@@ -31,11 +31,32 @@ fn fitting_len(content: &str, font: TextStyle, width: f64) -> usize {
     overflow.map_or(content.len(), |(at, _)| at)
 }
 
-/// Shortens `content` to `width` with an ellipsis. Returns `None` if too little would remain, or if the cut
-/// would fall inside a number, which would then read as a different one.
-fn elide(content: &str, font: TextStyle, width: f64) -> Option<String> {
-    if fitting_len(content, font, width) == content.len() {
+/// Shortens `content` to `width` pixels, and keeps its value if possible.
+///
+/// The value starts at the first word with a digit, dash or tick. The words before it are dropped first, so
+/// "write z=19 ✓" becomes "z=19 ✓". Other text ends in an ellipsis, which never falls inside a number or replaces
+/// a tick. Returns `None` if too little would remain.
+pub fn elide(content: &str, font: TextStyle, width: f64) -> Option<String> {
+    let fits = |text: &str| fitting_len(text, font, width) == text.len();
+    if fits(content) {
         return Some(content.to_owned());
+    }
+    let mark = content.find(|ch: char| ch.is_ascii_digit() || ch == '–' || ch == '✓');
+    if let Some(space) = mark.and_then(|mark| content[..mark].rfind(' ')) {
+        let (mut caption, value) = (&content[..space], &content[space + 1..]);
+        while let Some(end) = caption.rfind(' ') {
+            caption = &caption[..end];
+            let shortened = format!("{caption}… {value}");
+            if fits(&shortened) {
+                return Some(shortened);
+            }
+        }
+        if fits(value) {
+            return Some(value.to_owned());
+        }
+    }
+    if content.ends_with('✓') {
+        return fits("✓").then(|| "✓".to_owned());
     }
     let (mut kept, rest) = content.split_at(fitting_len(content, font, width - font.width_of("…")));
     let is_numeric = |ch: char| ch.is_ascii_digit() || ch == '.' || ch == ',';
@@ -48,8 +69,12 @@ fn elide(content: &str, font: TextStyle, width: f64) -> Option<String> {
 
 impl Widgets<'_> {
     /// Draws one line, centred vertically and aligned by the font's anchor, and returns its width. Text that is
-    /// too wide ends in an ellipsis; if the rectangle is too small even for that, nothing is drawn.
-    pub fn text(&mut self, rect: Rect, content: &str, font: TextStyle, color: ColorToken) -> f64 {
+    /// too wide is set in the smallest font, and then shortened by [`elide`]. If the rectangle is too small even
+    /// for that, nothing is drawn.
+    pub fn text(&mut self, rect: Rect, content: &str, mut font: TextStyle, color: ColorToken) -> f64 {
+        if font.width_of(content) > rect.width + 0.01 {
+            font.size = font::CAPTION.size;
+        }
         if content.is_empty() || rect.height + 0.5 < line_height(font) {
             return 0.0;
         }
@@ -150,11 +175,28 @@ impl Widgets<'_> {
 mod tests {
     use super::*;
 
+    fn elided(content: &str, shown: &str) -> Option<String> {
+        elide(content, font::BODY, font::BODY.width_of(shown))
+    }
+
+    #[test]
+    fn elision_drops_the_caption_before_the_value() {
+        for (content, shown) in [
+            ("write z=19 ✓", "z=19 ✓"),
+            ("write z=19 ✓", "✓"),
+            ("写入 z=19 ✓", "z=19 ✓"),
+            ("retrying write z=40", "retrying… z=40"),
+            ("stale: got x=–", "x=–"),
+        ] {
+            assert_eq!(elided(content, shown).as_deref(), Some(shown));
+        }
+        assert_eq!(elided("write z=19 ✓", "write").as_deref(), Some("✓"));
+    }
+
     #[test]
     fn elision_never_changes_a_number() {
-        let elided = |content, shown| elide(content, font::BODY, font::BODY.width_of(shown));
         assert_eq!(elided("lag 1234", "lag 1234").as_deref(), Some("lag 1234"));
-        assert_eq!(elided("lag 123456", "lag 12…").as_deref(), Some("lag…"));
+        assert_eq!(elided("lag 123456789", "lag 12…").as_deref(), Some("lag…"));
         assert_eq!(elided("123456789", "1234…"), None);
         assert_eq!(elided("coordinator", "coord…").as_deref(), Some("coord…"));
     }
