@@ -125,17 +125,24 @@ impl<'a> Job<'a> {
         let earlier = history.0.get(&task).filter(|known| known.job == self.number);
         let view = |progress, workers, output| TaskView { task, progress, workers, output, fetched: None };
         let accepted = scheduled.and_then(|state| state.completed_by);
-        let holders = self.workers().filter_map(|(id, worker)| Some((id, output_of(worker, task)?)));
+        let assigned = || scheduled.into_iter().flat_map(|state| &state.runs).map(|run| run.worker);
+        // A worker that the master has given up on keeps its attempt, but the task is no longer its own.
+        let is_current = |id: NodeId| {
+            let mut owners = accepted.into_iter().chain(assigned()).peekable();
+            owners.peek().is_none() || owners.any(|owner| owner == id)
+        };
+        let workers = || self.workers().filter(|(id, _)| is_current(*id));
+        let holders = workers().filter_map(|(id, worker)| Some((id, output_of(worker, task)?)));
         if let Some((id, output)) = holders.min_by_key(|(id, _)| Some(*id) != accepted) {
             return view(Progress::Done, vec![id], output);
         }
         if let (Task::Reduce(part), Output::Files, Some(earlier)) = (task, self.params.output, earlier)
             && self.final_file(part).is_some_and(|(_, is_complete)| is_complete)
         {
-            return view(Progress::Done, vec![earlier.worker], &earlier.output);
+            return view(Progress::Done, vec![accepted.unwrap_or(earlier.worker)], &earlier.output);
         }
         let mut running = view(Progress::Running, Vec::new(), &[]);
-        for (id, worker) in self.workers() {
+        for (id, worker) in workers() {
             let map = worker.map.as_ref().filter(|map| task == Task::Map(map.split));
             let reduce = worker.reduce.as_ref().filter(|reduce| task == Task::Reduce(reduce.part));
             running.workers.extend((map.is_some() || reduce.is_some()).then_some(id));
@@ -148,14 +155,16 @@ impl<'a> Job<'a> {
             let attempts = running.fetched.into_iter().chain(reduce.map(|reduce| &reduce.words));
             running.fetched = attempts.max_by_key(|fetched| fetched.len());
         }
-        let assigned = || scheduled.into_iter().flat_map(|state| &state.runs).map(|run| run.worker);
         let is_down = |id: &NodeId| self.world.node(*id).and_then(as_worker).is_none();
         if running.workers.is_empty() {
             running.workers = assigned().filter(|id| !is_down(id)).collect();
         }
         let is_repeated = earlier.is_some() || scheduled.is_some_and(|state| state.attempts > 1);
         running.progress = match (running.workers.len(), earlier, assigned().find(is_down)) {
-            (0, Some(earlier), _) => return view(Progress::Lost, vec![earlier.worker], &earlier.output),
+            (0, Some(earlier), crashed) => {
+                let worker = crashed.or(accepted).unwrap_or(earlier.worker);
+                return view(Progress::Lost, vec![worker], &earlier.output);
+            }
             (0, None, Some(crashed)) => return view(Progress::Lost, vec![crashed], &[]),
             (0, None, None) => Progress::NotStarted,
             (1, ..) if is_repeated => Progress::Rerunning,

@@ -56,3 +56,24 @@ fn map_output_is_lost_from_the_crash_until_it_is_recomputed() {
         assert_eq!(texts.iter().any(|text| text == "lost with n3"), is_lost, "{at_us}: {texts:?}");
     }
 }
+
+#[test]
+fn reassigned_task_shows_its_new_worker() {
+    // n3 is cut off after its map task, and still holds the output when the task runs again elsewhere.
+    let spec = "mapreduce:mapreduce;r1;s1;jobs=1;latency_us=5000-5000;@255000cut.n3";
+    let (mut session, mut checked) = (crate::testing::session_at(spec, 255_000), 0);
+    for at_us in (260_000..1_500_000).step_by(10_000) {
+        session.advance(at_us, 100_000);
+        let master =
+            crate::mapreduce::state::master(session.world().into()).expect("the master should be up");
+        let texts = texts(&session, (1_000.0, 560.0));
+        for (split, state) in master.maps.iter().enumerate().filter(|(_, state)| state.attempts > 1) {
+            let [attempt] = &state.runs[..] else { continue };
+            let title = format!("Map {}", split + 1);
+            let detail = texts.iter().skip_while(|text| **text != title).nth(1);
+            assert_eq!(detail, Some(&format!("on {}", attempt.worker)), "{title} at {at_us}");
+            checked += 1;
+        }
+    }
+    assert!(checked > 0);
+}
