@@ -3,6 +3,8 @@
 //! Each dot is a request: blue for a first attempt, orange for a retry, and hollow once the balancer has
 //! abandoned it. The width of a stream is the server's share of recent requests.
 
+use std::ops::Range;
+
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::layout::{self, Tier};
 use faultscope_framework::lab::diagram::{
@@ -126,7 +128,11 @@ fn draw_charts(history: &BalanceHistory, diagram: &mut Diagram<'_>, mut rect: Re
 }
 
 fn draw_client(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
-    let mut inside = diagram.data_box(node.id, rect, diagram.node_style(node.id, NodeShape::Box));
+    let mut style = diagram.node_style(node.id, NodeShape::Box);
+    if rect.height < 50.0 && rect.width < 150.0 {
+        style.name.clear();
+    }
+    let mut inside = diagram.data_box(node.id, rect, style);
     let Some(Balance::Client(client)) = node.machine() else { return };
     diagram.link(node.id, client.address);
     let lang = diagram.lang();
@@ -165,24 +171,44 @@ fn draw_proxy(node: Node<'_>, params: &Params, diagram: &mut Diagram<'_>, rect: 
         && inside.height >= BREAKER_HEIGHT
     {
         draw_breaker(balancer.breaker, &mut widgets, inside.take_top(BREAKER_HEIGHT), lang);
-        if inside.height < 13.0 * balancer.backends.len() as f64 {
+        if table_columns(balancer, inside).is_none() {
             return;
         }
     }
     match node.machine() {
-        Some(Balance::Balancer(balancer)) if inside.height >= 13.0 * balancer.backends.len() as f64 => {
-            draw_table(balancer, params, &mut widgets, inside, lang);
-        }
+        Some(Balance::Balancer(balancer)) => match table_columns(balancer, inside) {
+            Some(columns) => {
+                for column in 0..columns {
+                    let (rect, rows) =
+                        (inside.column(column, columns, 6.0), balancer.backends.len().div_ceil(columns));
+                    draw_table(
+                        balancer,
+                        column * rows..(column + 1) * rows,
+                        params,
+                        &mut widgets,
+                        rect,
+                        lang,
+                    );
+                }
+            }
+            None if balancer.is_active => {
+                widgets.text(inside, &summary.0, font::TITLE.middle(), summary.1);
+            }
+            None => {}
+        },
         Some(Balance::Registry(registry)) => {
             let chips: Vec<Chip> =
                 registry.servers.iter().map(|id| Chip::new(id.to_string(), Tint::Neutral)).collect();
             widgets.chips(inside, &chips);
         }
-        Some(Balance::Balancer(Balancer { is_active: true, .. })) => {
-            widgets.text(inside, &summary.0, font::TITLE.middle(), summary.1);
-        }
         _ => {}
     }
+}
+
+/// Returns the number of columns in which the table of servers fits, if it does.
+fn table_columns(balancer: &Balancer, rect: Rect) -> Option<usize> {
+    let most = if rect.width >= 230.0 { 2 } else { 1 };
+    (1..=most).find(|&columns| rect.height >= 13.0 * balancer.backends.len().div_ceil(columns) as f64)
 }
 
 /// Draws the circuit breaker's state above a bar of its failure ratio, which is marked at the threshold.
@@ -202,9 +228,16 @@ fn draw_breaker(breaker: Breaker, widgets: &mut Widgets<'_>, mut rect: Rect, lan
     widgets.pen().line(rect.at(threshold, 0.1), rect.at(threshold, 0.9), Style::stroke(ColorToken::Ink, 1.0));
 }
 
-/// Draws the balancer's belief about each server: its outstanding requests and its health.
-fn draw_table(balancer: &Balancer, params: &Params, widgets: &mut Widgets<'_>, mut rect: Rect, lang: Lang) {
-    let count = balancer.backends.len();
+/// Draws the balancer's belief about the servers in `rows`: their outstanding requests and their health.
+fn draw_table(
+    balancer: &Balancer,
+    rows: Range<usize>,
+    params: &Params,
+    widgets: &mut Widgets<'_>,
+    mut rect: Rect,
+    lang: Lang,
+) {
+    let count = rows.len();
     let columns = |mut row: Rect| {
         let (pointer, name) = (row.take_left(11.0), row.take_left(26.0));
         let open = row.take_left((row.width - 104.0).max(26.0));
@@ -226,10 +259,10 @@ fn draw_table(balancer: &Balancer, params: &Params, widgets: &mut Widgets<'_>, m
             Checks::Registry => strings::CACHED_LIST,
             Checks::None => strings::NO_CHECKS,
         };
-        widgets.text(health, heading.get(lang), font::CAPTION, ColorToken::InkSoft);
+        widgets.first_fitting(health, &[heading.get(lang)], font::CAPTION, ColorToken::InkSoft);
     }
-    for (index, backend) in balancer.backends.iter().enumerate() {
-        let row = rect.row(index, count, 0.0);
+    for (index, backend) in balancer.backends.iter().enumerate().skip(rows.start).take(count) {
+        let row = rect.row(index - rows.start, count, 0.0);
         let [pointer, name, open, health] = columns(row);
         widgets.pen().line(row.at(0.0, 0.0), row.at(1.0, 0.0), Style::stroke(ColorToken::Hair, 1.0));
         if index == usize::from(balancer.last_picked) {
@@ -318,10 +351,20 @@ fn draw_server(
     // A low or narrow box has no room for a warning in its header, so the warning goes elsewhere.
     let warning =
         (style.status_tint != Tint::Neutral).then(|| (style.status.clone(), style.status_tint.text()));
-    if style.status_tint == Tint::Neutral || is_low {
-        let share = history.share_percent(node.id).filter(|_| !is_low);
-        style.status = share
-            .map_or_else(String::new, |share| strings::SHARE.fill(lang, &[("percent", &share.to_string())]));
+    let percent = history.share_percent(node.id).map(|percent| percent.to_string());
+    let share = percent.as_ref().map_or_else(String::new, |percent| format!("{percent}%"));
+    // The balancer's table refers to servers by id, so the role gives way to the share.
+    if is_low || rect.width < 130.0 {
+        style.name.clear();
+    }
+    if is_low {
+        style.status.clear();
+    } else if warning.is_none() || rect.width < 150.0 {
+        let full = percent.map(|percent| strings::SHARE.fill(lang, &[("percent", &percent)]));
+        let space = rect.width - font::TITLE.width_of(&style.name) - 50.0;
+        style.status =
+            full.filter(|full| font::BODY.width_of(full) <= space).unwrap_or_else(|| share.clone());
+        style.status_tint = Tint::Neutral;
     }
     let mut inside = diagram.node(node.id, rect, &style);
     let mut widgets = diagram.widgets(node.id);
@@ -344,6 +387,8 @@ fn draw_server(
         }
         inside = rect.inset(6.0, 5.0);
         let mut name = inside.take_left(104.0);
+        let header = Rect { height: if rect.height < 42.0 { name.height } else { 20.0 }, ..name };
+        widgets.text(header.inset(8.0, 0.0), &share, font::BODY.end(), ColorToken::InkSoft);
         if let Some((text, color)) = warning.as_ref().filter(|_| rect.height >= 46.0) {
             widgets.text(name.take_bottom(14.0).inset(4.0, 0.0), text, font::CAPTION, *color);
         }
@@ -356,7 +401,12 @@ fn draw_server(
             Style::fill(tint.stroke())
         }
     };
-    let (queue, pool) = if inside.width < 150.0 && inside.height >= 44.0 {
+    let is_stacked = inside.width < 150.0 && inside.height >= 44.0;
+    let warning = warning.filter(|_| rect.width < 150.0);
+    if let Some((text, color)) = warning.as_ref().filter(|_| !is_stacked) {
+        widgets.text(inside.take_bottom(14.0), text, font::CAPTION.end(), *color);
+    }
+    let (queue, pool) = if is_stacked {
         (inside.row(0, 2, 2.0), inside.row(1, 2, 2.0))
     } else {
         let pool = inside.take_right(inside.width * if params.workers > 8 { 0.6 } else { 0.4 });
@@ -365,13 +415,18 @@ fn draw_server(
     };
     let (waiting, busy) = (server.queue.len().to_string(), server.working.len().to_string());
     let color = if server.queue.is_empty() { ColorToken::InkSoft } else { ColorToken::Warn };
-    let queue =
-        draw_caption(&mut widgets, queue, &[&strings::WAITING.fill(lang, &[("count", &waiting)])], color);
+    let queue = draw_caption(
+        &mut widgets,
+        queue,
+        &[&strings::WAITING.fill(lang, &[("count", &waiting)]), &waiting],
+        color,
+    );
     let captions = [
         strings::BUSY_OF.fill(lang, &[("count", &busy), ("all", &params.workers.to_string())]),
         strings::BUSY.fill(lang, &[("count", &busy)]),
+        format!("{busy}/{}", params.workers),
     ];
-    let pool = match warning.filter(|_| rect.width < 150.0) {
+    let pool = match warning.filter(|_| is_stacked) {
         Some((text, color)) => draw_caption(&mut widgets, pool, &[&text], color),
         None => {
             draw_caption(&mut widgets, pool, &captions.each_ref().map(String::as_str), ColorToken::InkSoft)

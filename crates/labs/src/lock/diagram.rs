@@ -22,6 +22,9 @@ use super::appearance::{activity, client_tint};
 use super::history::History;
 use super::{Node, World, ensemble, state, strings};
 
+/// The smallest height of the timeline, in pixels.
+const MIN_TIMELINE_HEIGHT: f64 = 62.0;
+
 /// Draws the whole diagram.
 pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_>) {
     let (Some(params), mut area) = (world.params(), diagram.area()) else { return };
@@ -33,18 +36,35 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
         variant if variant.uses_service() => (0.28 * area.height).clamp(104.0, 146.0),
         _ => (0.22 * area.height).clamp(72.0, 112.0),
     };
-    let needed = service_height + if is_side_by_side { 130.0 } else { 215.0 };
-    if params.variant != Variant::None && area.height - needed >= 62.0 {
-        let height = (area.height - needed).min(if is_side_by_side { 108.0 } else { 84.0 });
+    let (min_needed, needed, max_timeline) = match (is_side_by_side, clients.len()) {
+        (true, ..=2) => (130.0, 130.0, 108.0),
+        (true, _) => (158.0, 158.0, 108.0),
+        (false, _) => (200.0, 215.0, 84.0),
+    };
+    let spare = area.height - service_height;
+    let has_height = spare - min_needed >= MIN_TIMELINE_HEIGHT;
+    // The counter moves up beside the service if that makes room for the timeline, and the znodes still fit.
+    let is_compact = params.variant != Variant::None
+        && !has_height
+        && (area.width >= 400.0 || !params.variant.uses_service());
+    if params.variant != Variant::None && (has_height || is_compact) {
+        let height =
+            if is_compact { 84.0 } else { (spare - needed).clamp(MIN_TIMELINE_HEIGHT, max_timeline) };
         timeline::draw(world, history, diagram, area.take_bottom(height));
         area.take_bottom(6.0);
     }
-    service::draw(world, params, diagram, area.take_top(service_height));
-    let (client_rects, counter) = if is_side_by_side {
+    let mut service = area.take_top(service_height);
+    let (client_rects, counter) = if is_compact {
+        let counter = service.take_right((0.3 * service.width).min(160.0));
+        service.take_right(8.0);
+        area.take_top((area.height - 72.0).min(52.0));
+        (place_clients(area, clients.len()), counter)
+    } else if is_side_by_side {
         place_side_by_side(area, clients.len())
     } else {
         place_in_rows(area, clients.len())
     };
+    service::draw(world, params, diagram, service);
     for (&client, rect) in clients.iter().zip(client_rects) {
         draw_client(world, params, diagram, client, rect);
         diagram.link(client.id, params.resource());
@@ -84,13 +104,18 @@ fn place_in_rows(mut area: Rect, count: usize) -> (Vec<Rect>, Rect) {
     area.take_top(gap);
     let counter = area.take_bottom((0.4 * area.height).clamp(68.0, 116.0)).centered(190.0, 116.0);
     area.take_bottom(gap);
+    (place_clients(area, count), counter)
+}
+
+/// Places the clients in a row.
+fn place_clients(area: Rect, count: usize) -> Vec<Rect> {
     // Wrap rather than make a box too narrow for its id.
     let rows = if area.width < 40.0 * count as f64 { 2 } else { 1 };
     let (columns, gap) = (count.div_ceil(rows), if count <= 3 { 16.0 } else { 5.0 });
     let place = |index: usize| {
         area.row(index / columns, rows, gap).column(index % columns, columns, gap).centered(170.0, 100.0)
     };
-    ((0..count).map(place).collect(), counter)
+    (0..count).map(place).collect()
 }
 
 fn draw_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
@@ -116,7 +141,9 @@ fn draw_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, nod
         let panel = Rect { x: rect.x + 3.0, width: rect.width - 6.0, height: inside.height + 3.0, ..inside };
         widgets.pen().rect(panel, 3.0, Style::fill(tint.fill()));
     }
-    if inside.height >= 34.0 || (client.holding.is_none() && inside.height >= 14.0) {
+    // A warning takes precedence over the key.
+    let needed = if client.holding.is_none() || !warning.is_empty() { 14.0 } else { 34.0 };
+    if inside.height >= needed {
         let line = Rect { x: rect.x + 4.0, width: rect.width - 8.0, ..inside.take_bottom(16.0) };
         let activity = activity(client, lang);
         if warning.is_empty() {
@@ -172,12 +199,13 @@ fn draw_counter(history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, re
     let (rule, rule_color) = match history.rejected {
         Some((_, token)) => {
             let values = [("token", &*token.to_string()), ("highest", &seen)];
-            (strings::REJECTED.fill(lang, &values), ColorToken::Danger)
+            ([strings::REJECTED.fill(lang, &values), format!("{token} < {seen}")], ColorToken::Danger)
         }
         None if resource.highest_token > 0 => {
-            (strings::ACCEPTS.fill(lang, &[("highest", &seen)]), ColorToken::Ink)
+            let texts = [strings::ACCEPTS, strings::ACCEPTS_SHORT];
+            (texts.map(|text| text.fill(lang, &[("highest", &seen)])), ColorToken::Ink)
         }
-        None => (String::new(), ColorToken::Ink),
+        None => (Default::default(), ColorToken::Ink),
     };
     let lost = std::mem::take(&mut style.status);
     style.tint = if has_lost { Tint::Danger } else { Tint::Neutral };
@@ -189,16 +217,18 @@ fn draw_counter(history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, re
         inside.height += 16.0;
     }
     let mut widgets = diagram.widgets(node.id);
-    let mut line = |text: &str, color: ColorToken| {
-        if !text.is_empty() && inside.height >= 28.0 {
+    let mut line = |[full, short]: [String; 2], color: ColorToken| {
+        if !full.is_empty() && inside.height >= 28.0 {
             let row = Rect { x: rect.x + 3.0, width: rect.width - 6.0, ..inside.take_bottom(15.0) };
-            widgets.text(row, text, font::CAPTION.bold().middle(), color);
+            let font = font::CAPTION.bold().middle();
+            widgets.text(row, if font.width_of(&full) <= row.width { &full } else { &short }, font, color);
         }
     };
     if has_lost {
-        line(&lost, ColorToken::Danger);
+        let count = (resource.acknowledged - resource.counter).to_string();
+        line([lost, strings::LOST_COUNT.fill(lang, &[("lost", &count)])], ColorToken::Danger);
     }
-    line(&rule, rule_color);
+    line(rule, rule_color);
     let color = if has_lost { ColorToken::Danger } else { ColorToken::Ink };
     widgets.value(inside, &resource.counter.to_string(), 36.0, Anchor::Middle, color);
 }

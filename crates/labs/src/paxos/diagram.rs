@@ -20,6 +20,9 @@ use faultscope_sim::{Status, World};
 use super::state::ballot_epoch;
 use super::strings;
 
+/// The number of slots, from the newest, that are searched for the end of a log.
+const MAX_SEARCHED_SLOTS: usize = 64;
+
 /// The responses that a proposer has received for one ballot.
 #[derive(Clone)]
 pub(super) struct Progress {
@@ -88,7 +91,8 @@ pub(super) fn draw(world: &World, view: &dyn View, diagram: &mut Diagram<'_>) {
         area.take_bottom((height * 0.15).clamp(40.0, if learners.is_empty() { 50.0 } else { 72.0 }));
     area.take_bottom(if learners.is_empty() { 8.0 } else { height * 0.1 });
     let tiers = [Tier::new(1, area.width, 124.0), Tier::new(1, area.width, 128.0)];
-    let rows = layout::tiers(area, &tiers, height * if learners.is_empty() { 0.22 } else { 0.16 }).concat();
+    let gap = if learners.is_empty() { 0.22 } else { 0.16 } - if diagram.is_short() { 0.03 } else { 0.0 };
+    let rows = layout::tiers(area, &tiers, height * gap).concat();
     let &[mut top, middle] = &rows[..] else { return };
     if has_side_clients {
         let (width, gap) = if area.width >= 760.0 { (84.0, 56.0) } else { (56.0, 14.0) };
@@ -154,7 +158,15 @@ fn box_style(diagram: &Diagram<'_>, id: NodeId, rect: Rect) -> NodeStyle {
 fn draw_proposer(diagram: &mut Diagram<'_>, view: &dyn View, id: NodeId, rect: Rect, acceptors: usize) {
     let (progress, value) = view.proposal(id);
     let tint = progress.map_or(Tint::Neutral, |progress| ballot_tint(progress.ballot));
-    let mut content = diagram.node(id, rect, &NodeStyle { tint, ..box_style(diagram, id, rect) });
+    let mut style = NodeStyle { tint, ..box_style(diagram, id, rect) };
+    // The ballot stands in for a status that does not fit.
+    let is_cut = style.status != diagram.node_style(id, NodeShape::Box).status;
+    if let Some(ballot) = progress.filter(|_| is_cut).map(|progress| progress.ballot.to_string())
+        && font::TITLE.width_of(&style.name) + font::BODY.width_of(&ballot) + 46.0 <= rect.width
+    {
+        style.status = ballot;
+    }
+    let mut content = diagram.node(id, rect, &style);
     let phases: [(LocalizedText, LocalizedText, _); 2] = [
         (strings::PHASE_1, strings::PROMISES, progress.map(|progress| &progress.promised)),
         (strings::PHASE_2, strings::ACCEPTS, progress.map(|progress| &progress.accepted)),
@@ -191,7 +203,9 @@ fn draw_acceptor(diagram: &mut Diagram<'_>, view: &dyn View, id: NodeId, rect: R
     let mut widgets = diagram.widgets(id);
     let label_width = font::CAPTION.width_of(promised) + 2.0;
     let label_width = if content.width >= label_width + 32.0 { label_width } else { 0.0 };
-    let mut row = content.take_top((content.height * 0.42).min(Chip::HEIGHT));
+    // A log also needs a line for its slot numbers.
+    let share = if matches!(storage, Storage::Log(..)) && content.height >= 44.0 { 0.34 } else { 0.42 };
+    let mut row = content.take_top((content.height * share).min(Chip::HEIGHT));
     content.take_top(if content.height > 40.0 { 8.0 } else { 2.0 });
     widgets.first_fitting(row.take_left(label_width), &[promised], font::CAPTION, ColorToken::InkSoft);
     let absent = || Chip::new("–", Tint::Neutral).with_state(ChipState::Absent);
@@ -209,10 +223,15 @@ fn draw_storage(widgets: &mut Widgets<'_>, mut rect: Rect, storage: Storage<'_>)
         Storage::Value(value) => draw_value(widgets, rect, value),
         Storage::Log(last_slot, entry) => {
             rect = rect.centered(rect.width, 42.0);
-            let numbers = rect.take_bottom(if rect.height >= 30.0 { 14.0 } else { 0.0 });
+            let numbers = rect.take_bottom(if rect.height >= 27.0 { 13.0 } else { 0.0 });
             let widths = (last_slot.saturating_sub(4)..=last_slot).filter_map(&entry);
             let width = widths.map(|chip| font::CAPTION.width_of(&chip.label) + 1.0).fold(30.0, f64::max);
-            let window = StripWindow::newest(1..last_slot + 1, rect.width, width);
+            let mut window = StripWindow::newest(1..last_slot + 1, rect.width, width);
+            // A log that ends before the shared window shows its own newest entries, if they can be numbered.
+            let own_last = (1..=last_slot).rev().take(MAX_SEARCHED_SLOTS).find(|&slot| entry(slot).is_some());
+            if let Some(own_last) = own_last.filter(|&slot| slot < window.first && numbers.height > 0.0) {
+                window = StripWindow::newest(1..own_last + 1, rect.width, width);
+            }
             widgets.strip(rect, window, &entry);
             for slot in window.indices() {
                 let Some(cell) = window.cell(numbers, slot) else { continue };

@@ -49,7 +49,8 @@ pub(super) fn draw(world: World<'_>, history: &QuorumHistory, diagram: &mut Diag
             client::draw(world, history, diagram, id, rect);
         }
     }
-    let height = (area.height - 2.0 * LABEL_HEIGHT - 0.3 * area.height).clamp(92.0, 150.0);
+    let height = (area.height - 2.0 * LABEL_HEIGHT - 0.3 * area.height)
+        .clamp(if params.keys > 1 { 116.0 } else { 98.0 }, 150.0);
     draw_replicas(world, history, diagram, area.centered(area.width - 12.0, height));
 }
 
@@ -180,19 +181,21 @@ fn verbose_label(key: u8, record: &Record) -> String {
 /// Draws one chip for each version of each key, and a dashed chip for each hinted write.
 fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
     let Some((store, hints)) = storage(node) else { return };
-    let mut items: Vec<(Chip, [String; 2])> = Vec::new();
+    let mut items: Vec<(Chip, [String; 3])> = Vec::new();
     for (key, records) in store {
         items.extend(records.iter().map(|record| {
             let (value, epoch) = (format_items(&record.items), version_epoch(&record.version));
-            let labels = [verbose_label(*key, record), format!("k{key}={value}")];
+            let labels = [verbose_label(*key, record), format!("k{key}={value}"), epoch_label(epoch)];
             (Chip::new(value, Tint::Epoch(epoch)), labels)
         }));
     }
     for ((owner, key), records) in hints {
         let chip = value_chip(records).pending_if(true);
-        let labels = [format!("k{key} = {} → {owner}", chip.label), format!("{}→{owner}", chip.label)];
+        let labels =
+            [format!("k{key} = {} → {owner}", chip.label), format!("{}→{owner}", chip.label), String::new()];
         items.push((chip, labels));
     }
+    let has_keys = node.params().is_some_and(|params| params.keys > 1);
     let no_data = diagram.localize(strings::NO_DATA);
     let mut widgets = diagram.widgets(node.id);
     if items.is_empty() {
@@ -212,24 +215,36 @@ fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
                 ColorToken::Ink,
             );
         }
-        let named = format!("k{key} = {}", chip.label);
-        let label = if font::TITLE.width_of(&named) <= cell.width { &named } else { &chip.label };
+        let (named, compact) = (format!("k{key} = {}", chip.label), format!("k{key}={}", chip.label));
+        // The key matters only if there are several.
+        let label = match () {
+            () if font::TITLE.width_of(&named) <= cell.width => &named,
+            () if has_keys && font::CAPTION.width_of(&compact) <= cell.width => &compact,
+            () => &chip.label,
+        };
         widgets.value(cell, label, 22.0, Anchor::Middle, ColorToken::Ink);
         return;
     }
-    let rect = rect.centered(rect.width, items.len() as f64 * (Chip::HEIGHT + 4.0));
+    let rect = rect.centered(rect.width, items.len() as f64 * (Chip::HEIGHT + 8.0));
     let cells = layout::grid(rect, items.len(), 2.4, 2.0);
     let fits = |label: &String| cells.iter().all(|cell| font::CAPTION.width_of(label) <= cell.width);
-    let is_verbose = items.iter().all(|(_, [long, _])| fits(long));
-    for ((chip, [long, short]), &cell) in items.iter().zip(&cells) {
-        let label = if is_verbose {
-            long
-        } else if fits(short) {
-            short
-        } else {
-            &chip.label
+    let is_verbose = items.iter().all(|(_, [long, ..])| fits(long));
+    for ((chip, [long, short, version]), &cell) in items.iter().zip(&cells) {
+        let versioned = format!("{short} {version}");
+        let label = match () {
+            () if is_verbose => long,
+            () if fits(&versioned) => versioned.trim_end(),
+            () if fits(short) => short,
+            () => &chip.label,
         };
-        widgets.chip(cell, &Chip { label: label.clone(), ..chip.clone() });
+        if is_verbose || fits(&versioned) || version.is_empty() || cell.height < 25.0 {
+            widgets.chip(cell, &Chip { label: label.to_owned(), ..chip.clone() });
+            continue;
+        }
+        widgets.chip(cell, &Chip::new("", chip.tint));
+        for (index, line) in [label, version].into_iter().enumerate() {
+            widgets.first_fitting(cell.row(index, 2, 0.0), &[line], font::CAPTION.middle(), ColorToken::Ink);
+        }
     }
 }
 

@@ -92,7 +92,7 @@ struct View<'a> {
 impl View<'_> {
     /// Draws a server with its role, votes and log beside it. The log is the last to be dropped.
     fn draw_with_panel(&self, diagram: &mut Diagram<'_>, node: Node<'_>, slot: &CircleSlot) {
-        let style = self.server_style(diagram, node);
+        let style = self.server_style(diagram, node, slot.disc);
         diagram.node(node.id, slot.disc, &style);
         let mut spare = slot.label.height - TITLE_HEIGHT - Chip::HEIGHT - 2.0;
         let mut claim = |is_wanted: bool, min: f64, max: f64| {
@@ -122,16 +122,13 @@ impl View<'_> {
         let (mut area, count) = (diagram.area(), self.world.servers().len());
         let mut table = match area.width >= 490.0 {
             true => area.take_right(area.width * 0.36).inset(4.0, 0.0),
-            false => area.take_bottom((count as f64 * 26.0).min(area.height * 0.33)),
+            false => area.take_bottom((count as f64 * 26.0 + NOTE_HEIGHT).min(area.height * 0.33)),
         };
         area.take_bottom(4.0);
         let (slots, clients) = place(self.world, area, CircleLabels::Stacked(TITLE_HEIGHT));
-        let notes = self.world.nodes().filter_map(|node| Some((node.id, self.note(diagram, node)?)));
-        let mut notes: Vec<_> = notes.collect();
-        notes.retain(|(id, (_, color))| !id.is_client() || *color == ColorToken::Danger);
-        let urgent = notes.iter().find(|(_, (_, color))| *color == ColorToken::Danger);
         for (node, slot) in self.world.servers().zip(&slots) {
-            let mut style = self.server_style(diagram, node);
+            let disc = slot.disc.inset(1.0, 1.0);
+            let mut style = self.server_style(diagram, node, disc);
             // Short titles stay clear of the messages. A leader's votes stand in for its tally.
             if style.status_tint != Tint::Danger {
                 let votes = |server: &Server| {
@@ -139,7 +136,7 @@ impl View<'_> {
                 };
                 style.status = leader(node).map(votes).unwrap_or_default();
             }
-            diagram.node(node.id, slot.disc.inset(1.0, 1.0), &style);
+            diagram.node(node.id, disc, &style);
             match campaigner(node).filter(|server| server.role != Role::Leader) {
                 Some(server) => {
                     let tally = slot.label.centered(count as f64 * 20.0 + 6.0, TITLE_HEIGHT);
@@ -149,10 +146,7 @@ impl View<'_> {
             }
         }
         self.draw_clients(diagram, clients, &slots);
-        if let Some((id, (note, color))) = urgent.or(notes.first()) {
-            let line = table.take_bottom(NOTE_HEIGHT);
-            diagram.widgets(None).titled_line(line, &id.to_string(), (note, *color), Anchor::Start);
-        }
+        self.draw_notes(diagram, table.take_bottom(NOTE_HEIGHT), clients.height < 64.0);
         // Two columns keep the rows tall enough for their labels.
         let columns = if table.height < 15.0 * count as f64 { 2 } else { 1 };
         let rows = layout::lanes(table, count.div_ceil(columns), Chip::HEIGHT, 2.0);
@@ -171,11 +165,43 @@ impl View<'_> {
         }
     }
 
-    fn server_style(&self, diagram: &Diagram<'_>, node: Node<'_>) -> NodeStyle {
+    /// Draws as many as fit of the facts that the discs have no space for: violations, commit indices and votes
+    /// from the highest term down, leases and, if `has_requests` is set, the clients' requests.
+    fn draw_notes(&self, diagram: &mut Diagram<'_>, mut line: Rect, has_requests: bool) {
+        let notes = self.world.nodes().filter_map(|node| Some((node.id, self.note(diagram, node)?)));
+        let (mut facts, others): (Vec<_>, Vec<_>) =
+            notes.partition(|(_, (_, color))| *color == ColorToken::Danger);
+        let first_status = facts.len();
+        let mut terms = Vec::new();
+        for node in self.world.servers().filter(|node| !diagram.options.masked_nodes.contains(&node.id)) {
+            let Some(server) = campaigner(node) else { continue };
+            let rank = (server.role == Role::Leader, server.current_term);
+            let index = terms.partition_point(|other| *other >= rank);
+            terms.insert(index, rank);
+            let status = diagram.node_style(node.id, NodeShape::Disc).status;
+            facts.insert(first_status + index, (node.id, (status, ColorToken::InkSoft)));
+        }
+        facts.extend(others.into_iter().filter(|(id, _)| has_requests || !id.is_client()));
+        let mut widgets = diagram.widgets(None);
+        for (index, (id, (fact, color))) in facts.iter().filter(|(_, (fact, _))| !fact.is_empty()).enumerate()
+        {
+            let id = id.to_string();
+            let id_width = font::CAPTION.bold().width_of(&id) + 3.0;
+            if index == 0 || id_width + font::CAPTION.width_of(fact) <= line.width {
+                widgets.text(line.take_left(id_width), &id, font::CAPTION.bold(), ColorToken::Ink);
+                let used = widgets.text(line, fact, font::CAPTION, *color);
+                line.take_left(used + 6.0);
+            }
+        }
+    }
+
+    fn server_style(&self, diagram: &Diagram<'_>, node: Node<'_>, disc: Rect) -> NodeStyle {
         let mut style = diagram.node_style(node.id, NodeShape::Disc);
         let term = node.machine().and_then(Raft::as_server).map_or(0, |server| server.current_term);
-        if diagram.options.height >= 400.0 && self.world.servers().len() <= 7 && term < 100 {
-            style.subtitle = strings::TERM.fill(diagram.lang(), &[("term", &term.to_string())]);
+        let subtitle = strings::TERM.fill(diagram.lang(), &[("term", &term.to_string())]);
+        // The timer arc leaves 70% of the width for text. The default, such as `T12`, is shorter.
+        if diagram.options.height >= 400.0 && font::CAPTION.width_of(&subtitle) <= 0.7 * disc.width {
+            style.subtitle = subtitle;
         }
         if node.machine().is_none() {
             let was_leader = self.history.roles.get(&node.id) == Some(&Role::Leader);

@@ -70,7 +70,9 @@ fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &
         .map(|mark| mark.amount)
         .sum();
     if orphaned > 0 {
-        style.status = strings::ORPHAN.fill(lang, &[("amount", &dollars(orphaned))]);
+        let amount =
+            if rect.height >= 90.0 || rect.width >= 130.0 { dollars(orphaned) } else { String::new() };
+        strings::ORPHAN.fill(lang, &[("amount", &amount)]).trim_end().clone_into(&mut style.status);
         (style.tint, style.status_tint) = (Tint::Danger, Tint::Danger);
     } else if has_just_lost_request(diagram, node) {
         style.status = strings::REQUEST_LOST.get(lang).to_owned();
@@ -81,7 +83,9 @@ fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &
     if font::BODY.width_of(&style.status) > rect.width - 4.0 {
         style.status.clear();
     }
-    if rect.width < 80.0 {
+    // A low branch has its status beside its name.
+    let header_width = font::TITLE.width_of(&style.name) + font::BODY.width_of(&style.status) + 24.0;
+    if rect.width < 80.0 || (style.tint == Tint::Danger && rect.height < 90.0 && rect.width < header_width) {
         style.name = branch_letter(node.id);
     }
     let mut inside = diagram.node(node.id, rect, &style);

@@ -140,10 +140,16 @@ fn draw_server(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     let name = diagram.localize(if is_primary { strings::PRIMARY } else { strings::STANDBY }).to_owned();
     let status = server.map_or_else(String::new, |server| epoch_text(server.epoch, diagram.lang()));
     let style = diagram.node_style(node.id, NodeShape::Cylinder);
-    // A low node is a box, which has no room for a status beside its name.
-    let status = if rect.height >= 90.0 { status } else { String::new() };
-    let rect = if rect.height >= 90.0 { rect } else { rect.centered(rect.width, 40.0) };
-    diagram.node(node.id, rect, &NodeStyle { name, status, status_tint: Tint::Neutral, ..style });
+    let style = NodeStyle { name, status: String::new(), status_tint: Tint::Neutral, ..style };
+    if rect.height >= 90.0 {
+        diagram.node(node.id, rect, &NodeStyle { status, ..style });
+    } else {
+        // A low node is a box, which has room for the epoch only below its name.
+        let mut rect = rect.centered(rect.width, 46.0);
+        diagram.node(node.id, rect, &style);
+        rect.take_top(if rect.height >= 42.0 { 24.0 } else { rect.height });
+        diagram.widgets(node.id).text(rect.inset(4.0, 2.0), &status, font::BODY, ColorToken::InkSoft);
+    }
     if let Some(primary) = server.and_then(|server| server.primary).filter(|&primary| primary != node.id) {
         diagram.link(primary, node.id);
     }
@@ -260,8 +266,21 @@ fn draw_manager(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
         0.0,
         if silence > 0.5 { Tint::Warn } else { Tint::Neutral },
     );
-    widgets.text(inside.take_top(16.0), &status, font::BODY, color);
-    widgets.text(inside.take_top(16.0), &epoch_text(manager.epoch, lang), font::BODY, ColorToken::InkSoft);
+    let line = inside.take_top(16.0);
+    let has_epoch = widgets.text(
+        inside.take_top(16.0),
+        &epoch_text(manager.epoch, lang),
+        font::BODY,
+        ColorToken::InkSoft,
+    ) > 0.0;
+    let epoch = state::format_epoch(manager.epoch);
+    let choices = match manager.primary.filter(|_| !has_epoch && !status.is_empty()) {
+        Some(primary) => [format!("{status}, {epoch}"), format!("{primary}, {epoch}")],
+        None => Default::default(),
+    };
+    if widgets.first_fitting(line, &choices.each_ref().map(String::as_str), font::CAPTION, color) == 0.0 {
+        widgets.text(line, &status, font::BODY, color);
+    }
 }
 
 /// Draws a client with its latest write and the result of its latest read.
@@ -288,7 +307,8 @@ fn draw_client(
         let mut row = inside.take_top(24.0).inset(0.0, 2.0);
         let color = if chip.state == ChipState::Lost { ColorToken::Danger } else { ColorToken::InkSoft };
         widgets.chip(row.take_right(chip.width()), &chip);
-        widgets.text(row, caption.get(lang), font::CAPTION, color);
+        // The chip's outline shows the state if the caption does not fit.
+        widgets.first_fitting(row, &[caption.get(lang)], font::CAPTION, color);
     }
 }
 

@@ -125,7 +125,7 @@ impl Evidence<'_> {
         let timeout = strings::TIMEOUT_OF.fill(lang, &[("time", &length)]);
         let width = font::CAPTION.width_of(&timeout).min(timeout_space.width);
         let label = Rect { x: timeout_x - width / 2.0, width, ..labels }.moved_into(timeout_space);
-        let choices = [&timeout, strings::TIMEOUT.get(lang)];
+        let choices = [timeout.as_str(), &length];
         widgets.first_fitting(label, &choices, font::CAPTION.middle(), ColorToken::Quiet);
         verdict
     }
@@ -163,7 +163,9 @@ impl Evidence<'_> {
     /// Draws φ at both observers against the threshold, above a mark for each heartbeat. Returns the space for
     /// the verdict.
     fn draw_phi(&self, widgets: &mut Widgets<'_>, mut plot: Rect, now_us: u64, lang: Lang) -> Rect {
-        let mut side = plot.take_right((plot.width / 5.0).max(72.0));
+        // A low lane has φ beside the verdict instead of below it.
+        let is_low = plot.height < 29.0;
+        let mut side = plot.take_right((plot.width / 5.0).max(if is_low { 120.0 } else { 80.0 }));
         side.take_left(8.0);
         let marks = plot.take_bottom((plot.height / 8.0).min(9.0));
         let past_us = (8 * self.params.interval_us).min((MAX_PHI_SAMPLES as u64 - 1) * self.params.tick_us);
@@ -201,17 +203,23 @@ impl Evidence<'_> {
         let format_phi =
             |view: &Peer| format!("{}.{}", view.arrivals.phi / 1_000, view.arrivals.phi / 100 % 10);
         let mut side = side.centered(side.width, 56.0);
-        let verdict = side.take_top((side.height / 2.0).clamp(14.0, 20.0));
-        widgets.text(
-            side.take_top(17.0),
-            &format!("φ = {}", format_phi(self.view)),
-            font::TITLE,
-            ColorToken::Ink,
-        );
+        let verdict =
+            if is_low { side.take_right(68.0) } else { side.take_top((side.height / 2.0).clamp(14.0, 20.0)) };
+        let (line, phi) = (side.take_top(if is_low { side.height } else { 17.0 }), format_phi(self.view));
+        let labels = [&format!("φ = {phi}"), &format!("φ={phi}"), phi.as_str()];
+        let sizes = [font::TITLE, font::CAPTION.bold()];
+        labels.into_iter().any(|label| {
+            sizes.into_iter().any(|font| widgets.first_fitting(line, &[label], font, ColorToken::Ink) > 0.0)
+        });
         if let Some(view) = second {
             let (observer, phi) = (SECOND_OBSERVER.to_string(), format_phi(view));
             let label = strings::PHI_AT.fill(lang, &[("observer", &observer), ("phi", &phi)]);
-            let used = widgets.first_fitting(side, &[&label], font::CAPTION, ColorToken::InkSoft);
+            let used = widgets.first_fitting(
+                side,
+                &[&label, &format!("{observer}: {phi}")],
+                font::CAPTION,
+                ColorToken::InkSoft,
+            );
             side.take_left(used);
             if used > 0.0 && side.width >= 12.0 {
                 let sample = side.take_left(20.0);

@@ -70,9 +70,10 @@ fn draw_lock(params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>, mut rec
         None => strings::FREE.get(lang).to_owned(),
     };
     let token = key.and_then(|key| key.token).map(|token| strings::token_label(token, lang));
-    let full = token.map_or_else(|| held.clone(), |token| format!("{held} · {token}"));
+    let full = token.as_ref().map_or_else(|| held.clone(), |token| format!("{held} · {token}"));
     let first_line = if holder.is_some() { rect.take_top(0.4 * rect.height.max(36.0)) } else { rect };
-    widgets.first_fitting(first_line, &[&full, &held], font::BODY, ColorToken::Ink);
+    // The padlock also names the holder.
+    widgets.first_fitting(first_line, &[&full, token.as_ref().unwrap_or(&held)], font::BODY, ColorToken::Ink);
     if let Some((left_us, fraction)) = left_us.zip(fraction) {
         let left = strings::LEASE_LEFT.fill(lang, &[("ms", &format_thousands(left_us.div_ceil(1_000)))]);
         widgets.text(rect.take_bottom(14.0), &left, font::CAPTION, ColorToken::InkSoft);

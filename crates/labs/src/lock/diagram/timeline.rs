@@ -61,8 +61,10 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
     let has_labels = params.machines <= 1;
     for span in history.spans(SpanKind::Granted) {
         let (bounds, name) = (extent(row, span), span.client.to_string());
-        let full = span.token.map(|token| format!("{name} · {}", strings::token_label(token, lang)));
-        let label = full.filter(|full| font::BODY.width_of(full) <= bounds.width).unwrap_or(name);
+        let tokens =
+            span.token.into_iter().flat_map(|token| [strings::token_label(token, lang), token.to_string()]);
+        let mut labels = tokens.map(|token| format!("{name} · {token}"));
+        let label = labels.find(|label| font::BODY.width_of(label) <= bounds.width).unwrap_or(name);
         widgets.chip(
             bounds,
             &Chip::new(if has_labels { label } else { String::new() }, client_tint(span.client)),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, Vote, VoteState, font};
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, Vote, VoteState, elide, font};
 use faultscope_protocol::mapreduce::{BlockId, Output, Task, part_name};
 use faultscope_scene::{Anchor, ColorToken, HitTarget, Icon, Point, Rect, Style, TextStyle};
 
@@ -46,7 +46,10 @@ fn draw_words(diagram: &mut Diagram<'_>, rect: Rect, chips: &[Chip]) {
         layouts.find(|(cells, _)| cells.len() == chips.len()).unwrap_or_else(|| layout(smallest, 28.0));
     let mut widgets = diagram.widgets(None);
     if rect.height >= 3.0 {
-        cells.iter().zip(chips).for_each(|(&cell, chip)| widgets.chip(cell, chip));
+        for (&cell, chip) in cells.iter().zip(chips) {
+            let label = elide(&chip.label, font::CAPTION, cell.width).unwrap_or_default();
+            widgets.chip(cell, &Chip { label, ..*chip });
+        }
     }
     if cells.len() < chips.len() {
         widgets.text(rest, &format!("+{}", chips.len() - cells.len()), font::CAPTION, ColorToken::InkSoft);
@@ -83,8 +86,15 @@ fn draw_title(
     widgets.titled_line(row, title, (detail, ColorToken::InkSoft), Anchor::Start);
 }
 
-/// Draws a task's card with its title, worker and status, and returns the area for its data.
-fn draw_task(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, view: &TaskView<'_>) -> Rect {
+/// Draws a task's card with its title, worker and status, and returns the area for its data. `warning` replaces
+/// a status that is not urgent.
+fn draw_task(
+    job: &Job<'_>,
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    view: &TaskView<'_>,
+    warning: Option<&str>,
+) -> Rect {
     let lang = diagram.lang();
     let (title, has_no_input) = match view.task {
         Task::Map(split) => {
@@ -99,7 +109,9 @@ fn draw_task(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, view: &TaskVi
         Progress::NotStarted | Progress::Lost if has_no_input => {
             (&[strings::NO_INPUT.get(lang)], Tint::Danger)
         }
-        Progress::NotStarted | Progress::Running | Progress::Done => (&[], Tint::Neutral),
+        Progress::NotStarted | Progress::Running | Progress::Done => {
+            (warning.as_slice(), if warning.is_some() { Tint::Danger } else { Tint::Neutral })
+        }
         Progress::RunningWithBackup => (&[strings::WITH_BACKUP.get(lang)], Tint::Warn),
         Progress::Rerunning => (&[strings::RERUN.get(lang)], Tint::Warn),
         Progress::Lost => (&[&lost_with, strings::LOST.get(lang)], Tint::Danger),
@@ -122,33 +134,46 @@ fn draw_task(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, view: &TaskVi
     } else {
         &workers
     };
-    if view.progress == Progress::Done && inside.height >= 14.0 {
+    if view.progress == Progress::Done && status.is_empty() && inside.height >= 14.0 {
         let tick = Rect::new(inside.right() - 15.0, inside.y, 15.0, 15.0);
         diagram.widgets(None).icon(tick, Icon::Tick, ColorToken::Ok);
     }
     let running = [strings::RUNNING.get(lang)];
-    let status = if view.progress == Progress::Running && inside.width >= 180.0 { &running } else { status };
+    let status = if view.progress == Progress::Running && status.is_empty() && inside.width >= 180.0 {
+        &running
+    } else {
+        status
+    };
     draw_title(diagram, &mut inside, &title, detail, (status, tint.text()));
     inside
 }
 
-/// Draws an input split with the live workers that store it.
-pub(super) fn draw_input(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, split: u16) {
+/// Returns the live workers that store an input split, and the rack's number if keeping them all in one is a
+/// violation.
+fn replicas(job: &Job<'_>, diagram: &Diagram<'_>, split: u16) -> (Vec<NodeId>, Option<String>) {
     let block = BlockId::Text(split);
     let has_block =
         |node: &Node<'_>| as_worker(*node).is_some_and(|worker| worker.blocks.contains_key(&block));
     let (workers, racks): (Vec<NodeId>, Vec<u16>) =
         job.world.servers().filter(has_block).map(|node| (node.id, node.zone)).unzip();
-    let is_placed = job.master.is_none_or(|master| master.is_placed);
     let only_rack = racks
         .first()
         .filter(|first| racks.iter().all(|rack| rack == *first) && diagram.violation("racks").is_some());
-    let (lang, name) = (diagram.lang(), block.to_string());
+    (workers, only_rack.map(|rack| (rack + 1).to_string()))
+}
+
+/// Draws an input split with the live workers that store it.
+pub(super) fn draw_input(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, split: u16) {
+    let (workers, only_rack) = replicas(job, diagram, split);
+    let is_placed = job.master.is_none_or(|master| master.is_placed);
+    let (lang, name) = (diagram.lang(), BlockId::Text(split).to_string());
+    let short = only_rack
+        .as_ref()
+        .map_or_else(|| list(&workers), |rack| strings::ONLY_RACK.fill(lang, &[("rack", rack)]));
     let (long, color) = match only_rack {
-        Some(rack) => (
-            strings::ONE_RACK.fill(lang, &[("block", &name), ("rack", &(rack + 1).to_string())]),
-            ColorToken::Danger,
-        ),
+        Some(rack) => {
+            (strings::ONE_RACK.fill(lang, &[("block", &name), ("rack", &rack)]), ColorToken::Danger)
+        }
         None if workers.is_empty() && is_placed => {
             (strings::NO_REPLICA.get(lang).to_owned(), ColorToken::Danger)
         }
@@ -175,7 +200,7 @@ pub(super) fn draw_input(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, s
     widgets.pen().polyline(&outline, false, Style::stroke(stroke, 1.0));
     let mut inside = rect.inset(6.0, ((rect.height - 36.0) / 5.0).clamp(1.0, 10.0));
     if inside.height >= 30.0 {
-        widgets.first_fitting(inside.take_bottom(13.0), &[&long, &list(&workers)], font::CAPTION, color);
+        widgets.first_fitting(inside.take_bottom(13.0), &[&long, &short], font::CAPTION, color);
     }
     let font = TextStyle::serif(if inside.height >= 36.0 && inside.width >= 115.0 { 14.0 } else { 12.0 });
     widgets.paragraph(inside, &input_text(job, split), font, ColorToken::Ink);
@@ -193,7 +218,9 @@ pub(super) fn draw_map(
     (split, map): (u16, &TaskView<'_>),
     shows_input: bool,
 ) {
-    let mut inside = draw_task(job, diagram, rect, map);
+    let only_rack = if shows_input { replicas(job, diagram, split).1 } else { None };
+    let warning = only_rack.map(|rack| strings::ONLY_RACK.fill(diagram.lang(), &[("rack", &rack)]));
+    let mut inside = draw_task(job, diagram, rect, map, warning.as_deref());
     if inside.height < 14.0 && rect.width >= 210.0 && map.progress == Progress::Done {
         // A low card has space for its words only between the title and the tick.
         inside = rect.centered(rect.width - 52.0, 16.0);
@@ -225,7 +252,7 @@ pub(super) fn draw_reduce(
     (part, reduce): (u16, &TaskView<'_>),
     shows_output: bool,
 ) {
-    let mut inside = draw_task(job, diagram, rect, reduce);
+    let mut inside = draw_task(job, diagram, rect, reduce, None);
     let output = output_chips(job, part, reduce);
     if shows_output && !output.is_empty() {
         return draw_words(diagram, inside, &output);

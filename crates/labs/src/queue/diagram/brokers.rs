@@ -1,5 +1,5 @@
 //! The brokers, each with a row per partition. The leader's row also shows offsets, the high watermark and the
-//! consumer group's position.
+//! consumer group's position. Where rows are too low for those labels, a column of figures follows the logs.
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{
@@ -16,8 +16,14 @@ use crate::queue::{World, state, strings};
 
 /// The height of a row of labels, in pixels.
 const LABEL_HEIGHT: f64 = 13.5;
+/// The height that a leader's records keep before the row gains labels, in pixels.
+const MIN_STRIP_HEIGHT: f64 = 20.0;
 /// The width from which a row names its partition and role in full, in pixels.
 const MIN_ROLE_WIDTH: f64 = 330.0;
+/// The height of a box's header and bottom padding together, in pixels.
+const BOX_INSETS: f64 = 36.0;
+/// The width of the name beside the logs of a low box, in pixels.
+const LOW_NAME_WIDTH: f64 = 112.0;
 /// The write-back delay below which the count of unflushed records would only flicker, in microseconds.
 const MIN_SHOWN_FLUSH_US: u64 = 100_000;
 
@@ -64,9 +70,21 @@ pub(super) fn draw(
         }
     };
     let views: Vec<PartitionView<'_>> = params.all_partitions().map(view).collect();
+    let leads = |id, view: &PartitionView<'_>| {
+        state::replica(world, id, view.partition).is_some_and(|replica| replica.leader == Some(id))
+    };
+    let led_count = |id| views.iter().filter(|view| leads(id, view)).count();
+    // All brokers have the column or none, so that their logs stay aligned.
+    let has_figures = params.brokers().zip(rects).any(|(id, rect)| {
+        let (leader_height, _) = row_heights(rect.height - BOX_INSETS, led_count(id).max(1), views.len());
+        leader_height < MIN_STRIP_HEIGHT + LABEL_HEIGHT
+    });
     for (id, &rect) in params.brokers().zip(rects) {
-        let is_leader = |view: &PartitionView<'_>| {
-            state::replica(world, id, view.partition).is_some_and(|replica| replica.leader == Some(id))
+        let is_leader = |view: &PartitionView<'_>| leads(id, view);
+        let figures_width = match rect.width {
+            _ if !has_figures => 0.0,
+            380.0.. => 120.0,
+            _ => 80.0,
         };
         let mut style = NodeStyle { icon: Some(Icon::Server), ..diagram.node_style(id, NodeShape::Box) };
         if style.status_tint == Tint::Neutral
@@ -80,7 +98,10 @@ pub(super) fn draw(
             (style.status, style.status_tint) = (violation.description.clone(), Tint::Danger);
         }
         // Narrow rows do not name their role, so the header does.
-        if style.status.is_empty() && rect.width < MIN_ROLE_WIDTH + 20.0 && rect.height >= 50.0 {
+        if style.status.is_empty()
+            && rect.width - figures_width < MIN_ROLE_WIDTH + 20.0
+            && rect.height >= 50.0
+        {
             let role = if views.iter().any(is_leader) { strings::LEADER } else { strings::FOLLOWER };
             style.status = diagram.localize(role).to_owned();
         }
@@ -88,27 +109,27 @@ pub(super) fn draw(
         // A low box has no room below its header, so its logs go beside the name.
         if inside.height < 14.0 && style.status.is_empty() && state::broker(world, id).is_some() {
             inside = rect.inset(6.0, 3.0);
-            inside.take_left(112.0);
+            inside.take_left(LOW_NAME_WIDTH);
         }
-        let weight = |view: &PartitionView<'_>| if is_leader(view) { 3.0 } else { 1.0 };
-        let leaders = views.iter().filter(|view| is_leader(view)).count() as f64;
-        let followers = views.len() as f64 - leaders;
-        // Followers keep their labels if every row can; otherwise they shrink in favour of the leaders.
-        let unit = inside.height / views.iter().map(weight).sum::<f64>().max(1.0);
-        let equal = inside.height / views.len() as f64;
-        let follower_height = if equal >= 15.0 { unit.max(equal.min(17.0)).min(32.0) } else { unit };
-        let leader_height = ((inside.height - followers * follower_height) / leaders.max(1.0)).min(76.0);
-        inside = inside.centered(inside.width, leaders * leader_height + followers * follower_height);
+        let (leader_height, follower_height) = row_heights(inside.height, led_count(id), views.len());
+        let height = |view: &PartitionView<'_>| if is_leader(view) { leader_height } else { follower_height };
+        inside = inside.centered(inside.width, views.iter().map(height).sum());
         let lang = diagram.lang();
         let mut widgets = diagram.widgets(id);
         for view in &views {
             let row = LogRow { world, params, history, view, broker: id, is_leader: is_leader(view), lang };
-            row.draw(
-                &mut widgets,
-                inside.take_top(if row.is_leader { leader_height } else { follower_height }),
-            );
+            row.draw(&mut widgets, inside.take_top(height(view)), figures_width);
         }
     }
+}
+
+/// Divides `height` among `count` rows, and returns the heights of a leader's row and of a follower's.
+fn row_heights(height: f64, leaders: usize, count: usize) -> (f64, f64) {
+    let (leaders, followers) = (leaders as f64, count.saturating_sub(leaders) as f64);
+    // Followers keep their labels if every row can; otherwise they shrink in favour of the leaders.
+    let (unit, equal) = (height / (3.0 * leaders + followers).max(1.0), height / count as f64);
+    let follower_height = if equal >= 15.0 { unit.max(equal.min(17.0)).min(32.0) } else { unit };
+    (((height - followers * follower_height) / leaders.max(1.0)).min(76.0), follower_height)
 }
 
 fn find_violation(
@@ -129,6 +150,20 @@ fn find_violation(
     })
 }
 
+/// The consumer group's position in a partition.
+struct Position {
+    /// The consumer's id, or the word for the group if the partition is unassigned.
+    reader: String,
+    /// The next offset to process.
+    offset: u64,
+    /// The number of committed records still to process.
+    lag: u64,
+}
+
+fn lag_tint(lag: u64) -> Tint {
+    if lag > 2 { Tint::Warn } else { Tint::Neutral }
+}
+
 /// One broker's replica of one partition.
 struct LogRow<'a> {
     world: World<'a>,
@@ -141,22 +176,30 @@ struct LogRow<'a> {
 }
 
 impl LogRow<'_> {
-    fn draw(&self, widgets: &mut Widgets<'_>, mut rect: Rect) {
+    fn draw(&self, widgets: &mut Widgets<'_>, mut rect: Rect, figures_width: f64) {
         let Some((log, high_watermark)) = state::stored_log(self.world, self.broker, self.view.partition)
         else {
             return;
         };
+        let position = self.group_position(high_watermark);
+        let mut figures = rect.take_right(figures_width);
+        figures.take_left(4.0);
+        self.draw_figures(widgets, figures, log, position.as_ref());
+        let position = position.filter(|_| figures_width == 0.0);
         // Labels are dropped in reverse order of importance as height runs short.
-        let label_rows = if self.is_leader { ((rect.height - 20.0) / LABEL_HEIGHT).floor() } else { 0.0 };
+        let label_rows =
+            if self.is_leader { ((rect.height - MIN_STRIP_HEIGHT) / LABEL_HEIGHT).floor() } else { 0.0 };
+        let has_cursor = label_rows >= 2.0 || (label_rows >= 1.0 && position.is_some());
         let height_if = |is_shown: bool| if is_shown { LABEL_HEIGHT } else { 0.0 };
         let watermark_row = rect.take_top(height_if(label_rows >= 3.0));
-        let offset_row = rect.take_top(height_if(label_rows >= 2.0));
-        let cursor_row = rect.take_bottom(height_if(label_rows >= 1.0));
+        let offset_row = rect.take_top(height_if(label_rows >= if has_cursor { 2.0 } else { 1.0 }));
+        let cursor_row = rect.take_bottom(height_if(has_cursor));
         let mut strip = rect.inset(0.0, 1.5_f64.min(rect.height / 8.0));
         let is_wide = strip.width >= MIN_ROLE_WIDTH;
         let name_width = match () {
             () if is_wide => 128.0,
             () if self.params.topics > 1 && strip.width >= 220.0 => 72.0,
+            () if figures_width > 0.0 && strip.width >= 250.0 => 72.0,
             () => 24.0,
         };
         self.draw_name(widgets, strip.take_left(name_width), is_wide);
@@ -195,8 +238,16 @@ impl LogRow<'_> {
                 widgets.first_fitting(label, &choices, font::CAPTION, ColorToken::Ink);
             }
         }
-        if cursor_row.height > 0.0 {
-            self.draw_cursor(widgets, cursor_row, (strip, window), high_watermark);
+        if let Some(Position { reader, offset, lag }) = position.filter(|_| has_cursor) {
+            let x = window.cell(strip, offset).map_or(window.edge_x(strip, offset), |cell| cell.center().x);
+            let values = [("reader", &*reader), ("offset", &offset.to_string()), ("lag", &lag.to_string())];
+            let full = strings::READER_OFFSET_LAG.fill(self.lang, &values);
+            let space = (x - cursor_row.x).max(cursor_row.right() - x) - 7.0;
+            let label = match offset_row.height == 0.0 && font::CAPTION.width_of(&full) <= space {
+                true => full,
+                false => strings::READER_LAG.fill(self.lang, &values),
+            };
+            widgets.cursor(cursor_row, x, &label, lag_tint(lag), false);
         }
     }
 
@@ -222,21 +273,32 @@ impl LogRow<'_> {
         }
     }
 
-    /// Draws the consumer group's next offset and its lag.
-    fn draw_cursor(
-        &self,
-        widgets: &mut Widgets<'_>,
-        row: Rect,
-        strip: (Rect, StripWindow),
-        high_watermark: u64,
-    ) {
-        let Some((reader, offset)) = state::group_position(self.world, self.view.partition) else { return };
-        let (strip, window) = strip;
-        let x = window.cell(strip, offset).map_or(window.edge_x(strip, offset), |cell| cell.center().x);
-        let lag = high_watermark.saturating_sub(offset);
+    /// Returns the consumer group's position, which only the leader's row shows.
+    fn group_position(&self, high_watermark: u64) -> Option<Position> {
+        let (reader, offset) =
+            state::group_position(self.world, self.view.partition).filter(|_| self.is_leader)?;
         let reader = reader.map_or_else(|| strings::GROUP.get(self.lang).to_owned(), |id| id.to_string());
-        let label = strings::READER_LAG.fill(self.lang, &[("reader", &reader), ("lag", &lag.to_string())]);
-        widgets.cursor(row, x, &label, if lag > 2 { Tint::Warn } else { Tint::Neutral }, false);
+        Some(Position { reader, offset, lag: high_watermark.saturating_sub(offset) })
+    }
+
+    /// Draws the consumer group's offset and lag, or else the log end offset.
+    fn draw_figures(&self, widgets: &mut Widgets<'_>, rect: Rect, log: &Log, position: Option<&Position>) {
+        let Some(&Position { offset, lag, .. }) = position else {
+            let end = strings::LOG_END.fill(self.lang, &[("offset", &log.end().to_string())]);
+            widgets.text(rect, &end, font::CAPTION, ColorToken::Quiet);
+            return;
+        };
+        let color = lag_tint(lag).text();
+        let named = strings::OFFSET_NUMBER.fill(self.lang, &[("offset", &offset.to_string())]);
+        let lag = strings::LAG_NUMBER.fill(self.lang, &[("lag", &lag.to_string())]);
+        if rect.height >= 26.0 {
+            let lines = rect.centered(rect.width, 26.0);
+            widgets.text(lines.row(0, 2, 0.0), &named, font::CAPTION, ColorToken::InkSoft);
+            widgets.text(lines.row(1, 2, 0.0), &lag, font::CAPTION, color);
+        } else {
+            let choices = [&format!("{named}, {lag}"), &format!("#{offset} {lag}"), lag.as_str()];
+            widgets.first_fitting(rect, &choices, font::CAPTION, color);
+        }
     }
 
     fn cell(&self, log: &Log, high_watermark: u64, offset: u64) -> Option<Chip> {

@@ -1,7 +1,10 @@
 //! Tests that the diagrams of the log and of the work queue agree with the nodes' states.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::RenderOptions;
+use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
+use faultscope_scene::Shape;
 use serde_json::Value;
 
 use crate::testing::{assert_shows, node_labels, session_at, visit_forwards_and_backwards};
@@ -71,5 +74,23 @@ fn auto_acknowledged_messages_are_lost_with_their_worker() {
     let session = session_at(spec, 70_000);
     for label in ["Lost without being processed", "7", "8", "9"] {
         assert_shows(&session, NodeId::server(1), label);
+    }
+}
+
+#[test]
+fn small_diagrams_show_each_partitions_offset() {
+    let session = session_at("queue:acks-all;r1;s1;partitions=2;consumers=2", 1_500_000);
+    let world: crate::queue::World<'_> = session.world().into();
+    for (width, height) in [(346.0, 400.0), (420.0, 300.0), (390.0, 480.0)] {
+        let options = RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() };
+        let scene = render(&session, &options);
+        for partition in world.params().expect("the run should have a broker").all_partitions() {
+            let (_, offset) =
+                crate::queue::state::group_position(world, partition).expect("a group should exist");
+            let label = format!("offset {offset}");
+            let is_label =
+                |shape: &Shape| matches!(shape, Shape::Text(text) if text.content.contains(&label));
+            assert!(scene.marks().any(|mark| is_label(&mark.shape)), "{label} at {width} × {height}");
+        }
     }
 }

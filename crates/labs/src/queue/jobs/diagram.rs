@@ -38,12 +38,18 @@ pub(super) fn draw(world: World<'_>, history: &WorkQueueHistory, diagram: &mut D
         }
         diagram.link(broker.id, node.id);
         let mut style = diagram.node_style(node.id, NodeShape::Box);
-        if node.id.is_client() {
-            style.status.clear();
+        let inside = if node.id.is_client() {
+            if rect.height < 50.0 && rect.width < 150.0 {
+                style.name.clear();
+            }
+            diagram.data_box(node.id, rect, style)
         } else {
-            (style.icon, style.tint) = (Some(Icon::Server), worker_tint(node.id));
-        }
-        let inside = diagram.node(node.id, rect, &style);
+            if font::TITLE.width_of(&style.name) + font::BODY.width_of(&style.status) + 24.0 > rect.width {
+                style.name.clear();
+            }
+            let tint = worker_tint(node.id);
+            diagram.node(node.id, rect, &NodeStyle { icon: Some(Icon::Server), tint, ..style })
+        };
         draw_held_messages(node, diagram, inside);
     }
 }
@@ -90,7 +96,7 @@ fn draw_broker(node: Node<'_>, history: &WorkQueueHistory, diagram: &mut Diagram
     let style = NodeStyle { icon: Some(Icon::Cylinder), ..diagram.node_style(node.id, NodeShape::Box) };
     // Lost and repeated messages go below the box, which stays level with the other nodes if there is room.
     rect.take_top(((rect.height - 140.0) / 2.0).min(rect.height - 236.0));
-    let inside = diagram.node(node.id, rect.take_top((rect.height - 46.0).clamp(96.0, 140.0)), &style);
+    let inside = diagram.node(node.id, rect.take_top((rect.height - 46.0).clamp(102.0, 140.0)), &style);
     rect.take_top(4.0);
     let mut widgets = diagram.widgets(node.id);
     draw_queue(node, &mut widgets, inside, lang);

@@ -15,6 +15,8 @@ struct Outcome {
     /// The value read, or empty for none.
     value: String,
     caption: String,
+    /// The caption for a narrow box, or empty for none.
+    short_caption: String,
     tint: Tint,
 }
 
@@ -57,11 +59,18 @@ pub(super) fn draw(
     let mut widgets = diagram.widgets(id);
     let color = if outcome.tint == Tint::Neutral { ColorToken::Ink } else { outcome.tint.text() };
     if !outcome.value.is_empty() {
-        let caption = result.take_bottom(if result.height >= 27.0 { 13.0 } else { 0.0 });
+        let caption = result.take_bottom(if result.height >= 26.0 { 13.0 } else { 0.0 });
         widgets.value(result, &outcome.value, 24.0, Anchor::End, color);
-        widgets.first_fitting(caption, &[&outcome.caption], font::CAPTION.end(), outcome.tint.text());
+        widgets.first_fitting(
+            caption,
+            &[&outcome.caption, &outcome.short_caption],
+            font::CAPTION.end(),
+            outcome.tint.text(),
+        );
     } else if font::BODY.width_of(&outcome.caption) <= result.width || outcome.tint == Tint::Ok {
         widgets.first_fitting(result, &[&outcome.caption, "✓"], font::BODY.end(), color);
+    } else if !outcome.short_caption.is_empty() && result.height < 28.0 {
+        widgets.text(result, &outcome.short_caption, font::BODY.end(), color);
     } else if outcome.tint != Tint::Neutral {
         widgets.paragraph(result.centered(result.width, 30.0), &outcome.caption, font::CAPTION.end(), color);
     }
@@ -82,16 +91,27 @@ fn draw_responses(diagram: &mut Diagram<'_>, id: NodeId, request: &Request, para
             continue;
         };
         let mut chip = value_chip(records);
-        let versioned = format!("{} · {}", chip.label, epoch_label(newest_epoch(records)));
-        if !records.is_empty() && font::CAPTION.width_of(&versioned) <= cell.width {
-            chip.label = versioned;
+        let mut version = if records.is_empty() { String::new() } else { epoch_label(newest_epoch(records)) };
+        let mut labels =
+            [" · ", " "].into_iter().map(|separator| format!("{}{separator}{version}", chip.label));
+        if let Some(label) =
+            labels.find(|label| !version.is_empty() && font::CAPTION.width_of(label) <= cell.width)
+        {
+            chip.label = label;
+            version.clear();
         }
         if matches!(&request.reply, Some(Reply::Value { records: result, .. }) if result == records) {
             chip.state = ChipState::Emphasized;
         }
         widgets.chip(cell, &chip);
         let label = senders.column(index, count, 4.0);
-        widgets.first_fitting(label, &[&from.to_string()], font::CAPTION.middle(), ColorToken::InkSoft);
+        // A version that does not fit in the chip goes below it.
+        widgets.first_fitting(
+            label,
+            &[format!("{from} {version}").trim_end(), &version],
+            font::CAPTION.middle(),
+            ColorToken::InkSoft,
+        );
     }
 }
 
@@ -99,6 +119,7 @@ fn outcome(diagram: &Diagram<'_>, id: NodeId, request: &Request, params: &Params
     let plain = |caption: LocalizedText, tint| Outcome {
         value: String::new(),
         caption: diagram.localize(caption).to_owned(),
+        short_caption: String::new(),
         tint,
     };
     let operation = &request.operation;
@@ -112,10 +133,13 @@ fn outcome(diagram: &Diagram<'_>, id: NodeId, request: &Request, params: &Params
         Some(Reply::Value { key, records }) => {
             let value = format!("k{key} = {}", format_value(records));
             if let Some(latest) = missed_value(diagram, id, request, records) {
-                let text =
-                    if latest == format_items(&[]) { strings::WAS_DELETED } else { strings::STALE_READ };
-                let caption = text.fill(diagram.lang(), &[("latest", &latest)]);
-                return Outcome { value, caption, tint: Tint::Danger };
+                let texts = match latest == format_items(&[]) {
+                    true => [strings::WAS_DELETED, strings::STALE],
+                    false => [strings::STALE_READ, strings::LATEST_IS],
+                };
+                let [caption, short_caption] =
+                    texts.map(|text| text.fill(diagram.lang(), &[("latest", &latest)]));
+                return Outcome { value, caption, short_caption, tint: Tint::Danger };
             }
             let caption = match records.len() {
                 2.. => strings::SIBLINGS,
@@ -125,7 +149,8 @@ fn outcome(diagram: &Diagram<'_>, id: NodeId, request: &Request, params: &Params
             Outcome { value, ..plain(caption, Tint::Neutral) }
         }
         Some(Reply::Written { key, items }) if is_lost(diagram, *key, items) => {
-            plain(strings::ACKNOWLEDGED_BUT_LOST, Tint::Danger)
+            let short_caption = diagram.localize(strings::WRITE_LOST).to_owned();
+            Outcome { short_caption, ..plain(strings::ACKNOWLEDGED_BUT_LOST, Tint::Danger) }
         }
         Some(Reply::Written { .. }) => plain(strings::ACKNOWLEDGED, Tint::Ok),
         Some(Reply::Unknown) => plain(strings::UNKNOWN, Tint::Warn),

@@ -27,7 +27,7 @@ pub(super) fn draw_beside(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut 
     rect = rect.centered(rect.width, 480.0);
     draw_headline(cluster, diagram, rect.take_top(48.0));
     let mut lines = rect.take_top(if diagram.is_short() { 2.0 } else { 3.0 } * REMARK_HEIGHT + 4.0);
-    for (remark, color) in remarks(cluster, diagram) {
+    for (remark, color) in remarks(cluster, diagram, lines.width) {
         diagram.widgets(None).text(lines.take_top(REMARK_HEIGHT), &remark, font::BODY, color);
     }
     draw_phases(cluster, diagram, rect.take_bottom(24.0));
@@ -97,7 +97,7 @@ fn is_over_bound(cluster: &Cluster<'_>, diagram: &Diagram<'_>, load: &Load) -> b
 pub(super) fn draw_summary(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect) {
     let mut line = rect.take_bottom(REMARK_HEIGHT);
     draw_headline(cluster, diagram, rect);
-    for (index, (remark, color)) in remarks(cluster, diagram).into_iter().enumerate() {
+    for (index, (remark, color)) in remarks(cluster, diagram, line.width).into_iter().enumerate() {
         if index == 0 || font::BODY.width_of(&remark) <= line.width {
             let width = diagram.widgets(None).text(line, &remark, font::BODY, color);
             line.take_left(width + 10.0);
@@ -122,10 +122,15 @@ fn draw_headline(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     diagram.widgets(None).headline(rect, &figure, &caption, Tint::Neutral);
 }
 
-/// Returns the remarks below the headline, most important first.
-fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>) -> Vec<(String, ColorToken)> {
+/// Returns the remarks below the headline, most important first, for lines that are `width` pixels wide.
+fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(String, ColorToken)> {
     let mut remarks = Vec::new();
     let counted = |text, count: u64| fill(diagram, text, &[("count", &format_thousands(count))]);
+    let fitting = |full, short, count| {
+        Some(counted(full, count))
+            .filter(|text| font::BODY.width_of(text) <= width)
+            .unwrap_or_else(|| counted(short, count))
+    };
     if let Some(lookup) = &cluster.lookup {
         let server = cluster.params.server_name(lookup.owner);
         let values = [("key", lookup.name.as_str()), ("server", &server)];
@@ -136,7 +141,10 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>) -> Vec<(String, ColorTo
         }
     }
     if cluster.is_switched() && !cluster.absent.is_empty() {
-        remarks.push((counted(strings::MISSING_KEYS, cluster.absent.len() as u64), ColorToken::Danger));
+        remarks.push((
+            fitting(strings::MISSING_KEYS, strings::MISSING_KEYS_SHORT, cluster.absent.len() as u64),
+            ColorToken::Danger,
+        ));
     }
     let view = &cluster.ownership.view;
     let stays = |server| view.members().contains(&server) && view.members_next().contains(&server);
@@ -156,7 +164,7 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>) -> Vec<(String, ColorTo
     }
     if cluster.has_change() && cluster.params.algorithm.copies_first() {
         let moved = cluster.ownership.keys_under_mod_n(cluster.params).moved();
-        remarks.push((counted(strings::MOD_N_WOULD_MOVE, moved), ColorToken::InkSoft));
+        remarks.push((fitting(strings::MOD_N_WOULD_MOVE, strings::MOD_N_MOVES, moved), ColorToken::InkSoft));
     }
     if has_virtual_nodes {
         let count = u64::from(cluster.params.virtual_nodes);

@@ -92,8 +92,12 @@ pub(super) fn draw(
     widgets.pen().line(rule.at(0.0, 0.5), rule.at(1.0, 0.5), Stroke::stroke(ColorToken::Hair, 1.0));
     // A narrow box puts each label above its amount if it has the height.
     let share = inside.height / lines.len().max(2) as f64;
-    let is_stacked = inside.width < 120.0 && share >= 29.0;
-    let pitch = share.clamp(15.0, if is_stacked { 38.0 } else { 27.0 });
+    // Earlier entries give way to the label of a violation.
+    let is_cramped = lines.last().is_some_and(|(label, chip)| {
+        chip.state == ChipState::Lost && font::BODY.width_of(label.get(lang)) + chip.width() > inside.width
+    });
+    let is_stacked = (inside.width < 120.0 && share >= 29.0) || (is_cramped && inside.height >= 29.0);
+    let pitch = if is_stacked { share.clamp(29.0, 38.0) } else { share.clamp(15.0, 27.0) };
     let hidden = lines.len().saturating_sub((inside.height / pitch + 0.01) as usize);
     for (label, chip) in lines.iter().skip(hidden) {
         let mut row =
