@@ -13,12 +13,14 @@ use faultscope_scene::{HitTarget, Layer, Rect, Scene, Shape, Weight, out_of_view
 use faultscope_sim::{KeyedRandom, NodePosition};
 use faultscope_testing::by_tier;
 
-use super::harness::{Check, per_lab};
+use super::harness::{Check, once, per_lab};
 use super::{qualified_name, trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(diagrams_are_legible),
     per_lab!(small_diagrams_keep_each_nodes_data),
+    per_lab!(small_diagrams_never_cut_off_a_value),
+    once!(small_diagrams_keep_the_main_values),
     per_lab!(diagrams_aggregate_at_the_largest_settings),
     per_lab!(diagrams_are_the_same_after_seeking_back),
     per_lab!(diagrams_with_dragged_nodes_are_legible),
@@ -97,6 +99,105 @@ fn small_diagrams_keep_each_nodes_data(lab: &'static Lab) {
                             .or_insert(format!("{spec} at {now_us} µs"));
                     }
                 }
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+/// The sizes of a narrow embed, a low one, a wide one and a phone.
+const EMBED_SIZES: [(f64, f64); 4] = [(346.0, 400.0), (420.0, 300.0), (700.0, 400.0), (390.0, 480.0)];
+/// A size at which diagrams show all their data.
+const FULL_SIZE: (f64, f64) = (1_000.0, 600.0);
+
+/// Returns the texts of the diagram at the session's cursor, each with its hit target.
+fn texts(session: &Session, (width, height): (f64, f64), lang: Lang) -> Vec<(HitTarget, String)> {
+    let options = RenderOptions { width, height, lang, now_us: session.now_us(), ..RenderOptions::default() };
+    let scene = render(session, &options);
+    let texts = scene.marks().filter_map(|mark| match &mark.shape {
+        Shape::Text(text) => Some((mark.hit_target, text.content.to_string())),
+        _ => None,
+    });
+    texts.collect()
+}
+
+/// No text keeps its caption and loses its value to an ellipsis, as "φ =…" would.
+fn small_diagrams_never_cut_off_a_value(lab: &'static Lab) {
+    let has_value = |text: &str| text.contains(|ch: char| ch.is_ascii_digit() || ch == '✓');
+    let mut problems = BTreeMap::new();
+    for variant in variants(lab) {
+        let spec = trial(lab, variant, 3, UNTIL_US).spec();
+        let mut session = Session::at_start(lab, &spec).expect("the run should open");
+        for (now_us, lang) in
+            [300_000, 700_000, 1_500_000].into_iter().flat_map(|at| Lang::ALL.map(|it| (at, it)))
+        {
+            session.advance(now_us, 20_000);
+            let full = texts(&session, FULL_SIZE, lang);
+            for size in EMBED_SIZES {
+                for (target, text) in texts(&session, size, lang) {
+                    // A pending request ends in an ellipsis of its own, after a space.
+                    let Some(kept) =
+                        text.strip_suffix('…').filter(|kept| !kept.is_empty() && !kept.ends_with(' '))
+                    else {
+                        continue;
+                    };
+                    let mut own = full.iter().filter(|(other, _)| *other == target);
+                    if !has_value(kept)
+                        && own.any(|(_, whole)| whole.strip_prefix(kept).is_some_and(has_value))
+                    {
+                        problems.entry(text).or_insert(format!("{size:?}, {spec};t{}", session.step()));
+                    }
+                }
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+/// A run, a time in microseconds, the part that identifies a value's text in the full diagram, and the parts of
+/// which one identifies it in a small diagram.
+const MAIN_VALUES: [(&str, u64, &str, &[&str]); 15] = [
+    ("detector:phi;r1;s1", 1_500_000, "φ =", &["φ"]),
+    ("detector:heartbeat;r1;s1", 700_000, "timeout ", &[" ms"]),
+    ("queue:acks-all;r1;s1;partitions=2;consumers=2", 1_500_000, "lag ", &["lag "]),
+    ("queue:work-queue;r1;s1", 1_500_000, " done", &[" done"]),
+    ("balance:weighted;r1;s1;clients=3", 1_500_000, "% of traffic", &["%"]),
+    ("balance:weighted;r1;s1;clients=3", 1_500_000, " OK", &[" OK"]),
+    ("raft:basic;r1;s1", 1_500_000, "commit index", &["commit index"]),
+    ("raft:fixed-timeout;r1;s1", 3_000_000, "term ", &["term ", "T"]),
+    ("paxos:multi;r1;s1;acceptors=5", 1_500_000, ".n", &[".n"]),
+    ("replication:quorum-ack;r1;s1;standbys=3", 700_000, "epoch ", &["epoch ", "E"]),
+    ("quorum:siblings;r1;s1;servers=4;clients=3", 700_000, "v", &["v"]),
+    ("lock:ttl-fenced;r1;s1;clients=2;work_us=150000", 700_000, " · token", &[" · ", "token"]),
+    ("lock:none;r1;s1", 1_500_000, " lost", &[" lost"]),
+    ("mapreduce:mapreduce;r1;s1;jobs=1;pause_us=120000;latency_us=8000-16000", 250_000, "reduces ", &["/"]),
+    ("mapreduce:one-rack;r1;s1", 1_500_000, "only rack", &["only rack"]),
+];
+
+/// Each of the [`MAIN_VALUES`] appears with the same number, and as often, at every size.
+fn small_diagrams_keep_the_main_values() {
+    let last_number = |text: &str| {
+        let mut numbers = text.rsplit(|ch: char| !ch.is_ascii_digit() && ch != '.');
+        numbers.find(|number| !number.is_empty()).map(str::to_owned)
+    };
+    let mut problems = Vec::new();
+    for (spec, now_us, full_part, small_parts) in MAIN_VALUES {
+        let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        session.advance(now_us, 100_000);
+        let values = |size, parts: &[&str]| -> Vec<String> {
+            let texts = texts(&session, size, Lang::En).into_iter();
+            let matching = texts.filter(|(target, text)| {
+                !matches!(target, HitTarget::Message(_)) && parts.iter().any(|part| text.contains(part))
+            });
+            matching.filter_map(|(_, text)| last_number(&text)).collect()
+        };
+        let expected = values(FULL_SIZE, &[full_part]);
+        assert!(!expected.is_empty(), "{spec} does not show {full_part:?}");
+        for size in EMBED_SIZES {
+            let shown = values(size, small_parts);
+            let count = |values: &[String], value| values.iter().filter(|other| *other == value).count();
+            if expected.iter().any(|value| count(&shown, value) < count(&expected, value)) {
+                problems.push(format!("{spec} at {size:?}: {full_part:?} is {shown:?}, not {expected:?}"));
             }
         }
     }
