@@ -1,0 +1,28 @@
+//! Reads histories of register and key-value operations, and checks them for linearizability (Herlihy and
+//! Wing 1990).
+//!
+//! [`read()`] accepts Jepsen's EDN, JSON and text logs, and Faultscope's JSON Lines. [`check()`] decides a complete
+//! history and explains a violation. [`Reader`] and [`Checker`] do the same work in short slices.
+//!
+//! ```
+//! use faultscope_history::{DEFAULT_BUDGET, Value, Verdict, check, read};
+//!
+//! let history = read(
+//!     "{:process 0, :type :invoke, :f :write, :value 1}
+//!      {:process 0, :type :ok, :f :write, :value 1}
+//!      {:process 1, :type :invoke, :f :read}
+//!      {:process 1, :type :ok, :f :read, :value nil}",
+//! )?;
+//! let Verdict::NotLinearizable(violation) = check(&history, DEFAULT_BUDGET) else { panic!() };
+//! assert_eq!(violation.operation, Some(1));
+//! assert_eq!(violation.possible_values, [Value::Integer(1)]);
+//! # Ok::<(), faultscope_history::ReadError>(())
+//! ```
+
+mod check;
+mod model;
+mod read;
+
+pub use check::{Checker, DEFAULT_BUDGET, Verdict, Violation, check};
+pub use model::{Call, Event, History, Operation, Outcome, Value};
+pub use read::{ReadError, ReadErrorKind, Reader, read};

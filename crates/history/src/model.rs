@@ -1,0 +1,121 @@
+//! Histories, their operations and values.
+
+use std::fmt;
+
+/// A key, a process name, or the content of a register.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Value {
+    /// No value.
+    #[default]
+    Nil,
+    /// An integer.
+    Integer(i64),
+    /// A string.
+    Text(String),
+    /// A vector or list.
+    List(Vec<Self>),
+    /// Anything else, such as a keyword or a map, in its printed form.
+    Other(String),
+}
+
+impl fmt::Display for Value {
+    /// Formats the value in EDN notation.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Nil => f.write_str("nil"),
+            Self::Integer(number) => write!(f, "{number}"),
+            Self::Text(text) => write!(f, "{text:?}"),
+            Self::List(items) => {
+                write!(f, "[{}]", items.iter().map(Self::to_string).collect::<Vec<_>>().join(" "))
+            }
+            Self::Other(printed) => f.write_str(printed),
+        }
+    }
+}
+
+/// What an operation does to its key.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Call {
+    /// Returns this value, which is meaningful only if the outcome is [`Outcome::Ok`].
+    Read(Value),
+    /// Sets the value.
+    Write(Value),
+    /// Sets the value to `to`, provided that it is `from`.
+    Cas {
+        /// The expected value.
+        from: Value,
+        /// The new value.
+        to: Value,
+    },
+    /// A cas that changed nothing and reported that the value was not this one. Jepsen's `:fail` reports less.
+    Mismatch(Value),
+    /// Appends to a string. All other values of the key must be [`Value::Text`].
+    Append(String),
+}
+
+/// How an operation ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// It took effect between its invocation and its completion.
+    Ok,
+    /// It had no effect and observed nothing.
+    Failed,
+    /// It may take effect at any time after its invocation, even after its completion, or never.
+    Unknown,
+}
+
+/// An invocation or a completion.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Event {
+    /// The position in real-time order: unique within the history, from 1 to `u32::MAX - 1`.
+    pub order: u32,
+    /// The line of the file, or the step of the run.
+    pub location: u64,
+}
+
+/// One operation of one process.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Operation {
+    /// The name of the process.
+    pub process: String,
+    /// The key, which is [`Value::Nil`] in a history of one register.
+    pub key: Value,
+    /// The function and its arguments or result.
+    pub call: Call,
+    /// How it ended.
+    pub outcome: Outcome,
+    /// The invocation.
+    pub invoked: Event,
+    /// The completion. Without one, the outcome is [`Outcome::Unknown`].
+    pub completed: Option<Event>,
+}
+
+/// A history of operations on independent keys.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct History {
+    /// The operations, in order of invocation.
+    pub operations: Vec<Operation>,
+    /// The value of every key before its first write.
+    pub initial: Value,
+}
+
+impl History {
+    /// Returns the indices of each key's operations. Keys are in order of first use.
+    pub fn operations_by_key(&self) -> Vec<Vec<usize>> {
+        let mut numbers = std::collections::BTreeMap::new();
+        let mut groups: Vec<Vec<usize>> = Vec::new();
+        for (index, operation) in self.operations.iter().enumerate() {
+            let number = *numbers.entry(&operation.key).or_insert(groups.len());
+            if number == groups.len() {
+                groups.push(Vec::new());
+            }
+            groups[number].push(index);
+        }
+        groups
+    }
+
+    /// Counts the operations with this outcome.
+    pub fn count(&self, outcome: Outcome) -> usize {
+        self.operations.iter().filter(|operation| operation.outcome == outcome).count()
+    }
+}

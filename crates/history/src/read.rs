@@ -1,0 +1,237 @@
+//! Reads a history from text, detecting its format.
+//!
+//! A Jepsen history is a sequence of invocations and completions, ordered by position in the file; timestamps
+//! are ignored, because they step backwards in real files. Calls may still be open at the end. Anything else
+//! that does not fit is an error: skipping a line could change the verdict.
+
+mod edn;
+mod json;
+mod log;
+mod pairing;
+
+use crate::{History, Outcome, Value};
+
+/// The number of entries read by one call of [`Reader::advance`].
+const BATCH_ENTRIES: usize = 256;
+/// The number of characters of the input that an error quotes.
+const EXCERPT_CHARS: usize = 40;
+
+/// A reason why a text cannot be checked.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReadError {
+    /// The line, counted from 1.
+    pub line: u64,
+    /// What is wrong.
+    pub kind: ReadErrorKind,
+}
+
+/// The kinds of [`ReadError`]. Strings are short excerpts of the input.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ReadErrorKind {
+    /// There is no client operation. The line is meaningless.
+    Empty,
+    /// The text is not valid EDN or JSON.
+    Syntax(String),
+    /// The entry or list that starts on this line is never closed.
+    Unclosed,
+    /// The entry or line is not an operation.
+    NotAnOperation(String),
+    /// This field is missing or has an impossible value.
+    Field(&'static str),
+    /// This function is not one of a register or a key-value store.
+    Unsupported(String),
+    /// This value has the wrong shape for its function or for the rest of the history.
+    Value(String),
+    /// A process completes an operation that it has not invoked.
+    NotInvoked,
+    /// A process invokes an operation while its operation on this line is open.
+    StillOpen(u64),
+    /// A completion differs in function, key or argument from its invocation on this line.
+    Mismatch(u64),
+}
+
+impl ReadErrorKind {
+    fn at(self, line: u64) -> ReadError {
+        ReadError { line, kind: self }
+    }
+}
+
+/// An invocation or a completion, in any format.
+struct Entry {
+    line: u64,
+    process: Value,
+    /// `None` for an invocation.
+    outcome: Option<Outcome>,
+    function: String,
+    key: Option<Value>,
+    value: Value,
+}
+
+impl Entry {
+    /// Interprets the fields of a Jepsen operation. Returns `None` for the nemesis, which is not a client.
+    fn from_fields(line: u64, field: &dyn Fn(&str) -> Option<Value>) -> Result<Option<Self>, ReadError> {
+        let invalid = |name| ReadErrorKind::Field(name).at(line);
+        let process = field("process").filter(|process| *process != Value::Nil).ok_or(invalid("process"))?;
+        if name(&process) == Some("nemesis") {
+            return Ok(None);
+        }
+        let outcome = match field("type").as_ref().and_then(name) {
+            Some("invoke") => None,
+            other => Some(other.and_then(outcome).ok_or(invalid("type"))?),
+        };
+        let function = field("f").as_ref().and_then(name).ok_or(invalid("f"))?.to_owned();
+        Ok(Some(Self {
+            line,
+            process,
+            outcome,
+            function,
+            key: field("key"),
+            value: field("value").unwrap_or_default(),
+        }))
+    }
+}
+
+/// Returns the text of a keyword, symbol or string.
+fn name(value: &Value) -> Option<&str> {
+    match value {
+        Value::Text(name) | Value::Other(name) => Some(name.strip_prefix(':').unwrap_or(name)),
+        _ => None,
+    }
+}
+
+fn outcome(name: &str) -> Option<Outcome> {
+    match name {
+        "ok" => Some(Outcome::Ok),
+        "fail" => Some(Outcome::Failed),
+        "info" => Some(Outcome::Unknown),
+        _ => None,
+    }
+}
+
+fn excerpt(text: &str) -> String {
+    let line = text.trim_start().lines().next().unwrap_or_default();
+    let mut chars = line.chars().map(|ch| if ch.is_control() { ' ' } else { ch });
+    let head: String = chars.by_ref().take(EXCERPT_CHARS).collect();
+    if chars.next().is_some() { head + "…" } else { head }
+}
+
+/// Reads a history in any supported format.
+///
+/// # Errors
+/// Returns the first reason why the text is not a history of registers or of a key-value store.
+pub fn read(text: &str) -> Result<History, ReadError> {
+    let mut reader = Reader::new(text);
+    loop {
+        if let Some(history) = reader.advance()? {
+            return Ok(history);
+        }
+    }
+}
+
+/// The unread part of a text, and its line.
+struct Cursor<'a> {
+    rest: &'a str,
+    line: u64,
+}
+
+impl Cursor<'_> {
+    fn skip(&mut self, bytes: usize) {
+        let (skipped, rest) = self.rest.split_at(bytes);
+        self.line += skipped.bytes().filter(|&byte| byte == b'\n').count() as u64;
+        self.rest = rest;
+    }
+
+    /// Skips whitespace, commas and comments.
+    fn skip_blanks(&mut self) {
+        loop {
+            let content = self.rest.trim_start_matches(|ch: char| ch.is_whitespace() || ch == ',');
+            self.skip(self.rest.len() - content.len());
+            if !self.rest.starts_with(';') {
+                return;
+            }
+            self.skip(self.rest.find('\n').unwrap_or(self.rest.len()));
+        }
+    }
+}
+
+enum Format {
+    Edn,
+    Json(json::Commands),
+    Log(log::Lines),
+}
+
+/// A history that is being read.
+pub struct Reader<'a> {
+    cursor: Cursor<'a>,
+    format: Format,
+    /// The bracket that must close the list of entries, and the line on which it was opened.
+    open_list: Option<(char, u64)>,
+    entries: Vec<Entry>,
+}
+
+impl<'a> Reader<'a> {
+    /// Prepares to read the same history as [`read`].
+    pub fn new(text: &'a str) -> Self {
+        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+        let mut cursor = Cursor { rest: text, line: 1 };
+        cursor.skip_blanks();
+        let closer =
+            [('[', ']'), ('(', ')')].into_iter().find(|(opener, _)| cursor.rest.starts_with(*opener));
+        let mut open_list = closer.map(|(_, closer)| (closer, cursor.line));
+        cursor.skip(usize::from(open_list.is_some()));
+        cursor.skip_blanks();
+        let format = match cursor.rest.strip_prefix('{') {
+            Some(fields) if fields.trim_start().starts_with('"') => Format::Json(json::Commands::default()),
+            _ if cursor.rest.starts_with(['{', '#', ']', ')']) => Format::Edn,
+            _ => {
+                (cursor, open_list) = (Cursor { rest: text, line: 1 }, None);
+                Format::Log(log::Lines::new(text))
+            }
+        };
+        Self { cursor, format, open_list, entries: Vec::new() }
+    }
+
+    /// Reads a few hundred entries. Returns the history at the end of the text; the reader must not be advanced
+    /// after that.
+    ///
+    /// # Errors
+    /// As for [`read`].
+    pub fn advance(&mut self) -> Result<Option<History>, ReadError> {
+        for _ in 0..BATCH_ENTRIES {
+            if !self.has_next()? {
+                let mut entries = std::mem::take(&mut self.entries);
+                if let Format::Json(commands) = &mut self.format {
+                    entries.append(&mut commands.take_entries());
+                }
+                return pairing::pair(entries).map(Some);
+            }
+            let entry = match &mut self.format {
+                Format::Edn => edn::read_entry(&mut self.cursor)?,
+                Format::Json(commands) => json::read_entry(&mut self.cursor, commands)?,
+                Format::Log(lines) => lines.read_entry(&mut self.cursor)?,
+            };
+            self.entries.extend(entry);
+        }
+        Ok(None)
+    }
+
+    /// Moves to the next entry, if there is one.
+    fn has_next(&mut self) -> Result<bool, ReadError> {
+        if matches!(self.format, Format::Log(_)) {
+            return Ok(!self.cursor.rest.is_empty());
+        }
+        self.cursor.skip_blanks();
+        match self.open_list {
+            Some((_, line)) if self.cursor.rest.is_empty() => Err(ReadErrorKind::Unclosed.at(line)),
+            Some((closer, _)) if self.cursor.rest.starts_with(closer) => {
+                self.cursor.skip(1);
+                self.cursor.skip_blanks();
+                match self.cursor.rest {
+                    "" => Ok(false),
+                    rest => Err(ReadErrorKind::Syntax(excerpt(rest)).at(self.cursor.line)),
+                }
+            }
+            _ => Ok(!self.cursor.rest.is_empty()),
+        }
+    }
+}

@@ -1,0 +1,185 @@
+//! Pairs invocations with completions, and interprets their functions and values.
+
+use std::collections::BTreeMap;
+
+use super::{Entry, ReadError, ReadErrorKind, excerpt, name};
+use crate::{Call, Event, History, Operation, Outcome, Value};
+
+/// A supported function.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Function {
+    Read,
+    Write,
+    Cas,
+    Append,
+    Delete,
+    Mismatch,
+}
+
+/// The function of a cas that is known to have found another value. No keyword has this name.
+pub(super) const MISMATCH: &str = "cas mismatch";
+
+pub(super) fn function(name: &str) -> Option<Function> {
+    match name {
+        "read" | "get" => Some(Function::Read),
+        "write" | "put" => Some(Function::Write),
+        "cas" => Some(Function::Cas),
+        "append" => Some(Function::Append),
+        "delete" => Some(Function::Delete),
+        MISMATCH => Some(Function::Mismatch),
+        _ => None,
+    }
+}
+
+/// Builds a history from entries in real-time order.
+pub(super) fn pair(entries: Vec<Entry>) -> Result<History, ReadError> {
+    let has_tuples = has_tuples(&entries);
+    let has_appends = entries.iter().any(|entry| entry.function == "append");
+    // In a store of strings, such as those of MIT 6.5840, a missing key reads as the empty string.
+    let empty = Value::Text(String::new());
+    let has_strings =
+        has_appends || entries.iter().any(|entry| entry.function == "get" && entry.value == empty);
+    let initial = if has_strings { empty } else { Value::Nil };
+    let mut pairing =
+        Pairing { history: History { operations: Vec::new(), initial }, has_tuples, has_appends };
+    let mut open: BTreeMap<Value, (usize, Function)> = BTreeMap::new();
+    for (order, entry) in (1..).zip(entries) {
+        let (line, event) = (entry.line, Event { order, location: entry.line });
+        let function = function(&entry.function);
+        let function =
+            function.ok_or_else(|| ReadErrorKind::Unsupported(excerpt(&entry.function)).at(line))?;
+        let result = match (entry.outcome, open.remove(&entry.process)) {
+            (None, None) => {
+                open.insert(entry.process.clone(), (pairing.history.operations.len(), function));
+                pairing.invoke(entry, function, event)
+            }
+            (None, Some((index, _))) => Err(ReadErrorKind::StillOpen(pairing.line_of(index))),
+            (Some(_), None) => Err(ReadErrorKind::NotInvoked),
+            (Some(_), Some((index, invoked))) if invoked != function => {
+                Err(ReadErrorKind::Mismatch(pairing.line_of(index)))
+            }
+            (Some(outcome), Some((index, _))) => {
+                let operation = &mut pairing.history.operations[index];
+                (operation.outcome, operation.completed) = (outcome, Some(event));
+                // Other completions may have a value such as `:timed-out`.
+                if outcome == Outcome::Ok { pairing.succeed(index, entry, function) } else { Ok(()) }
+            }
+        };
+        result.map_err(|kind| kind.at(line))?;
+    }
+    if pairing.history.operations.is_empty() { Err(ReadErrorKind::Empty.at(1)) } else { Ok(pairing.history) }
+}
+
+/// Returns whether values are `[key value]` tuples, as in Jepsen's independent keys and Maelstrom's `lin-kv`.
+/// The majority decides, so that a damaged line is the one reported.
+fn has_tuples(entries: &[Entry]) -> bool {
+    let vote = |entry: &Entry| match (function(&entry.function), as_pair(&entry.value)) {
+        (Some(Function::Cas), Some((first, second)))
+            if as_pair(first).is_none() && as_pair(second).is_some() =>
+        {
+            1
+        }
+        (Some(Function::Read | Function::Append | Function::Delete), Some(_)) => 1,
+        // A register may itself hold pairs.
+        (Some(Function::Write), Some(_)) => 0,
+        _ => -1,
+    };
+    let invocations = entries.iter().filter(|entry| entry.outcome.is_none() && entry.key.is_none());
+    invocations.map(vote).sum::<i64>() > 0
+}
+
+fn as_pair(value: &Value) -> Option<(&Value, &Value)> {
+    match value {
+        Value::List(items) if items.len() == 2 => Some((&items[0], &items[1])),
+        _ => None,
+    }
+}
+
+fn wrong_shape(value: &Value) -> ReadErrorKind {
+    ReadErrorKind::Value(excerpt(&value.to_string()))
+}
+
+struct Pairing {
+    history: History,
+    has_tuples: bool,
+    has_appends: bool,
+}
+
+impl Pairing {
+    fn line_of(&self, index: usize) -> u64 {
+        self.history.operations[index].invoked.location
+    }
+
+    fn invoke(&mut self, entry: Entry, function: Function, invoked: Event) -> Result<(), ReadErrorKind> {
+        let process = match &entry.process {
+            Value::List(parts) if !parts.is_empty() => &parts[0],
+            process => process,
+        };
+        let process = name(process).map_or_else(|| process.to_string(), str::to_owned);
+        let (key, value) = self.key_and_value(entry)?;
+        // The invocation of a read may already carry a value.
+        let call =
+            if function == Function::Read { Call::Read(Value::Nil) } else { self.call(function, value)? };
+        let key = key.unwrap_or_default();
+        if self
+            .history
+            .operations
+            .first()
+            .is_some_and(|first| (first.key == Value::Nil) != (key == Value::Nil))
+        {
+            return Err(ReadErrorKind::Field("key"));
+        }
+        let operation = Operation { process, key, call, outcome: Outcome::Unknown, invoked, completed: None };
+        self.history.operations.push(operation);
+        Ok(())
+    }
+
+    fn succeed(&mut self, index: usize, entry: Entry, function: Function) -> Result<(), ReadErrorKind> {
+        // The completion of an update need not repeat its argument.
+        let is_argument =
+            |value: &Value| function != Function::Delete && !matches!(value, Value::Nil | Value::Other(_));
+        if function != Function::Read && !is_argument(&entry.value) {
+            return Ok(());
+        }
+        let mismatch = ReadErrorKind::Mismatch(self.line_of(index));
+        let (key, value) = self.key_and_value(entry)?;
+        let call = self.call(function, value)?;
+        let operation = &mut self.history.operations[index];
+        if key.is_some_and(|key| key != operation.key)
+            || (function != Function::Read && call != operation.call)
+        {
+            return Err(mismatch);
+        }
+        operation.call = call;
+        Ok(())
+    }
+
+    fn key_and_value(&self, entry: Entry) -> Result<(Option<Value>, Value), ReadErrorKind> {
+        if entry.key.is_some() || !self.has_tuples {
+            return Ok((entry.key, entry.value));
+        }
+        let (key, value) = as_pair(&entry.value).ok_or_else(|| wrong_shape(&entry.value))?;
+        Ok((Some(key.clone()), value.clone()))
+    }
+
+    fn call(&self, function: Function, value: Value) -> Result<Call, ReadErrorKind> {
+        let content = |value: Value| match value {
+            Value::Nil => Ok(self.history.initial.clone()),
+            Value::Text(_) => Ok(value),
+            _ if self.has_appends => Err(wrong_shape(&value)),
+            _ => Ok(value),
+        };
+        Ok(match (function, value) {
+            (Function::Read, value) => Call::Read(content(value)?),
+            (Function::Write, value) => Call::Write(content(value)?),
+            (Function::Mismatch, value) => Call::Mismatch(content(value)?),
+            (Function::Delete, _) => Call::Write(self.history.initial.clone()),
+            (Function::Append, Value::Text(suffix)) => Call::Append(suffix),
+            (Function::Append, value) => return Err(wrong_shape(&value)),
+            (Function::Cas, value) => {
+                let (from, to) = as_pair(&value).ok_or_else(|| wrong_shape(&value))?;
+                Call::Cas { from: content(from.clone())?, to: content(to.clone())? }
+            }
+        })
+    }
+}

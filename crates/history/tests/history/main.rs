@@ -1,0 +1,6 @@
+//! Tests the readers on each format, and the checker against an exhaustive search.
+#![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
+
+mod checking;
+mod generate;
+mod reading;
