@@ -37,7 +37,8 @@ pub use erased::{
 pub use hash::{KeyedRandom, StableHasher, stable_hash};
 pub use index::{Entries, IndexEntry};
 pub use monitor::{
-    Evidence, FnMonitor, Monitor, MonitorStatus, NodeDigestFn, Observation, Property, PropertyKind,
+    Evidence, FnMonitor, HistorySource, Monitor, MonitorStatus, NodeDigestFn, Observation, Property,
+    PropertyKind,
 };
 pub use nemesis::Nemesis;
 pub use network::{

@@ -1,5 +1,6 @@
 //! Monitors that check properties of the global state after every step.
 
+use std::any::Any;
 use std::hash::{Hash, Hasher};
 
 use serde_json::Value;
@@ -72,6 +73,16 @@ pub trait Monitor: Send + Sync {
     fn symmetry_json(&self) -> Option<Value> {
         None
     }
+    /// Returns the source of the history that the monitor checks, if it checks one.
+    fn history_source(&self) -> Option<&dyn HistorySource> {
+        None
+    }
+}
+
+/// A monitor that can tell which operations it checks. Monitors keep no history, so it is replayed on demand.
+pub trait HistorySource {
+    /// Returns what the step just taken adds to the history, in a type that a higher layer defines.
+    fn event(&self, step: &Step) -> Option<Box<dyn Any>>;
 }
 
 /// A protocol-independent monitor built from a state and an observation function.
@@ -348,6 +359,11 @@ impl Property {
     /// Returns whether the monitor exceeded its work limit.
     pub fn is_limit_exceeded(&self) -> bool {
         matches!(self.status, MonitorStatus::LimitExceeded { .. })
+    }
+
+    /// Returns the source of the history that the property is about, if it is about one.
+    pub fn history_source(&self) -> Option<&dyn HistorySource> {
+        self.monitor.history_source()
     }
 
     /// Hashes the monitor's state and the status.

@@ -3,13 +3,15 @@
 //! A lab maps its commands and replies to operations on one register per key. The protocol-independent
 //! checker is `faultscope_sim::linearizability`.
 
+use std::any::Any;
 use std::sync::Arc;
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{NodeId, Outcome, Protocol};
 use faultscope_sim::linearizability::{History, Linearizability, Model};
 use faultscope_sim::{
-    Monitor, Observation, Payload, Property, PropertyKind, StableHasher, Step, StepKind, World, stable_hash,
+    HistorySource, Monitor, Observation, Payload, Property, PropertyKind, StableHasher, Step, StepKind,
+    World, stable_hash,
 };
 use serde_json::{Value, json};
 
@@ -33,6 +35,8 @@ pub enum KeyOperation {
     Write(u64),
     /// Removes the value, as if it had never been written.
     Delete,
+    /// Sets the value to the second if it equals the first.
+    CompareAndSet(u64, u64),
 }
 
 /// A key and an operation on it.
@@ -45,6 +49,8 @@ pub enum KeyResult {
     Found(Option<u64>),
     /// The write took effect.
     Written,
+    /// A compare-and-set found another value, or none, and changed nothing.
+    Mismatch,
 }
 
 /// The sequential specification of one key.
@@ -61,6 +67,8 @@ impl Model for Register {
             KeyOperation::Read => (*state, KeyResult::Found(*state)),
             KeyOperation::Write(value) => (Some(*value), KeyResult::Written),
             KeyOperation::Delete => (None, KeyResult::Written),
+            KeyOperation::CompareAndSet(from, to) if *state == Some(*from) => (Some(*to), KeyResult::Written),
+            KeyOperation::CompareAndSet(..) => (*state, KeyResult::Mismatch),
         }
     }
 
@@ -103,7 +111,10 @@ impl<P: Protocol> Monitor for Linearizable<P> {
                 }
                 Observation::NotApplicable
             }
-            (StepKind::Reply, Some(call), Some(body)) => self.on_reply(call, step.at_us, body),
+            (StepKind::Reply, Some(call), Some(body)) => match self.outcome(body) {
+                Some(outcome) => self.keys.complete(call, step.at_us, &outcome),
+                None => Observation::NotApplicable,
+            },
             (StepKind::Crash, ..) => {
                 self.keys.crash(node, step.at_us);
                 Observation::NotApplicable
@@ -123,21 +134,45 @@ impl<P: Protocol> Monitor for Linearizable<P> {
     fn symmetry_json(&self) -> Option<Value> {
         Some(self.keys.to_json())
     }
+
+    fn history_source(&self) -> Option<&dyn HistorySource> {
+        Some(self)
+    }
+}
+
+impl<P: Protocol> HistorySource for Linearizable<P> {
+    fn event(&self, step: &Step) -> Option<Box<dyn Any>> {
+        let body = step.body.as_ref()?;
+        let event: HistoryEvent = match step.kind {
+            StepKind::Command => (body.get().and_then(self.adapter.operation), None),
+            _ => (None, self.outcome(body)),
+        };
+        Some(Box::new(event))
+    }
 }
 
 impl<P: Protocol> Linearizable<P> {
-    fn on_reply(&mut self, call: u64, at_us: u64, body: &Payload) -> Observation {
-        match body.outcome() {
-            Some(Outcome::Ok) => match body.get().and_then(self.adapter.result) {
-                Some(result) => self.keys.complete(call, at_us, &CallOutcome::Completed(result)),
+    fn outcome(&self, reply: &Payload) -> Option<CallOutcome> {
+        Some(match reply.outcome()? {
+            Outcome::Ok => match reply.get().and_then(self.adapter.result) {
+                Some(result) => CallOutcome::Completed(result),
                 // Left pending, each such read would multiply the configurations to explore.
-                None => self.keys.complete(call, at_us, &CallOutcome::Indeterminate),
+                None => CallOutcome::Indeterminate,
             },
-            Some(Outcome::Fail) => self.keys.complete(call, at_us, &CallOutcome::Failed),
-            Some(Outcome::Info) => self.keys.complete(call, at_us, &CallOutcome::Indeterminate),
-            None => Observation::NotApplicable,
-        }
+            Outcome::Fail => CallOutcome::Failed,
+            Outcome::Info => CallOutcome::Indeterminate,
+        })
     }
+}
+
+/// What a [`HistorySource`] reports for a command or a reply: the operation, its outcome, or both.
+pub type HistoryEvent = (Option<KeyedOperation>, Option<CallOutcome>);
+
+/// Returns what the step just taken adds to the history that `property` checks.
+pub fn history_event(property: &Property, step: &Step) -> Option<HistoryEvent> {
+    let source =
+        property.history_source().filter(|_| matches!(step.kind, StepKind::Command | StepKind::Reply))?;
+    source.event(step)?.downcast().ok().map(|event| *event)
 }
 
 /// The outcome of a call.
@@ -245,12 +280,14 @@ impl KeyHistories {
 
 /// Formats a call in language-neutral notation: `x → 3`, `x → ∅`, `x ← 3`.
 fn format_call(key: &str, operation: KeyOperation, outcome: &CallOutcome) -> String {
-    let failed = if *outcome == CallOutcome::Failed { " ✗" } else { "" };
+    let has_failed = matches!(outcome, CallOutcome::Failed | CallOutcome::Completed(KeyResult::Mismatch));
+    let failed = if has_failed { " ✗" } else { "" };
     match (operation, outcome) {
         (_, CallOutcome::Completed(KeyResult::Found(Some(value)))) => format!("{key} → {value}"),
         (_, CallOutcome::Completed(KeyResult::Found(None))) => format!("{key} → ∅"),
         (KeyOperation::Write(value), _) => format!("{key} ← {value}{failed}"),
         (KeyOperation::Delete, _) => format!("{key} ← ∅{failed}"),
+        (KeyOperation::CompareAndSet(from, to), _) => format!("cas({key}, {from}, {to}){failed}"),
         (KeyOperation::Read, _) => format!("{key} → ?{failed}"),
     }
 }

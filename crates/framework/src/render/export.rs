@@ -10,8 +10,9 @@
 //! - [`states`]: one line per node changed by a step: `step`, `at_us`, `node`, `event`, `status` and the
 //!   lab's state fields.
 //! - [`history`]: one line per command, in call order: `client`, `op`, the command's own fields, `call_us`,
-//!   `return_us` (null while pending), `result` and `status`. Command fields that clash with these names get
-//!   the prefix `command_`.
+//!   `return_us` (null while pending), `result`, `status` and, if it is checked for linearizability, the value
+//!   `found` by a read or `mismatch` for a cas that found another value. Command fields that clash with these
+//!   names get the prefix `command_`.
 //!
 //! A vector clock counts each node's steps. A message carries its sender's clock, and delivery takes the
 //! element-wise maximum (Fidge 1988, Mattern 1989). A lost message advances no clock; its line shows the
@@ -42,6 +43,7 @@ use crate::lab::Lab;
 use crate::lab::appearance::RenderOptions;
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::impact::Figure;
+use crate::lab::linearizability::{CallOutcome, KeyResult, history_event};
 use crate::lab::schema::SettingValue;
 use crate::lab::units::format_seconds;
 use crate::render::diagram;
@@ -305,10 +307,13 @@ struct Call {
     body: Payload,
     call_us: u64,
     returned: Option<(u64, Payload)>,
+    /// The result as the linearizability checker sees it.
+    key_result: Option<KeyResult>,
 }
 
 /// Field names reserved by the history format.
-const CALL_FIELDS: [&str; 6] = ["client", "op", "call_us", "return_us", "result", "status"];
+const CALL_FIELDS: [&str; 8] =
+    ["client", "op", "call_us", "return_us", "result", "status", "found", "mismatch"];
 
 impl Call {
     fn to_json(&self) -> Value {
@@ -332,6 +337,11 @@ impl Call {
         fields.insert("result".into(), returned.map_or(Value::Null, |(_, body)| reply_result(body)));
         let outcome = returned.and_then(|(_, body)| body.outcome()).unwrap_or(Outcome::Info);
         fields.insert("status".into(), outcome_name(outcome).into());
+        match self.key_result {
+            Some(KeyResult::Found(found)) => fields.insert("found".into(), found.into()),
+            Some(KeyResult::Mismatch) => fields.insert("mismatch".into(), true.into()),
+            Some(KeyResult::Written) | None => None,
+        };
         Value::Object(fields)
     }
 }
@@ -359,16 +369,26 @@ const fn outcome_name(outcome: Outcome) -> &'static str {
 
 fn calls(session: &Session, span: Span) -> Vec<Call> {
     let mut calls: collections::VecMap<u64, Call> = collections::VecMap::new();
-    session.run().replay(span.first, span.last, |_, step| {
+    session.run().replay(span.first, span.last, |state, step| {
         let (Some(op), Some(body), Some(node)) = (step.op, &step.body, step.node) else { return };
         match step.kind {
             StepKind::Command => {
-                let call = Call { client: node, body: body.clone(), call_us: step.at_us, returned: None };
+                let call = Call {
+                    client: node,
+                    body: body.clone(),
+                    call_us: step.at_us,
+                    returned: None,
+                    key_result: None,
+                };
                 calls.insert(op, call);
             }
             StepKind::Reply => {
                 if let Some(call) = calls.get_mut(&op).filter(|call| call.returned.is_none()) {
                     call.returned = Some((step.at_us, body.clone()));
+                    let event = state.properties.iter().find_map(|property| history_event(property, step));
+                    if let Some((_, Some(CallOutcome::Completed(result)))) = event {
+                        call.key_result = Some(result);
+                    }
                 }
             }
             _ => {}

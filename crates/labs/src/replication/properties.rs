@@ -1,11 +1,18 @@
 //! Properties of replication and failover, checked against global state after every step.
 
+use std::any::Any;
+use std::hash::Hash;
+
 use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentSet, VecMap, VecSet};
-use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories, KeyOperation, KeyResult};
+use faultscope_framework::lab::linearizability::{
+    CallOutcome, HistoryEvent, KeyHistories, KeyOperation, KeyResult,
+};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::replication::{Log, Message, Record, Reply, SERVER, Server, Write};
-use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{
+    HistorySource, Monitor, Observation, Property, PropertyKind, StableHasher, StepKind, TypedMonitor,
+};
 
 use super::state::{self, as_server, record_label};
 use super::strings::setting;
@@ -23,11 +30,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         ),
         Property::new("log-prefix", PropertyKind::Always, TypedMonitor::boxed(VecMap::new(), log_prefix)),
         Property::new("one-writer", PropertyKind::Always, TypedMonitor::boxed(VecMap::new(), one_writer)),
-        Property::new(
-            "primary-reads",
-            PropertyKind::Always,
-            TypedMonitor::boxed(ReadMonitor::default(), primary_reads),
-        ),
+        Property::new("primary-reads", PropertyKind::Always, Box::new(ReadMonitor::default())),
         Property::eventually_on_request("caught-up", TypedMonitor::boxed(lag, caught_up)),
         Property::new("stale-read", PropertyKind::Sometimes, TypedMonitor::boxed(VecMap::new(), stale_read)),
         Property::new("two-primaries", PropertyKind::Sometimes, TypedMonitor::boxed((), two_primaries)),
@@ -158,6 +161,57 @@ struct ReadMonitor {
     acknowledged: VecMap<NodeId, Write>,
 }
 
+impl ReadMonitor {
+    /// Returns the client, id, operation and result of the call that this step completes, if it is checked.
+    fn checked_call(&self, step: Step<'_>) -> Option<(NodeId, u64, KeyOperation, KeyResult)> {
+        let ((client, reply), op) = (client_reply(step)?, step.op?);
+        match reply {
+            Reply::Written { write } => {
+                Some((client, op, KeyOperation::Write(write.serial.into()), KeyResult::Written))
+            }
+            Reply::Found { write, .. }
+                if self.served.get(&client) == Some(&(op, write))
+                    && write <= self.acknowledged.get(&client).copied() =>
+            {
+                Some((
+                    client,
+                    op,
+                    KeyOperation::Read,
+                    KeyResult::Found(write.map(|write| write.serial.into())),
+                ))
+            }
+            _ => None,
+        }
+    }
+}
+
+impl Monitor for ReadMonitor {
+    fn observe(&mut self, world: &faultscope_sim::World, step: &faultscope_sim::Step) -> Observation {
+        primary_reads(self, world.into(), step.into())
+    }
+
+    fn clone_box(&self) -> Box<dyn Monitor> {
+        Box::new(self.clone())
+    }
+
+    fn hash_into(&self, hasher: &mut StableHasher) {
+        self.hash(hasher);
+    }
+
+    fn history_source(&self) -> Option<&dyn HistorySource> {
+        Some(self)
+    }
+}
+
+impl HistorySource for ReadMonitor {
+    fn event(&self, step: &faultscope_sim::Step) -> Option<Box<dyn Any>> {
+        let (client, _, operation, result) = self.checked_call(step.into())?;
+        let event: HistoryEvent =
+            (Some((client.to_string(), operation)), Some(CallOutcome::Completed(result)));
+        Some(Box::new(event))
+    }
+}
+
 /// Checks that acknowledged writes and reads at the latest primary are linearizable.
 ///
 /// Reads that return a cancelled write are excluded: the primary exposes a write before it is replicated, and
@@ -172,21 +226,11 @@ fn primary_reads(monitor: &mut ReadMonitor, world: World<'_>, step: Step<'_>) ->
             monitor.served.insert(client, (op, server.rows.get(&client).map(|row| row.write)));
         }
     }
-    let (Some((client, reply)), Some(op)) = (client_reply(step), step.op) else {
+    if let Some((client, Reply::Written { write })) = client_reply(step) {
+        monitor.acknowledged.insert(client, write);
+    }
+    let Some((client, op, operation, result)) = monitor.checked_call(step) else {
         return Observation::NotApplicable;
-    };
-    let (operation, result) = match reply {
-        Reply::Written { write } => {
-            monitor.acknowledged.insert(client, write);
-            (KeyOperation::Write(write.serial.into()), KeyResult::Written)
-        }
-        Reply::Found { write, .. }
-            if monitor.served.get(&client) == Some(&(op, write))
-                && write <= monitor.acknowledged.get(&client).copied() =>
-        {
-            (KeyOperation::Read, KeyResult::Found(write.map(|write| write.serial.into())))
-        }
-        _ => return Observation::NotApplicable,
     };
     // Each row has one sequential client, so invocation times do not matter.
     monitor.rows.call(op, client, client.to_string(), operation);
