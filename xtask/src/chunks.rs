@@ -33,7 +33,8 @@ const LOADER_MODULE: &str = "./__wasm_split.js";
 const MANIFEST_PREFIX: &str = "const CHUNKS = { ";
 
 /// The UI chunks. Every other chunk is a lab.
-const UI_CHUNKS: [&str; 8] = ["home", "previews", "runs", "panels", "sheets", "worker", "embed", "bench"];
+const UI_CHUNKS: [&str; 9] =
+    ["home", "previews", "runs", "panels", "sheets", "history", "worker", "embed", "bench"];
 /// UI chunks that the shell preloads, depending on the URL, before the app starts.
 const PRELOADED_CHUNKS: [&str; 4] = ["home", "runs", "panels", "embed"];
 

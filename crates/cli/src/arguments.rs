@@ -38,6 +38,9 @@ pub(crate) enum Command {
     Explore(ExploreArgs),
     /// Explain a property violation, verifying each cause by replay.
     Why(WhyArgs),
+    /// Check a Jepsen or Maelstrom history, or that of a run, for linearizability.
+    #[command(after_help = "Exit codes: 0 linearizable, 1 not linearizable, 2 invalid input, 3 undecided.")]
+    History(HistoryArgs),
     /// Show what fails when each protocol rule is disabled.
     Rules(RulesArgs),
     /// Print lessons and verify their claims, also in Markdown files.
@@ -292,6 +295,39 @@ pub(crate) struct WhyArgs {
     /// Virtual time to stop at, e.g. 10s, 500ms, 20us (default: 10s, or 1s after the last action).
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     pub(crate) until: Option<u64>,
+    /// Output JSON.
+    #[arg(long)]
+    pub(crate) json: bool,
+    /// Output language.
+    #[arg(long, value_enum, default_value_t = LangArg::En)]
+    pub(crate) lang: LangArg,
+}
+
+#[derive(Debug, Args)]
+#[command(mut_arg("lab", |arg| arg.value_name("FILE").help(
+    "History in EDN, JSON or Jepsen's text formats ('-' for stdin); with --run, a lab name, run spec or URL"
+)))]
+pub(crate) struct HistoryArgs {
+    #[command(flatten)]
+    pub(crate) selection: RunSelection,
+    /// Simulate a run and check the history of its clients.
+    #[arg(long)]
+    pub(crate) run: bool,
+    /// Random seed for the run.
+    #[arg(long)]
+    pub(crate) seed: Option<u64>,
+    /// Virtual time to stop at, e.g. 10s, 500ms, 20us (default: 10s, or 1s after the last action).
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
+    pub(crate) until: Option<u64>,
+    /// Work after which the history is undecided, in millions of operations examined.
+    #[arg(long, value_name = "MILLIONS", default_value_t = faultscope_history::DEFAULT_BUDGET / 1_000_000)]
+    pub(crate) budget: u64,
+    /// Also draw the operations around the violation, or the first ones, in this file.
+    #[arg(long, value_name = "FILE")]
+    pub(crate) svg: Option<String>,
+    /// Colour theme for the picture.
+    #[arg(long, value_enum, default_value_t = ThemeArg::Light)]
+    pub(crate) theme: ThemeArg,
     /// Output JSON.
     #[arg(long)]
     pub(crate) json: bool,

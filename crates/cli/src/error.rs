@@ -15,6 +15,8 @@ pub(crate) enum CliOutcome {
     Passed,
     /// A property was violated, a lesson's claim failed, or the result was inconclusive.
     Failed,
+    /// A history was neither found linearizable nor refuted.
+    Undecided,
 }
 
 /// An error that prevented a command from completing.
@@ -45,6 +47,7 @@ pub(crate) fn exit_code(result: Result<CliOutcome, CliError>) -> ExitCode {
     match result {
         Ok(CliOutcome::Passed) => ExitCode::SUCCESS,
         Ok(CliOutcome::Failed) => ExitCode::from(1),
+        Ok(CliOutcome::Undecided) => ExitCode::from(3),
         Err(CliError::Input(line)) => {
             // The message may echo user input, so strip terminal control characters.
             let line: String = line.chars().filter(|ch| !ch.is_control()).collect();

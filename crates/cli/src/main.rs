@@ -1,7 +1,8 @@
 //! The `faultscope` command-line tool, which runs the labs without a browser.
 //!
 //! Results go to stdout, and progress and errors to stderr. The exit code is 0 on success, 1 if a property is
-//! violated or the result is inconclusive, and 2 for invalid input, with a one-line error. This crate is
+//! violated or the result is inconclusive, and 2 for invalid input, with a one-line error. Only
+//! `history` exits with 3 if it is inconclusive. This crate is
 //! independent of any protocol: labs, variants, tools and strings all come from the catalogue.
 
 mod arguments;
@@ -12,6 +13,7 @@ mod experiment;
 mod explore;
 mod glossary;
 mod grade;
+mod history;
 mod lesson;
 mod list;
 mod markdown;
@@ -57,6 +59,7 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Explore(args) => explore::execute(args, out),
         Command::Rules(args) => rules::execute(args, out),
         Command::Why(args) => why::execute(args, out),
+        Command::History(args) => history::execute(args, out),
         Command::Lesson(args) => lesson::execute(args, out),
         Command::Grade(args) => grade::execute(args, out),
         Command::Bench(args) => bench::execute(args, out),

@@ -16,16 +16,21 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/i18n/", allowed: &[] },
     CrateRule { folder: "crates/core/", allowed: &[] },
     CrateRule { folder: "crates/scene/", allowed: &[] },
+    CrateRule { folder: "crates/history/", allowed: &[] },
     CrateRule { folder: "crates/protocol/", allowed: &["core"] },
     CrateRule { folder: "crates/search/", allowed: &["core"] },
     CrateRule { folder: "crates/sim/", allowed: &["core"] },
     CrateRule { folder: "crates/framework/", allowed: &["core", "i18n", "scene", "sim"] },
+    CrateRule { folder: "crates/history-view/", allowed: &["framework", "history", "i18n", "scene"] },
     CrateRule { folder: "crates/labs/", allowed: &["core", "framework", "i18n", "protocol", "scene", "sim"] },
     CrateRule {
         folder: "crates/cli/",
-        allowed: &["core", "framework", "i18n", "labs", "scene", "search", "sim"],
+        allowed: &["core", "framework", "history", "history-view", "i18n", "labs", "scene", "search", "sim"],
     },
-    CrateRule { folder: "", allowed: &["core", "framework", "i18n", "labs", "scene", "search", "sim"] },
+    CrateRule {
+        folder: "",
+        allowed: &["core", "framework", "history", "history-view", "i18n", "labs", "scene", "search", "sim"],
+    },
     CrateRule {
         folder: "tests/browser/",
         allowed: &["core", "devserver", "framework", "labs", "scene", "sim"],

@@ -1,0 +1,102 @@
+//! End-to-end tests of `faultscope history`, on files and on the runs of every lab.
+
+use std::io::Write;
+use std::process::{Command, Stdio};
+
+use faultscope_framework::lab::Correctness;
+use faultscope_labs::LABS;
+use serde_json::{Value, json};
+
+const STALE_READ: &str = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :write 2\n0 :ok :write 2
+1 :invoke :write 3\n2 :invoke :read nil\n2 :ok :read 1\n";
+
+/// Returns the exit code, stdout and stderr.
+fn invoke(args: &[&str], input: &str) -> (Option<i32>, String, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_faultscope"));
+    command.args(args).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut child = command.spawn().expect("the command runs");
+    child.stdin.take().expect("a pipe").write_all(input.as_bytes()).expect("the command reads its input");
+    let output = child.wait_with_output().expect("the command ends");
+    let text = |bytes| String::from_utf8(bytes).expect("text");
+    (output.status.code(), text(output.stdout), text(output.stderr))
+}
+
+fn report(args: &[&str], input: &str) -> (Option<i32>, Value) {
+    let (code, output, error) = invoke(&[&["history", "--json"], args].concat(), input);
+    (code, serde_json::from_str(&output).unwrap_or_else(|_| panic!("{args:?}: {error}")))
+}
+
+#[test]
+fn violation_names_its_operation_and_the_possible_values() {
+    let (code, found) = report(&["-"], STALE_READ);
+    let operation = json!({"process": "2", "f": "read", "value": 1, "invoke_line": 6, "line": 7});
+    let expected = json!({"key": null, "operation": operation, "first": true, "possible_values": [2, 3], "exhaustive": true});
+    assert_eq!((code, &found["violation"]), (Some(1), &expected));
+    let path = std::env::temp_dir().join(format!("faultscope-history-{}.svg", std::process::id()));
+    let (_, text, _) = invoke(&["history", "-", "--svg", path.to_str().unwrap()], STALE_READ);
+    assert!(text.starts_with("Not linearizable\n") && text.contains("(line 7)"), "{text}");
+    assert!(std::fs::read_to_string(&path).unwrap().contains("✗ read → 1"));
+    std::fs::remove_file(path).unwrap();
+}
+
+#[test]
+fn exit_codes_tell_the_outcomes_apart() {
+    let valid = STALE_READ.replace(":read 1", ":read 3");
+    assert_eq!(report(&["-"], &valid).0, Some(0));
+    let long = "0 :invoke :write 1\n0 :ok :write 1\n".repeat(20_000);
+    let (code, undecided) = report(&["-", "--budget", "0"], &long);
+    assert_eq!((code, &undecided["verdict"]), (Some(3), &json!("undecided")));
+    for (input, message) in [
+        (valid.replace("0 :invoke :write 2\n", ""), "line 3: the process completes"),
+        (valid.replace(":write 3", ":add 3"), "line 5: “add” operations are not supported"),
+        (String::new(), "no client operations"),
+    ] {
+        let (code, output, error) = invoke(&["history", "-"], &input);
+        assert_eq!((code, output.as_str(), error.lines().count()), (Some(2), "", 1));
+        assert!(error.contains(message), "{error}");
+    }
+}
+
+/// The monitors and the checker of complete histories share no code.
+#[test]
+fn verdicts_agree_with_the_monitors_of_every_lab() {
+    let (mut violated, mut held) = (0, 0);
+    for (lab, variant) in
+        LABS.iter().flat_map(|lab| lab.variants.iter().map(move |variant| (lab, variant.info())))
+    {
+        let spec = match variant.correctness {
+            Correctness::Naive { broken_by, .. } => broken_by.to_owned(),
+            _ => format!("{}:{}", lab.id, variant.id),
+        };
+        let mut session = faultscope_labs::open(&spec).unwrap();
+        let Some(index) =
+            session.properties().iter().position(|property| property.history_source().is_some())
+        else {
+            continue;
+        };
+        let until_us = session.run().actions().last().map_or(0, |action| action.time.at_us) + 2_000_000;
+        session.play_ahead(until_us, u64::MAX);
+        let (property, until) = (&session.properties()[index], format!("{until_us}us"));
+        if property.premise_count == 0 {
+            continue;
+        }
+        let (code, found) = report(&["--run", &spec, "--until", &until], "");
+        assert_eq!(code, Some(property.is_violated().into()), "{spec}: {found}");
+        if property.is_violated() {
+            let step = found["violation"]["operation"]["step"].as_u64();
+            assert!(
+                step.is_some() && step <= property.status.step_and_time().map(|(step, _)| step),
+                "{spec}"
+            );
+            assert_ne!(found["violation"]["possible_values"], json!([]), "{spec}");
+            violated += 1;
+        } else {
+            held += 1;
+        }
+        if property.id == faultscope_framework::lab::linearizability::STRINGS.id {
+            let (_, exported, _) = invoke(&["run", &spec, "--until", &until, "--format", "history"], "");
+            assert_eq!(report(&["-"], &exported).0, code, "{spec}");
+        }
+    }
+    assert!(violated > 1 && held > 1, "{violated} violated, {held} held");
+}

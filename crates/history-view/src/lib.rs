@@ -1,0 +1,13 @@
+//! Explains and draws the result of checking a history for linearizability.
+//!
+//! The history comes from a file, through `faultscope_history`, or from a run, through [`RunHistory`]. A
+//! [`Report`] turns it and its verdict into sentences and a [`Picture`], for both the page and the CLI.
+
+mod picture;
+mod report;
+mod run;
+mod strings;
+
+pub use picture::{Picture, Window};
+pub use report::{Origin, Report, describe_error};
+pub use run::RunHistory;

@@ -1,0 +1,219 @@
+//! Describes verdicts and errors in words.
+
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_history::{
+    Call, History, Operation, Outcome, ReadError, ReadErrorKind, Value, Verdict, Violation,
+};
+
+use crate::strings;
+
+/// The number of characters of a value shown in a bar, and in a sentence.
+const LABEL_CHARS: usize = 16;
+const SENTENCE_CHARS: usize = 48;
+/// The number of characters kept of a prefix that all strings in a sentence share.
+const CONTEXT_CHARS: usize = 12;
+/// The number of values or keys listed in a sentence.
+const MAX_LISTED: usize = 12;
+
+/// Where a history came from, which determines what its locations are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Origin {
+    /// A file: locations are lines.
+    File,
+    /// A run: locations are steps.
+    Run,
+}
+
+/// A checked history.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Report {
+    pub(crate) history: History,
+    pub(crate) verdict: Verdict,
+    origin: Origin,
+    /// The indices of each key's operations.
+    pub(crate) keys: Vec<Vec<usize>>,
+}
+
+impl Report {
+    /// Combines a history with its verdict.
+    pub fn new(history: History, verdict: Verdict, origin: Origin) -> Self {
+        Self { keys: history.operations_by_key(), history, verdict, origin }
+    }
+
+    /// Returns the history.
+    pub fn history(&self) -> &History {
+        &self.history
+    }
+
+    /// Returns the verdict.
+    pub fn verdict(&self) -> &Verdict {
+        &self.verdict
+    }
+
+    /// Returns the keys in order of first use.
+    pub fn keys(&self) -> impl ExactSizeIterator<Item = &Value> {
+        self.keys.iter().map(|indices| &self.history.operations[indices[0]].key)
+    }
+
+    /// Returns the verdict in one or two words.
+    pub fn headline(&self) -> LocalizedText {
+        match self.verdict {
+            Verdict::Linearizable => strings::LINEARIZABLE,
+            Verdict::NotLinearizable(_) => strings::NOT_LINEARIZABLE,
+            Verdict::Undecided(_) => strings::UNDECIDED,
+        }
+    }
+
+    /// Counts the operations by outcome, and the keys.
+    pub fn counts(&self, lang: Lang) -> String {
+        let count = |outcome| self.history.count(outcome).to_string();
+        let values: [(&str, &str); 5] = [
+            ("count", &self.history.operations.len().to_string()),
+            ("ok", &count(Outcome::Ok)),
+            ("failed", &count(Outcome::Failed)),
+            ("unknown", &count(Outcome::Unknown)),
+            ("keys", &self.keys.len().to_string()),
+        ];
+        strings::COUNTS.fill(lang, &values)
+    }
+
+    /// Explains the verdict in one to three sentences.
+    pub fn explanation(&self, lang: Lang) -> Vec<String> {
+        let sentence = |text: LocalizedText| text.get(lang).to_owned();
+        match &self.verdict {
+            Verdict::Linearizable if self.history.count(Outcome::Ok) == 0 => {
+                vec![sentence(strings::NOTHING_SUCCEEDED)]
+            }
+            Verdict::Linearizable => vec![sentence(strings::ORDERED)],
+            Verdict::Undecided(keys) if self.keys.len() > 1 => {
+                let keys = strings::UNDECIDED_KEYS.fill(lang, &[("keys", &list(keys, 0, lang))]);
+                vec![sentence(strings::OUT_OF_BUDGET), keys]
+            }
+            Verdict::Undecided(_) => vec![sentence(strings::OUT_OF_BUDGET)],
+            Verdict::NotLinearizable(violation) => self.explain_violation(violation, lang),
+        }
+    }
+
+    fn explain_violation(&self, violation: &Violation, lang: Lang) -> Vec<String> {
+        let mut sentences = Vec::new();
+        if violation.key != Value::Nil {
+            sentences.push(strings::REFUTED_KEY.fill(lang, &[("key", &abbreviate(&violation.key, 0))]));
+        }
+        let Some(operation) = violation.operation.map(|index| &self.history.operations[index]) else {
+            sentences.push(strings::NO_OPERATION.get(lang).to_owned());
+            return sentences;
+        };
+        let location = if self.origin == Origin::File { strings::AT_LINE } else { strings::AT_STEP };
+        let number = operation.completed.unwrap_or(operation.invoked).location.to_string();
+        let values: [(&str, &str); 3] = [
+            ("call", &label(operation, lang)),
+            ("process", &process_name(operation)),
+            ("location", &location.fill(lang, &[("number", &number)])),
+        ];
+        let text = if violation.is_first { strings::FIRST_OPERATION } else { strings::SOME_OPERATION };
+        sentences.push(text.fill(lang, &values));
+        sentences.extend(explain_values(operation, violation, lang));
+        sentences
+    }
+}
+
+/// Contrasts the value that an operation observed with the possible ones.
+fn explain_values(operation: &Operation, violation: &Violation, lang: Lang) -> Option<String> {
+    let possible = Some(&violation.possible_values[..]).filter(|values| !values.is_empty())?;
+    let (text, observed) = match &operation.call {
+        Call::Read(value) => (strings::READ_FOUND, value),
+        Call::Cas { from, .. } if possible.contains(from) => (strings::CAS_CONFLICTS, from),
+        Call::Cas { from, .. } => (strings::CAS_FOUND, from),
+        Call::Mismatch(value) => (strings::MISMATCH_FOUND, value),
+        Call::Write(_) | Call::Append(_) => return None,
+    };
+    let shared_chars = |other: &Value| match (observed, other) {
+        (Value::Text(one), Value::Text(other)) => {
+            one.chars().zip(other.chars()).take_while(|(a, b)| a == b).count()
+        }
+        _ => 0,
+    };
+    let skipped = possible.iter().map(shared_chars).min()?.saturating_sub(CONTEXT_CHARS);
+    let values = list(possible, skipped, lang);
+    let clause = match possible.len() {
+        _ if !violation.is_exhaustive => strings::EXAMPLE_VALUES,
+        1 => strings::ONLY_VALUE,
+        _ => strings::ONLY_VALUES,
+    };
+    let clause = clause.fill(lang, &[("values", &values)]);
+    Some(
+        text.fill(
+            lang,
+            &[("value", &abbreviate(observed, skipped)), ("values", &values), ("possible", &clause)],
+        ),
+    )
+}
+
+fn list(values: &[Value], skipped: usize, lang: Lang) -> String {
+    let listed = values.iter().take(MAX_LISTED).map(|value| abbreviate(value, skipped));
+    let listed: Vec<String> = listed.chain((values.len() > MAX_LISTED).then(|| "…".to_owned())).collect();
+    listed.join(strings::LIST_SEPARATOR.get(lang))
+}
+
+/// Formats a value for a sentence, leaving out the first `skipped` characters of a string.
+fn abbreviate(value: &Value, skipped: usize) -> String {
+    match value {
+        Value::Text(text) => format!("{:?}", cut(text, skipped, SENTENCE_CHARS)),
+        other => cut(&other.to_string(), 0, SENTENCE_CHARS),
+    }
+}
+
+/// Returns at most `length` characters after the first `skipped`, marking each cut with an ellipsis.
+fn cut(text: &str, skipped: usize, length: usize) -> String {
+    let mut chars = text.chars().skip(skipped).map(|ch| if ch.is_control() { '\u{fffd}' } else { ch });
+    let kept: String = chars.by_ref().take(length).collect();
+    let ellipsis = |is_cut| if is_cut { "…" } else { "" };
+    format!("{}{kept}{}", ellipsis(skipped > 0), ellipsis(chars.next().is_some()))
+}
+
+pub(crate) fn process_name(operation: &Operation) -> String {
+    cut(&operation.process, 0, LABEL_CHARS)
+}
+
+/// Formats an operation and its outcome, such as `read → 3` or `write 4 ?`.
+pub(crate) fn label(operation: &Operation, lang: Lang) -> String {
+    // The end of a string shows the latest appends.
+    let tail = |text: &str| {
+        format!("{:?}", cut(text, text.chars().count().saturating_sub(LABEL_CHARS), LABEL_CHARS))
+    };
+    let short = |value: &Value| match value {
+        Value::Text(text) => tail(text),
+        other => cut(&other.to_string(), 0, LABEL_CHARS + 4),
+    };
+    let call = match &operation.call {
+        Call::Read(value) if operation.outcome == Outcome::Ok => format!("read → {}", short(value)),
+        Call::Read(_) => "read".to_owned(),
+        Call::Write(value) => format!("write {}", short(value)),
+        Call::Cas { from, to } => format!("cas {} → {}", short(from), short(to)),
+        Call::Mismatch(value) => format!("cas: ≠ {}", short(value)),
+        Call::Append(suffix) => format!("append {}", tail(suffix)),
+    };
+    match operation.outcome {
+        Outcome::Ok => call,
+        Outcome::Failed => strings::FAILED_CALL.fill(lang, &[("call", &call)]),
+        Outcome::Unknown => call + " ?",
+    }
+}
+
+/// Describes why a text cannot be checked, starting with the line if there is one.
+pub fn describe_error(error: &ReadError, lang: Lang) -> String {
+    let (message, text) = match &error.kind {
+        ReadErrorKind::Empty => return strings::ERROR_EMPTY.get(lang).to_owned(),
+        ReadErrorKind::Syntax(text) => (strings::ERROR_SYNTAX, text.clone()),
+        ReadErrorKind::Unclosed => (strings::ERROR_UNCLOSED, String::new()),
+        ReadErrorKind::NotAnOperation(text) => (strings::ERROR_NOT_AN_OPERATION, text.clone()),
+        ReadErrorKind::Field(name) => (strings::ERROR_FIELD, (*name).to_owned()),
+        ReadErrorKind::Unsupported(name) => (strings::ERROR_UNSUPPORTED, name.clone()),
+        ReadErrorKind::Value(text) => (strings::ERROR_VALUE, text.clone()),
+        ReadErrorKind::NotInvoked => (strings::ERROR_NOT_INVOKED, String::new()),
+        ReadErrorKind::StillOpen(line) => (strings::ERROR_STILL_OPEN, line.to_string()),
+        ReadErrorKind::Mismatch(line) => (strings::ERROR_MISMATCH, line.to_string()),
+    };
+    let message = message.fill(lang, &[("text", &text)]);
+    strings::ERROR_AT_LINE.fill(lang, &[("line", &error.line.to_string()), ("message", &message)])
+}
