@@ -13,11 +13,12 @@ use yew::prelude::*;
 
 use crate::components::diagram::bench::BenchProps;
 use crate::components::error_card::{LoadFailure, load_failure_card};
+use crate::components::history_dialog::HistoryProps;
 use crate::lazy::{self, ImportSource, PageContext, SharedRun, SharedRunError};
 use crate::pages::home::HomeProps;
 use crate::platform::route::{Route, UrlWriter};
 use crate::platform::{embed, host, panic_screen};
-use crate::state::intent::{Intent, ThemeChoice};
+use crate::state::intent::{HistoryInput, Intent, ThemeChoice};
 use crate::state::preferences;
 use crate::strings;
 
@@ -95,6 +96,8 @@ pub(crate) struct App {
     failed_load: Option<(LoadFailure, Msg)>,
     /// The title of the open lesson.
     lesson_title: Option<String>,
+    /// The history that is being checked in a dialog.
+    history: Option<HistoryInput>,
     lang: Lang,
     theme: ThemeChoice,
     resolved_theme: Theme,
@@ -113,6 +116,7 @@ impl Component for App {
             open_error: None,
             failed_load: None,
             lesson_title: None,
+            history: None,
             lang: preferences::language(),
             theme,
             resolved_theme: preferences::resolve_theme(theme),
@@ -168,7 +172,10 @@ impl Component for App {
             (None, Some(error_card)) => error_card.card(lang, dismiss),
             (None, None) => Html::default(),
         };
-        match &self.page {
+        let dialog = self.history.clone().zip(lazy::history_renderer());
+        let dialog =
+            dialog.map(|(input, render)| render(HistoryProps { input, lang, on_intent: on_intent.clone() }));
+        let page = match &self.page {
             Page::Home => match lazy::home_renderer() {
                 // An embed whose run is invalid shows only the error.
                 Some(home) if !host::is_embedded() => home(HomeProps { lang, theme, on_intent, error_card }),
@@ -189,7 +196,8 @@ impl Component for App {
                     error_card,
                 })
             }
-        }
+        };
+        html! { <>{ page }{ dialog }</> }
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
@@ -208,6 +216,7 @@ impl App {
     /// Navigates to the current URL. An invalid URL shows an error and leaves the page unchanged.
     fn navigate(&mut self) {
         self.url_writer.reset();
+        self.history = None;
         match Route::current() {
             Route::Home => {
                 self.open_error = None;
@@ -239,6 +248,7 @@ impl App {
                     self.show_run(run);
                 }
             }
+            Intent::History(input) => self.history = input,
             Intent::Title(lesson) => self.lesson_title = lesson,
             Intent::Lang(lang) => {
                 self.lang = lang;
@@ -261,6 +271,7 @@ impl App {
             previous.0.flush_url(&self.url_writer);
         }
         run.0.push_history();
+        self.history = None;
         self.open_error = None;
         self.page = Page::Lab(run);
     }
@@ -276,6 +287,9 @@ impl App {
                 Route::Home => return lazy::home_renderer().is_none().then_some(Chunk::Home),
             },
             Msg::Intent(Intent::Open(spec)) => spec.clone(),
+            Msg::Intent(Intent::History(_)) => {
+                return lazy::history_renderer().is_none().then_some(Chunk::History);
+            }
             _ => return None,
         };
         match lazy::runs() {
@@ -289,6 +303,7 @@ impl App {
 enum Chunk {
     Home,
     Bench,
+    History,
     Runs,
     Lab(String),
 }
@@ -300,6 +315,7 @@ fn load_chunk(ctx: &Context<App>, chunk: Chunk, msg: Msg) {
         let result = match chunk {
             Chunk::Home => lazy::load_home().await,
             Chunk::Bench => lazy::load_bench().await,
+            Chunk::History => lazy::load_history().await,
             Chunk::Runs => lazy::load_runs().await.map(drop),
             Chunk::Lab(lab) => catalogue::load_lab(&lab).await.map(drop),
         };
@@ -310,14 +326,14 @@ fn load_chunk(ctx: &Context<App>, chunk: Chunk, msg: Msg) {
     });
 }
 
-/// Opens the run contained in an imported file or text.
+/// Opens the run or history contained in an imported file or text.
 fn import_run(ctx: &Context<App>, source: ImportSource) {
     let link = ctx.link().clone();
     spawn_local(async move {
         link.send_message(match lazy::load_runs().await {
             Err(_) => Msg::LoadFailed(LoadFailure::last(), Box::new(Msg::Import(source))),
-            Ok(loader) => match loader.read_spec(source).await {
-                Ok(spec) => Msg::Intent(Intent::Open(spec)),
+            Ok(loader) => match loader.read(source).await {
+                Ok(intent) => Msg::Intent(intent),
                 Err(error) => Msg::ImportFailed(error),
             },
         });

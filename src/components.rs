@@ -4,6 +4,8 @@ pub(crate) mod diagram;
 pub(crate) mod direct_controls;
 pub(crate) mod error_card;
 pub(crate) mod header_controls;
+pub(crate) mod history_dialog;
+pub(crate) mod history_picker;
 pub(crate) mod icons;
 pub(crate) mod lab_link;
 pub(crate) mod notice;

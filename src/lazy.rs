@@ -1,4 +1,5 @@
-//! Lazy loading of the home page, the code that handles runs, the benchmark page and the worker's request handlers.
+//! Lazy loading of the home page, the code that handles runs, the history checker, the benchmark page and
+//! the worker's request handlers.
 //!
 //! The program is split into chunks at functions marked `wasm_split`, and `static/chunk-loader.js` fetches them.
 //! Anything reachable without such a function lands in the initial chunk, so the root component accesses runs
@@ -19,6 +20,7 @@ use yew::prelude::*;
 
 use crate::components::diagram::bench::{BenchPage, BenchProps};
 use crate::components::error_card::LoadFailure;
+use crate::components::history_dialog::{HistoryDialog, HistoryProps};
 use crate::pages::home::{Home, HomeProps};
 use crate::platform::route::UrlWriter;
 use crate::state::intent::{Intent, ThemeChoice};
@@ -35,10 +37,10 @@ pub(crate) trait RunLoader {
     fn open(&self, link: String) -> Result<SharedRun, SharedRunError>;
     /// Opens a link incrementally, yielding to the browser. Returns `None` if it is invalid.
     fn open_incrementally(&self, link: String) -> LocalBoxFuture<Option<SharedRun>>;
-    /// Extracts the run spec from a file or pasted text.
-    fn read_spec(&self, source: ImportSource) -> LocalBoxFuture<Result<String, SharedRunError>>;
-    /// Extracts the run spec and checks that it opens unchanged.
-    fn read_and_validate(&self, source: ImportSource) -> LocalBoxFuture<Result<String, ImportFailure>>;
+    /// Returns the intent that opens the run or history in a file or pasted text.
+    fn read(&self, source: ImportSource) -> LocalBoxFuture<Result<Intent, SharedRunError>>;
+    /// Does the same, and checks that a run opens unchanged.
+    fn read_and_validate(&self, source: ImportSource) -> LocalBoxFuture<Result<Intent, ImportFailure>>;
 }
 
 /// The root component's interface to an open run.
@@ -129,11 +131,13 @@ impl ImportFailure {
 
 type HomeRenderer = fn(HomeProps) -> Html;
 type BenchRenderer = fn(BenchProps) -> Html;
+type HistoryRenderer = fn(HistoryProps) -> Html;
 type RequestHandler = fn(String) -> LocalBoxFuture<String>;
 
 thread_local! {
     static HOME: Cell<Option<HomeRenderer>> = const { Cell::new(None) };
     static BENCH: Cell<Option<BenchRenderer>> = const { Cell::new(None) };
+    static HISTORY: Cell<Option<HistoryRenderer>> = const { Cell::new(None) };
     static RUN_LOADER: Cell<Option<&'static dyn RunLoader>> = const { Cell::new(None) };
 }
 
@@ -145,6 +149,11 @@ fn load_home_chunk() -> Result<HomeRenderer, LoadError> {
 #[wasm_split(bench, fallible)]
 fn load_bench_chunk() -> Result<BenchRenderer, LoadError> {
     Ok(|props| html! { <BenchPage ..props /> })
+}
+
+#[wasm_split(history, fallible)]
+fn load_history_chunk() -> Result<HistoryRenderer, LoadError> {
+    Ok(|props| html! { <HistoryDialog ..props /> })
 }
 
 #[wasm_split(runs, fallible)]
@@ -192,6 +201,20 @@ pub(crate) async fn load_bench() -> Result<(), LoadError> {
     Ok(())
 }
 
+/// Returns the history dialog's renderer, if it has loaded.
+pub(crate) fn history_renderer() -> Option<HistoryRenderer> {
+    HISTORY.get()
+}
+
+/// Loads the chunk that checks histories.
+///
+/// # Errors
+/// Returns [`LoadError`] if the fetch fails. The call can be retried.
+pub(crate) async fn load_history() -> Result<(), LoadError> {
+    HISTORY.set(Some(load_history_chunk().await?));
+    Ok(())
+}
+
 /// Loads the chunk that handles runs.
 ///
 /// # Errors
@@ -203,11 +226,11 @@ pub(crate) async fn load_runs() -> Result<&'static dyn RunLoader, LoadError> {
     runs().ok_or(LoadError)
 }
 
-/// Extracts a run spec from user input and checks that it opens.
+/// Returns the intent that opens the run or history in user input, and checks that a run opens.
 ///
 /// # Errors
 /// Returns [`ImportFailure`] if the input is invalid or a chunk fails to load.
-pub(crate) async fn read_and_validate(source: ImportSource) -> Result<String, ImportFailure> {
+pub(crate) async fn read_and_validate(source: ImportSource) -> Result<Intent, ImportFailure> {
     let loader = load_runs().await.map_err(|_| ImportFailure::LoadFailed(LoadFailure::last()))?;
     loader.read_and_validate(source).await
 }

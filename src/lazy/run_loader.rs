@@ -18,6 +18,7 @@ use crate::lazy::{
 use crate::pages::lab::LabPage;
 use crate::platform::route::UrlWriter;
 use crate::platform::{files, route};
+use crate::state::intent::Intent;
 use crate::state::session_handle::SessionHandle;
 use crate::strings;
 
@@ -70,11 +71,11 @@ impl RunLoader for Loader {
         })
     }
 
-    fn read_spec(&self, source: ImportSource) -> LocalBoxFuture<Result<String, SharedRunError>> {
-        Box::pin(async move { files::read_spec(source).await.map_err(import_error) })
+    fn read(&self, source: ImportSource) -> LocalBoxFuture<Result<Intent, SharedRunError>> {
+        Box::pin(async move { files::read(source).await.map_err(import_error) })
     }
 
-    fn read_and_validate(&self, source: ImportSource) -> LocalBoxFuture<Result<String, ImportFailure>> {
+    fn read_and_validate(&self, source: ImportSource) -> LocalBoxFuture<Result<Intent, ImportFailure>> {
         Box::pin(files::read_and_validate(source))
     }
 }

@@ -18,6 +18,7 @@ use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
+use crate::components::history_picker::history_picker;
 use crate::components::icons::{Icon, icon};
 use crate::components::lab_link::Destination;
 use crate::site_content::{has_static_pages, lab_summary};
@@ -124,6 +125,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                             <h2 class="label">{ strings::IMPORT_TITLE.get(lang) }</h2><em>{ strings::IMPORT_PROMPT.get(lang) }</em>
                         </header>
                         <OpenRun {lang} on_intent={props.on_intent.clone()} />
+                        <div class="check-history">{ history_picker(lang, &props.on_intent) }</div>
                     </section>
                 </div>
                 <footer class="footer">

@@ -1,8 +1,9 @@
-//! File downloads and run imports.
+//! File downloads and imports.
 
 use faultscope_framework::run::import::ImportError;
 use faultscope_framework::run::{import, lesson};
 use faultscope_labs::catalogue;
+use faultscope_sim::MAX_SPEC_BYTES;
 use gloo::timers::callback::Timeout;
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
@@ -11,6 +12,7 @@ use web_sys::{Blob, BlobPropertyBag, HtmlAnchorElement, Url};
 
 use crate::components::error_card::LoadFailure;
 use crate::lazy::{ImportFailure, ImportSource, run_loader};
+use crate::state::intent::{HistoryInput, Intent};
 
 /// The lifetime of a download's object URL. Some browsers first ask where to save the file.
 const OBJECT_URL_LIFETIME_MS: u32 = 60_000;
@@ -45,32 +47,44 @@ pub(crate) fn download_blob(name: &str, blob: &Blob) -> Result<(), JsValue> {
     Ok(())
 }
 
-/// Extracts the run spec from a file or pasted text. A lesson file becomes a link that carries it.
+/// Returns the intent that opens the run or history in a file or pasted text. A lesson file becomes a link that
+/// carries it.
 ///
 /// # Errors
-/// Returns an [`ImportError`] if the input contains none.
-pub(crate) async fn read_spec(source: ImportSource) -> Result<String, ImportError> {
+/// Returns an [`ImportError`] if the input contains none of these.
+pub(crate) async fn read(source: ImportSource) -> Result<Intent, ImportError> {
     let file = match source {
-        ImportSource::Text(text) => return import::spec_from_text(&text),
+        ImportSource::Text(text) => return import::spec_from_text(&text).map(Intent::Open),
         ImportSource::File(file) => file,
     };
-    import::check_size(file.size() as u64)?;
-    let buffer = JsFuture::from(file.array_buffer()).await.map_err(|_| ImportError::NotText)?;
+    let start = file.slice_with_i32_and_i32(0, MAX_SPEC_BYTES as i32).map_err(|_| ImportError::NotText)?;
+    let buffer = JsFuture::from(start.array_buffer()).await.map_err(|_| ImportError::NotText)?;
     let bytes = Uint8Array::new(&buffer).to_vec();
-    match std::str::from_utf8(&bytes) {
-        Ok(text) if lesson::is_lesson(text) => import::link_for_lesson(text),
-        _ => import::spec_from_bytes(&bytes),
+    let lesson = std::str::from_utf8(&bytes).ok().filter(|text| lesson::is_lesson(text));
+    if lesson.is_none() && is_history(&file.name(), &bytes) {
+        return Ok(Intent::History(Some(HistoryInput::File(file))));
     }
+    import::check_size(file.size() as u64)?;
+    lesson.map_or_else(|| import::spec_from_bytes(&bytes), import::link_for_lesson).map(Intent::Open)
 }
 
-/// Extracts the run spec, loads its lab and checks that the run opens.
+/// Returns whether a file is meant to be a history, judging by its name and its start.
+fn is_history(name: &str, start: &[u8]) -> bool {
+    let contains = |word: &str| start.windows(word.len()).any(|window| window == word.as_bytes());
+    name.ends_with(".edn") || [":invoke", "\"invoke\"", "\"call_us\"", "jepsen."].into_iter().any(contains)
+}
+
+/// Reads the input like [`read`]. For a run, also loads its lab and checks that it opens.
 ///
 /// # Errors
 /// Returns [`ImportFailure`] if any of these steps fails.
-pub(crate) async fn read_and_validate(source: ImportSource) -> Result<String, ImportFailure> {
-    let text = read_spec(source).await.map_err(import_failure)?;
+pub(crate) async fn read_and_validate(source: ImportSource) -> Result<Intent, ImportFailure> {
+    let text = match read(source).await.map_err(import_failure)? {
+        Intent::Open(text) => text,
+        intent => return Ok(intent),
+    };
     catalogue::load_lab_for(&text).await.map_err(|_| ImportFailure::LoadFailed(LoadFailure::last()))?;
-    validate_spec(text).map_err(import_failure)
+    validate_spec(text).map(Intent::Open).map_err(import_failure)
 }
 
 fn import_failure(error: ImportError) -> ImportFailure {

@@ -1,10 +1,14 @@
 //! User intents. Every click, key press and gesture becomes an [`Intent`], and all are handled in one place.
 
+use std::any::Any;
+use std::rc::Rc;
+
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::{BranchId, Breakpoint, NodeName, RandomFaults};
 use faultscope_sim::{Action, ScheduledAction};
+use web_sys::File;
 
 use crate::components::split_panes::Pane;
 use crate::state::highlight::Highlight;
@@ -83,6 +87,8 @@ pub(crate) enum Intent {
     Seed(u64),
     /// Opens a run spec.
     Open(String),
+    /// Opens the dialog that checks a history, or closes it.
+    History(Option<HistoryInput>),
     /// Restarts with the same settings and seed but no actions.
     StartOver,
     /// Returns an embed to the start of its run, clip or lesson.
@@ -120,6 +126,25 @@ pub(crate) enum Intent {
     PanelLoaded,
     /// Starts or ends a side-by-side comparison.
     Compare(Option<ComparisonSpec>),
+}
+
+/// The source of a history to check.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum HistoryInput {
+    /// A chosen or dropped file.
+    File(File),
+    /// A run, and the id of the property that is about its history.
+    Run(ErasedSession, &'static str),
+}
+
+/// A `SessionHandle`, compared by identity. Its type is erased to keep sessions out of the initial chunk.
+#[derive(Clone, Debug)]
+pub(crate) struct ErasedSession(pub(crate) Rc<dyn Any>);
+
+impl PartialEq for ErasedSession {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
 }
 
 /// A lesson navigation request.

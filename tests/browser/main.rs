@@ -21,6 +21,7 @@ mod exports;
 mod faults;
 mod fingerprints;
 mod harness;
+mod history;
 mod home;
 mod keyboard;
 mod lab_page;
@@ -67,6 +68,7 @@ fn main() -> std::process::ExitCode {
         explain::CHECKS,
         faults::CHECKS,
         fingerprints::CHECKS,
+        history::CHECKS,
         home::CHECKS,
         keyboard::CHECKS,
         lazy_loading::CHECKS,

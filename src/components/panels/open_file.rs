@@ -1,10 +1,11 @@
-//! Imports a run from a file, replacing the displayed one.
+//! Imports a run from a file, replacing the displayed one, or checks a history.
 
 use faultscope_framework::lab::i18n::Lang;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use crate::components::history_picker::history_picker;
 use crate::components::icons::{Icon, icon};
 use crate::lazy::{ImportFailure, ImportSource};
 use crate::platform::files;
@@ -32,9 +33,9 @@ pub(super) fn OpenFile(props: &OpenFileProps) -> Html {
             if let Some(source) = ImportSource::first_file(input.files()) {
                 spawn_local(async move {
                     match files::read_and_validate(source).await {
-                        Ok(spec) => {
+                        Ok(intent) => {
                             error.set(None);
-                            on_intent.emit(Intent::Open(spec));
+                            on_intent.emit(intent);
                         }
                         Err(reason) => error.set(Some(reason)),
                     }
@@ -57,6 +58,7 @@ pub(super) fn OpenFile(props: &OpenFileProps) -> Html {
                     </label>
                     <span class="help" id="open-file-help">{ strings::OPEN_FILE_HELP.get(lang) }</span>
                 </li>
+                <li>{ history_picker(lang, &props.on_intent) }</li>
             </ul>
         </section>
     }

@@ -1,5 +1,7 @@
 //! The verdict on each property over all simulated steps, including those past the cursor.
 
+use std::rc::Rc;
+
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use faultscope_framework::analysis::{assumptions, verdict};
 use faultscope_framework::lab::PropertyStrings;
@@ -14,7 +16,7 @@ use super::why::CauseAnalysis;
 use crate::components::icons::{Icon, icon};
 use crate::components::split_panes;
 use crate::components::split_panes::Pane;
-use crate::state::intent::{Intent, Overlay};
+use crate::state::intent::{ErasedSession, HistoryInput, Intent, Overlay};
 use crate::strings;
 
 /// The verdicts pane.
@@ -114,6 +116,10 @@ fn verdict_row(
         })
     };
     let label = verdict_label(outcome, property.kind, session.step(), lang);
+    // The checker of complete histories may decide a run on which the monitor gave up.
+    let needs_history = outcome.is_violated() || property.is_limit_exceeded();
+    let has_history =
+        property.history_source().is_some() && (needs_history || (is_open && result.premises > 0));
     html! {
         <li key={property.id} class={class}>
             <button type="button" class="line" {onclick} aria-expanded={is_open.to_string()}>
@@ -126,10 +132,21 @@ fn verdict_row(
             } else if let Some(cause) = &result.stall_reason {
                 <p class="why">{ session.with_node_names(&cause.describe(lang), lang) }</p>
             }
+            if has_history { { history_button(property.id, props) } }
             if outcome.is_violated() {
                 <CauseAnalysis handle={props.handle.clone()} {lang} id={property.id} on_intent={props.on_intent.clone()} />
             }
         </li>
+    }
+}
+
+fn history_button(id: &'static str, props: &PanelProps) -> Html {
+    let input = HistoryInput::Run(ErasedSession(Rc::new(props.handle.clone())), id);
+    let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::History(Some(input.clone())));
+    html! {
+        <div class="why show-history">
+            <button type="button" class="context-action" {onclick}>{ strings::SHOW_HISTORY.get(props.lang) }</button>
+        </div>
     }
 }
 

@@ -31,7 +31,7 @@ pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
             let (error, on_intent) = (error.clone(), on_intent.clone());
             spawn_local(async move {
                 match lazy::read_and_validate(source).await {
-                    Ok(text) => on_intent.emit(Intent::Open(text)),
+                    Ok(intent) => on_intent.emit(intent),
                     Err(reason) => error.set(Some(reason)),
                 }
             });

@@ -150,7 +150,9 @@ impl LabPage {
                 ctx.props().on_intent.emit(intent);
                 return false;
             }
-            Intent::Open(_) | Intent::Lang(_) | Intent::Theme(_) => ctx.props().on_intent.emit(intent),
+            Intent::Open(_) | Intent::History(_) | Intent::Lang(_) | Intent::Theme(_) => {
+                ctx.props().on_intent.emit(intent);
+            }
             Intent::ViewChanged => self.sync_panels_to_url(ctx),
             Intent::SetViewMode(view_mode) => self.set_view_mode(ctx, view_mode),
             Intent::Overlay(overlay) => {

@@ -1,0 +1,260 @@
+//! The modal dialog that checks a history, from a file or a run, and shows the verdict and the picture.
+//!
+//! The work runs on the main thread in slices of a few milliseconds, and stops when the dialog closes.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_history::{Checker, DEFAULT_BUDGET, History, ReadError, Reader, Verdict};
+use faultscope_history_view::{Origin, Report, RunHistory, Window, describe_error};
+use faultscope_scene::{SvgOptions, Theme, svg};
+use gloo::events::EventListener;
+use gloo::timers::future::TimeoutFuture;
+use js_sys::{Date, Function, Reflect, Uint8Array};
+use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+use web_sys::{Element, File, HtmlSelectElement};
+use yew::prelude::*;
+
+use crate::components::icons::{Icon, icon};
+use crate::state::intent::{HistoryInput, Intent};
+use crate::state::session_handle::SessionHandle;
+use crate::strings;
+
+/// The time for which work may block the page, in milliseconds.
+const SLICE_MS: f64 = 12.0;
+/// The size of the largest file accepted, in megabytes.
+const MAX_FILE_MB: u32 = 64;
+/// The number of keys offered besides the one shown.
+const MAX_LISTED_KEYS: usize = 1_000;
+
+/// Properties of [`HistoryDialog`].
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct HistoryProps {
+    pub(crate) input: HistoryInput,
+    pub(crate) lang: Lang,
+    /// Receives the intent that closes the dialog.
+    pub(crate) on_intent: Callback<Intent>,
+}
+
+/// The reason why there is no verdict.
+enum Failure {
+    Damaged(ReadError),
+    /// A message about the file as a whole, and the number that it quotes.
+    File(LocalizedText, usize),
+    Cancelled,
+}
+
+/// A dialog that checks its input.
+#[component]
+pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
+    let (lang, dialog) = (props.lang, use_node_ref());
+    let result = use_state(|| None::<Result<Rc<Report>, Failure>>);
+    use_effect_with(dialog.clone(), |dialog| call_method(dialog, "showModal"));
+    let set_result = result.setter();
+    use_effect_with(props.input.clone(), move |input| {
+        let is_cancelled = Rc::new(Cell::new(false));
+        let (input, flag) = (input.clone(), is_cancelled.clone());
+        set_result.set(None);
+        spawn_local(async move {
+            let result = check(input, &flag).await;
+            if !flag.get() {
+                set_result.set(Some(result.map(Rc::new)));
+            }
+        });
+        move || is_cancelled.set(true)
+    });
+    let (class, headline, sentences) = match &*result {
+        None | Some(Err(Failure::Cancelled)) => ("pending", strings::HISTORY_CHECKING, Vec::new()),
+        Some(Err(Failure::Damaged(error))) => {
+            ("error", strings::HISTORY_CANNOT_CHECK, vec![describe_error(error, lang)])
+        }
+        Some(Err(Failure::File(text, number))) => {
+            let number = number.to_string();
+            (
+                "error",
+                strings::HISTORY_CANNOT_CHECK,
+                vec![text.fill(lang, &[("line", &number), ("megabytes", &number)])],
+            )
+        }
+        Some(Ok(report)) => {
+            let class = match report.verdict() {
+                Verdict::Linearizable => "ok",
+                Verdict::NotLinearizable(_) => "bad",
+                Verdict::Undecided(_) => "open",
+            };
+            (class, report.headline(), report.explanation(lang))
+        }
+    };
+    let title = match &props.input {
+        HistoryInput::File(file) => file.name(),
+        HistoryInput::Run(..) => strings::HISTORY_TITLE.get(lang).to_owned(),
+    };
+    // The browser restores the focus when it closes the dialog, as it does on Escape.
+    let onclose = props.on_intent.reform(|_: Event| Intent::History(None));
+    let close = {
+        let dialog = dialog.clone();
+        Callback::from(move |_: MouseEvent| call_method(&dialog, "close"))
+    };
+    // Keep keys from the shortcuts of the lab behind the dialog.
+    let onkeydown = Callback::from(|event: KeyboardEvent| event.stop_propagation());
+    html! {
+        <dialog ref={dialog} class="history" tabindex="-1" aria-labelledby="history-title" {onclose} {onkeydown}>
+            <div class="head">
+                <h2 id="history-title">{ title }</h2>
+                <button type="button" class="close" onclick={close} aria-label={strings::CLOSE.get(lang)}>{ icon(Icon::Close) }</button>
+            </div>
+            <div {class} role="status">
+                <h3>{ headline.get(lang) }</h3>
+                <p>{ sentences.join(if lang == Lang::En { " " } else { "" }) }</p>
+            </div>
+            if let Some(Ok(report)) = &*result { <Bars report={SharedReport(report.clone())} {lang} /> }
+        </dialog>
+    }
+}
+
+/// Calls a method of the dialog element. A browser without modal dialogs shows the element in place.
+fn call_method(dialog: &NodeRef, name: &str) {
+    let Some(dialog) = dialog.cast::<Element>() else { return };
+    let method = Reflect::get(&dialog, &name.into()).and_then(JsCast::dyn_into::<Function>);
+    if let Err(error) = method.and_then(|method| method.call0(&dialog)) {
+        web_sys::console::warn_1(&error);
+    }
+}
+
+/// Repeats `advance` until it has a result, yielding to the browser between slices.
+async fn in_slices<T>(
+    is_cancelled: &Cell<bool>,
+    mut advance: impl FnMut() -> Option<T>,
+) -> Result<T, Failure> {
+    loop {
+        TimeoutFuture::new(0).await;
+        if is_cancelled.get() {
+            return Err(Failure::Cancelled);
+        }
+        let deadline_ms = Date::now() + SLICE_MS;
+        while Date::now() < deadline_ms {
+            if let Some(result) = advance() {
+                return Ok(result);
+            }
+        }
+    }
+}
+
+async fn check(input: HistoryInput, is_cancelled: &Cell<bool>) -> Result<Report, Failure> {
+    let (history, origin) = match input {
+        HistoryInput::File(file) => (read_file(&file, is_cancelled).await?, Origin::File),
+        HistoryInput::Run(run, id) => {
+            // The verdicts pane offers only its own session and properties that have a history.
+            let handle: &SessionHandle = run.0.downcast_ref().ok_or(Failure::Cancelled)?;
+            let mut recovery = RunHistory::new(&handle.read(), id).ok_or(Failure::Cancelled)?;
+            (in_slices(is_cancelled, || recovery.advance(&handle.read())).await?, Origin::Run)
+        }
+    };
+    let mut checker = Checker::new(&history, DEFAULT_BUDGET);
+    let verdict = in_slices(is_cancelled, || checker.advance()).await?;
+    drop(checker);
+    Ok(Report::new(history, verdict, origin))
+}
+
+async fn read_file(file: &File, is_cancelled: &Cell<bool>) -> Result<History, Failure> {
+    if file.size() > f64::from(MAX_FILE_MB << 20) {
+        return Err(Failure::File(strings::HISTORY_ERROR_TOO_LARGE, MAX_FILE_MB as usize));
+    }
+    let buffer = JsFuture::from(file.array_buffer()).await;
+    let bytes =
+        Uint8Array::new(&buffer.map_err(|_| Failure::File(strings::HISTORY_ERROR_UNREADABLE, 0))?).to_vec();
+    let text = std::str::from_utf8(&bytes).map_err(|error| {
+        let line = bytes[..error.valid_up_to()].split(|&byte| byte == b'\n').count();
+        Failure::File(strings::HISTORY_ERROR_NOT_TEXT, line)
+    })?;
+    let mut reader = Reader::new(text);
+    in_slices(is_cancelled, || reader.advance().transpose()).await?.map_err(Failure::Damaged)
+}
+
+/// A report, compared by identity.
+#[derive(Clone)]
+struct SharedReport(Rc<Report>);
+
+impl PartialEq for SharedReport {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+/// Properties of [`Bars`].
+#[derive(Clone, PartialEq, Properties)]
+struct BarsProps {
+    report: SharedReport,
+    lang: Lang,
+}
+
+/// The picture of a history, with controls that select the key and the window.
+#[component]
+fn Bars(props: &BarsProps) -> Html {
+    let (report, lang, figure) = (&props.report.0, props.lang, use_node_ref());
+    let view = use_state(|| (report.first_window(), 0));
+    let (window, width) = *view;
+    let picture = report.picture(window, f64::from(width), lang);
+    {
+        let (figure, set_view) = (figure.clone(), view.setter());
+        let focus = picture.focus.map(|bar| (bar.right() as i32, bar.center().y as i32));
+        use_effect_with((window, width), move |_| {
+            let element = figure.cast::<Element>();
+            if let (Some(element), Some((right, middle))) = (&element, focus) {
+                element.set_scroll_left(right + 24 - element.client_width());
+                element.set_scroll_top(middle - element.client_height() / 2);
+            }
+            let measure = move || {
+                let measured = element.as_ref().map_or(width, Element::client_width);
+                if measured != width {
+                    set_view.set((window, measured));
+                }
+            };
+            measure();
+            let listener = EventListener::new(&gloo::utils::window(), "resize", move |_| measure());
+            move || drop(listener)
+        });
+    }
+    let page_button = |text: LocalizedText, target: Option<Window>| {
+        let set_view = view.setter();
+        let onclick = Callback::from(move |_: MouseEvent| set_view.set((target.unwrap_or(window), width)));
+        // A disabled button would lose the focus.
+        html! { <button type="button" class="btn" aria-disabled={target.is_none().to_string()} {onclick}>{ text.get(lang) }</button> }
+    };
+    let onchange = {
+        let (report, set_view) = (report.clone(), view.setter());
+        Callback::from(move |event: Event| {
+            if let Some(key) =
+                event.target_dyn_into::<HtmlSelectElement>().and_then(|select| select.value().parse().ok())
+            {
+                set_view.set((report.window(key), width));
+            }
+        })
+    };
+    let first_key = report.first_window().key;
+    let keys = report.keys().enumerate().filter(|(index, _)| *index < MAX_LISTED_KEYS || *index == first_key);
+    let options = keys.map(|(index, key)| {
+        html! { <option value={index.to_string()} selected={index == window.key}>{ key.to_string() }</option> }
+    });
+    let svg_options =
+        SvgOptions { background: None, use_css_variables: true, id_prefix: "history-", language: lang.tag() };
+    html! {
+        <>
+            <div ref={figure} class="bars" role="group" tabindex="0" aria-label={strings::HISTORY_TITLE.get(lang)}>
+                { Html::from_html_unchecked(svg(&picture.scene, Theme::Light, &svg_options).into()) }
+            </div>
+            <div class="control">
+                { page_button(strings::HISTORY_EARLIER, picture.earlier) }
+                { page_button(strings::HISTORY_LATER, picture.later) }
+                if report.keys().len() > 1 {
+                    <label for="history-key">{ strings::HISTORY_KEY.get(lang) }</label>
+                    <select id="history-key" class="field" {onchange}>{ for options }</select>
+                }
+            </div>
+            <p class="help">{ picture.legend.join(" ") }</p>
+            <p class="help">{ report.counts(lang) }</p>
+        </>
+    }
+}

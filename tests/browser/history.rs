@@ -1,0 +1,71 @@
+//! The dialog that checks a history, from a file or from a run that violates linearizability.
+
+use faultscope_framework::lab::Correctness;
+use faultscope_labs::LABS;
+use serde_json::Value;
+
+use super::harness::{Page, View, checks};
+use super::lab_page::{text_content, wait_for_lab};
+
+checks![Once(dropped_or_chosen_history_is_checked), Once(violated_property_shows_its_history)];
+
+const STALE_READ: &str = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :write 2\n0 :ok :write 2
+1 :invoke :write 3\n2 :invoke :read nil\n2 :ok :read 1\n";
+
+/// Runs a script in which `dataTransfer` holds a file with this text.
+fn with_file(page: &mut Page, text: &str, script: &str) {
+    page.eval(&format!(
+        "(dataTransfer => {{
+            dataTransfer.items.add(new File([{}], 'history.txt'));
+            return {script};
+        }})(new DataTransfer())",
+        Value::from(text)
+    ));
+}
+
+fn dropped_or_chosen_history_is_checked() {
+    let drop = "document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))";
+    let choose = "Object.assign(document.querySelector('#history-file'), { files: dataTransfer.files })
+        .dispatchEvent(new Event('change', { bubbles: true }))";
+    let mut page = Page::open_static_home(View::DESKTOP);
+    with_file(&mut page, STALE_READ, drop);
+    page.wait_for("document.querySelector('.history:modal svg[role]')?.textContent.includes('✗ read → 1')");
+    assert!(text_content(&mut page, ".history .bad").contains("the only possible values were 2, 3"));
+    with_file(&mut page, &STALE_READ.replace("0 :ok :write 2", "0 :ok :wri"), drop);
+    page.wait_for("document.querySelector('.history .error')?.textContent.includes('line 4')");
+    page.click(".history .close");
+    page.wait_for("!document.querySelector('.history')");
+    // This is larger than any run file.
+    with_file(&mut page, &"0 :invoke :write 1\n0 :ok :write 1\n".repeat(10_000), choose);
+    page.wait_for(
+        "document.querySelector('.history .ok') && document.querySelector('.history [aria-disabled=false]')",
+    );
+    page.click(".history [aria-disabled=false]");
+    page.wait_for("!document.querySelector('.history [aria-disabled=true]')");
+    page.finish();
+}
+
+fn violated_property_shows_its_history() {
+    let variants = LABS.iter().flat_map(|lab| lab.variants);
+    let mut sessions = variants.filter_map(|variant| {
+        let Correctness::Naive { broken_by, .. } = variant.info().correctness else { return None };
+        let mut session = faultscope_labs::open(broken_by).unwrap();
+        session.play_ahead(session.run().actions().last()?.time.at_us + 2_000_000, 100_000);
+        let property = session.properties().iter().find(|property| property.history_source().is_some())?;
+        let (step, _) = property.status.step_and_time().filter(|_| property.is_violated())?;
+        session.seek_step(step);
+        Some(session)
+    });
+    let session = sessions.next().expect("a flawed variant should violate linearizability");
+    let mut page = Page::open(&format!("#{}", session.spec_at_cursor()), View::TALL);
+    wait_for_lab(&mut page, session.lab().id);
+    page.click(".verdict-list .bad .show-history button");
+    page.wait_for("document.querySelector('.history:modal svg[role]')?.textContent.includes('✗ read')");
+    assert!(text_content(&mut page, ".history .bad").contains(&format!("(step {})", session.step())));
+    // The lab's shortcuts do not act behind the dialog.
+    page.key("Home");
+    page.key("Escape");
+    page.wait_for("!document.querySelector('.history') && document.activeElement.closest('.show-history')");
+    assert_eq!(page.eval("Number(document.querySelector('.app').dataset.step)"), session.step());
+    page.finish();
+}
