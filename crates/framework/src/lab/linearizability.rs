@@ -3,13 +3,15 @@
 //! A lab maps its commands and replies to operations on one register per key. The protocol-independent
 //! checker is `faultscope_sim::linearizability`.
 
+use std::any::Any;
 use std::sync::Arc;
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{NodeId, Outcome, Protocol};
 use faultscope_sim::linearizability::{History, Linearizability, Model};
 use faultscope_sim::{
-    Monitor, Observation, Payload, Property, PropertyKind, StableHasher, Step, StepKind, World, stable_hash,
+    HistorySource, Monitor, Observation, Payload, Property, PropertyKind, StableHasher, Step, StepKind,
+    World, stable_hash,
 };
 use serde_json::{Value, json};
 
@@ -109,7 +111,10 @@ impl<P: Protocol> Monitor for Linearizable<P> {
                 }
                 Observation::NotApplicable
             }
-            (StepKind::Reply, Some(call), Some(body)) => self.on_reply(call, step.at_us, body),
+            (StepKind::Reply, Some(call), Some(body)) => match self.outcome(body) {
+                Some(outcome) => self.keys.complete(call, step.at_us, &outcome),
+                None => Observation::NotApplicable,
+            },
             (StepKind::Crash, ..) => {
                 self.keys.crash(node, step.at_us);
                 Observation::NotApplicable
@@ -129,21 +134,45 @@ impl<P: Protocol> Monitor for Linearizable<P> {
     fn symmetry_json(&self) -> Option<Value> {
         Some(self.keys.to_json())
     }
+
+    fn history_source(&self) -> Option<&dyn HistorySource> {
+        Some(self)
+    }
+}
+
+impl<P: Protocol> HistorySource for Linearizable<P> {
+    fn event(&self, step: &Step) -> Option<Box<dyn Any>> {
+        let body = step.body.as_ref()?;
+        let event: HistoryEvent = match step.kind {
+            StepKind::Command => (body.get().and_then(self.adapter.operation), None),
+            _ => (None, self.outcome(body)),
+        };
+        Some(Box::new(event))
+    }
 }
 
 impl<P: Protocol> Linearizable<P> {
-    fn on_reply(&mut self, call: u64, at_us: u64, body: &Payload) -> Observation {
-        match body.outcome() {
-            Some(Outcome::Ok) => match body.get().and_then(self.adapter.result) {
-                Some(result) => self.keys.complete(call, at_us, &CallOutcome::Completed(result)),
+    fn outcome(&self, reply: &Payload) -> Option<CallOutcome> {
+        Some(match reply.outcome()? {
+            Outcome::Ok => match reply.get().and_then(self.adapter.result) {
+                Some(result) => CallOutcome::Completed(result),
                 // Left pending, each such read would multiply the configurations to explore.
-                None => self.keys.complete(call, at_us, &CallOutcome::Indeterminate),
+                None => CallOutcome::Indeterminate,
             },
-            Some(Outcome::Fail) => self.keys.complete(call, at_us, &CallOutcome::Failed),
-            Some(Outcome::Info) => self.keys.complete(call, at_us, &CallOutcome::Indeterminate),
-            None => Observation::NotApplicable,
-        }
+            Outcome::Fail => CallOutcome::Failed,
+            Outcome::Info => CallOutcome::Indeterminate,
+        })
     }
+}
+
+/// What a [`HistorySource`] reports for a command or a reply: the operation, its outcome, or both.
+pub type HistoryEvent = (Option<KeyedOperation>, Option<CallOutcome>);
+
+/// Returns what the step just taken adds to the history that `property` checks.
+pub fn history_event(property: &Property, step: &Step) -> Option<HistoryEvent> {
+    let source =
+        property.history_source().filter(|_| matches!(step.kind, StepKind::Command | StepKind::Reply))?;
+    source.event(step)?.downcast().ok().map(|event| *event)
 }
 
 /// The outcome of a call.
