@@ -5,7 +5,7 @@ use std::io::Write;
 use std::ops::Range;
 use std::path::Path;
 
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::fault_level::{self, DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::lab::code_setting;
@@ -39,8 +39,14 @@ impl LevelReport {
     /// Runs the seeds until one violates a property.
     fn new(session: &Session, level: FaultLevel, seeds: Range<u64>, until_us: u64) -> Self {
         let (lab, variant, settings) = (session.lab(), session.variant(), session.settings());
-        let trial =
-            |seed| Trial { lab, variant, settings: settings.clone(), seed, faults: Faults::None, until_us };
+        let trial = |seed| Trial {
+            lab,
+            variant,
+            settings: settings.clone(),
+            seed,
+            faults: FaultPlan::None,
+            until_us,
+        };
         let mut report =
             Self { level, runs: 0, undecided_runs: 0, cost: OperationCost::default(), failure: None };
         let bar = progress::bar(seeds.end - seeds.start, level.id());

@@ -28,6 +28,6 @@ pub mod saga;
 #[cfg(test)]
 mod testing;
 
-pub use catalogue::{LAB_SUMMARIES, LabSummary, LoadError, bench, lab, open, open_spec};
+pub use catalogue::{ChunkLoadError, LAB_SUMMARIES, LabSummary, bench, lab, open, open_spec};
 #[cfg(not(target_family = "wasm"))]
 pub use catalogue::{LABS, all_labs};

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::catalogue::LoadError;
+use faultscope_labs::catalogue::ChunkLoadError;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
 use yew::prelude::*;
@@ -66,17 +66,17 @@ thread_local! {
 }
 
 #[wasm_split(panels, fallible)]
-fn load_panels_chunk() -> Result<Renderer, LoadError> {
+fn load_panels_chunk() -> Result<Renderer, ChunkLoadError> {
     Ok(render_panel)
 }
 
 #[wasm_split(sheets, fallible)]
-fn load_sheets_chunk() -> Result<Renderer, LoadError> {
+fn load_sheets_chunk() -> Result<Renderer, ChunkLoadError> {
     Ok(render_sheet)
 }
 
 #[wasm_split(editor, fallible)]
-fn load_editor_chunk() -> Result<Renderer, LoadError> {
+fn load_editor_chunk() -> Result<Renderer, ChunkLoadError> {
     Ok(|view| match view {
         LazyView::Editor(panel) => html! { <CodePanel ..panel /> },
         _ => Html::default(),
@@ -114,12 +114,12 @@ impl LazyView {
     }
 }
 
-async fn load_renderer(chunk: Chunk) -> Result<(), LoadError> {
+async fn load_renderer(chunk: Chunk) -> Result<(), ChunkLoadError> {
     let renderer = match chunk {
         Chunk::Panels => load_panels_chunk().await?,
         Chunk::Sheets => load_sheets_chunk().await?,
         Chunk::Editor => {
-            host::load_editor().await.map_err(|_| LoadError)?;
+            host::load_editor().await.map_err(|_| ChunkLoadError)?;
             load_editor_chunk().await?
         }
     };

@@ -1,6 +1,6 @@
 //! The worker request that checks a user's program.
 
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::fault_level::{self, DEFAULT_DURATION_US, FaultLevel};
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_framework::lab::i18n::Lang;
@@ -16,7 +16,7 @@ pub(super) fn check(run: &str, level: usize, seed: u64, lang: Lang) -> Result<Va
         variant,
         settings,
         seed,
-        faults: Faults::None,
+        faults: FaultPlan::None,
         until_us: DEFAULT_DURATION_US,
     });
     let failure = run.violation.map(|violation| {

@@ -1,15 +1,15 @@
 //! Checks a user's program under increasingly hard faults.
 
-use faultscope_sim::{Action, ActionTime, FaultKind, Links, Nemesis, ScheduledAction, SimConfig};
+use faultscope_sim::{Action, ActionTime, FaultKind, LinkSelector, Nemesis, ScheduledAction, SimConfig};
 
-use crate::analysis::check::{Faults, Trial, TrialResult};
-use crate::analysis::draws::Draws;
+use crate::analysis::check::{FaultPlan, Trial, TrialResult};
+use crate::analysis::random_stream::RandomStream;
 use crate::analysis::shrink::ShrunkRun;
-use crate::analysis::targeted_faults::{self, Strategy};
+use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::lab::Lab;
-use crate::lab::builder::{build_config, nemesis};
 use crate::lab::coding_task::OperationCost;
+use crate::lab::config_builder::{build_config, nemesis};
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::strings;
 
@@ -61,7 +61,7 @@ impl FaultLevel {
         let actions = self.actions(&trial, &config);
         let until_us = trial.until_us.max(actions.last().map_or(0, |last| last.time.at_us + RECOVERY_US));
         let (trial, result) =
-            Trial { faults: Faults::Scheduled(actions), until_us, ..trial }.evaluate_until_decided();
+            Trial { faults: FaultPlan::Scheduled(actions), until_us, ..trial }.evaluate_until_decided();
         // The earliest violation is the likeliest cause of the others.
         let first_step =
             |result: &&PropertyResult| result.verdict.step_and_time().map_or(u64::MAX, |(step, _)| step);
@@ -84,8 +84,8 @@ impl FaultLevel {
         match seed % 4 {
             _ if self == Self::None => Vec::new(),
             0 => self.lasting_fault(*seed, config, nemesis.window_us.end),
-            1 => targeted(Strategy::AfterEvent),
-            2 if self >= Self::Partitions => targeted(Strategy::AfterTakeover),
+            1 => targeted(FaultTiming::AfterEvent),
+            2 if self >= Self::Partitions => targeted(FaultTiming::AfterTakeover),
             _ => nemesis.actions(config),
         }
     }
@@ -93,11 +93,12 @@ impl FaultLevel {
     /// Returns one long fault of the level's hardest kind, or a brief crash of the whole cluster. Servers take turns
     /// as the victim, so that a fixed leader is hit.
     fn lasting_fault(self, seed: u64, config: &SimConfig, window_end_us: u64) -> Vec<ScheduledAction> {
-        let start_us = Draws::new(seed, "lasting fault").in_range(window_end_us / 8..window_end_us / 2 + 1);
+        let start_us =
+            RandomStream::new(seed, "lasting fault").in_range(window_end_us / 8..window_end_us / 2 + 1);
         let (round, servers) = (seed / 4, &config.servers);
         let victim = |round: u64| servers[(round % servers.len() as u64) as usize];
         let crash = |node| (Action::Crash { node, keep: 0 }, Action::Restart(node));
-        let loss = |probability_ppm| Action::Loss { links: Links::All, probability_ppm };
+        let loss = |probability_ppm| Action::Loss { links: LinkSelector::All, probability_ppm };
         let (pairs, duration_us) = match self {
             Self::Crashes if round % 2 == 0 => {
                 (servers.iter().copied().map(crash).collect(), start_us / 4 + 1)

@@ -10,7 +10,7 @@ use faultscope_scene::{Anchor, ColorToken, Rect};
 use faultscope_sim::Status;
 use serde_json::Value;
 
-use super::history::{Observation, Observations};
+use super::diagram_history::{Observation, Observations};
 use super::machine::Playground;
 use super::properties::leader_name;
 use super::protocol::{Answer, Message, Operation, abbreviate};

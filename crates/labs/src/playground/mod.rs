@@ -6,7 +6,7 @@
 
 mod client;
 mod diagram;
-mod history;
+mod diagram_history;
 mod machine;
 mod properties;
 mod protocol;

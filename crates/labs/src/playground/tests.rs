@@ -1,6 +1,6 @@
 //! Tests that correct, flawed and broken programs get the right verdicts.
 
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::fault_level::{
     self, DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun,
 };
@@ -32,7 +32,7 @@ fn check(id: &str, source: &str, level: FaultLevel, seed: u64) -> LevelRun {
         variant,
         settings,
         seed,
-        faults: Faults::None,
+        faults: FaultPlan::None,
         until_us: DEFAULT_DURATION_US,
     })
 }

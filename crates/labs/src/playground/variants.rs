@@ -18,7 +18,7 @@ use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, StepKind, T
 use serde_json::{Map, Value, json};
 
 use super::client::{MAX_DELTA, MAX_VALUE, next_request};
-use super::history::Observations;
+use super::diagram_history::Observations;
 use super::machine::Playground;
 use super::protocol::{Challenge, Message, Operation, Params, Reply, Request, abbreviate, parse_for_display};
 use super::server::Call;
