@@ -13,7 +13,7 @@ fn main() -> Result<()> {
     write_table("static/course.i18n", "unit", |unit| {
         let (id, title, labs) = (unit.rest, localized(unit, "title")?, field(unit, "labs")?.text());
         let labs: Vec<&str> = labs.split_ascii_whitespace().collect();
-        Ok(format!("Unit {{ id: {id:?}, title: {title}, labs: &{labs:?} }}"))
+        Ok(format!("CourseUnit {{ id: {id:?}, title: {title}, labs: &{labs:?} }}"))
     })?;
     write_table("static/featured.i18n", "featured", |run| {
         let time_us = |keyword| -> Result<u64> { Ok(field(run, keyword)?.rest.parse::<u64>()? * 1_000) };

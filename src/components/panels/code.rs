@@ -262,8 +262,12 @@ fn with_code(text: &'static str) -> Html {
 /// Renders the choice of task, its statement and the API reference.
 fn task_view(session: &Session, task: &CodingTask, props: &PanelProps) -> Html {
     let (lab, current, lang) = (session.lab(), session.variant().info().id, props.lang);
-    let onchange = props.on_intent.filter_reform(move |event: Event| {
-        Some(Intent::Variant(lab.variant(&event.target_dyn_into::<HtmlSelectElement>()?.value())?.info().id))
+    let on_intent = props.on_intent.clone();
+    let onchange = Callback::from(move |event: Event| {
+        let select = event.target_dyn_into::<HtmlSelectElement>();
+        if let Some(variant) = select.and_then(|select| lab.variant(&select.value())) {
+            on_intent.emit(Intent::Variant(variant.info().id));
+        }
     });
     let options = (1..).zip(lab.variants).map(|(number, variant): (u32, _)| {
         let info = variant.info();

@@ -187,7 +187,7 @@ fn cheap_state(node: Node<'_>) -> Map<String, Value> {
     let mut fields = Map::new();
     match node.machine() {
         Some(Playground::Client(client)) => {
-            drop(fields.insert("pending".to_owned(), client.pending.len().into()))
+            fields.insert("pending".to_owned(), client.pending.len().into());
         }
         Some(Playground::Server(server)) => {
             fields.insert("label".to_owned(), json!(server.label));

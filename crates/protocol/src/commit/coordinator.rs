@@ -313,7 +313,7 @@ impl Coordinator {
                 self.commit(transaction, DecisionReason::Silence, fx);
             }
             _ if fx.params().is_enabled(Rule::VoteTimeout) => {
-                self.abort(transaction, DecisionReason::VoteTimeout, fx)
+                self.abort(transaction, DecisionReason::VoteTimeout, fx);
             }
             _ => {}
         }

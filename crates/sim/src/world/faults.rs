@@ -418,7 +418,7 @@ impl World {
                 }
             },
             Action::Loss { links: LinkSelector::All, probability_ppm } => {
-                self.network.loss_ppm = *probability_ppm
+                self.network.loss_ppm = *probability_ppm;
             }
             Action::Loss { links, probability_ppm } => {
                 self.update_links(*links, |overrides| overrides.loss_ppm = Some(*probability_ppm));
