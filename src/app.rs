@@ -197,7 +197,8 @@ impl Component for App {
                 })
             }
         };
-        html! { <>{ page }{ dialog }</> }
+        // Yew matches unkeyed children from the end, so a varying number of them would remount the page.
+        html! { <>{ page }{ dialog.unwrap_or_default() }</> }
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
