@@ -17,7 +17,7 @@ use self::search::{Search, Status};
 use crate::{History, Value};
 
 /// The default limit on work, in units of about one operation examined.
-pub const DEFAULT_BUDGET: u64 = 3_000_000_000;
+pub const DEFAULT_BUDGET: u64 = 1_000_000_000;
 
 /// The work of one turn.
 const TURN: u64 = 50_000;
