@@ -3,7 +3,8 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use faultscope_framework::lab::Correctness;
+use faultscope_framework::analysis::ablation;
+use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_labs::LABS;
 use serde_json::{Value, json};
 
@@ -57,17 +58,21 @@ fn exit_codes_tell_the_outcomes_apart() {
     }
 }
 
+/// Returns a run of each variant, and the counterexample for each rule.
+fn runs(lab: &Lab) -> Vec<String> {
+    let variants = lab.variants.iter().map(|variant| match variant.info().correctness {
+        Correctness::Naive { broken_by, .. } => broken_by.to_owned(),
+        _ => format!("{}:{}", lab.id, variant.info().id),
+    });
+    let rules = ablation::stored_results(lab).filter_map(|result| Some(result.counterexample?.1.to_owned()));
+    variants.chain(rules).collect()
+}
+
 /// The monitors and the checker of complete histories share no code.
 #[test]
 fn verdicts_agree_with_the_monitors_of_every_lab() {
     let (mut violated, mut held) = (0, 0);
-    for (lab, variant) in
-        LABS.iter().flat_map(|lab| lab.variants.iter().map(move |variant| (lab, variant.info())))
-    {
-        let spec = match variant.correctness {
-            Correctness::Naive { broken_by, .. } => broken_by.to_owned(),
-            _ => format!("{}:{}", lab.id, variant.id),
-        };
+    for spec in LABS.iter().flat_map(|lab| runs(lab)) {
         let mut session = faultscope_labs::open(&spec).unwrap();
         let Some(index) =
             session.properties().iter().position(|property| property.history_source().is_some())
@@ -98,5 +103,5 @@ fn verdicts_agree_with_the_monitors_of_every_lab() {
             assert_eq!(report(&["-"], &exported).0, code, "{spec}");
         }
     }
-    assert!(violated > 1 && held > 1, "{violated} violated, {held} held");
+    assert!(violated > 3 && held > 1, "{violated} violated, {held} held");
 }
