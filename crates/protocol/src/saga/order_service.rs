@@ -157,6 +157,11 @@ impl OrderService {
         };
         let Some(index) = progress.pending.iter().position(|&pending| pending == from) else { return };
         if result == StepResult::Refused {
+            // After a crash, the log may still list steps that succeeded before this one was requested. They must
+            // be compensated too.
+            if action == StepAction::Execute {
+                progress.pending.drain(..index);
+            }
             return self.begin_rollback(order, Some(from), fx);
         }
         progress.pending.remove(index);
