@@ -148,9 +148,13 @@ impl Replica {
     }
 
     fn store_hint(&mut self, owner: NodeId, key: u8, records: &Records, fx: &mut Fx<'_>) {
+        let is_first = self.hints.is_empty();
         if merge(self.hints.entry((owner, key)).or_default(), records) {
             self.persist(fx);
             fx.note(Note::KeptHint { key, owner });
+        }
+        // The timer runs while there are hints. Restarting it for each one would prevent handoff under steady load.
+        if is_first {
             fx.set_timer(Timer::Handoff, fx.params().handoff_us);
         }
     }
