@@ -9,7 +9,7 @@ use super::message::{
     Command, ConsoleEvent, Job, Message, OperatorAction, Phase, Replica, Reply, Report, Service, Timer,
 };
 use super::note::Note;
-use super::{BALANCER_ID, Fx, IncidentNode, Rule, colocated_replicas, hosts, notify_console};
+use super::{BALANCER_ID, Fx, IncidentNode, Params, Rule, colocated_replicas, hosts, notify_console};
 use crate::detector::monitor::{Localization, Trace, blame};
 
 /// The number of crashes that counts as a crash loop.
@@ -297,6 +297,8 @@ impl Monitor {
             status.is_drained = true;
         } else {
             status.restarts = 1;
+            // Traces of requests from before the restart must not count as a failure of the restart.
+            self.cooldown_checks = self.cooldown_checks.max(checks_until_fresh_traces(fx.params()));
             self.restart(host, fx);
         }
     }
@@ -426,4 +428,13 @@ impl Monitor {
             fx.send(console, Message::Report { report });
         }
     }
+}
+
+/// Returns the number of checks after which every trace is of an attempt that began after the current check.
+///
+/// An attempt takes at most two call timeouts. A check collects traces one check timeout before it is evaluated, and
+/// the new routes take at most half of that timeout to reach the balancer.
+fn checks_until_fresh_traces(params: &Params) -> u32 {
+    let stale_us = 2 * params.call_us + params.check_timeout_us * 3 / 2;
+    u32::try_from(stale_us / params.check_us.max(1) + 2).unwrap_or(u32::MAX)
 }
