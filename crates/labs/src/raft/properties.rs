@@ -56,7 +56,7 @@ pub(super) fn all() -> Vec<Property> {
         always(
             "leader-completeness",
             TypedMonitor::with_serializer(CommittedEntries::default(), leader_completeness, |state| {
-                json!([hash_json(&state.entries), state.leader_terms.to_json(hash_json)])
+                json!([hash_json(&state.ranges), state.leader_terms.to_json(hash_json)])
             }),
         ),
         always(
@@ -102,9 +102,11 @@ fn key_result(reply: &Reply) -> Option<KeyResult> {
     match *reply {
         Reply::Done(Value::Written) => Some(KeyResult::Written),
         Reply::Done(Value::Read(found)) => Some(KeyResult::Found(found.map(u64::from))),
-        Reply::Done(Value::Members(_)) | Reply::NotLeader { .. } | Reply::Overwritten | Reply::Covered => {
-            None
-        }
+        Reply::Done(Value::Members(_))
+        | Reply::NotLeader { .. }
+        | Reply::Overwritten
+        | Reply::Covered
+        | Reply::TimedOut => None,
     }
 }
 
@@ -306,10 +308,19 @@ fn log_matching(state: &mut LogMatchingState, world: World<'_>, step: Step<'_>) 
     Observation::Held
 }
 
-/// The term and commit term of every committed entry, and the latest term that each server has led.
+/// Consecutive entries from one term that one leader committed.
+#[derive(Clone, Copy, Hash)]
+struct CommittedRange {
+    first: u64,
+    last: u64,
+    term: u64,
+    commit_term: u64,
+}
+
+/// The committed entries from index 1 on, and the latest term that each server has led.
 #[derive(Clone, Default, Hash)]
 struct CommittedEntries {
-    entries: VectorSync<(u64, u64)>,
+    ranges: VectorSync<CommittedRange>,
     leader_terms: ByServer<u64>,
 }
 
@@ -324,25 +335,37 @@ fn leader_completeness(state: &mut CommittedEntries, world: World<'_>, step: Ste
             return signal;
         }
     }
-    while (state.entries.len() as u64) < server.commit_index {
-        let index = state.entries.len() as u64 + 1;
+    for index in state.ranges.last().map_or(1, |range| range.last + 1)..=server.commit_index {
         let Some(term) = server.log.term_at(index) else { break };
-        state.entries.push_back_mut((term, server.current_term));
+        let mut range = CommittedRange { first: index, last: index, term, commit_term: server.current_term };
+        if let Some(previous) =
+            state.ranges.last().filter(|last| (last.term, last.commit_term) == (term, range.commit_term))
+        {
+            range.first = previous.first;
+            state.ranges.set_mut(state.ranges.len() - 1, range);
+        } else {
+            state.ranges.push_back_mut(range);
+        }
     }
-    if state.entries.is_empty() { Observation::NotApplicable } else { Observation::Held }
+    if state.ranges.is_empty() { Observation::NotApplicable } else { Observation::Held }
 }
 
+/// Finds the first entry committed in an earlier term that a new leader lacks. This reads the whole log once per
+/// election, so it avoids lookups by index.
 fn missing_entry(state: &CommittedEntries, id: NodeId, server: &Server) -> Option<Observation> {
-    let entries = state.entries.iter().enumerate();
-    let mut earlier = entries.filter(|(_, (_, committed_in))| *committed_in < server.current_term);
-    let is_missing = |index: u64, term: u64| {
-        index >= server.log.snapshot_index() && server.log.term_at(index) != Some(term)
-    };
-    let (offset, _) = earlier.find(|&(offset, &(term, _))| is_missing(offset as u64 + 1, term))?;
+    let log = &server.log;
+    let mut terms = std::iter::once(log.snapshot_term()).chain(log.iter().map(|entry| entry.term));
+    if log.snapshot_index() == 0 {
+        terms.next();
+    }
+    let index = state.ranges.iter().find_map(|range| {
+        (range.first.max(log.snapshot_index())..=range.last)
+            .find(|_| terms.next() != Some(range.term) && range.commit_term < server.current_term)
+    })?;
     Some(Observation::Violated(vec![
         ("node", id.to_string()),
         ("term", server.current_term.to_string()),
-        ("index", (offset + 1).to_string()),
+        ("index", index.to_string()),
     ]))
 }
 

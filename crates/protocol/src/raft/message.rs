@@ -191,6 +191,8 @@ pub enum Timer {
     Retry,
     /// The minimum election timeout since the last leader contact (dissertation §4.2.3).
     LeaderMemory,
+    /// The time for which a former leader waits for the outcome of the direct command with this operation id.
+    Command(u64),
 }
 
 impl faultscope_core::Timer for Timer {
@@ -200,6 +202,7 @@ impl faultscope_core::Timer for Timer {
             Self::Heartbeat => "heartbeat",
             Self::Retry => "client retry",
             Self::LeaderMemory => "leader memory",
+            Self::Command(_) => "command timeout",
         }
     }
 }
@@ -265,6 +268,8 @@ pub enum Reply {
     Overwritten,
     /// A leader's snapshot replaced the entry, so the outcome is unknown.
     Covered,
+    /// The server lost its leadership and did not learn the outcome in time. The entry may still commit.
+    TimedOut,
 }
 
 impl faultscope_core::Reply for Reply {
@@ -272,7 +277,7 @@ impl faultscope_core::Reply for Reply {
         match self {
             Self::Done(_) => Outcome::Ok,
             Self::NotLeader { .. } => Outcome::Fail,
-            Self::Overwritten | Self::Covered => Outcome::Info,
+            Self::Overwritten | Self::Covered | Self::TimedOut => Outcome::Info,
         }
     }
 }

@@ -15,6 +15,9 @@ use super::reads::ReadState;
 use super::snapshot::Snapshot;
 use super::{Fx, Raft, ReadMode, Rule, Stable};
 
+/// The time for which a former leader waits for the outcome of a direct command, in maximum election timeouts.
+const COMMAND_TIMEOUT_FACTOR: u64 = 5;
+
 /// The role of a server (§5.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -136,6 +139,7 @@ impl Server {
             Input::Timer(Timer::Heartbeat) => self.send_heartbeats(fx),
             Input::Timer(Timer::LeaderMemory) => self.heard_leader = false,
             Input::Timer(Timer::Retry) => self.request_join(fx),
+            Input::Timer(Timer::Command(op)) => self.reply_to_direct_command(op, Reply::TimedOut, fx),
             Input::Command { op, body } => self.on_command(op, body, fx),
         }
         self.persist_if_dirty(fx);
@@ -264,6 +268,10 @@ impl Server {
             self.reset_election_timer(fx);
             self.cancel_change(fx);
             self.cancel_reads(fx);
+            // Nothing retries a direct command. Its entry is neither committed nor overwritten while later leaders
+            // append nothing (§5.4.2), and a removed server is never told the outcome.
+            let timeout_us = fx.params().election_timeout_us.1.saturating_mul(COMMAND_TIMEOUT_FACTOR);
+            self.direct.values().for_each(|&op| fx.set_timer(Timer::Command(op), timeout_us));
         }
         self.role = Role::Follower;
         self.votes_granted.clear();
@@ -598,7 +606,7 @@ impl Server {
         self.note(Note::Truncated { index }, fx);
         for (_, op) in self.direct.split_off(&index) {
             self.persist_if_dirty(fx);
-            fx.reply(op, Reply::Overwritten);
+            Self::finish_direct_command(op, Reply::Overwritten, fx);
         }
     }
 
@@ -714,7 +722,7 @@ impl Server {
             self.last_applied = index;
             let Some((client, serial, value)) = self.execute(&op) else { continue };
             if client == fx.id() {
-                self.reply_to_direct_command(serial, value, fx);
+                self.reply_to_direct_command(serial, Reply::Done(value), fx);
             } else if self.role == Role::Leader && client.is_client() {
                 self.send_client_reply(client, serial, Some(value), fx);
             }
@@ -723,11 +731,17 @@ impl Server {
 
     /// Responds to a direct command, unless it was submitted before a crash. A joint consensus change
     /// completes with its second entry, whichever leader appended it.
-    fn reply_to_direct_command(&mut self, serial: u64, value: Value, fx: &mut Fx<'_>) {
+    fn reply_to_direct_command(&mut self, serial: u64, reply: Reply, fx: &mut Fx<'_>) {
         let entry = self.direct.iter().find(|&(_, &op)| op == serial).map(|(&index, _)| index);
         if let Some(op) = entry.and_then(|index| self.direct.remove(&index)) {
-            fx.reply(op, Reply::Done(value));
+            Self::finish_direct_command(op, reply, fx);
         }
+    }
+
+    /// Responds to a command that has been removed from [`Server::direct`].
+    pub(super) fn finish_direct_command(op: u64, reply: Reply, fx: &mut Fx<'_>) {
+        fx.cancel_timer(Timer::Command(op));
+        fx.reply(op, reply);
     }
 
     /// Executes a command at most once. A duplicate serial number returns the cached result (§8).

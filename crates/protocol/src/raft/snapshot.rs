@@ -116,7 +116,7 @@ impl Server {
                 _ => Some(Reply::Covered),
             };
             match reply {
-                Some(reply) => fx.reply(op, reply),
+                Some(reply) => Self::finish_direct_command(op, reply, fx),
                 None => drop(self.direct.insert(entry_index, op)),
             }
         }

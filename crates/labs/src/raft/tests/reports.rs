@@ -282,7 +282,7 @@ fn lost_or_stalled_direct_command_reports_reason() {
         (
             format!(
                 "membership-joint;{small};change_every=0;@10000fire.n1.0;@100000do.n1.remove.n1;@112000cut.n1;\
-                     @2000000heal"
+                     @19000000heal"
             ),
             "n1 received the command but is no longer a member, so n",
         ),
