@@ -109,7 +109,6 @@ impl TransactionTracker {
     pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Vec<(TransactionId, Event)> {
         let mut events = Vec::new();
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return events };
-        let variant = node.params().map(|params| params.variant).unwrap_or_default();
         for sent in step.sent() {
             self.on_message(node.id, sent.to, sent.body, step.at_us, &mut events);
         }
@@ -119,7 +118,7 @@ impl TransactionTracker {
         self.track_durability(node, step, &mut events);
         if step.kind == StepKind::Restart && node.role() == COORDINATOR && !node.id.is_client() {
             // A 3PC coordinator logs what it began, so it must still decide.
-            if variant != Variant::ThreePhase {
+            if node.params().is_none_or(|params| params.variant != Variant::ThreePhase) {
                 self.on_coordinator_restart(node.id);
             }
         }
@@ -215,6 +214,9 @@ impl TransactionTracker {
             let (last_lsn, decisions) = decisions_after(node.newest_stable(), disk.last_seen_lsn);
             disk.waiting.extend(decisions);
             disk.last_seen_lsn = disk.last_seen_lsn.max(last_lsn);
+        }
+        if disk.waiting.is_empty() && step.kind != StepKind::Crash {
+            return;
         }
         let (durable_lsn, _) = decisions_after(node.durable(), u64::MAX);
         let durable_count = disk.waiting.iter().take_while(|(lsn, ..)| *lsn <= durable_lsn).count();

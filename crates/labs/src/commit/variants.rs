@@ -11,7 +11,7 @@ use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedClust
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, MAX_DURATION_US, ParsedCommand, Setting,
-    Settings, disabled_rules_setting, engine_settings,
+    Settings, disabled_rules_setting, engine, engine_settings,
 };
 use faultscope_framework::lab::{
     Assumptions, ClusterSpec, Correctness, LabFault, SettingConstraint, Variant,
@@ -58,9 +58,13 @@ const SYNCHRONOUS_ASSUMPTIONS: Assumptions = Assumptions {
 
 const LONG_VOTE_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::LONG_VOTE_TIMEOUT,
+    holds: |settings| settings.number(setting::VOTE_TIMEOUT_US) > voting_time_us(settings),
+};
+/// In Paxos Commit, a vote reaches the coordinator through an acceptor, which logs it.
+const LONG_PAXOS_VOTE_TIMEOUT: SettingConstraint = SettingConstraint {
+    description: strings::LONG_PAXOS_VOTE_TIMEOUT,
     holds: |settings| {
-        settings.number(setting::VOTE_TIMEOUT_US)
-            > settings.round_trip_us().saturating_add(settings.number(setting::PREPARE_WORK_US))
+        settings.number(setting::VOTE_TIMEOUT_US) > voting_time_us(settings) + settings.round_trip_us() / 2
     },
 };
 /// A participant that asks too early makes others abort, except in plain 2PC, where it asks only the coordinator.
@@ -68,6 +72,13 @@ const LONG_DECISION_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::LONG_DECISION_TIMEOUT,
     holds: |settings| settings.number(setting::INQUIRY_US) > 2 * settings.round_trip_us(),
 };
+
+/// Returns the time to allow for collecting votes, in microseconds. A disk does one forced write at a time, so a vote
+/// can wait behind a vote and a decision for each client.
+fn voting_time_us(settings: &Settings) -> u64 {
+    let writes_us = settings.number(setting::CLIENTS) * settings.range(engine::DISK_US).1;
+    2 * (settings.range(engine::LATENCY_US).1 + writes_us) + settings.number(setting::PREPARE_WORK_US)
+}
 
 const CLAIMS: &[&str] = &["ac1", "ac2", "ac3", "ac4", "ac5", "money-conserved"];
 
@@ -184,6 +195,7 @@ impl LabModel for CommitModel {
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         match self.protocol {
             Protocol::TwoPhase => &[LONG_VOTE_TIMEOUT],
+            Protocol::PaxosCommit => &[LONG_PAXOS_VOTE_TIMEOUT, LONG_DECISION_TIMEOUT],
             _ => &[LONG_VOTE_TIMEOUT, LONG_DECISION_TIMEOUT],
         }
     }
