@@ -82,7 +82,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
         description: strings::ROOM_FOR_CLIENTS,
         holds: |settings| {
             settings.number(setting::WORKERS) + settings.number(setting::QUEUE)
-                >= settings.number(setting::CLIENTS)
+                >= settings.number(setting::CLIENTS) * max_copies(settings)
         },
     },
 ];
@@ -112,12 +112,12 @@ const COMMAND_CONSTRAINTS: &[CommandConstraint] = &[
         command: command_name::GET,
         description: strings::FEW_SLOW_REQUESTS,
         holds: |settings, uses| {
-            // Retries return to a server once all have been tried, and a request can be duplicated on both hops.
+            // Retries return to a server once all have been tried.
             let attempts =
                 (settings.number(setting::RETRIES) + 1).div_ceil(settings.number(setting::SERVERS));
-            let copies = if settings.number(engine::DUPLICATE_PPM) > 0 { 4 * attempts } else { attempts };
-            uses.iter().filter(|kind| **kind == "slow").count() as u64 * copies
-                < settings.number(setting::WORKERS)
+            let slow = uses.iter().filter(|kind| **kind == "slow").count() as u64;
+            // A request rate may take the other half.
+            2 * slow * attempts * max_copies(settings) < settings.number(setting::WORKERS)
         },
     },
     CommandConstraint {
@@ -436,6 +436,11 @@ fn is_moderate_rate(settings: &Settings, rate: u64) -> bool {
             && first_server_share(settings, busy_ppm) <= workers * 500_000
             && requests + burst <= workers + settings.number(setting::QUEUE)
             && response_time_us(settings, requests) < settings.number(setting::SERVER_TIMEOUT_US)
+}
+
+/// Returns how often one attempt can reach a server. The network may duplicate it on both hops.
+fn max_copies(settings: &Settings) -> u64 {
+    if settings.number(engine::DUPLICATE_PPM) > 0 { 4 } else { 1 }
 }
 
 /// Adds up numeric command arguments.
