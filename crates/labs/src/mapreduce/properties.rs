@@ -1,6 +1,7 @@
 //! Safety, liveness and reachability properties of `MapReduce`, checked against global state after every
 //! step.
 
+use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::mapreduce::{BlockId, Note, Params, Stable, Task};
 use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
@@ -108,7 +109,11 @@ fn spans_two_racks((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
     let mut any_replicated = false;
     for block in (0..params.text.len() as u16).map(BlockId::Text) {
         let racks = replica_racks(world, block);
-        if racks.len() < usize::from(params.replicas) {
+        // As in HDFS, a replica on a worker that is presumed dead does not count towards the replication factor.
+        let is_live = |id: NodeId| master(world).is_none_or(|master| master.workers.contains_key(&id));
+        let has_block = |disk: &Stable| disk.blocks.contains_key(&block);
+        let live = world.servers().filter(|node| is_live(node.id) && node.durable().is_some_and(has_block));
+        if live.count() < usize::from(params.replicas) {
             continue;
         }
         any_replicated = true;
