@@ -101,7 +101,7 @@ fn with_votes(world: World<'_>, accepted: &BySlot<Vote>, base: NodeAppearance) -
 fn crashed_appearance(world: World<'_>, node: Node<'_>) -> NodeAppearance {
     let Some(stable) = node.durable() else { return NodeAppearance::default() };
     if stable.accepted.is_empty() {
-        with_log(&stable.log, NodeAppearance::default())
+        with_log(&stable.log.entries(), NodeAppearance::default())
     } else {
         with_votes(world, &stable.accepted, NodeAppearance::default())
     }

@@ -126,8 +126,8 @@ fn client_state(client: &Client) -> Value {
 
 fn disk_state(node: Node<'_>, stable: &Stable) -> Value {
     match node.role() {
-        PROPOSER => json!({ "round": stable.round, "log": log_json(&stable.log) }),
-        LEARNER => json!({ "log": log_json(&stable.log) }),
+        PROPOSER => json!({ "round": stable.round, "log": log_json(&stable.log.entries()) }),
+        LEARNER => json!({ "log": log_json(&stable.log.entries()) }),
         _ => accepted_json(stable.promised, &stable.accepted),
     }
 }

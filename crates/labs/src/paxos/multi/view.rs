@@ -65,10 +65,10 @@ pub(super) fn draw(world: World<'_>, history: &MultiPaxosHistory, diagram: &mut 
 }
 
 /// Returns the entries that a proposer or learner knows to be chosen, from disk if it is down.
-fn chosen_log(node: Node<'_>) -> Option<&BySlot<Entry>> {
+fn chosen_log(node: Node<'_>) -> Option<BySlot<Entry>> {
     match node.machine() {
-        Some(machine) => machine.replica().map(|replica| &replica.log),
-        None => node.durable().map(|stable| &stable.log),
+        Some(machine) => machine.replica().map(|replica| replica.log.clone()),
+        None => node.durable().map(|stable| stable.log.entries()),
     }
 }
 
@@ -103,7 +103,7 @@ impl View for LogView<'_> {
                 Tint::Danger,
             );
         }
-        let count = self.world.servers().filter_map(chosen_log).map(BySlot::len).max().unwrap_or(0);
+        let count = self.world.servers().filter_map(chosen_log).map(|log| log.len()).max().unwrap_or(0);
         let tint = if count > 0 { Tint::Ok } else { Tint::Neutral };
         (strings::SLOTS_DECIDED.fill(self.lang, &[("count", &count.to_string())]), caption, tint)
     }

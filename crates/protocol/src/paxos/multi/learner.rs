@@ -62,7 +62,7 @@ impl Learner {
     fn learn(&mut self, slot: u64, entry: Entry, fx: &mut Fx<'_>) {
         self.open.remove(&slot);
         if self.replica.learn(slot, entry) {
-            fx.persist_lazily(Stable { log: self.replica.log.clone(), ..Stable::default() });
+            fx.persist_lazily(Stable { log: self.replica.journal.clone(), ..Stable::default() });
             fx.note(Note::Learned { slot, entry });
         }
         self.observe_chosen_slot(slot, fx);

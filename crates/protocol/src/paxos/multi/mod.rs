@@ -11,6 +11,7 @@
 
 mod acceptor;
 mod client;
+mod journal;
 mod learner;
 mod message;
 mod note;
@@ -23,6 +24,7 @@ pub use acceptor::Acceptor;
 pub use client::{Client, PendingRequest};
 use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+pub use journal::Journal;
 pub use learner::Learner;
 pub use message::{Command, Entry, Message, Reply, Timer, Value, Vote, key_name};
 pub use note::Note;
@@ -142,7 +144,7 @@ pub struct Stable {
     /// Proposer: the highest round started.
     pub round: u32,
     /// Proposer and learner: the chosen entries. Persisted lazily, because lost entries can be fetched again.
-    pub log: BySlot<Entry>,
+    pub log: Journal,
     /// Acceptor: the highest promised ballot.
     pub promised: Option<Ballot>,
     /// Acceptor: the latest accepted proposal in each slot.

@@ -357,7 +357,7 @@ impl Proposer {
     }
 
     fn stable(&self) -> Stable {
-        Stable { round: self.round, log: self.replica.log.clone(), ..Stable::default() }
+        Stable { round: self.round, log: self.replica.journal.clone(), ..Stable::default() }
     }
 }
 

@@ -4,14 +4,17 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use serde::Serialize;
 
-use super::BySlot;
 use super::message::{Command, Entry, Value};
+use super::{BySlot, Journal};
 
 /// A replica of the log. Entries are applied in slot order, up to the first gap.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Replica {
     /// The entries known to be chosen.
     pub log: BySlot<Entry>,
+    /// The same entries in their durable form.
+    #[serde(skip)]
+    pub(super) journal: Journal,
     /// The first slot not yet learned. All earlier slots are applied.
     pub chosen_below: u64,
     /// The current value of each key.
@@ -21,8 +24,10 @@ pub struct Replica {
 }
 
 impl Replica {
-    pub(super) fn new(log: BySlot<Entry>) -> Self {
-        let mut replica = Self { log, chosen_below: 1, keys: VecMap::new(), sessions: VecMap::new() };
+    pub(super) fn new(journal: Journal) -> Self {
+        let log = journal.entries();
+        let mut replica =
+            Self { log, journal, chosen_below: 1, keys: VecMap::new(), sessions: VecMap::new() };
         replica.apply();
         replica
     }
@@ -33,6 +38,7 @@ impl Replica {
             return false;
         }
         self.log.insert(slot, entry);
+        self.journal.record(slot, entry, &self.log);
         self.apply();
         true
     }

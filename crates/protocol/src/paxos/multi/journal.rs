@@ -1,0 +1,95 @@
+//! The durable form of a replica's log.
+
+use std::cmp::Ordering;
+use std::hash::{Hash, Hasher};
+
+use rpds::ListSync;
+use serde::{Serialize, Serializer};
+
+use super::BySlot;
+use super::message::Entry;
+
+/// The number of entries after which a journal takes a new checkpoint.
+const CHECKPOINT_INTERVAL: usize = 32;
+
+/// The chosen entries, as a checkpoint and those learned since.
+///
+/// A replica can learn faster than its disk writes, and every pending write holds a version of the log. Successive
+/// journals differ by one list node, whereas successive maps differ by about a kilobyte. Journals compare, hash and
+/// serialise as their [entries](Journal::entries).
+#[derive(Clone, Debug, Default)]
+pub struct Journal {
+    checkpoint: BySlot<Entry>,
+    recent: ListSync<(u64, Entry)>,
+}
+
+impl Journal {
+    /// Returns all entries.
+    pub fn entries(&self) -> BySlot<Entry> {
+        let mut entries = self.checkpoint.clone();
+        for &(slot, entry) in &self.recent {
+            entries.insert(slot, entry);
+        }
+        entries
+    }
+
+    /// Records an entry that has just been inserted into `log`.
+    pub(super) fn record(&mut self, slot: u64, entry: Entry, log: &BySlot<Entry>) {
+        if self.recent.len() < CHECKPOINT_INTERVAL {
+            self.recent.push_front_mut((slot, entry));
+        } else {
+            *self = Self { checkpoint: log.clone(), recent: ListSync::default() };
+        }
+    }
+}
+
+impl PartialEq for Journal {
+    fn eq(&self, other: &Self) -> bool {
+        self.entries() == other.entries()
+    }
+}
+
+impl Eq for Journal {}
+
+impl PartialOrd for Journal {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for Journal {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.entries().cmp(&other.entries())
+    }
+}
+
+impl Hash for Journal {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.entries().hash(hasher);
+    }
+}
+
+impl Serialize for Journal {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.entries().serialize(serializer)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn journal_equals_the_log_whatever_the_order_of_learning() {
+        let journal_of = |slots: Vec<u64>| {
+            let (mut journal, mut log) = (Journal::default(), BySlot::new());
+            for slot in slots {
+                log.insert(slot, Entry::Noop);
+                journal.record(slot, Entry::Noop, &log);
+                assert_eq!(journal.entries(), log);
+            }
+            journal
+        };
+        assert_eq!(journal_of((1..=80).collect()), journal_of((1..=80).rev().collect()));
+    }
+}
