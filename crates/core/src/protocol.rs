@@ -186,6 +186,14 @@ pub trait Protocol: PlainData {
 
     /// Handles one input. Must not fail or panic for any input.
     fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>);
+
+    /// Estimates the heap bytes that this state does not share with `later`, a later state of the same node.
+    ///
+    /// The simulator keeps fewer snapshots of large states. It allows 2 KB for every node, so only protocols whose
+    /// settings can exceed that need to override this method.
+    fn unshared_bytes(&self, _later: &Self) -> usize {
+        0
+    }
 }
 
 /// An input to a state machine.

@@ -289,6 +289,9 @@ pub trait MachineCore: Send + Sync {
     fn symmetry_json(&self) -> (Value, Vec<Value>);
     #[doc(hidden)]
     fn estimated_bytes(&self) -> u32;
+    /// Calls [`Protocol::unshared_bytes`].
+    #[doc(hidden)]
+    fn unshared_bytes(&self, later: Option<&dyn Any>) -> usize;
 }
 
 struct TypedMachine<P: Protocol> {
@@ -436,6 +439,11 @@ impl<P: Protocol> MachineCore for TypedMachine<P> {
     fn estimated_bytes(&self) -> u32 {
         // Heap data is not measured; on average it doubles the size.
         2 * (size_of::<Self>() + self.timers.capacity() * size_of::<Option<P::Timer>>()) as u32
+    }
+
+    fn unshared_bytes(&self, later: Option<&dyn Any>) -> usize {
+        let states = self.state.as_ref().zip(later.and_then(<dyn Any>::downcast_ref));
+        states.map_or(0, |(state, later)| state.unshared_bytes(later))
     }
 }
 

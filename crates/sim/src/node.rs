@@ -121,9 +121,11 @@ pub(crate) enum Outgoing {
     Note(Payload),
 }
 
-/// The estimated bytes of machine state not shared with an earlier snapshot, confirmed by benchmarks.
-/// Machines keep growing data in persistent structures.
+/// The bytes of machine and durable state that a snapshot is assumed not to share, beyond those that the protocol
+/// reports. Machines keep growing data in persistent structures. The labs' `memory` test checks these estimates.
 const MACHINE_BYTES: usize = 2_048;
+/// The bytes that the state in a pending write is assumed not to share with the next write.
+const WRITE_BYTES: usize = 512;
 
 /// A node's position in the random stream for one label.
 #[derive(Clone, Copy, Debug)]
@@ -290,14 +292,21 @@ impl Node {
         }
     }
 
-    /// Estimates the bytes not shared with an earlier snapshot of this node.
+    /// Estimates the cost of keeping this node as well as an earlier snapshot of it, in bytes. Data added since
+    /// then does not count, because the run needs it with or without snapshots.
     pub(crate) fn unshared_bytes(&self, earlier: Option<&Self>) -> usize {
+        let first_pending = self.writes.front().map_or(self.next_write, |write| write.id);
+        let superseded = earlier.map_or(0, |earlier| {
+            earlier.machine.unshared_bytes(self.machine.state())
+                + earlier.writes.partition_point(|write| write.id < first_pending) * WRITE_BYTES
+        });
         size_of::<Self>()
             + MACHINE_BYTES
+            + superseded
             + self.links.unshared_bytes(earlier.map(|node| &node.links))
             + self.timers.len() * size_of::<ArmedTimer>()
             + self.streams.len() * size_of::<LabeledStream>()
-            + self.writes.len() * (size_of::<PendingWrite>() + MACHINE_BYTES)
+            + self.writes.capacity() * size_of::<PendingWrite>()
             + self.outbox.len() * size_of::<(u64, Outgoing)>()
             + self.inbox.len() * size_of::<QueuedInput>()
     }

@@ -265,8 +265,18 @@ impl Run {
 
     /// Replays steps `first..=last`, calling `observer` with each step and the state after it.
     pub fn replay(&self, first: u64, last: u64, mut observer: impl FnMut(&SimState, &Step)) {
+        self.replay_from(self.state_after(first.max(1) - 1), last, &mut observer);
+    }
+
+    /// Replays steps `1..=last` without monitors or history, which take up to half of a step's time. Calls
+    /// `observer` with each step and the world after it.
+    pub fn replay_world(&self, last: u64, mut observer: impl FnMut(&World, &Step)) {
+        let start = SimState { properties: Vec::new(), recorder: None, ..self.state_after(0) };
+        self.replay_from(start, last, &mut |state, step| observer(&state.world, step));
+    }
+
+    fn replay_from(&self, mut state: SimState, last: u64, observer: &mut dyn FnMut(&SimState, &Step)) {
         let last = last.min(self.len());
-        let mut state = self.state_after(first.max(1) - 1);
         let mut step = Step::default();
         let mut effects = EffectList::new();
         while state.world.steps() < last

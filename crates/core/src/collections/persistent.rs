@@ -143,6 +143,24 @@ impl<K: Ord, V> PersistentMap<K, V> {
         self.find(key).is_ok()
     }
 
+    /// Returns the size of the leaves that are not shared with `other`, in bytes.
+    #[must_use]
+    pub fn unshared_bytes(&self, other: &Self) -> usize {
+        let is_shared = |leaf: &Leaf<K, V>| {
+            other
+                .find(&leaf[0].0)
+                .is_ok_and(|(branch, index, _)| Arc::ptr_eq(&other.branches[branch][index], leaf))
+        };
+        let mut entries = 0;
+        for (index, branch) in self.branches.iter().enumerate() {
+            if !other.branches.get(index).is_some_and(|counterpart| Arc::ptr_eq(counterpart, branch)) {
+                let unshared = branch.iter().filter(|leaf| !is_shared(leaf));
+                entries += unshared.map(|leaf| leaf.capacity()).sum::<usize>();
+            }
+        }
+        entries * size_of::<(K, V)>()
+    }
+
     /// Iterates in key order over the entries whose keys are in `range`.
     pub fn range<Q: Ord + ?Sized>(&self, range: impl RangeBounds<Q>) -> Iter<'_, K, V>
     where

@@ -413,9 +413,9 @@ pub fn summary(session: &Session, last: u64) -> Summary {
     let mut meter = session.variant().impact_meter();
     let mut served_us: collections::VecMap<NodeId, u64> = collections::VecMap::new();
     let mut longest_gap: Option<(NodeId, u64)> = None;
-    session.run().replay(1, last, |state, step| {
+    session.run().replay_world(last, |world, step| {
         if let Some(meter) = &mut meter {
-            meter.observe(&state.world, step);
+            meter.observe(world, step);
         }
         for sent in &step.sent {
             messages.entry(sent.body.name()).or_default().0 += 1;

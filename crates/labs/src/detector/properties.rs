@@ -33,11 +33,11 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         Property::new("disagreement", PropertyKind::Sometimes, TypedMonitor::boxed((), disagreement)),
     ];
     if settings.choice(setting::METHOD) == setting::Method::Ping {
-        properties.push(Property::new(
-            "flapping-seen",
-            PropertyKind::Always,
-            TypedMonitor::boxed(PingHistory::new(), flapping_seen),
-        ));
+        let monitor = TypedMonitor::boxed(PingHistory::new(), flapping_seen);
+        let pairs = settings.number(setting::MEMBERS).pow(2) as u32;
+        let bytes = pairs * size_of::<((NodeId, NodeId), RecentPings)>() as u32;
+        properties
+            .push(Property::new("flapping-seen", PropertyKind::Always, monitor).with_snapshot_bytes(bytes));
     }
     properties
 }

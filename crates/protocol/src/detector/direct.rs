@@ -63,8 +63,8 @@ impl Member {
         for (_, peer) in &mut self.peers {
             peer.arrivals.tick(params.tick_us, params.deviation_us, params.pause_us);
         }
-        let reaches_threshold = |id: &NodeId| self.peers[id].arrivals.phi >= params.threshold * 100;
-        let suspects: Vec<NodeId> = self.peer_ids().into_iter().filter(reaches_threshold).collect();
+        let suspects = self.peers.iter().filter(|(_, peer)| peer.arrivals.phi >= params.threshold * 100);
+        let suspects: Vec<NodeId> = suspects.map(|(&id, _)| id).collect();
         suspects.into_iter().for_each(|peer| self.suspect(peer, fx));
     }
 

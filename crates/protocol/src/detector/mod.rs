@@ -219,6 +219,10 @@ impl Protocol for Member {
     type Params = Params;
     type Stable = Stable;
 
+    fn unshared_bytes(&self, _: &Self) -> usize {
+        self.peers.values().map(|peer| size_of_val(peer) + size_of_val(&peer.arrivals.intervals[..])).sum()
+    }
+
     fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
         let generation = stable.boot_count.saturating_add(1);
         // Persist the generation before announcing it, so that it is never reused.

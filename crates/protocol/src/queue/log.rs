@@ -82,9 +82,16 @@ impl Log {
 
     /// Returns the marker that ended the transaction of the record at `offset`, if any.
     pub fn transaction_marker(&self, offset: u64, record: &Record) -> Option<&Record> {
-        let markers = self.iter_from(offset).map(|(_, other)| other).filter(|other| !other.is_data());
-        let mut own_markers = markers.filter(|other| other.producer == record.producer);
-        own_markers.next().filter(|_| record.kind == RecordKind::Transactional)
+        if record.kind != RecordKind::Transactional {
+            return None;
+        }
+        let mut later = self.iter_from(offset).map(|(_, other)| other);
+        later.find(|other| !other.is_data() && other.producer == record.producer)
+    }
+
+    /// Estimates the bytes that are not shared with `other`.
+    pub(super) fn unshared_bytes(&self, other: &Self) -> usize {
+        self.records.unshared_bytes(&other.records)
     }
 
     /// Iterates over the records starting at `offset`, with their offsets.

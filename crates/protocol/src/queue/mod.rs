@@ -322,6 +322,15 @@ impl Protocol for Queue {
             (Self::Consumer(consumer), input) => consumer.handle(input, fx),
         }
     }
+
+    fn unshared_bytes(&self, later: &Self) -> usize {
+        let (Self::Broker(broker), Self::Broker(later)) = (self, later) else { return 0 };
+        let replicas = broker.replicas.iter().zip(&later.replicas);
+        // The disk holds a second version of each log's last records.
+        replicas
+            .map(|(replica, later)| size_of_val(replica) + 2 * replica.log.unshared_bytes(&later.log))
+            .sum()
+    }
 }
 
 /// Merges leader metadata, preferring higher epochs. Returns whether anything changed.

@@ -285,6 +285,13 @@ impl Protocol for Ring {
             Self::Client(client) => client.handle(input, fx),
         }
     }
+
+    fn unshared_bytes(&self, later: &Self) -> usize {
+        match (self, later) {
+            (Self::Store(store), Self::Store(later)) => store.items().unshared_bytes(later.items()),
+            _ => 0,
+        }
+    }
 }
 
 impl Ring {
