@@ -3,11 +3,13 @@
 //! These are reported alongside every verdict, because a correct variant may fail outside its assumptions.
 
 use faultscope_core::NodeId;
-use faultscope_core::collections::{VecSet, sort};
-use faultscope_sim::{Action, FaultKind, Latency, NodeAction, SimConfig};
+use faultscope_core::collections::{VecMap, sort};
+use faultscope_sim::{Action, FaultKind, Latency, NodeAction, ScheduledAction, SimConfig};
 
+use crate::lab::builder::build_config;
 use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label};
 use crate::lab::schema::{SettingValue, Settings, engine};
+use crate::lab::units::format_seconds;
 use crate::lab::{CommandConstraint, SettingConstraint, Variant};
 use crate::run::session::Session;
 use crate::strings;
@@ -22,8 +24,8 @@ pub enum AssumptionViolation {
     /// `key=value`.
     Setting(LocalizedText, Vec<String>),
     /// The commands violate the constraint described by this text. The string is the first command that does,
-    /// with its arguments.
-    Command(LocalizedText, String),
+    /// with its arguments. The list has the deciding settings, if any.
+    Command(LocalizedText, String, Vec<String>),
     /// The rule with this id is disabled.
     DisabledRule(&'static str),
     /// A fault occurred that is outside the variant's fault model.
@@ -34,30 +36,42 @@ pub enum AssumptionViolation {
         down: usize,
         /// The number that the variant tolerates.
         max: usize,
+        /// The time for which restarted servers were counted as down, in microseconds.
+        recovery_us: u64,
     },
 }
 
 impl AssumptionViolation {
     /// Returns a short description.
     pub fn describe(&self, lang: Lang) -> String {
+        let fill =
+            |[without, with]: [LocalizedText; 2], text: LocalizedText, command: &str, settings: &[String]| {
+                let what = text.get(lang).trim_end_matches(['.', '。']);
+                let template = if settings.is_empty() { without } else { with };
+                template
+                    .fill(lang, &[("what", what), ("command", command), ("settings", &settings.join(", "))])
+            };
         match *self {
             Self::Setting(text, ref settings) => {
-                let template = if settings.is_empty() {
-                    strings::ASSUMPTION_SETTINGS
-                } else {
-                    strings::ASSUMPTION_NAMED_SETTINGS
-                };
-                let what = text.get(lang).trim_end_matches(['.', '。']);
-                template.fill(lang, &[("what", what), ("settings", &settings.join(", "))])
+                fill([strings::ASSUMPTION_SETTINGS, strings::ASSUMPTION_NAMED_SETTINGS], text, "", settings)
             }
-            Self::Command(text, ref command) => {
-                let what = text.get(lang).trim_end_matches(['.', '。']);
-                strings::ASSUMPTION_COMMAND.fill(lang, &[("what", what), ("command", command)])
-            }
+            Self::Command(text, ref command, ref settings) => fill(
+                [strings::ASSUMPTION_COMMAND, strings::ASSUMPTION_COMMAND_SETTINGS],
+                text,
+                command,
+                settings,
+            ),
             Self::DisabledRule(rule) => strings::ASSUMPTION_RULE_DISABLED.fill(lang, &[("rule", rule)]),
             Self::Fault(kind) => fault_kind_label(kind).get(lang).to_owned(),
-            Self::TooManyDown { down, max } => strings::ASSUMPTION_TOO_MANY_DOWN
-                .fill(lang, &[("down", &down.to_string()), ("max", &max.to_string())]),
+            Self::TooManyDown { down, max, recovery_us } => {
+                let template = match recovery_us {
+                    0 => strings::ASSUMPTION_TOO_MANY_DOWN,
+                    _ => strings::ASSUMPTION_TOO_MANY_RECOVERING,
+                };
+                let time = format_seconds(recovery_us);
+                template
+                    .fill(lang, &[("down", &down.to_string()), ("max", &max.to_string()), ("time", &time)])
+            }
         }
     }
 }
@@ -66,30 +80,36 @@ impl AssumptionViolation {
 pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> {
     let (variant, config) = (session.variant(), session.run().config());
     let assumptions = variant.info().assumptions;
-    let applied = || {
-        session
-            .run()
-            .actions()
-            .iter()
-            .filter(|scheduled| scheduled.time.at_us <= until_us)
-            .map(|scheduled| &scheduled.action)
-    };
+    let scheduled = || session.run().actions().iter().filter(|scheduled| scheduled.time.at_us <= until_us);
+    let applied = || scheduled().map(|scheduled| &scheduled.action);
     let mut all: Vec<AssumptionViolation> =
         extra_disabled_rules(session).into_iter().map(AssumptionViolation::DisabledRule).collect();
-    all.extend(
-        variant.setting_constraints().iter().filter_map(|constraint| check_constraint(session, constraint)),
-    );
+    for constraint in variant.setting_constraints() {
+        let deciding = deciding_settings(session, &|settings| is_satisfied(constraint, settings));
+        all.extend(deciding.map(|deciding| AssumptionViolation::Setting(constraint.description, deciding)));
+    }
     for constraint in variant.command_constraints() {
-        all.extend(check_commands(session.settings(), constraint, applied()));
+        let violating = |settings: &Settings| violating_command(settings, constraint, applied());
+        if let Some(command) = violating(session.settings()) {
+            let deciding = deciding_settings(session, &|settings| violating(settings).is_none());
+            all.push(AssumptionViolation::Command(
+                constraint.description,
+                command,
+                deciding.unwrap_or_default(),
+            ));
+        }
     }
     let mut kinds: Vec<FaultKind> =
         applied().filter_map(Action::fault_kind).chain(faults_from_settings(config)).collect();
     kinds.retain(|kind| !assumptions.faults.contains(kind));
     sort(&mut kinds);
     kinds.dedup();
-    let (down, max) = (peak_servers_down(config, applied()), max_tolerated_down(session));
-    if down > max && !kinds.contains(&FaultKind::Crash) {
-        all.push(AssumptionViolation::TooManyDown { down, max });
+    let max = max_tolerated_down(session);
+    let peak = |recovery_us| (peak_servers_down(config, scheduled(), recovery_us), recovery_us);
+    let excess =
+        [0, variant.recovery_time_us(session.settings())].into_iter().map(peak).find(|(down, _)| *down > max);
+    if let Some((down, recovery_us)) = excess.filter(|_| !kinds.contains(&FaultKind::Crash)) {
+        all.push(AssumptionViolation::TooManyDown { down, max, recovery_us });
     }
     all.extend(kinds.into_iter().map(AssumptionViolation::Fault));
     all
@@ -97,9 +117,30 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
 
 /// Returns whether `settings`, and the `config` built from them, are within the variant's assumptions.
 pub(super) fn satisfies_constraints(variant: &dyn Variant, settings: &Settings, config: &SimConfig) -> bool {
-    let worst = with_worst_case_latency(settings);
-    variant.setting_constraints().iter().all(|constraint| (constraint.holds)(&worst))
+    variant.setting_constraints().iter().all(|constraint| is_satisfied(constraint, settings))
         && faults_from_settings(config).all(|kind| variant.info().assumptions.faults.contains(&kind))
+}
+
+/// Removes the crashes that come too soon after another server's restart for the variant's assumptions. Restarting a
+/// running server has no effect, so their repairs stay. `actions` must be sorted by time.
+pub(super) fn drop_crashes_during_recovery(
+    variant: &dyn Variant,
+    settings: &Settings,
+    seed: u64,
+    actions: &mut Vec<ScheduledAction>,
+) {
+    let recovery_us = variant.recovery_time_us(settings);
+    if recovery_us == 0 {
+        return;
+    }
+    let config = build_config(variant, settings, seed, false);
+    let max = config.servers.len() * usize::from(variant.info().assumptions.max_down_percent) / 100;
+    for scheduled in std::mem::take(actions) {
+        actions.push(scheduled);
+        if peak_servers_down(&config, actions.iter(), recovery_us) > max {
+            actions.pop();
+        }
+    }
 }
 
 /// Returns whether the commands among `actions` satisfy all of the variant's command constraints.
@@ -109,13 +150,12 @@ pub(super) fn satisfies_command_constraints<'a>(
     actions: &(impl Iterator<Item = &'a Action> + Clone),
 ) -> bool {
     let mut constraints = variant.command_constraints().iter();
-    constraints.all(|constraint| check_commands(settings, constraint, actions.clone()).is_none())
+    constraints.all(|constraint| violating_command(settings, constraint, actions.clone()).is_none())
 }
 
-/// Returns the violation of a constraint, if any. The deciding settings are those that satisfy it when reset to
-/// their defaults alone or, if there are none, those that violate it when changed alone.
-fn check_constraint(session: &Session, constraint: &SettingConstraint) -> Option<AssumptionViolation> {
-    let holds = |settings: &Settings| (constraint.holds)(&with_worst_case_latency(settings));
+/// Returns the settings that decide a constraint, or `None` if it holds. They are those that satisfy it when reset
+/// to their defaults alone or, if there are none, those that violate it when changed alone.
+fn deciding_settings(session: &Session, holds: &dyn Fn(&Settings) -> bool) -> Option<Vec<String>> {
     let (actual, defaults) = (session.settings(), Settings::defaults(session.schema()));
     if holds(actual) {
         return None;
@@ -129,27 +169,31 @@ fn check_constraint(session: &Session, constraint: &SettingConstraint) -> Option
         session.schema().iter().filter_map(|setting| flips(setting.key)).collect()
     };
     let sufficient = deciding(actual, &defaults);
-    let settings = if sufficient.is_empty() { deciding(&defaults, actual) } else { sufficient };
-    Some(AssumptionViolation::Setting(constraint.description, settings))
+    Some(if sufficient.is_empty() && holds(&defaults) { deciding(&defaults, actual) } else { sufficient })
 }
 
-/// Returns the violation of a constraint by the commands among `actions`, if any.
-fn check_commands<'a>(
+/// Returns the first command among `actions` that violates a constraint, with its arguments.
+fn violating_command<'a>(
     settings: &Settings,
     constraint: &CommandConstraint,
     actions: impl Iterator<Item = &'a Action>,
-) -> Option<AssumptionViolation> {
+) -> Option<String> {
     let mut uses = Vec::new();
     for action in actions {
         let Action::Command { tokens, .. } = action else { continue };
         if tokens.first().is_some_and(|name| name == constraint.command) {
             uses.push(tokens.get(1).map_or("", String::as_str));
             if !(constraint.holds)(settings, &uses) {
-                return Some(AssumptionViolation::Command(constraint.description, tokens.join(" ")));
+                return Some(tokens.join(" "));
             }
         }
     }
     None
+}
+
+/// Returns whether a constraint holds both for the configured latency and for the longest possible one.
+fn is_satisfied(constraint: &SettingConstraint, settings: &Settings) -> bool {
+    (constraint.holds)(settings) && (constraint.holds)(&with_worst_case_latency(settings))
 }
 
 /// Returns `settings` with a latency range that covers every possible delay. Only a uniform distribution stays
@@ -200,34 +244,35 @@ pub fn summarize(all: &[AssumptionViolation], lang: Lang) -> Option<String> {
         .then(|| strings::ASSUMPTION_SUMMARY.fill(lang, &[("what", &descriptions.join(separator))]))
 }
 
-fn peak_servers_down<'a>(config: &SimConfig, actions: impl Iterator<Item = &'a Action>) -> usize {
-    let mut down: VecSet<NodeId> = VecSet::new();
+/// Returns the largest number of servers that were down at once, or had restarted less than `recovery_us` before.
+fn peak_servers_down<'a>(
+    config: &SimConfig,
+    actions: impl Iterator<Item = &'a ScheduledAction>,
+    recovery_us: u64,
+) -> usize {
+    let mut recovered_at_us: VecMap<NodeId, u64> = VecMap::new();
     let mut max = 0;
-    for action in actions {
-        match action {
-            Action::Crash { node, .. } if !node.is_client() => {
-                down.insert(*node);
-            }
-            Action::Restart(node) => {
-                down.remove(node);
-            }
-            Action::Zone { zone, node_action: node_action @ (NodeAction::Crash | NodeAction::Restart) } => {
-                let node_configs = config
-                    .nodes
-                    .iter()
-                    .filter(|node_config| node_config.zone == *zone && !node_config.id.is_client());
-                for node_config in node_configs {
-                    if *node_action == NodeAction::Crash {
-                        down.insert(node_config.id)
-                    } else {
-                        down.remove(&node_config.id)
-                    };
+    for ScheduledAction { time, action } in actions {
+        let zone_of = |id: NodeId| config.nodes.iter().find(|node| node.id == id).map(|node| node.zone);
+        let restarts = |id: NodeId| match *action {
+            Action::Restart(node) => node == id,
+            Action::Zone { zone, node_action: NodeAction::Restart } => zone_of(id) == Some(zone),
+            _ => *action == Action::RepairAll,
+        };
+        for (_, at_us) in recovered_at_us.iter_mut().filter(|(id, _)| restarts(**id)) {
+            *at_us = time.at_us.saturating_add(recovery_us).min(*at_us);
+        }
+        recovered_at_us.retain(|_, at_us| *at_us > time.at_us);
+        match *action {
+            Action::Crash { node, .. } if !node.is_client() => _ = recovered_at_us.insert(node, u64::MAX),
+            Action::Zone { zone, node_action: NodeAction::Crash } => {
+                for node in config.nodes.iter().filter(|node| node.zone == zone && !node.id.is_client()) {
+                    recovered_at_us.insert(node.id, u64::MAX);
                 }
             }
-            Action::RepairAll => down = VecSet::new(),
             _ => {}
         }
-        max = max.max(down.len());
+        max = max.max(recovered_at_us.len());
     }
     max
 }

@@ -130,13 +130,15 @@ impl TrialResult {
 impl Trial {
     /// Generates the trial's fault actions, in time order.
     pub fn actions(&self) -> Vec<ScheduledAction> {
-        match self.faults {
-            Faults::None => Vec::new(),
+        let mut actions = match self.faults {
+            Faults::None => return Vec::new(),
             Faults::Random(seed) => self.generate_faults(NemesisOptions::with_seed(seed)),
             Faults::Custom(options) => self.generate_faults(options),
             Faults::Mixed(seed) => self.generate_mixed_faults(seed),
-            Faults::Scheduled(ref actions) => actions.clone(),
-        }
+            Faults::Scheduled(ref actions) => return actions.clone(),
+        };
+        assumptions::drop_crashes_during_recovery(self.variant, &self.settings, self.seed, &mut actions);
+        actions
     }
 
     /// Lengthens the trial, without adding faults, so that liveness can be decided after the last action.

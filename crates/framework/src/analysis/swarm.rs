@@ -4,12 +4,14 @@
 //! Leaving features out matters as much as adding them: later traffic often repairs a stuck protocol, so some
 //! bugs show only with one client, a load that ends or a single fault.
 
+use std::ops::Range;
+
 use faultscope_core::NodeId;
 use faultscope_sim::{
     Action, ActionTime, ActiveFault, Links, Nemesis, ScheduledAction, SimConfig, sort_by_time, stable_hash,
 };
 
-use crate::analysis::assumptions::satisfies_constraints;
+use crate::analysis::assumptions::{drop_crashes_during_recovery, satisfies_constraints};
 use crate::analysis::check::{Execution, Faults, Trial, TrialResult};
 use crate::analysis::draws::Draws;
 use crate::analysis::targeted_faults::{self, Strategy};
@@ -37,6 +39,14 @@ const MAX_COMMANDS: u64 = 3;
 const MAX_RACE_US: u64 = 16_000;
 /// The number of steps without faults after which a trial that owes nothing ends.
 const QUIET_STEPS: u64 = 4_096;
+/// The number of times that settings outside the variant's assumptions are drawn again.
+const MAX_REDRAWS: u32 = 12;
+/// One in this many trials has a burst of short, overlapping faults.
+const BURST_ONE_IN: u64 = 6;
+/// The range of the mean time between the faults of a burst, in microseconds.
+const BURST_GAP_US: Range<u64> = 8_000..32_000;
+/// The mean number of faults that are active during a burst.
+const BURST_OVERLAP: u64 = 4;
 /// The equally likely ways to generate faults, where `None` is the nemesis.
 const STRATEGIES: [Option<Strategy>; 8] = [
     None,
@@ -62,8 +72,11 @@ impl Trial {
             (build_config(self.variant, &settings, self.seed, false), settings)
         };
         let (mut config, mut settings) = draw();
-        // A trial outside the assumptions cannot find a bug, so it gets one more draw.
-        if !satisfies_constraints(self.variant, &settings, &config) {
+        // A trial outside the assumptions cannot find a bug, so it is drawn again.
+        for _ in 0..MAX_REDRAWS {
+            if satisfies_constraints(self.variant, &settings, &config) {
+                break;
+            }
             (config, settings) = draw();
         }
         let all_faults = nemesis(self.variant, &settings, &config, seed, self.until_us);
@@ -73,6 +86,12 @@ impl Trial {
         let end_us = all_faults.window_us.end >> draws.in_range(0..4);
         let nemesis = Nemesis { kinds, max_faults, window_us: 0..end_us, ..all_faults };
         let mut actions = match draws.choose(&STRATEGIES).flatten() {
+            // Some bugs need a fault during the recovery from several others.
+            _ if draws.one_in(BURST_ONE_IN) => {
+                let max_gap_us = 2 * draws.log_uniform(BURST_GAP_US);
+                let (gap_us, duration_us) = (1..max_gap_us, 1..BURST_OVERLAP * max_gap_us);
+                Nemesis { gap_us, duration_us, max_faults: u32::MAX, ..nemesis }.actions(&config)
+            }
             Some(strategy) => {
                 let window_us = draws.in_range(0..end_us / 2)..end_us;
                 let nemesis = Nemesis { window_us, ..nemesis };
@@ -80,6 +99,7 @@ impl Trial {
             }
             None => nemesis.actions(&config),
         };
+        drop_crashes_during_recovery(self.variant, &settings, self.seed, &mut actions);
         for _ in 0..draws.in_range(0..MAX_COMMANDS + 1) {
             // Half of the commands closely follow another action, where races are most likely.
             let earlier = draws.choose(&actions).filter(|_| draws.one_in(2));
@@ -161,10 +181,14 @@ fn draw_settings(draws: &mut Draws, schema: &[Setting], base: &Settings, fixed_k
     let mut overrides: Vec<(&str, String)> =
         fixed.filter_map(|setting| Some((setting.key, base.get(setting.key)?.to_string()))).collect();
     let mut settings = base.clone();
-    let is_minimal = draws.one_in(4);
+    let is_minimal = draws.one_in(3);
     for setting in schema.iter().filter(|setting| !is_fixed(setting)) {
+        // Each of a lab's options selects different code, whereas most numbers only change the timing.
+        let is_option =
+            matches!(setting.kind, SettingKind::Choice { .. }) && setting.key != engine::LATENCY_SHAPE.key;
         let value = match draw_small_count(draws, setting, is_minimal) {
             Some(count) => Some(count.to_string()),
+            None if is_option && draws.one_in(3) => draw_value(draws, setting),
             None if draws.in_range(0..schema.len() as u64) < MEAN_CHANGES => draw_value(draws, setting),
             None => None,
         };

@@ -527,6 +527,10 @@ pub trait Variant: Sync {
     /// Values below [`MIN_SETTLE_TIME_US`] are raised to it.
     fn settle_time_us(&self, settings: &Settings) -> u64;
 
+    /// Returns the time for which a restarted server still counts as down in the variant's assumptions, because it
+    /// has yet to recover data from its peers, in microseconds.
+    fn recovery_time_us(&self, settings: &Settings) -> u64;
+
     /// Returns the constraints assumed of the settings. Violations are reported alongside a run's verdicts.
     fn setting_constraints(&self) -> &'static [SettingConstraint];
 

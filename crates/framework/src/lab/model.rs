@@ -100,6 +100,13 @@ pub trait LabModel: Sync {
         MIN_SETTLE_TIME_US
     }
 
+    /// Returns the time for which a restarted server still counts as down in the variant's assumptions, because it
+    /// has yet to recover data from its peers, in microseconds.
+    fn recovery_time_us(&self, correctness: Correctness, settings: &Settings) -> u64 {
+        let _ = (correctness, settings);
+        0
+    }
+
     /// Returns the constraints assumed of the settings.
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
         let _ = correctness;
@@ -258,6 +265,10 @@ impl<M: LabModel> Variant for VariantRow<M> {
 
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         self.model.settle_time_us(settings)
+    }
+
+    fn recovery_time_us(&self, settings: &Settings) -> u64 {
+        self.model.recovery_time_us(self.info.correctness, settings)
     }
 
     fn setting_constraints(&self) -> &'static [SettingConstraint] {

@@ -413,6 +413,15 @@ impl LabModel for QueueModel {
         longest_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
+    /// Allows a restarted broker to register, fetch the records it lost and rejoin the ISR, and the others to flush
+    /// them. KIP-966 tolerates only `min.insync.replicas` − 1 unclean shutdowns before that.
+    fn recovery_time_us(&self, correctness: Correctness, settings: &Settings) -> u64 {
+        match correctness {
+            Correctness::Correct => 4 * settings.round_trip_us() + settings.number(setting::FLUSH_US),
+            Correctness::Naive { .. } => 0,
+        }
+    }
+
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         self.setting_constraints
     }

@@ -18,6 +18,7 @@ pub(super) const CHECKS: &[Check] = &[
     once!(short_trials_decide_liveness),
     once!(passing_delays_are_not_liveness_failures),
     once!(product_timings_satisfy_assumptions),
+    once!(violating_command_names_the_deciding_setting),
     per_lab!(bundled_runs_have_no_overridden_setting),
     once!(opened_link_reports_overridden_setting),
     once!(summary_reports_the_damage),
@@ -82,11 +83,13 @@ fn swarm_violations_name_an_assumption(lab: &'static Lab) {
     }
 }
 
-/// A message from far in the latency's tail, or a hint that was only just stored, does not make liveness fail.
+/// A message from far in the latency's tail, a hint that was only just stored, or a steady stream of hints does not
+/// make liveness fail.
 fn passing_delays_are_not_liveness_failures() {
     for (spec, steps) in [
         ("saga:orchestrated;r1;s213;sellers=4;money=29;latency_shape=heavy;fifo=kept", 1_832),
         ("quorum:siblings;r1;s33;servers=6;patience_us=6250;@100000crash.n4;@300000restart.n4", 37_989),
+        ("quorum:siblings;r1;s226;patience_us=6250;zones=2;@300000do.c1.write.4.2", 32_000),
     ] {
         let session = faultscope_labs::open(&format!("{spec};t{steps}"));
         let session = session.unwrap_or_else(|error| panic!("{spec}: {error}"));
@@ -100,6 +103,13 @@ fn product_timings_satisfy_assumptions() {
     let serf = "detector:swim;r1;s1;latency_us=1000-1000;interval_us=1000000;ack_us=500000";
     let session = faultscope_labs::open(serf).expect("the run spec should open");
     assert_eq!(assumptions::violations(&session, u64::MAX), []);
+}
+
+fn violating_command_names_the_deciding_setting() {
+    let session = faultscope_labs::open("incident:whole;r1;s1;check_us=100000;hold=7;@700000do.n4.hang");
+    let violations = assumptions::violations(&session.expect("the run spec should open"), u64::MAX);
+    let text = assumptions::summarize(&violations, Lang::En).unwrap_or_default();
+    assert!(text.contains("“hang”") && text.ends_with("with check_us=100000"), "{text}");
 }
 
 fn summary_reports_the_damage() {
