@@ -100,7 +100,10 @@ impl DiskOracle {
             for (&slot, vote) in &disk.accepted {
                 self.record_acceptance(node.id, (slot, 0), vote.ballot, format!("{:?}", vote.entry));
             }
-            disk.log.iter().for_each(|(&slot, entry)| self.check_learned(slot, format!("{entry:?}")));
+            disk.log
+                .entries()
+                .iter()
+                .for_each(|(&slot, entry)| self.check_learned(slot, format!("{entry:?}")));
         }
         for message in step.sent.iter().filter_map(|sent| sent.body.get::<multi::Message>()) {
             match *message {
