@@ -3,8 +3,10 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentMap, PersistentSet, VecMap};
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::queue::{Message, Note, Queue, RecordId, Reply, TopicPartition, TransactionState};
-use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
+use faultscope_protocol::queue::{
+    Message, Note, Queue, RecordId, Reply, Stable, TopicPartition, TransactionState,
+};
+use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::record_tracker::{RequiredRecords, StableCursor, acknowledged};
 use super::strings::setting;
@@ -244,6 +246,14 @@ struct SkipMonitor {
 
 /// Checks that the group skips no record of a partition.
 fn none_skipped(monitor: &mut SkipMonitor, world: World<'_>, step: Step<'_>) -> Observation {
+    // A crash can keep a record's result and offset on disk but lose the note that announces them.
+    let crashed = step.node.filter(|_| step.kind == StepKind::Crash).and_then(|id| world.node(id));
+    if let Some(Stable::Consumer(app_state)) = crashed.and_then(|node| node.durable()) {
+        for (&partition, &offset) in &app_state.offsets {
+            let next = monitor.next.entry(partition).or_default();
+            *next = offset.max(*next);
+        }
+    }
     most_severe(step.notes().map(|note| {
         let &Note::Processed { partition, offset, .. } = note else { return Observation::NotApplicable };
         let next = monitor.next.get(&partition).copied().unwrap_or(0);
